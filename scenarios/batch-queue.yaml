@@ -1,11 +1,11 @@
 # Shows: a queue of batch jobs, first come, first served.
 #
-# Jobs need 1 to 32 of 64 processors, and arrive slightly faster than they can be served. The first job that does not fit
-# holds up the rest.
+# Jobs need 1 to 32 of 64 processors, and arrive slightly faster than they can be served. The first job that does not
+# fit blocks the rest (head-of-line blocking).
 #
 # Look at: report.html. Processors are free although jobs wait: a large job waits for more of them.
-# Try: `--set workload.when_full=refuse`. Or a log of a real machine: `workload: {file: LOG.swf.gz, when_full: wait}`, as
-# the Parallel Workloads Archive has them.
+# Try: `--set workload.when_full=refuse`. Or a log of a real machine: `workload: {file: LOG.swf.gz, when_full: wait}`,
+# from the Parallel Workloads Archive.
 version: 1
 name: batch-queue
 description: batch jobs wait for free processors

@@ -1,14 +1,15 @@
-# Shows: nodes learn to refuse a job, to keep room for a better one.
+# Shows: nodes learn to refuse a job, to keep capacity for a better one.
 #
-# Jobs need three resources, run for a while, and ask for more than there is. Some are worth much more than others. A node that
-# takes every job that fits has no room when a better one comes. No rule for credits knows that.
+# Jobs need three resources, run for a while, and demand more than the cluster has. Some are worth much more than
+# others. A node that takes every job that fits has no free capacity when a better one arrives. No built-in rule for
+# credits accounts for that.
 #
 # Look at: `earned`, the share of the worth of all jobs that ran.
-# Try: `--set credits=best_fit`, or any other rule: how much less is earned? `huddle learn scenarios/better-jobs.yaml -o FILE`
-# learns a table anew; this one took 400 episodes.
+# Try: `--set credits=best_fit`, or any other rule: how much less is earned?
+# `huddle learn scenarios/better-jobs.yaml -o FILE` learns a new table; this one took 400 episodes.
 version: 1
 name: better-jobs
-description: nodes with three resources learned to keep room for jobs that are worth more
+description: nodes with three resources learned to keep capacity for jobs that are worth more
 container:
   pools:
     small: {count: 40, cpu: 16, memory: 64, disk: 2}

@@ -1,4 +1,4 @@
-# Shows: `capacity`, how many request nodes a container node may take. Here each node's own attribute `slots` says so.
+# Shows: `capacity`, how many request nodes a container node may take. Here each node's attribute `slots` sets it.
 #
 # A bid is 1 + cores: big 10, small 4, spare 1. Without a limit, big would take all three jobs. But big has two slots
 # and small has one, so the best total is 10 + 10 + 4 = 24. spare has no `slots`, so it could take any number.
@@ -7,7 +7,7 @@
 # Try: `--set capacity=1`: one job per node, 15 credits. `--set capacity=0`: nobody may bid.
 version: 1
 name: capacity
-description: every node has so many slots; the best node is full after two jobs
+description: every node has a limited number of slots; the best node is full after two jobs
 container:
   nodes:
     big: {type: server, cores: 9, slots: 2}

@@ -9,7 +9,7 @@
 # too.
 version: 1
 name: cbba
-description: two drones with one slot each; the bundle algorithm settles on a greedy assignment
+description: two drones with one slot each; the bundle algorithm converges to a greedy assignment
 container:
   nodes:
     A: {type: drone, sight: 10, memory: 9}

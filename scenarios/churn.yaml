@@ -3,8 +3,8 @@
 # For ten seconds, one node per second crashes on average and restarts after about half a second without memory. Every
 # two seconds a link fails for a while. Meanwhile the request nodes move to nodes that are up.
 #
-# Look at: the chart `convergence`. Agreement drops whenever neighbours notice a crash, because all nodes then start
-# again.
+# Look at: the chart `convergence`. Agreement drops whenever neighbours detect a crash, because all nodes then start a
+# new epoch.
 # Try: `--set events=[]`: the same outcome without faults. `--repeat 5`: other crashes each time, the same outcome.
 version: 1
 name: churn

@@ -11,7 +11,7 @@
 # Try: delete the `nshare` line. Stockholm replaces Lisbon.
 version: 1
 name: city-links
-description: two copies of a service in two European power grids, over links as long as the way between the cities
+description: two copies of a service in two European power grids, with latency proportional to the distance between cities
 container:
   file: graphs/european-cities.json
   attributes:

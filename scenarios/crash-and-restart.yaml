@@ -1,8 +1,8 @@
 # Shows: a job moves when its node crashes, and moves back when the node restarts.
 #
-# A bid is 1 + cores: first 10, second 8, third 4. first crashes after 2 s. Neighbours probe each other every 100 ms
-# and give a node up after 500 ms of silence, so second then takes the job. At 5 s first restarts without memory and
-# wins the job back.
+# A bid is 1 + cores: first 10, second 8, third 4. first crashes after 2 s. Neighbours probe each other every 100 ms and
+# suspect a node after 500 ms of silence, so second then takes the job. At 5 s first restarts without memory and wins
+# the job back.
 #
 # Look at: the chart `stability`: the job moves half a second after the crash, and again right after the restart.
 # Try: delete the last event. first stays down, and second keeps the job.

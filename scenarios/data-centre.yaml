@@ -4,7 +4,7 @@
 # credits. The web server and its cache share a pod. The two databases are in different pods, so that one survives if
 # a pod fails.
 #
-# Look at: the charts `stitching` and `stability`. News crosses the core switches, which cannot bid themselves.
+# Look at: the charts `stitching` and `stability`. Gossip crosses the core switches, which cannot bid themselves.
 # Try: `--set container.generate.k=10` for 375 nodes. `--strategy classic` to see what the published rule does here.
 version: 1
 name: data-centre

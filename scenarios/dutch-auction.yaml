@@ -5,7 +5,8 @@
 #
 # Look at: the bids in report.html, and `quiescent_at_ms` in summary.json. The nodes agree early, but the run ends only when
 # the clock has passed the last bid.
-# Try: `--set bidding.auction=english`. The stitching is the same, and nodes fall silent much sooner, for three times the messages.
+# Try: `--set bidding.auction=english`. The stitching is the same, and the run is quiescent much sooner, for three times
+# the messages.
 version: 1
 name: dutch-auction
 description: with a falling clock only bids that can still win are announced

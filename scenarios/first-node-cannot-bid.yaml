@@ -1,4 +1,4 @@
-# Shows: a node that cannot bid still passes the request on.
+# Shows: a node that cannot bid still forwards the request.
 #
 # Only c1 starts by itself. On the path c1 - c2 - a1, only a1 is of a type that can take x.
 #

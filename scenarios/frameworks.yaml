@@ -1,12 +1,13 @@
 # Shows: two frameworks that share a cluster, each with as many hosts as its queue needs.
 #
-# A batch queue from a log runs beside a service whose load rises and falls once a day. Both take hosts when jobs wait, and give
-# them back after ten idle minutes. A node takes one to three minutes until jobs can run on it.
+# A batch queue from a log runs beside a service whose load rises and falls once a day. Both take hosts when jobs wait,
+# and release them after ten idle minutes. A node takes one to three minutes until jobs can run on it.
 #
-# Look at: report.html. The hosts of the service follow its wave. The batch queue stays at its maximum of 45, so at the peak the
-# service gets only the 35 that are left.
-# Try: `huddle compare scenarios/frameworks.yaml --vary frameworks.batch.control=greedy,"{fixed: 40}","{backlog: {maximum: 40}}"`
-# sets waiting times against hosts. With `--set frameworks.service.idle=10s` the service pays for every start again.
+# Look at: report.html. The hosts of the service follow its daily cycle. The batch queue stays at its maximum of 45, so
+# at the peak the service gets only the 35 that are left.
+# Try: `huddle compare scenarios/frameworks.yaml --vary frameworks.batch.control=greedy,"{fixed: 40}","{backlog:
+# {maximum: 40}}"` shows the trade-off between waiting times and hosts. With `--set frameworks.service.idle=10s` the
+# service pays the start-up time again and again.
 version: 1
 name: frameworks
 description: a batch queue and a service take hosts of one cluster

@@ -1,18 +1,19 @@
-# Shows: jobs find their place on a real cluster without a scheduler.
+# Shows: jobs are placed on a real cluster without a scheduler.
 #
-# The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and run on. Each
-# job is announced to the nodes up to three hops from the one where it arrives. They bid, and the best one gets the job.
+# The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and never end.
+# Each job is announced to the nodes up to three hops from the one where it arrives. They bid, and the best one gets the
+# job.
 #
 # Look at: `allocated`, the share of all GPUs that jobs hold in the end, and the map in report.html.
-# Try: `--strategy central`, one scheduler that sees all nodes at once. How much more does it allocate? Or `--set
-# credits=best_fit`, a simpler rule for bids.
+# Try: `--strategy central`, one scheduler that sees all nodes at once. How much more does it allocate? Or
+# `--set credits=best_fit`, a simpler bidding rule.
 #
-# The mix of nodes and of jobs is that of a cluster of Alibaba, from the trace published with Weng et al., "Beware of
+# The mix of nodes and of jobs is that of an Alibaba cluster, from the trace published with Weng et al., "Beware of
 # Fragmentation" (USENIX ATC 2023), https://github.com/hkust-adsl/kubernetes-scheduler-simulator, under Apache-2.0. The
-# table counts the jobs of the trace that need the same.
+# table counts the jobs of the trace that have the same demands.
 version: 1
 name: gpu-cluster
-description: 10,865 jobs look for a place on 1,213 nodes without a scheduler
+description: 10,865 jobs are placed on 1,213 nodes without a scheduler
 container:
   pools:
     g2-96-8: {count: 549, model: G2, cpu: 96, gpu: 8}

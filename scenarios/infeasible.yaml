@@ -1,8 +1,8 @@
 # Shows: a request that cannot be met in full. The best valid part of it is stitched.
 #
-# `sensor` needs an antenna and `filter` a gpu, but both must be on the `same` node, and no node has both. So neither
-# is stitched. The three workers must be on different nodes, but only B and D can take one. They bid 1 + cores: 3 + 8
-# = 11 credits.
+# `sensor` needs an antenna and `filter` a GPU, but both must be on the `same` node, and no node has both. So neither is
+# stitched. The three workers must be on different nodes, but only B and D can take one. They bid 1 + cores: 3 + 8 = 11
+# credits.
 #
 # Look at: `unstitched` and `complete` in summary.json. The verdict is still `converged`, because all nodes agree.
 # Try: give A `gpu: 1`. Then sensor and filter go to A.

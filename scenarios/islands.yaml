@@ -1,4 +1,4 @@
-# Shows: a container of three separate parts. Each part stitches by itself, and the best result is shown first.
+# Shows: a container of three connected components. Each stitches independently, and the best result is shown first.
 #
 # A bid is 1 + rank:
 #     A - B       x: A bids 3, y: B bids 3      two stitched, welfare 6
@@ -10,7 +10,7 @@
 # Try: add the edge [E, F]. F then wins x, for 58 credits in all.
 version: 1
 name: islands
-description: three parts without a link between them stitch separately, and the best one counts
+description: three connected components stitch separately, and the best one counts
 container:
   nodes:
     A: {type: a, rank: 2}

@@ -1,7 +1,7 @@
 # Shows: gossip over a network that loses three in ten messages, duplicates one in ten and delays others.
 #
-# Nodes acknowledge messages and resend them, so the outcome is the same as on a perfect network; only time and
-# messages are lost. The link from east to hub is worse than the others, in that direction only.
+# Nodes acknowledge messages and retransmit them, so the outcome is the same as on a perfect network; it only takes more
+# time and messages. The link from east to hub is worse than the others, in that direction only.
 #
 # Look at: `messages_lost` in summary.json, and events of kind `lost` in events.parquet.
 # Try: `--set network.loss=0`: only the link from east loses messages. `--seed 2`: other losses, the same outcome.

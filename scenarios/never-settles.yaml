@@ -1,4 +1,4 @@
-# Shows: the published bidding rule (`classic`) going round for ever.
+# Shows: the published bidding rule (`classic`) oscillating forever.
 #
 # Two copies of a service must go to different zones (`nshare`). Under `classic` a node raises its bid on one copy by
 # half when it believes that the other copy is in another zone. B and C are in different zones, so each raises its
@@ -6,11 +6,11 @@
 # the verdict is `oscillating`. The stitching shown is only the last one, and not even valid.
 #
 # Look at: the chart `stability`, where colours alternate until the end; `reassignments` in summary.json.
-# Try: `--strategy coalition`: the same problem, settled after a dozen messages. With varying latencies,
-# `--repeat 20 --set network.latency="{uniform: [5ms, 20ms]}"`, some runs settle by chance, on an invalid stitching.
+# Try: `--strategy coalition`: the same problem converges after a dozen messages. With varying latencies,
+# `--repeat 20 --set network.latency="{uniform: [5ms, 20ms]}"`, some runs converge by chance, to an invalid stitching.
 version: 1
 name: never-settles
-description: two copies in two zones; the published rule never comes to rest
+description: two copies in two zones; the published rule never converges
 container:
   nodes:
     A: {type: host, zone: east, rank: 0}

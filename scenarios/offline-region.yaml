@@ -1,11 +1,14 @@
 # Shows: what happens when a region is offline for ten minutes, with a scheduler in the cloud and without one.
 #
-# Forty shops in four regions run their tills and a service for prices, and prepare orders that customers place there. From minute 5 on, the shops
-# in the north reach each other, but nobody else. What runs there goes on. With a scheduler in the cloud, new orders in the north wait until the
-# region is back, and what the scheduler has evicted meanwhile is then stopped and placed again. Without one, the shops go on placing orders.
+# Forty shops in four regions run their tills and a price service, and prepare orders that customers place there. From
+# minute 5 on, the shops in the north reach each other, but nobody else. Their running jobs continue. With a scheduler
+# in the cloud, new orders in the north wait until the region is back, and what the scheduler has evicted meanwhile is
+# then stopped and placed again. Without one, the shops keep placing orders.
 #
-# Look at: how long orders wait (`placing`), and how long the price service of the north runs twice, as the others take it for lost.
-# Try: `huddle compare --with central:at=cloud-0,contract_net scenarios/offline-region.yaml` for both worlds side by side.
+# Look at: how long orders wait (`placing`), and how long the price service of the north runs twice, because the other
+# regions presume it lost.
+# Try: `huddle compare --with central:at=cloud-0,contract_net scenarios/offline-region.yaml` for both designs side by
+# side.
 version: 1
 name: offline-region
 description: a region is cut off from the cloud, where the scheduler runs

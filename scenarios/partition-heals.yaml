@@ -1,14 +1,14 @@
-# Shows: a network partition. Each side stitches by itself until the partition heals.
+# Shows: a network partition. Each side stitches independently until the partition heals.
 #
 # A bid is 1 + cores, and both tasks must share a site. Site s is worth 6 + 5 = 11 and site r only 9, so s wins while
-# all nodes are connected. From 1 s to 4 s the two sites cannot hear each other, and the left side uses site r.
+# all nodes are connected. From 1 s to 4 s the two sites cannot reach each other, and the left side uses site r.
 #
-# Look at: the charts `convergence` and `stability`. Agreement is a half during the cut. It drops to 0 for a moment when
-# nodes notice the start and the end of the cut.
+# Look at: the charts `convergence` and `stability`. Agreement is a half during the partition. It drops to 0 for a
+# moment when nodes detect the start and the end of the partition.
 # Try: delete the event `heal: true`. The sides stay apart, and each is judged: see `parts` in summary.json.
 version: 1
 name: partition-heals
-description: two sides stitch by themselves while they cannot hear each other
+description: the two sides of a network partition stitch independently until it heals
 container:
   nodes:
     r1: {type: server, site: r, cores: 4}

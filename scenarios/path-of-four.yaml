@@ -9,7 +9,7 @@
 # bidding.start="{uniform: [0ms, 50ms]}"` nodes may start at any time, which allows more orders.
 version: 1
 name: path-of-four
-description: primary and backup on different nodes of a path; every order of messages ends alike
+description: primary and backup on different nodes of a path; every order of messages gives the same outcome
 container:
   nodes: {W: {type: a, rank: 4}, X: {type: a, rank: 1}, Y: {type: a, rank: 2}, Z: {type: a, rank: 3}}
   edges: [[W, X], [X, Y], [Y, Z]]

@@ -8,7 +8,7 @@
 # Try: delete the second event, and `expect`. big keeps its task.
 version: 1
 name: request-changes
-description: a node is freed, then a second task is asked for
+description: a node is freed, then a second task is requested
 container:
   nodes:
     small: {type: server, free: 3}

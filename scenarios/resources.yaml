@@ -1,15 +1,15 @@
-# Shows: `resources`. Nodes have so much CPU and so many GPUs, and each request node has a `demand` on both.
+# Shows: `resources`. Nodes have a capacity of CPU and of GPUs, and each request node has a `demand` on both.
 #
-# `units: true` means that GPUs are single units: a demand below 1 is a part of one of them. A bid is worth the number of
-# GPUs of its node. train and tune need the CPU of big, and no GPU can hold both, as 0.6 + 0.6 is more than 1. So both
-# GPUs of big are in use, each with a rest of 0.4. serve needs 0.5 and goes to small. index needs no GPU, but has room
+# `units: true` means that GPUs are separate devices: a demand below 1 is a fraction of one of them. A bid is worth the
+# number of GPUs of its node. train and tune need the CPU of big, and no GPU can hold both, as 0.6 + 0.6 is more than 1.
+# So both GPUs of big are in use, each with 0.4 left. serve needs 0.5 and goes to small. index needs no GPU, but fits
 # only on plain. Total: 2 + 2 + 1 + 0 = 5.
 #
-# Look at: `huddle explain` on the run, which says that serve on big would break `gpu`.
-# Try: `--set resources.gpu.units=false`. Then the two rests count as 0.8, and serve goes to big.
+# Look at: `huddle explain` on the run, which says that serve on big would exceed its `gpu` capacity.
+# Try: `--set resources.gpu.units=false`. Then the two remainders add up to 0.8, and serve goes to big.
 version: 1
 name: resources
-description: two rests of a GPU cannot hold what is larger than each of them
+description: the free fractions of two GPUs cannot be combined for one demand
 container:
   nodes:
     big: {type: server, cpu: 16, gpu: 2}

@@ -1,11 +1,12 @@
 # Shows: all nodes of a shop are replaced, two at a time, without a scheduler.
 #
-# Before a node goes down, it is drained: it takes no jobs any more, and those that run there are placed again at once. Then it is down for ten
-# seconds, and returns empty.
+# Before a node goes down, it is drained: it accepts no new jobs, and its running jobs are rescheduled at once. Then it
+# is down for ten seconds, and returns empty.
 #
-# Look at: the screen, or the head of the report: jobs find their next node in less than a tenth of a second.
-# Try: half of all nodes at once: `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`.
-# With 8 at once, room runs out, and some jobs wait until nodes return. The nodes that are left fall apart, so some jobs also run twice.
+# Look at: the screen, or the top of the report: jobs find their next node in less than a tenth of a second.
+# Try: half of all nodes at once:
+# `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`. With 8 at once, capacity
+# runs out, and some jobs wait until nodes return. The remaining nodes are partitioned, so some jobs also run twice.
 version: 1
 name: rolling-upgrade
 description: all nodes are replaced, two at a time, and no job is lost

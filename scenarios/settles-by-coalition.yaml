@@ -1,4 +1,4 @@
-# Shows: the problem of never-settles.yaml under `coalition`, which settles at once.
+# Shows: the problem of never-settles.yaml under `coalition`, which converges at once.
 #
 # Nodes do not react to each other's claims. They gossip until all hold the same small set of bids, and each then
 # decides from that set. C bids 7 and B, in the other zone, bids 6, so each takes one copy. Both ways are worth 13;
@@ -8,7 +8,7 @@
 # Try: `--strategy classic`, and compare `messages` in summary.json.
 version: 1
 name: settles-by-coalition
-description: two copies in two zones; coalition agrees at once and falls silent
+description: two copies in two zones; coalition agrees at once and becomes quiescent
 container:
   nodes:
     A: {type: host, zone: east, rank: 0}

@@ -3,7 +3,7 @@
 # A bid is 1 + cores. In rack r1, A bids 10 on both, but may take only one; B takes the other for 1. So r1 is worth
 # 11. In rack r2, C and D bid 7 each, so r2 is worth 14 and wins, although r1 has the best single bids.
 #
-# Look at: the chart `stability`, which shows who holds each request node while the news spreads.
+# Look at: the chart `stability`, which shows who holds each request node while the bids spread.
 # Try: raise B's cores to 4. r1 is then worth 10 + 5 = 15 and wins.
 version: 1
 name: share-with-diff

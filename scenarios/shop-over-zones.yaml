@@ -1,11 +1,11 @@
 # Shows: `replicas`, `spread`, soft conditions, and a limit on the latency between two request nodes.
 #
 # The shop has four copies of `web` in three zones: `spread` allows no zone more than one copy more than another, so one
-# zone has two. Soft conditions say where: each copy would rather be in zone a (1 credit each), and no two on one host
-# (2 credits for each copy that shares a host).
+# zone has two. Soft conditions say where: each copy prefers zone a (1 credit each), and no two on one host (2 credits
+# for each copy that shares a host).
 #
-# The database wants much memory, and c1 has most. But the cache must be on a host with an SSD, at most 5 ms away from
-# the database, and zone c has no SSD. So both go to zone b.
+# The database prefers a lot of memory, and c1 has most. But the cache must be on a host with an SSD, at most 5 ms away
+# from the database, and zone c has no SSD. So both go to zone b.
 #
 # Look at: the table `conditions` in `summary.json`.
 # Try: `at_most: 50ms` on the edge. The database goes to c1.

@@ -1,4 +1,4 @@
-# Shows: jobs with several parts, placed whole or not at all, without a scheduler.
+# Shows: jobs with several tasks, placed atomically (gang scheduling), without a scheduler.
 #
 # Each shop needs a web server and a cache on one node, and two copies of its database in different zones. Shops come and
 # go, and many are placed at the same time.
@@ -7,7 +7,7 @@
 # Try: `--set workload.arrivals.rate=200`, and see how refused awards grow.
 version: 1
 name: shops-in-parts
-description: shops of four parts come and go on 100 nodes in five zones
+description: shops of four tasks come and go on 100 nodes in five zones
 container:
   generate: {topology: watts_strogatz, nodes: 100, k: 4, rewire: 0.2}
   attributes:

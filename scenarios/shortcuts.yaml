@@ -1,9 +1,9 @@
-# Shows: shortcuts. On a ring of 300 nodes, news has up to 150 hops to go; a few random links make it a small world.
+# Shows: shortcuts. On a ring of 300 nodes, an update travels up to 150 hops; a few random links make it a small world.
 #
 # The overlay adds two random shortcuts per node. They carry gossip only, so the problem and its best stitching stay
 # the same.
 #
-# Look at: `converged_at_ms` and `hops` in summary.json, and the broken lines across the ring in report.html.
+# Look at: `converged_at_ms` and `hops` in summary.json, and the dashed lines across the ring in report.html.
 # Try: `--set network.overlay.degree=0`. The stitching is the same; agreement takes over ten times as long, with fewer
 # messages.
 version: 1

@@ -1,8 +1,8 @@
 # Shows: a hard condition rules nodes out; a soft one only changes what they bid.
 #
 # relay needs a charge of at least 50 (hard, the default), so only r3 bids: 1 + (60 - 50) = 11. For logger, 50 is a
-# wish (soft): l1 bids 1 - 10 = -9 and l2 bids 1 - 5 = -4. A negative bid still wins over leaving logger unstitched.
-# l3 has no charge; the soft condition would let it bid 1 and win, so `exists` keeps it out.
+# preference (soft): l1 bids 1 - 10 = -9 and l2 bids 1 - 5 = -4. A negative bid still wins over leaving logger
+# unstitched. l3 has no charge; the soft condition would let it bid 1 and win, so `exists` keeps it out.
 #
 # Look at: the bids in report.html, which go below 0.
 # Try: delete the `exists` line: l3 wins. Or make the second condition hard: nobody can take logger.

@@ -1,9 +1,10 @@
 # Shows: how a controller finds the right number of hosts after a sudden load.
 #
-# From the start, a job of about five minutes arrives every ten seconds, so 30 of them must run at a time. The controller knows nothing
-# about that. It sees only running / pending jobs, and takes or gives back hosts until the ratio is 0.3.
+# From the start, a job of about five minutes arrives every ten seconds, so 30 of them must run at a time. The
+# controller knows nothing about that. It sees only running / pending jobs, and takes or releases hosts until the ratio
+# is 0.3.
 #
-# Look at: report.html. The ratio swings around its target for hours, and the hosts settle at 30.
+# Look at: report.html. The ratio oscillates around its target for hours, and the hosts settle at 30.
 # Try: `--set "frameworks.tasks.control.pid.gains=[1, 1, 0]"` settles in less than two hours. A heat map of other gains:
 # `huddle sweep scenarios/step-response.yaml --vary frameworks.tasks.control.pid.gains[0]=1,5,20 --vary
 # frameworks.tasks.control.pid.gains[1]=0.1,0.2,1`

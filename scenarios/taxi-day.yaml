@@ -1,14 +1,16 @@
-# Shows: a day of taxis in a city, and one cluster that loses its leader at rush hour.
+# Shows: a day of taxis in a city, and one cluster that loses its cluster head at rush hour.
 #
-# Sixty sites elect leaders, each for the sites up to three links away. The taxis drive from one random place to the next, and each obeys the
-# leader of the cluster that it hears best. At half past five n1, who leads the centre, crashes for two hours: the taxis there notice within
-# half a second, and obey the leaders that the other sites elect.
+# Sixty sites elect cluster heads, each for the sites up to three links away. The taxis drive from one random place to
+# the next, and each attaches to the head of the cluster that it hears best. At half past five n1, the cluster head of
+# the centre, crashes for two hours: the taxis there notice within half a second, and hand over to the cluster heads
+# that the other sites elect.
 #
-# Look at: report.html: play it, and taxis drive from leader to leader.
-# Try: `--set clusters.hysteresis="0 m"`: more hand-offs, and many are undone. Real taxis: see docs/guide/clusters.md.
+# Look at: report.html: play it, and taxis drive from cluster to cluster.
+# Try: `--set clusters.hysteresis="0 m"`: more handovers, many of them ping-pong. Real taxis: see
+# docs/guide/clusters.md.
 version: 1
 name: taxi-day
-description: taxis obey the leaders of a city, of which one fails at rush hour
+description: taxis attach to the cluster heads of a city, one of which fails at rush hour
 container:
   generate: {topology: random_geometric, nodes: 60, radius: 0.2}
   seed: 4

@@ -1,6 +1,6 @@
 # Shows: a large network: 10,000 nodes and five request nodes, with a `share` over 30 groups and a `diff`.
 #
-# The container is a Barabasi-Albert graph: a few hubs with many links, and many nodes with few.
+# The container is a scale-free Barabasi-Albert graph: a few hubs with many links, and many nodes with few.
 #
 # Look at: `messages_per_edge` and `retained_max` in summary.json. Every node bids, yet no node keeps more than 23
 # bids.

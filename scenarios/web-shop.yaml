@@ -1,12 +1,12 @@
 # Shows: the replicas of services find their nodes without a scheduler, and depend on each other.
 #
-# The three copies of the web server spread over the zones. Each cache runs on the node of a web server, and the two databases are in different
-# racks. One web server runs already when the run starts. All of them agree on this by themselves: jobs that depend on each other are placed one
-# after the other, by the node where they arrive.
+# The three copies of the web server spread over the zones. Each cache runs on the node of a web server, and the two
+# databases are in different racks. One web server is already running when the run starts. All of them agree on this by
+# themselves: jobs that depend on each other are placed one after the other, by the node where they arrive.
 #
 # Look at: nodes.csv and jobs.csv, which say what runs where.
-# Try: `--strategy central`, one scheduler that sees all nodes. Or `--set container.pools.c.count=1`: a zone of one node. Or ask for more copies
-# than there is room for.
+# Try: `--strategy central`, one scheduler that sees all nodes. Or `--set container.pools.c.count=1`: a zone of one
+# node. Or ask for more copies than there is capacity for.
 version: 1
 name: web-shop
 description: replicas spread over zones, and caches run beside their web servers

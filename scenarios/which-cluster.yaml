@@ -1,10 +1,11 @@
-# Shows: a car between two clusters, and which leader it obeys.
+# Shows: a car between two clusters, and which cluster head it attaches to.
 #
-# Eight masts stand in two groups. In each group they elect a leader. The car hears both clusters all the time; it changes its leader once
-# the other cluster is better by 3 dB for 256 ms, and not at every bend of its way.
+# Eight masts stand in two groups. In each group they elect a cluster head. The car hears both clusters all the time; it
+# hands over once the other cluster is better by 3 dB for 256 ms, and not at every bend of its trajectory.
 #
 # Look at: report.html. The car stays with its cluster for a while after the other is nearer.
-# Try: `--set clusters.hysteresis="0 dB"`: the car wavers. `--set clusters.leaders="[w2, e2]"`: nobody is elected.
+# Try: `--set clusters.hysteresis="0 dB"`: the car makes ping-pong handovers. `--set clusters.leaders="[w2, e2]"`: fixed
+# cluster heads, without an election.
 version: 1
 name: which-cluster
 description: a car drives from one cluster to the other

@@ -2,7 +2,7 @@
 #
 # A camera feed is cut near the camera (`cut`), analysed on a GPU (`recognise`) and stored in Europe (`keep`):
 #     cut         a name that starts with edge-, in zone eu-1 or eu-2     edge-1, edge-2
-#     recognise   has a gpu and is not drained                            edge-2, big-2
+#     recognise   has a GPU and is not drained                            edge-2, big-2
 #     keep        zone eu-1, a disk of at least 100                       big-1 (401 credits), edge-1 (21)
 # edge-2 has no `state`; a missing attribute passes `neq`. Only `gte` adds credits. The other bids are worth 1, and
 # ties go to the node listed first.
@@ -11,7 +11,7 @@
 # Try: write `value: "edge-"` without the ^. A regex matches anywhere, so core-edge-4 can then take `cut` too.
 version: 1
 name: zones-by-pattern
-description: attribute conditions on texts, lists and presence pick edge nodes by zone
+description: attribute conditions on text, lists and presence pick edge nodes by zone
 container:
   nodes:
     edge-1: {type: box, name: edge-1, zone: eu-1, disk: 120}
