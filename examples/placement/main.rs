@@ -129,7 +129,7 @@ fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
     let page = arguments.output.join("placement.md");
     let price = if arguments.lists_only {
         page::price_in(&std::fs::read_to_string(&page)?)
-            .ok_or("the page does not say what changes the price")?
+            .ok_or("the page does not say what changes the cost")?
     } else {
         let price = study.price()?;
         let images = arguments.output.join("images");

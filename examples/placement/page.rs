@@ -1,4 +1,4 @@
-//! The page: words around the figures that the study found.
+//! The page: the text around the results of the study.
 
 use huddle_sim::results::experiment::Estimate;
 
@@ -12,14 +12,14 @@ const PUBLISHED: [(&str, [f64; 4]); 3] = [
     ("least fragmentation", [95.4, 94.6, 97.2, 95.2]),
 ];
 
-/// Headings by which the part on the price is found in a page.
-const PRICE: &str = "## What changes the price";
+/// Headings by which the part on the cost is found in a page.
+const PRICE: &str = "## What changes the cost";
 const REPRODUCE: &str = "## Reproduce it";
 
 /// Jobs that run at the end.
 const PLACED: &str = "jobs.running";
 
-/// Milliseconds until half of the jobs have started.
+/// The median time to place, in milliseconds.
 const MEDIAN: &str = "time_to_place_ms.median";
 
 /// Where a rule stands in [`List::central`] and in [`List::auctions`].
@@ -78,24 +78,24 @@ pub fn write(lists: &[List], price: &str) -> String {
 
 How much of a real cluster do jobs get if no scheduler places them, and what does that cost?
 
-![GPUs that no job gets and messages per job, by the hops that a job is announced](images/placement.svg)
+![Unallocated GPUs and messages per job, by the reach of an announcement in hops](images/placement.svg)
 
-The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and run on. The
+The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and never end. The
 nodes and the jobs are those of Weng et al., \"Beware of Fragmentation\" (USENIX ATC 2023), who published results of central
-schedulers on four lists of jobs. The figures for these lists are means of {draws} draws of jobs.
+schedulers on four lists of jobs. The results for these lists are means over {draws} sampled workloads.
 
 {table}
-For *learned*, nodes found out in 600 episodes with other jobs [what their free room is worth](guide/learning.md).
+For *learned*, nodes learned [the value of their free capacity](guide/learning.md) in 600 episodes with other jobs.
 
-Without a scheduler, a job of the first list takes {messages:.0} messages. Half of the jobs start within {median:.0} ms, where links
-take 1 to 10 ms and 100 jobs arrive per second. One in {one_in:.0} requests for room is refused, since another job was faster.
+Without a scheduler, a job of the first list takes {messages:.0} messages. The median time to place is {median:.0} ms, where links
+take 1 to 10 ms and 100 jobs arrive per second. One in {one_in:.0} reservation requests is refused because another job was faster.
 
 ## Learned against published rules
 
-*Published* is the best of the published rules, least fragmentation. Both rules get the same jobs in the same order. Behind each
-difference stands its 95% interval over the draws.
+*Published* is the best of the published rules, least fragmentation. Both rules get the same jobs in the same order. Each
+difference is followed by its 95% confidence interval over the workloads.
 
-| list | placed by | GPUs allocated, %: published | learned | points more | jobs started: published | learned | more |
+| list | placed by | GPUs allocated, %: published | learned | gain in points | jobs started: published | learned | gain |
 |---|---|---|---|---|---|---|---|
 {learned}
 {price}{REPRODUCE}
@@ -109,7 +109,7 @@ The lists of jobs are in the [repository of the study](https://github.com/hkust-
     )
 }
 
-/// The part of the page on what changes the price.
+/// The part of the page on what changes the cost.
 pub fn price(price: &Price) -> String {
     let sections: String = price.variations.iter().map(section).collect();
     format!(
@@ -117,10 +117,10 @@ pub fn price(price: &Price) -> String {
 
 Three hops, 100 jobs per second, links of 1 to 10 ms, and four random links for each node, unless \
          the table says otherwise. The jobs
-are drawn from the table of kinds in `scenarios/gpu-cluster.yaml`, which counts those of the first \
+are sampled from the table of kinds in `scenarios/gpu-cluster.yaml`, which counts those of the first \
          list. One central scheduler allocates
-{}% of the GPUs for these jobs by the same rule, and {}% by best fit. These figures are means of \
-         {} draws, with 95% intervals.
+{}% of the GPUs for these jobs by the same rule, and {}% by best fit. These results are means over \
+         {} workloads, with 95% confidence intervals.
 {sections}
 ",
         percent(&price.central[0]),
@@ -182,7 +182,7 @@ fn difference(
     signed(mean) + &interval.unwrap_or_default()
 }
 
-/// Requests for room that nodes refused, as a share of all.
+/// Reservation requests that nodes refused, as a share of all.
 fn refused(figures: &Figures) -> f64 {
     let [made, refused] = ["awards.made", "awards.refused"].map(|name| figures[name].mean);
     refused / (made + refused).max(1.0)
