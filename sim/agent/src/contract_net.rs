@@ -52,7 +52,6 @@ use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Instance, Value};
-use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{
     ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole,
 };
@@ -609,7 +608,7 @@ impl ContractNet {
                 &problems[0].instance.container,
                 &problems[0].scorer,
             )
-            .collect_one_by_one(),
+            .collect(),
             workload: Arc::clone(workload),
             jobs,
             arrivals,

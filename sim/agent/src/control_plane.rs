@@ -27,7 +27,6 @@ use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Instance};
-use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, names, whole};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::Place;
@@ -400,7 +399,7 @@ impl ControlPlane {
         let problems: Vec<_> = problems.iter().map(problem).collect();
         let (first, scorer) = &problems[0];
         Self {
-            settled: settled(&workload, &jobs, &first.container, scorer).collect_one_by_one(),
+            settled: settled(&workload, &jobs, &first.container, scorer).collect(),
             servers: Self::servers(parameters, &first.container),
             times: Times::of(parameters),
             workload,

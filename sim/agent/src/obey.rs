@@ -15,7 +15,6 @@ mod relay;
 
 use huddle_problem::mobility::{Clusters, Entity, Obedience, Point, Term, WayPoint};
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 use rstar::RTree;
@@ -304,7 +303,7 @@ impl Traveller<'_> {
         };
         let mut others: SmallVec<[ContainerId; 16]> =
             near.iter().map(|(member, _)| member.leader).collect();
-        others.order();
+        others.sort();
         let ahead = others
             .into_iter()
             .dedup()

@@ -24,7 +24,6 @@ pub mod q_routing;
 
 use huddle_problem::event::{EventKind, Topic};
 use huddle_problem::model::{CompositionCondition, ContainerId, Instance, Stitching};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -48,7 +47,7 @@ fn ignored(
     let mut names: Vec<String> = unknown
         .map(|(position, _)| format!("`{}`", instance.describe_condition(position)))
         .collect();
-    names.order();
+    names.sort();
     names.dedup();
     let names = names.join(", ");
     (!names.is_empty()).then(|| {

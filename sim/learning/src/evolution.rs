@@ -5,7 +5,6 @@
 //! of the mean and of the deviations. Tries come in pairs, one on each side of the centre, which
 //! makes their mean exact.
 
-use huddle_problem::order::Order;
 use huddle_problem::random::{Purpose, draw, standard_normal};
 
 use crate::Learner;
@@ -81,7 +80,7 @@ impl Learner for Evolution {
 
     fn learn(&mut self, rewards: &[f64]) {
         let mut order: Vec<usize> = (0..self.tries.len()).collect();
-        order.order_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
+        order.sort_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
         let best = &order[..self.pairs.div_ceil(2)];
         let mean = |of: &dyn Fn(&[f64]) -> f64| {
             best.iter()

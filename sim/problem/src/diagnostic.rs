@@ -27,8 +27,6 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
 
-use crate::order::{Order, Ordered};
-
 /// The most findings to print; others are only counted.
 pub const MAX_PRINTED: usize = 50;
 
@@ -120,7 +118,7 @@ impl Diagnostics {
         fn key(finding: &Finding) -> impl Ord {
             (&finding.file, finding.place, &finding.message)
         }
-        findings.order_by(|one, other| key(one).cmp(&key(other)));
+        findings.sort_by(|one, other| key(one).cmp(&key(other)));
         findings.dedup_by(|later, earlier| key(later) == key(earlier));
         Self {
             findings,
@@ -138,7 +136,7 @@ impl Diagnostics {
             .filter(|finding| finding.file == file);
         let wanted: BTreeSet<usize> = printed
             .filter_map(|finding| Some(finding.place?.line))
-            .collect_one_by_one();
+            .collect();
         let lines = (1..)
             .zip(text.lines())
             .filter(|(number, _)| wanted.contains(number))

@@ -44,8 +44,6 @@ use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{ContainerId, Instance};
-use huddle_problem::order::Order as _;
-use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::{Nanos, Plan};
@@ -56,6 +54,7 @@ use huddle_problem::workload::placement::{Best, Place, Shape, best_of_all};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
 use huddle_problem::workload::{Bids, Job, Room, Scorer, WhenFull, Workload};
+use itertools::Itertools;
 
 use rustc_hash::FxHashMap;
 
@@ -650,7 +649,7 @@ impl Central {
                 .iter()
                 .map(|job| *job as usize)
                 .collect();
-            here.order();
+            here.sort();
             here.dedup();
             let mut resized = None;
             match step {
@@ -680,7 +679,7 @@ impl Central {
             self.bids.changed(node, &self.rooms[node.index()]);
             leaving.extend(here);
         }
-        leaving.order();
+        leaving.sort();
         self.sort_out_waiting();
         self.place_again(&leaving);
         leaving
@@ -696,7 +695,7 @@ impl Central {
             for job in jobs
                 .iter()
                 .copied()
-                .ordered_by_key(|job| Reverse(self.priority(*job as u32)))
+                .sorted_by_key(|job| Reverse(self.priority(*job as u32)))
             {
                 match self.start(job) {
                     true => {}

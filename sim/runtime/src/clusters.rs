@@ -19,7 +19,6 @@ use huddle_agent::election::{Beat, Election};
 use huddle_agent::obey::{Listener, relay};
 use huddle_agent::{AnyStrategy, Timing};
 use huddle_problem::mobility::{Leaders, Mobility, MobilityOutcome, Term};
-use huddle_problem::order::Order;
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::Control;
@@ -57,7 +56,7 @@ pub fn run(
                 .map(|step| step.at)
                 .chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
-            faults.order();
+            faults.sort();
             let spans = if plan.network.impairment.is_unreliable() {
                 vec![(0, ends)]
             } else {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, Load, Reservation, ReservationCounts, Stay,
@@ -390,7 +389,7 @@ impl JobTracker {
             .filter(|((_, on), _)| *on == node)
             .map(|((job, _), it)| (*job, *it))
             .collect();
-        held.order();
+        held.sort();
         for (job, position) in &held {
             faults.open.remove(&(*job, node));
             faults.reservations[*position].to = Some(at);

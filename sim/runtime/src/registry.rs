@@ -11,7 +11,6 @@ use huddle_agent::{AnyStrategy, Hints, Inspect, Resilient};
 use huddle_problem::event::Observer;
 use huddle_problem::mobility::MobilityOutcome;
 use huddle_problem::model::Instance;
-use huddle_problem::order::Order;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, Jobs, Plan, RuntimeKind, Work};
@@ -113,7 +112,7 @@ impl Registry {
             .map(|registered| registered.spec.clone())
             .chain([self.central.clone()])
             .collect();
-        specs.order_by(|left, right| left.name.cmp(&right.name));
+        specs.sort_by(|left, right| left.name.cmp(&right.name));
         specs
     }
 

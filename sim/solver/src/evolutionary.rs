@@ -10,7 +10,6 @@
 //! fittest stitching of all generations, which may be invalid.
 
 use huddle_problem::model::{Instance, RequestId, Stitching};
-use huddle_problem::order::{Order, Ordered};
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
 use itertools::Itertools;
 use rand::RngExt;
@@ -155,7 +154,7 @@ impl Evolution {
             .map(|_| bidders.draw_all(source));
         let mut population = drawn
             .map(|stitching| (bidders.score(&stitching), stitching))
-            .ordered()
+            .sorted()
             .collect_vec();
         let Some(mut best) = population.first().cloned() else {
             return Stitching::empty(bidders.bids.len());
@@ -214,7 +213,7 @@ impl Evolution {
             next.push((bidders.score(&child), child));
         }
         next.truncate(size);
-        next.order();
+        next.sort();
         next
     }
 }

@@ -18,7 +18,6 @@ use std::sync::Arc;
 
 use huddle_problem::event::{EventKind, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Instance};
-use huddle_problem::order::Order;
 use huddle_problem::parameter::ParameterSpec;
 use huddle_problem::plan::{Bidding, Nanos, Start};
 use serde::{Deserialize, Serialize};
@@ -83,7 +82,7 @@ impl AskAll {
             .enumerate()
             .map(entry)
             .collect();
-        entries.order();
+        entries.sort();
         Self {
             rules: Coalition::without_ceilings(instance, bidding),
             entries,
@@ -281,7 +280,7 @@ impl Inspect for AskAll {
             .iter()
             .map(|(from, bids)| (*from, bids.as_ref().map_or(0, Retained::fingerprint)))
             .collect();
-        answers.order();
+        answers.sort();
         for (from, bids) in answers {
             state.word(from.into());
             state.word(bids);

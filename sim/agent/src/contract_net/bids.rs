@@ -6,7 +6,6 @@ use std::sync::Arc;
 use huddle_problem::model::{
     Composition, Condition, Container, ContainerId, Credits, Enforce, Value,
 };
-use huddle_problem::order::Order;
 use huddle_problem::random::mix;
 use huddle_problem::workload::placement::Shape;
 use huddle_problem::workload::{Kind, Room};
@@ -75,7 +74,7 @@ pub(super) fn keep_best(
     lot: Option<Lot>,
 ) {
     let most = shape.items.len() + 1;
-    bids.order_by_key(|bid| (bid.item, bid.node));
+    bids.sort_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     rank(bids, lot);
     // Most jobs are a single task.
@@ -113,8 +112,8 @@ pub(super) fn keep_best(
 #[inline]
 pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
     match lot {
-        None => bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
-        Some(Lot { seed, is_for_ties }) => bids.order_by_key(|bid| {
+        None => bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
+        Some(Lot { seed, is_for_ties }) => bids.sort_by_key(|bid| {
             let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
             (
                 bid.item,

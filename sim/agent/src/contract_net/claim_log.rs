@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -222,7 +222,7 @@ impl ClaimLog {
             .filter(|(job, claim)| {
                 claim.phase != Phase::Done && claim.holder != own && !self.questioned.contains(job)
             });
-        silent.ordered_by_key(|(job, _)| *job).collect()
+        silent.sorted_by_key(|(job, _)| *job).collect()
     }
 
     /// Marks a claim as a question: if it does not change, its holder is gone.
@@ -307,7 +307,7 @@ mod tests {
                         let later = list.iter().filter(|entry| entry.number > number && entry.from != Some(from));
                         prop_assert!(log.since(number, from).eq(later.map(told)));
                     }
-                    let old = list.iter().filter(|entry| entry.changed < now / 2).ordered_by_key(|entry| entry.job);
+                    let old = list.iter().filter(|entry| entry.changed < now / 2).sorted_by_key(|entry| entry.job);
                     prop_assert_eq!(log.unchanged_since(now / 2, ContainerId(0)), Vec::from_iter(old.map(told)));
                     let without_void = ClaimLog { entries: list.clone(), ..log.clone() };
                     prop_assert_eq!(FxBuildHasher.hash_one(&log), FxBuildHasher.hash_one(&without_void));

@@ -17,10 +17,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Affinities;
 use huddle_problem::workload::placement::Place;
+use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -577,7 +577,7 @@ impl Step<'_> {
     /// Looks for another place for a job that an older one has excluded for a whole lease.
     fn separate(&mut self, group: u32) {
         let mut places: Vec<(u32, Claim)> = self.places(u32::MAX, group).into_iter().collect();
-        places.order_by_key(|(job, claim)| (claim.born, *job));
+        places.sort_by_key(|(job, claim)| (claim.born, *job));
         let mut accepted = std::mem::take(&mut self.node.groups.entry(group).or_default().accepted);
         let now = self.now;
         let misplaced = self.misplaced(&places, &accepted);
@@ -636,7 +636,7 @@ impl Step<'_> {
         });
         let waiting = waiting
             .map(|(job, claim)| (job, *claim))
-            .ordered_by_key(|(job, _)| *job);
+            .sorted_by_key(|(job, _)| *job);
         for (job, claim) in waiting {
             self.claim(job, claim);
         }

@@ -15,7 +15,6 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::RangeInclusive;
 
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
@@ -511,8 +510,7 @@ impl Step<'_> {
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }
         }
-        let held: Option<BTreeMap<u32, Claim>> =
-            hello.held.map(|held| held.into_iter().collect_one_by_one());
+        let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect());
         let is_same = held.as_ref().is_none_or(|held| *held == neighbour.held);
         let has_changed = neighbour.depth != hello.depth || !is_same;
         neighbour.depth = hello.depth;

@@ -12,7 +12,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
@@ -49,7 +48,7 @@ impl Permits {
     pub fn valid_until(&self, voters: usize) -> Nanos {
         let mut times: SmallVec<[Nanos; 3]> =
             self.by_voter.values().map(|(until, _)| *until).collect();
-        times.order_by_key(|until| Reverse(*until));
+        times.sort_by_key(|until| Reverse(*until));
         times.get(voters / 2).copied().unwrap_or(0)
     }
 }

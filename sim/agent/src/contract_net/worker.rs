@@ -12,7 +12,6 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::{Composition, ContainerId, Credits, Enforce};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::preemption::{Tenants, Victims};
 use huddle_problem::workload::{Held, Room};
@@ -135,7 +134,7 @@ impl ContractNet {
         let mut lower: Vec<(u32, usize)> = lower
             .map(|job| (job, self.job(job).kind as usize))
             .collect();
-        lower.order_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
+        lower.sort_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
         let mut room = Candidate {
             net: self,
             node,
@@ -466,7 +465,7 @@ impl Step<'_> {
     /// The jobs that have room here, those that arrived first first.
     fn tenants(&self) -> Vec<u32> {
         let mut jobs: Vec<u32> = self.node.tenancies.keys().copied().collect();
-        jobs.order();
+        jobs.sort();
         jobs
     }
 

@@ -18,7 +18,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
@@ -213,7 +212,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             trusts_until: 0,
             waits_until: 0,
             lost: LostNodes::default(),
-            records: settled.collect_one_by_one(),
+            records: settled.collect(),
             changed: Vec::new(),
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
@@ -868,7 +867,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let last = server.last.1;
         server.peers[own].version = last;
         let mut versions: Vec<u32> = server.peers.iter().map(|peer| peer.version).collect();
-        versions.order();
+        versions.sort();
         let before = std::mem::replace(&mut server.agreed, versions[(versions.len() - 1) / 2]);
         if server.agreed < before {
             server.views.open_all();

@@ -4,7 +4,6 @@
 //! everything that is compared here. So hand-offs come at exact times, however long a leg is.
 
 use huddle_problem::mobility::{Point, Signal};
-use huddle_problem::order::Order;
 use huddle_problem::plan::{Nanos, SECOND};
 use itertools::Itertools;
 use smallvec::{SmallVec, smallvec};
@@ -210,7 +209,7 @@ pub fn both(one: &[Span], other: &[Span]) -> Spans {
 /// Joins the spans that touch.
 pub fn joined(spans: impl IntoIterator<Item = Span>) -> Spans {
     let mut spans = Spans::from_iter(spans);
-    spans.order_by(|one, other| one.0.total_cmp(&other.0));
+    spans.sort_by(|one, other| one.0.total_cmp(&other.0));
     let join = |one: Span, next: Span| {
         if next.0 <= one.1 + SHORTEST {
             Ok((one.0, one.1.max(next.1)))

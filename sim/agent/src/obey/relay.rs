@@ -2,7 +2,6 @@
 //! entity that is near.
 
 use huddle_problem::mobility::{Entity, Point, Term, WayPoint};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
@@ -21,7 +20,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             let mut heard: Vec<Term> = others
                 .flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres))
                 .collect();
-            heard.order_by_key(|term| (term.from, term.leader));
+            heard.sort_by_key(|term| (term.from, term.leader));
             let mut now = gap.0;
             let mut rest = &heard[..];
             // An entity keeps a link as long as it lasts; then it takes the one that will last
@@ -41,7 +40,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
                 now = next.to;
             }
         }
-        all.order_by_key(|term| term.from);
+        all.sort_by_key(|term| term.from);
         joined(all)
     };
     entities

@@ -10,7 +10,7 @@
 //!   says so, and probes later.
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
+use itertools::Itertools;
 
 use super::node::{AgentStep, ResilientAgent, TICK};
 use super::packet::{Packet, Tag};
@@ -232,7 +232,7 @@ impl<S: Inspect> ResilientAgent<S> {
                 state.mark(numbers, u64::from(number));
             }
         }
-        state.words(self.timers.iter().map(|(_, timer)| timer.0).ordered());
+        state.words(self.timers.iter().map(|(_, timer)| timer.0).sorted());
         state.word(u64::MAX);
         resilient
             .strategy(self.tag.problem)

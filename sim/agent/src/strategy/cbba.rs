@@ -51,9 +51,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Demand, Instance, RequestId};
-use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::Bidding;
+use itertools::Itertools;
 
 use crate::clock::DutchClock;
 use crate::strategy::Hints;
@@ -132,9 +132,7 @@ fn scores(instance: &Instance, node: ContainerId) -> Vec<(RequestId, Credits)> {
         .request
         .ids()
         .filter_map(|request| Some((request, instance.base_credits(node, request).ok()?)));
-    scores
-        .ordered_by_key(|(_, score)| Reverse(*score))
-        .collect()
+    scores.sorted_by_key(|(_, score)| Reverse(*score)).collect()
 }
 
 impl Hints for Cbba {}

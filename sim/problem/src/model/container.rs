@@ -28,7 +28,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::components::Components;
 use super::{Column, ContainerId, NodeNames, Value};
-use crate::order::in_groups;
+use crate::grouping::group_by_index;
 use crate::plan::Nanos;
 
 /// The attribute with a node's type.
@@ -310,7 +310,7 @@ impl Container {
             .flat_map(|(from, to, is_shortcut)| {
                 [(from.0, (to, is_shortcut)), (to.0, (from, is_shortcut))]
             });
-        let (starts, mut ends) = in_groups(self.len(), links);
+        let (starts, mut ends) = group_by_index(self.len(), links);
         self.offsets = vec![0];
         self.neighbours = Vec::new();
         self.shortcut = Vec::new();

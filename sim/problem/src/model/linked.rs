@@ -8,8 +8,9 @@
 
 use std::cmp::Reverse;
 
+use itertools::Itertools;
+
 use super::{Composition, CompositionCondition, Enforce, RequestId};
-use crate::order::Ordered;
 
 /// Orders `count` items, which are groups of request nodes that go to one container node.
 ///
@@ -31,7 +32,7 @@ pub fn linked_order<'c, K: Ord>(
             .nodes
             .iter()
             .map(|node| item_of(*node))
-            .ordered()
+            .sorted()
             .collect();
         items.dedup();
         match condition.composition {
@@ -47,7 +48,7 @@ pub fn linked_order<'c, K: Ord>(
         }
     }
     let mut order: Vec<usize> = (0..count)
-        .ordered_by_key(|item| Reverse((apart[*item], size(*item))))
+        .sorted_by_key(|item| Reverse((apart[*item], size(*item))))
         .collect();
     for step in 0..count {
         let next = (step..count)

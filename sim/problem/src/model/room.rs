@@ -5,13 +5,13 @@ mod packing;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::container::Container;
 use super::id::ContainerId;
 use super::value::Value;
-use crate::order::Ordered;
 
 /// One of anything. Amounts are whole millionths, so that sums are exact.
 pub const WHOLE: u64 = 1_000_000;
@@ -262,7 +262,7 @@ impl Room {
     where
         T: Iterator<Item = (&'d Demand, &'d Held)>,
     {
-        let by_priority = jobs.ordered_by_key(|(_, priority, _)| Reverse(*priority));
+        let by_priority = jobs.sorted_by_key(|(_, priority, _)| Reverse(*priority));
         by_priority
             .filter_map(|(job, _, tasks)| (!self.keep(tasks)).then_some(job))
             .collect()

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::placement::Place;
@@ -10,7 +11,6 @@ use super::{Demand, Held, Job, Room, Workload};
 use crate::framework::FrameworkOutcome;
 use crate::mobility::MobilityOutcome;
 use crate::model::{Container, ContainerId};
-use crate::order::Ordered;
 use crate::plan::Nanos;
 
 named! {
@@ -301,7 +301,7 @@ impl JobsOutcome {
             ended,
             places,
             ..
-        } in self.stays().ordered_by_key(|stay| stay.started)
+        } in self.stays().sorted_by_key(|stay| stay.started)
         {
             for (place, task) in places.into_iter().zip(0..) {
                 let tasks = vec![(task, place.held)];

@@ -12,6 +12,7 @@
 
 use std::cmp::Reverse;
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -21,7 +22,6 @@ use crate::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId,
     Credits, Enforce, RequestId, Value, linked_order,
 };
-use crate::order::{Order, Ordered};
 
 /// How many nodes a search tries before it gives up.
 const MAX_TRIES: usize = 50_000;
@@ -282,7 +282,7 @@ pub fn best<'r>(
             shape.alike[*item],
         )
     };
-    let scarce_first: Vec<usize> = items.clone().ordered_by_key(scarcity).collect();
+    let scarce_first: Vec<usize> = items.clone().sorted_by_key(scarcity).collect();
     let mut greedy = PlacementSearch {
         found,
         ..in_order(scarce_first.clone())
@@ -629,7 +629,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 ));
             }
         }
-        places.order_by_key(|(task, _)| *task);
+        places.sort_by_key(|(task, _)| *task);
         places.into_iter().map(|(_, place)| place).collect()
     }
 }

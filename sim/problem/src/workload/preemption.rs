@@ -6,7 +6,6 @@
 use rustc_hash::FxHashMap;
 
 use super::Workload;
-use crate::order::Order;
 
 /// A node whose jobs may have to leave for another one.
 pub trait Tenants {
@@ -72,7 +71,7 @@ impl Victims {
         for job in &jobs {
             node.set_aside(*job, false);
         }
-        jobs.order_by_key(|job| lower.iter().position(|(other, _)| other == job));
+        jobs.sort_by_key(|job| lower.iter().position(|(other, _)| other == job));
         helps.then_some(Self {
             jobs,
             missed: missing,

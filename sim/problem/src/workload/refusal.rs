@@ -8,6 +8,7 @@
 use std::cmp::Reverse;
 
 use indexmap::IndexMap;
+use itertools::Itertools;
 use rustc_hash::FxBuildHasher;
 
 use super::affinity::Tally;
@@ -16,7 +17,6 @@ use super::{Kind, Relation, Room, Rule, Scorer, WHOLE, Workload};
 use crate::model::{
     Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value,
 };
-use crate::order::{Order, Ordered};
 
 /// The beginning of attributes that stand for volumes. Conditions on them are checked after those
 /// on resources.
@@ -160,7 +160,7 @@ impl Refusal {
         }
         let obstacles = obstacles
             .into_iter()
-            .ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
+            .sorted_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
         let obstacles = obstacles
             .map(|(obstacle, count)| (obstacle.clone(), count))
             .collect();
@@ -189,7 +189,7 @@ impl Refusal {
             nearest.select_nth_unstable(Self::MAX_MISSES);
             nearest.truncate(Self::MAX_MISSES);
         }
-        nearest.order();
+        nearest.sort();
         let nearest = nearest
             .into_iter()
             .map(|(.., position)| misses[position].clone())

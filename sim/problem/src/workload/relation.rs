@@ -26,7 +26,6 @@
 
 use super::{Job, Kind, Room, Scorer, Workload, placement};
 use crate::model::{Composition, Container, ContainerId, Enforce};
-use crate::order::Order;
 
 /// A condition between a job and others that run.
 #[derive(Clone, Debug)]
@@ -60,7 +59,7 @@ pub fn settled(
         .take_while(|(_, job)| job.arrives == 0)
         .collect();
     // Which units jobs share must not depend on their order.
-    at_start.order_by_key(|(number, job)| (job.kind, *number));
+    at_start.sort_by_key(|(number, job)| (job.kind, *number));
     let mut settled = Vec::new();
     for (job, Job { kind, .. }) in at_start {
         let kind = *kind as usize;
@@ -74,7 +73,7 @@ pub fn settled(
             settled.push((job as u32, placement::Place { node: *node, held }));
         }
     }
-    settled.order_by_key(|(job, _)| *job);
+    settled.sort_by_key(|(job, _)| *job);
     settled.into_iter()
 }
 

@@ -8,7 +8,6 @@ use std::sync::atomic::Ordering;
 
 use huddle_agent::contract_net::JobEvent;
 use huddle_problem::model::{ContainerId, LinkId};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -142,7 +141,7 @@ impl Auctions {
     }
 
     fn enter_in_order(&self, mut all: Vec<Dated>) {
-        all.order_by_key(|(at, node, _)| (*at, *node));
+        all.sort_by_key(|(at, node, _)| (*at, *node));
         for (at, node, entry) in all {
             self.enter(at, node, entry);
         }

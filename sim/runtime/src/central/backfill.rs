@@ -19,7 +19,6 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::{ContainerId, Enforce};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::{Place, is_too_much};
 use huddle_problem::workload::{Demand, Job, Room, WhenFull};
@@ -291,7 +290,7 @@ impl Central {
                 .map(|(at, _)| *at)
                 .chain(steps.iter().map(|it| it.at)),
         );
-        moments.order();
+        moments.sort();
         // Room only grows from one moment to the next, so few of them need a search.
         let has_room = |it: &Reservation| self.has_room(job, kind, &it.rooms, &it.is_up);
         let first = moments.get(moments.partition_point(|at| !has_room(&state(*at))));

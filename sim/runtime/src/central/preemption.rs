@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::preemption::{Tenants, Victims};
 
@@ -82,7 +81,7 @@ impl Central {
         let mut lower: Vec<(u32, usize)> = tenants
             .filter(|(_, other)| self.is_below(*other, kind))
             .collect();
-        lower.order_by_key(|(job, _)| {
+        lower.sort_by_key(|(job, _)| {
             (
                 Reverse(self.priority(*job)),
                 self.job_tracker.jobs[*job as usize].started,

@@ -8,7 +8,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use huddle_problem::plan::{MILLISECOND, Nanos};
 use huddle_problem::workload::{WhenFull, Workload};
 use indexmap::IndexSet;
@@ -213,7 +212,7 @@ impl Central {
             .flatten()
             .chain(&self.aside)
             .map(|job| self.kind_of(*job as usize));
-        let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
+        let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind, true));
         }

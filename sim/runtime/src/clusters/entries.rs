@@ -2,7 +2,6 @@
 
 use huddle_problem::mobility::{Entity, Mobility, MobilityOutcome};
 use huddle_problem::model::Container;
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::{Job, Workload};
@@ -82,7 +81,7 @@ pub fn enter(
         }
         jobs.push(leg);
     }
-    jobs.order_by_key(|job| job.arrives);
+    jobs.sort_by_key(|job| job.arrives);
     (jobs, kept)
 }
 

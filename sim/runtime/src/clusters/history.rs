@@ -8,7 +8,6 @@ use huddle_agent::election::{Beat, Election};
 use huddle_problem::event::{Event, EventKind, Observer};
 use huddle_problem::mobility::Preference;
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::Order;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::counted;
@@ -159,7 +158,7 @@ impl History {
                 .into_keys()
                 .chain(schedule.steps().iter().map(|step| step.at)),
         );
-        times.order();
+        times.sort();
         times.dedup();
         let mut leader_of = self.at_start.clone();
         let mut changes = self.changes.iter().peekable();

@@ -8,7 +8,6 @@ use std::hint::select_unpredictable;
 use std::ops::Range;
 
 use huddle_agent::Inspect;
-use huddle_problem::order::Order;
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
@@ -179,7 +178,7 @@ impl Bare {
                 arrivals.push((*position, *message));
             }
         }
-        arrivals.order_by_key(|(position, _)| *position);
+        arrivals.sort_by_key(|(position, _)| *position);
     }
 
     pub fn awaited(&self, arrivals: &[Arrival]) -> impl Iterator<Item = &Awaited> + Clone {

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem::replace;
 
-use huddle_problem::order::{Order, Ordered};
+use itertools::Itertools;
 use petgraph::algo::{kosaraju_scc, tarjan_scc};
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -33,7 +33,7 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
         for target in graph
             .successors(*state)
             .iter()
-            .ordered()
+            .sorted()
             .filter_map(|target| nodes.get(target))
         {
             digraph.add_edge(nodes[state], *target, ());
@@ -47,9 +47,9 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
         .map(|component| component.into_iter().map(|node| digraph[node]).collect())
         .collect();
     for component in &mut components {
-        component.order_by_key(|state| (graph.distance(*state), *state));
+        component.sort_by_key(|state| (graph.distance(*state), *state));
     }
-    components.order_by_key(|component| graph.distance(component[0]));
+    components.sort_by_key(|component| graph.distance(component[0]));
     components
 }
 
@@ -140,7 +140,7 @@ pub fn shortest_cycle<T>(
         for target in graph
             .successors(state)
             .iter()
-            .ordered()
+            .sorted()
             .filter(|target| unseen.remove(*target))
         {
             before.insert(*target, state);

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use huddle_agent::{AnyStrategy, Inspect, Strategy};
 use huddle_problem::model::{Components, Container, Stitching};
-use huddle_problem::order::Order;
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
 
@@ -89,7 +88,7 @@ impl Endings {
             .by_nodes_gone()
             .filter(|ends| ends.len() > 1)
             .map(|mut ends| {
-                ends.order_by_key(|end| end.cost);
+                ends.sort_by_key(|end| end.cost);
                 (Finding::SeveralOutcomes, ends[..2].to_vec())
             });
         let (finding, ends) = disagreements

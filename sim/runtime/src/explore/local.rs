@@ -10,7 +10,6 @@ use std::rc::Rc;
 use huddle_agent::{Description, Input, Inspect, Timer};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::Order;
 use smallvec::{SmallVec, smallvec};
 
 use super::LinkOrder;
@@ -313,7 +312,7 @@ impl Local {
         let (agent, outbox) = &*reaction;
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);
-        self.timers.order();
+        self.timers.sort();
         self.arrange(agents);
         let sent = outbox.sent.iter().map(|(to, message)| {
             // The node has yet to notice this crash again.
@@ -383,7 +382,7 @@ impl Local {
         match agents.effect(&self.agent, &in_flight) {
             Effect::Pending(effect) => {
                 self.inbox.push(Awaited { in_flight, effect });
-                self.inbox.order_by(Awaited::compare);
+                self.inbox.sort_by(Awaited::compare);
             }
             Effect::Absorbed(agent) => {
                 self.agent = agent;
@@ -407,7 +406,7 @@ impl Local {
                 }
             }
         }
-        self.inbox.order_by(Awaited::compare);
+        self.inbox.sort_by(Awaited::compare);
     }
 
     /// Its incarnation, whether it is down, and whether it has yet to start, in one number.

@@ -12,7 +12,6 @@ use std::rc::Rc;
 
 use huddle_agent::Description;
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::{SmallVec, smallvec};
@@ -241,7 +240,7 @@ impl<'a> Pool<'a> {
     fn absorb(&mut self, mut bare: BareId, inbox: Range<usize>) -> (BareId, Range<usize>) {
         let first = self.inboxes.len();
         self.inboxes.extend_from_within(inbox);
-        self.inboxes[first..].order();
+        self.inboxes[first..].sort();
         let mut position = first;
         while let Some(&message) = self.inboxes.get(position) {
             match self.bare[bare as usize].fate(message) {

@@ -2,7 +2,6 @@
 //! but prove nothing.
 
 use huddle_agent::Inspect;
-use huddle_problem::order::Order;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
@@ -70,7 +69,7 @@ pub fn sample(
             .collect();
         let dated = |step| (since.get(&step).copied().unwrap_or(run.steps.len()), step);
         choices.extend(run.choices(rules.order).into_iter().map(dated));
-        choices.order();
+        choices.sort();
         let Some(newest) = choices.len().checked_sub(1) else {
             return Some(Sampled::Silent);
         };

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribution};
@@ -77,7 +76,7 @@ pub fn faults(
                     .iter()
                     .map(move |other| (node.min(*other), node.max(*other)))
             };
-            nodes.iter().flat_map(ends).ordered().dedup().collect()
+            nodes.iter().flat_map(ends).sorted().dedup().collect()
         }
         ChurnKind::OneLink(from, to) => vec![(from, to)],
         _ => nodes.iter().map(|node| (*node, *node)).collect(),
@@ -135,7 +134,7 @@ fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerI
         .take_while(|(_, away)| *away <= hops)
         .map(|(node, _)| node)
         .collect();
-    near.order();
+    near.sort();
     near
 }
 

@@ -11,7 +11,6 @@ use huddle_agent::contract_net::ContractNet;
 use huddle_problem::model::{
     Components, Composition, Condition, Container, ContainerId, Instance, LinkId, Value,
 };
-use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -59,7 +58,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
                 .map(|lasts| (event.at.saturating_add(lasts), number, true)),
         );
     }
-    moments.order_by_key(|(at, ..)| *at);
+    moments.sort_by_key(|(at, ..)| *at);
     let mut draft = Draft::new(plan);
     for (at, number, is_end) in moments {
         draft.timeline.last = at;

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{Container, ContainerId, Value};
-use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
@@ -72,7 +71,7 @@ pub fn news(
     let mut down: BTreeSet<ContainerId> = container
         .nodes()
         .filter(|node| !schedule.is_present_at_start(*node))
-        .collect_one_by_one();
+        .collect();
     let amounts = |problem: usize, node: ContainerId| -> Vec<f64> {
         let container = &schedule.problems()[problem].container;
         let amount = |name: &&str| {
@@ -166,7 +165,7 @@ pub fn news(
             }
         }
     }
-    all.order_by_key(|news| news.at);
+    all.sort_by_key(|news| news.at);
     all
 }
 

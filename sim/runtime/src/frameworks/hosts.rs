@@ -6,9 +6,9 @@ use std::sync::Arc;
 use fixedbitset::FixedBitSet;
 use huddle_problem::framework::Framework;
 use huddle_problem::model::{ContainerId, Instance};
-use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Room;
+use itertools::Itertools;
 use parking_lot::Mutex;
 use rustc_hash::FxHashMap;
 
@@ -52,7 +52,7 @@ impl WorkingHosts {
             .iter()
             .map(|step| step.at)
             .chain(faults.link_changes().into_keys());
-        let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
+        let mut phases: Vec<Nanos> = times.chain([0]).sorted().collect();
         phases.dedup();
         let resources = &framework.workload.resources;
         let mut changes = FxHashMap::<_, Vec<_>>::default();

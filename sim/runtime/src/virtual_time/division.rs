@@ -4,8 +4,8 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use huddle_problem::grouping::group_by_index;
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::in_groups;
 use huddle_problem::plan::{Nanos, Plan};
 
 use super::cycle::MAX_WATCHED_NODES;
@@ -95,7 +95,7 @@ impl Division {
     pub fn new(container: &Container, windows: Option<Windows>, peers: Option<&dyn Peers>) -> Self {
         let (own, processes) = peers.map_or((0, 1), |peers| (peers.own(), peers.count()));
         let grouped = |owners: Vec<u32>| {
-            in_groups(
+            group_by_index(
                 processes,
                 owners.iter().copied().zip((0..).map(ContainerId)),
             )

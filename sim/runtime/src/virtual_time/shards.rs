@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use huddle_agent::{Decision, Hints};
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
+use itertools::Itertools;
 use parking_lot::{Mutex, MutexGuard};
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
@@ -273,7 +273,7 @@ impl<'a, S: Hints> Shards<'a, S> {
         let pending = shards
             .iter()
             .flat_map(|shard| shard.queue.until(Key::last_at(Nanos::MAX)));
-        let pending: Vec<_> = pending.ordered_by_key(|(key, _)| *key).collect();
+        let pending: Vec<_> = pending.sorted_by_key(|(key, _)| *key).collect();
         let received = shards
             .iter()
             .flat_map(|shard| shard.nodes.received())

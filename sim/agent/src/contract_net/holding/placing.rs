@@ -4,7 +4,6 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::Room;
@@ -86,7 +85,7 @@ impl ContractNet {
                         })
                     })
                     .collect();
-                on_it.order_by_key(|bid| (Reverse(bid.credits), bid.node));
+                on_it.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
                 on_it
             })
             .collect();
@@ -124,7 +123,7 @@ impl ContractNet {
                 });
             workers[known].tasks.push(task as u16);
         }
-        workers.order_by_key(|worker| worker.node);
+        workers.sort_by_key(|worker| worker.node);
         workers
     }
 }

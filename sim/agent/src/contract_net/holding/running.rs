@@ -2,7 +2,6 @@
 //! whether they lasted until the end.
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Held;
 use huddle_problem::workload::placement::Place;
@@ -272,7 +271,7 @@ impl Step<'_> {
                 )
             }));
         }
-        places.order_by_key(|(task, _)| *task);
+        places.sort_by_key(|(task, _)| *task);
         let claim = holding.claim;
         let ends = holding.ends;
         self.node.list += 1;

@@ -9,7 +9,6 @@ use std::hash::{Hash, Hasher};
 
 use huddle_problem::event::Topic;
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use huddle_problem::random::mix;
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHasher};
@@ -93,7 +92,7 @@ impl Inspect for Classic {
             .iter()
             .copied()
             .filter(|bid| bid.node != node && knowledge.is_news(bid));
-        describe_bids(news.ordered_by_key(ClassicBid::key), state);
+        describe_bids(news.sorted_by_key(ClassicBid::key), state);
         let mut claims = message.claims.iter().flatten().copied();
         describe_bids(
             claims.clone().filter(|claim| is_open(knowledge, claim)),
@@ -114,7 +113,7 @@ impl Inspect for Classic {
         state: &mut Description,
     ) {
         describe_bids(
-            message.bids.iter().copied().ordered_by_key(ClassicBid::key),
+            message.bids.iter().copied().sorted_by_key(ClassicBid::key),
             state,
         );
         describe_bids(message.claims.iter().flatten().copied(), state);

@@ -9,7 +9,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Composition, ContainerId, Credits, Instance, RequestId, Value};
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -43,7 +42,7 @@ pub fn base_bids(instance: &Instance, node: ContainerId) -> OwnBids {
     let requests = instance.request.ids();
     requests
         .filter_map(|request| Some((request, instance.base_credits(node, request).ok()?)))
-        .collect_one_by_one()
+        .collect()
 }
 
 /// Computes the bids of a node.
@@ -206,7 +205,7 @@ impl DraftBids<'_> {
             .bids
             .clone()
             .into_iter()
-            .ordered_by_key(|(_, credits)| Reverse(*credits))
+            .sorted_by_key(|(_, credits)| Reverse(*credits))
         {
             let demand = instance.demand(request);
             let claim = self.knowledge.claims[request.index()];

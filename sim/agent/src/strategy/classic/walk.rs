@@ -9,7 +9,6 @@ use std::sync::Arc;
 
 use huddle_problem::event::Topic;
 use huddle_problem::model::{ContainerId, Instance, Stitching};
-use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec};
 use huddle_problem::plan::{Bidding, Nanos, Start};
 use itertools::Itertools;
@@ -88,7 +87,7 @@ impl ClassicSync {
         });
         Self {
             rules: BiddingRules::new(instance, bidding),
-            starts: starts.ordered().collect(),
+            starts: starts.sorted().collect(),
         }
     }
 }

@@ -24,7 +24,6 @@ mod state;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Range, Sub};
 
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use self::clique::Clique;
@@ -193,12 +192,12 @@ impl<'a> Contest<'a> {
             .iter()
             .enumerate()
             .flat_map(|(group, bundle)| bundle.items.iter().map(move |item| (*item, group)));
-        for (slot, (item, group)) in items.ordered().enumerate() {
+        for (slot, (item, group)) in items.sorted().enumerate() {
             let first = candidates.len();
             let nodes = bids_for(item)
                 .iter()
                 .map(|bid| bid.node)
-                .ordered()
+                .sorted()
                 .collect_vec();
             candidates.extend(bids_for(item).iter().map(|bid| {
                 let above = nodes.len() - nodes.partition_point(|node| *node < bid.node);
@@ -249,7 +248,7 @@ impl<'a> Contest<'a> {
         let values = members
             .clone()
             .map(|(candidate, _)| symbol(candidate))
-            .ordered()
+            .sorted()
             .dedup()
             .collect_vec();
         let value_of = |candidate| values.partition_point(|value| *value < symbol(candidate));

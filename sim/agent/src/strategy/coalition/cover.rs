@@ -6,7 +6,6 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::order::Order;
 use itertools::Itertools;
 use smallvec::SmallVec;
 
@@ -20,7 +19,7 @@ const MAX_COVERS: f64 = 100_000.0;
 
 /// Sorts the attribute with the most choices of values to the end.
 pub fn sort_by_choices(ties: &mut [ValueTies], value_counts: &[usize]) {
-    ties.order_by(|left, right| {
+    ties.sort_by(|left, right| {
         choices(left, value_counts).total_cmp(&choices(right, value_counts))
     });
 }
@@ -189,7 +188,7 @@ impl<'a> Rivals<'a> {
             .dedup_with_count()
             .filter(may_be_taken)
             .collect();
-        counts.order_by_key(|count| Reverse(*count));
+        counts.sort_by_key(|count| Reverse(*count));
         counts
     }
 }

@@ -23,7 +23,6 @@ mod tally;
 use std::cmp::Reverse;
 
 use huddle_problem::model::{Composition, Enforce, linked_order};
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use self::tally::{Listing, Tally};
@@ -204,7 +203,7 @@ impl<'a> ItemSearch<'a> {
         // The sort is stable: of equal branches, the one with the better bid comes first.
         branches
             .into_iter()
-            .ordered_by_key(|(bound, _)| Reverse(*bound))
+            .sorted_by_key(|(bound, _)| Reverse(*bound))
     }
 
     /// The item to decide next.

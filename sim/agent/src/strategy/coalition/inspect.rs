@@ -15,7 +15,6 @@
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::ceiling::CeilingRule;
@@ -47,7 +46,7 @@ impl Inspect for Coalition {
         for (neighbour, message) in agent
             .unread
             .iter()
-            .ordered_by_key(|(from, message)| (*from, message.stamp.number))
+            .sorted_by_key(|(from, message)| (*from, message.stamp.number))
         {
             state.word(u64::from(*neighbour));
             self.describe_message((node, agent), *neighbour as usize, message, state);

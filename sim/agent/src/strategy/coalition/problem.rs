@@ -16,7 +16,6 @@ mod rooms;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
-use huddle_problem::order::Order;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -207,7 +206,7 @@ impl Problem {
     pub(super) fn order_bids_of_nodes<T: Ord>(&mut self, key: impl Fn(Credits) -> T) {
         for range in self.node_starts.windows(2) {
             let ids = &mut self.by_node[range[0] as usize..range[1] as usize];
-            ids.order_by_key(|id| key(self.bids[id.0 as usize].credits));
+            ids.sort_by_key(|id| key(self.bids[id.0 as usize].credits));
         }
     }
 

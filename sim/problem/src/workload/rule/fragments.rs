@@ -17,7 +17,6 @@ use smallvec::SmallVec;
 
 use super::{best_unit, units};
 use crate::model::ContainerId;
-use crate::order::Order;
 use crate::workload::{Demand, Room, WHOLE, Workload};
 
 /// The share of the workload whose kinds count.
@@ -77,7 +76,7 @@ impl Fragments {
             let mut ratios: Vec<f64> = with_units
                 .map(|amount| amount[other] as f64 / amount[resource] as f64)
                 .collect();
-            ratios.order_by(f64::total_cmp);
+            ratios.sort_by(f64::total_cmp);
             ratios.get(ratios.len() / 2).copied().unwrap_or(0.0)
         });
         Some(Self {
@@ -186,7 +185,7 @@ impl Class {
 /// one of its tasks.
 pub(super) fn popular_tasks(workload: &Workload, shares: &[f64]) -> Vec<((usize, usize), f64)> {
     let mut kinds: Vec<(usize, f64)> = shares.iter().copied().enumerate().collect();
-    kinds.order_by(|(left, left_share), (right, right_share)| {
+    kinds.sort_by(|(left, left_share), (right, right_share)| {
         right_share.total_cmp(left_share).then(left.cmp(right))
     });
     let mut sum = 0.0;

@@ -19,7 +19,6 @@ use smallvec::SmallVec;
 use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
-use crate::order::Order;
 use crate::workload::{Demand, Free, Room, WHOLE, WhenFull, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
@@ -254,7 +253,7 @@ impl Valuer {
             .map(loss)
             .filter(|loss| loss.jobs > 0)
             .collect();
-        losses.order_by(|one, other| other.worth.total_cmp(&one.worth));
+        losses.sort_by(|one, other| other.worth.total_cmp(&one.worth));
         losses
     }
 

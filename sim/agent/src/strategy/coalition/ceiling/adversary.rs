@@ -5,7 +5,6 @@
 //! still the worst. And it leaves a branch when more good totals than ties are left and no tie can
 //! hit two of them.
 
-use huddle_problem::order::Order;
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
@@ -93,7 +92,7 @@ impl Adversary<'_> {
             self.spare[target.tie] -= 1;
             self.blocked.push(target);
             let mut set = SmallVec::from_slice(&self.blocked);
-            set.order();
+            set.sort();
             if set.len() < 2 || self.seen.insert(set) {
                 self.spend()?;
             }
@@ -136,7 +135,7 @@ impl Adversary<'_> {
                 target: self.problem.target(bid, tie.constraint),
             }));
         }
-        targets.order();
+        targets.sort();
         targets.dedup();
         targets
     }

@@ -14,7 +14,6 @@
 //! With more bids this bound only rises, like the ceiling itself, and all bids that it is made of
 //! reach it.
 
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::cover::{self, Rivals, ValueTies};
@@ -91,14 +90,14 @@ impl Counting {
                 .iter()
                 .map(|totals| totals.iter().take_while(|own| *own >= total).count());
             needed
-                .ordered()
+                .sorted()
                 .rev()
                 .skip(self.blocked_values[0])
                 .sum::<usize>()
                 > self.nodes
         };
         // The worse a total, the more nodes it takes to get below it.
-        let totals = of_values.iter().flatten().ordered().collect_vec();
+        let totals = of_values.iter().flatten().sorted().collect_vec();
         totals[..totals.partition_point(|total| withstands(total))]
             .last()
             .copied()
@@ -132,7 +131,7 @@ impl Counting {
         let left = |nodes: usize| {
             let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
             totals
-                .ordered()
+                .sorted()
                 .nth_back(self.blocked_values[class])
                 .cloned()
         };

@@ -5,7 +5,6 @@
 //! than the sum of each slot's best candidate.
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::problem::Constraint;
@@ -51,7 +50,7 @@ impl<'a> Contest<'a> {
         let ties = attributes.map(|(attribute, _)| Constraint::DifferentValue(*attribute));
         let ties = ties
             .chain([Constraint::DifferentNode])
-            .ordered()
+            .sorted()
             .dedup()
             .collect_vec();
         while !free.is_empty() {

@@ -7,7 +7,6 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::matching::{self, Offers};
@@ -197,7 +196,7 @@ impl Relaxer<'_> {
             .iter()
             .flatten()
             .map(target_of)
-            .ordered()
+            .sorted()
             .dedup()
             .collect_vec();
         let position_of =

@@ -6,7 +6,6 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::problem::Constraint;
@@ -138,7 +137,7 @@ impl<'a> BranchAndBound<'a> {
         }
         for (worth, branch) in branches
             .into_iter()
-            .ordered_by_key(|(worth, _)| Reverse(*worth))
+            .sorted_by_key(|(worth, _)| Reverse(*worth))
         {
             if self.improves(worth) {
                 self.run(branch);
@@ -217,7 +216,7 @@ impl<'a> BranchAndBound<'a> {
             .iter()
             .flatten()
             .filter(|_| problem.rooms.are_limited());
-        let by_node = chosen.copied().ordered_by_key(node_of).collect_vec();
+        let by_node = chosen.copied().sorted_by_key(node_of).collect_vec();
         let overfull = by_node
             .chunk_by(|left, right| node_of(left) == node_of(right))
             .find(|on_node| {

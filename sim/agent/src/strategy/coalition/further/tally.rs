@@ -6,7 +6,6 @@
 use huddle_problem::model::{
     Composition, CompositionCondition, Container, ContainerId, Enforce, Instance,
 };
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -120,7 +119,7 @@ impl<'a> Tally<'a> {
                     spots
                         .iter()
                         .filter_map(|spot| spot.place())
-                        .ordered()
+                        .sorted()
                         .dedup()
                         .map(|place| (place, count)),
                 );

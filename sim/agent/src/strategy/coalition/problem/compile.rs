@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
+use huddle_problem::grouping::group_by_index;
 use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
-use huddle_problem::order::{Ordered, in_groups};
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
@@ -42,7 +42,7 @@ impl Problem {
                 .map(|(_, condition)| condition)
         };
         let attributes = conditions().filter_map(|condition| condition.composition.attribute());
-        let attributes = attributes.ordered().dedup().collect_vec();
+        let attributes = attributes.sorted().dedup().collect_vec();
         let symbols = attributes
             .iter()
             .map(|name| number_values(&instance.container, name))
@@ -147,7 +147,7 @@ impl Problem {
         }
         for items in join(self.items.len(), classes.iter().map(|class| &class.items))
             .into_iter()
-            .ordered()
+            .sorted()
         {
             for item in &items {
                 self.items[*item].bundle = self.bundles.len();
@@ -159,7 +159,7 @@ impl Problem {
         }
         for class in classes
             .into_iter()
-            .ordered_by_key(|class| Reverse(class.items.len()))
+            .sorted_by_key(|class| Reverse(class.items.len()))
         {
             self.bundles[self.items[class.items[0]].bundle]
                 .classes
@@ -187,8 +187,8 @@ impl Problem {
             }
         }
         for item in &mut self.items {
-            item.needs = item.needs.drain(..).ordered().dedup().collect();
-            item.constraints = item.constraints.drain(..).ordered().dedup().collect();
+            item.needs = item.needs.drain(..).sorted().dedup().collect();
+            item.constraints = item.constraints.drain(..).sorted().dedup().collect();
             for (count, constraint) in item
                 .constraints
                 .iter()
@@ -265,7 +265,7 @@ impl Problem {
         }
         ties.retain(|tie| !tie.items.is_empty() || !tie.crowded.is_empty());
         ties.into_iter()
-            .ordered()
+            .sorted()
             .dedup_with_count()
             .map(|(count, tie)| (tie, count))
             .collect()
@@ -394,7 +394,7 @@ impl Problem {
             .iter()
             .zip(0..)
             .map(|(bid, id)| (bid.node.0, BidId(id)));
-        (self.node_starts, self.by_node) = in_groups(instance.container.len(), numbered);
+        (self.node_starts, self.by_node) = group_by_index(instance.container.len(), numbered);
         if keys.len() > usize::from(u8::MAX) {
             self.short_keys = Vec::new();
         }
@@ -423,7 +423,7 @@ fn join_same(instance: &Instance) -> Vec<Item> {
     };
     join(instance.request.len(), same)
         .into_iter()
-        .ordered()
+        .sorted()
         .map(item)
         .collect()
 }

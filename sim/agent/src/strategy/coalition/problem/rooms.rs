@@ -1,7 +1,6 @@
 //! How much each container node has room for.
 
 use huddle_problem::model::{ContainerId, Demand, Instance, RequestId, Room};
-use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -75,7 +74,7 @@ impl Rooms {
             let needs = items
                 .iter()
                 .map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
-            let mut needs = needs.ordered().collect_vec();
+            let mut needs = needs.sorted().collect_vec();
             for nth in 1..needs.len() {
                 needs[nth] = needs[nth].saturating_add(needs[nth - 1]);
             }
