@@ -67,7 +67,7 @@ pub enum Failure {
     Input(String),
     /// A file has mistakes, each with its place.
     #[error(transparent)]
-    Findings(#[from] Diagnostics),
+    Diagnostics(#[from] Diagnostics),
     /// The system refused something.
     #[error("{0}")]
     System(String),
@@ -108,7 +108,7 @@ impl Failure {
     /// The exit of a command that fails like this.
     pub fn exit(&self) -> Exit {
         match self {
-            Self::Input(_) | Self::Findings(_) => Exit::BadInput,
+            Self::Input(_) | Self::Diagnostics(_) => Exit::BadInput,
             Self::System(_) => Exit::Refused,
             Self::Strategy(..) => Exit::Unmet,
         }
@@ -117,7 +117,7 @@ impl Failure {
     /// Writes the failure to standard error.
     pub fn print(&self) {
         console::message(&match self {
-            Self::Findings(findings) => findings.render(console::is_error_coloured()),
+            Self::Diagnostics(diagnostics) => diagnostics.render(console::is_error_coloured()),
             other => format!(
                 "{}: {}\n",
                 styled(WRONG, "error"),
@@ -155,7 +155,7 @@ impl From<io::Error> for Failure {
 impl From<RunError> for Failure {
     fn from(error: RunError) -> Self {
         match error {
-            RunError::Input(findings) => Self::Findings(findings),
+            RunError::Input(diagnostics) => Self::Diagnostics(diagnostics),
             RunError::System(error) => error.into(),
         }
     }

@@ -69,7 +69,7 @@ pub fn call(
 /// Reads a scenario with these values in place of its own, by field.
 ///
 /// # Errors
-/// All findings, or what is wrong with a strategy that it names.
+/// All diagnostics, or what is wrong with a strategy that it names.
 pub fn read(file: &Path, set: Vec<(String, String)>) -> Result<Plan, Failure> {
     let values = set.iter().map(|(_, value)| value.into());
     let arguments: Vec<OsString> = [OsString::new(), file.into()]

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use huddle_sim::Registry;
-use huddle_sim::diagnostic::{Diagnostics, Finding};
+use huddle_sim::diagnostic::{Diagnostic, Diagnostics};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;
 use huddle_sim::runtime::faults::FaultTimeline;
@@ -26,7 +26,7 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     let mut plan = scenario::load(file, overrides, &registry.specs())?;
     tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
     if plan.run.threads > 1 && plan.jobs().is_some() {
-        plan.notices
+        plan.warnings
             .push("more threads have no effect here: one thread simulates jobs".to_owned());
     }
     Ok(plan)
@@ -133,16 +133,16 @@ pub fn refuse_clashes(
     Ok(())
 }
 
-/// A finding as JSON.
-pub fn finding_json(finding: &Finding) -> Json {
+/// A diagnostic as JSON.
+pub fn diagnostic_json(diagnostic: &Diagnostic) -> Json {
     json!({
-        "file": finding.file.display().to_string(),
+        "file": diagnostic.file.display().to_string(),
         "ok": false,
-        "line": finding.place.map(|place| place.line),
-        "column": finding.place.map(|place| place.column),
-        "field": finding.field,
-        "message": finding.message,
-        "hint": finding.hint,
+        "line": diagnostic.place.map(|place| place.line),
+        "column": diagnostic.place.map(|place| place.column),
+        "field": diagnostic.field,
+        "message": diagnostic.message,
+        "hint": diagnostic.hint,
     })
 }
 

@@ -17,7 +17,7 @@ pub struct Verbosity {
     /// Log to standard error; -vv and -vvv log more (RUST_LOG selects parts)
     #[arg(short, long, global = true, action = ArgAction::Count)]
     pub verbose: u8,
-    /// Print only problems: unmet expectations, findings, errors
+    /// Print only problems: unmet expectations and errors
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub quiet: bool,
 }

@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn notices_fit_the_width_of_the_screen() {
+    fn warnings_fit_the_width_of_the_screen() {
         let lines = wrapped(&"a notice of many words ".repeat(20));
         assert!(
             lines.len() > 3 && lines.iter().all(|line| line.chars().count() <= ROW_WIDTH),

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::path::Path;
 
-use huddle_sim::diagnostic::Finding;
+use huddle_sim::diagnostic::Diagnostic;
 use huddle_sim::model::{ContainerBuilder, ContainerId};
 use huddle_sim::random::{Purpose, draw, unit};
 use huddle_sim::scenario::generate::{self, generate};
@@ -51,10 +51,10 @@ pub fn build(topology: Topology, nodes: u32) -> Result<ContainerBuilder, String>
 }
 
 fn from_file(file: &Path) -> Result<ContainerBuilder, String> {
-    let told = |findings: Vec<Finding>| {
-        let first = findings
+    let told = |diagnostics: Vec<Diagnostic>| {
+        let first = diagnostics
             .first()
-            .map_or("", |finding| finding.message.as_str());
+            .map_or("", |diagnostic| diagnostic.message.as_str());
         format!("{KDL_VARIABLE}: {} cannot be read: {first}", file.display())
     };
     import::read(file, None, false)

@@ -4,14 +4,14 @@
 use std::path::Path;
 
 use huddle_sim::Registry;
-use huddle_sim::diagnostic::{Diagnostics, Finding, drives_terminals};
+use huddle_sim::diagnostic::{Diagnostic, Diagnostics, drives_terminals};
 use huddle_sim::model::Instance;
 use huddle_sim::plan::Plan;
 use huddle_sim::scenario::generate::Limits;
 use huddle_sim::scenario::import::{self, Format};
 use huddle_sim::scenario::{self, Overrides};
 
-/// A file name for findings.
+/// A file name for diagnostics.
 pub const FILE: &str = "input";
 
 /// Scenarios may generate small containers only, so that inputs stay fast.
@@ -58,31 +58,31 @@ pub fn graph(text: &str, format: Format) {
     }
 }
 
-/// Checks the findings about a text.
-pub fn refused(found: Vec<Finding>, text: &str) {
+/// Checks the diagnostics about a text.
+pub fn refused(found: Vec<Diagnostic>, text: &str) {
     shown(&Diagnostics::new(found), text);
 }
 
-/// Most findings to render with their source, because that takes longer than reading.
+/// Most diagnostics to render with their source, because that takes longer than reading.
 const MAX_DRAWN: usize = 3;
 
-/// Checks that every finding lies within the text, and that no output can control a terminal.
+/// Checks that every diagnostic lies within the text, and that no output can control a terminal.
 pub fn shown(diagnostics: &Diagnostics, text: &str) {
-    let found = diagnostics.findings();
+    let found = diagnostics.as_slice();
     assert!(!found.is_empty(), "there is a reason");
     // Parsers disagree on what ends a line, but none counts more lines than this.
     let ends =
         |character: &char| matches!(character, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}');
     let lines = text.chars().filter(ends).count() + 1;
-    for finding in found
+    for diagnostic in found
         .iter()
-        .filter(|finding| finding.file == Path::new(FILE))
+        .filter(|diagnostic| diagnostic.file == Path::new(FILE))
     {
         assert!(
-            finding
+            diagnostic
                 .place
                 .is_none_or(|place| (1..=lines).contains(&place.line)),
-            "{finding:?}"
+            "{diagnostic:?}"
         );
     }
     harmless(&diagnostics.to_string());

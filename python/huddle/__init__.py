@@ -11,7 +11,7 @@ import os
 
 from huddle._huddle import Node
 from huddle.checking import Check, check
-from huddle.errors import Finding, Notice, ScenarioError, StrategyError
+from huddle.errors import Diagnostic, ScenarioError, ScenarioWarning, StrategyError
 from huddle.run import Run
 from huddle.scenario import Scenario, diff, nshare, same, share, where
 from huddle.study import Study, compare, sweep
@@ -21,9 +21,9 @@ os.environ.setdefault("RUST_MIN_STACK", str(16 << 20))
 
 __all__ = [
     "Check",
-    "Finding",
+    "Diagnostic",
     "Node",
-    "Notice",
+    "ScenarioWarning",
     "Run",
     "Scenario",
     "ScenarioError",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 
-class Finding(NamedTuple):
+class Diagnostic(NamedTuple):
     """One mistake in a scenario."""
 
     file: str
@@ -20,20 +20,20 @@ class Finding(NamedTuple):
     hint: str | None
 
 
-class Notice(UserWarning):
+class ScenarioWarning(UserWarning):
     """Something that may be a mistake in a scenario, such as that jobs of a table were left out."""
 
 
 class ScenarioError(ValueError):
     """A scenario has mistakes: all of them at once."""
 
-    def __init__(self, text: str, findings: list[tuple[str, int | None, int | None, str, str, str | None]]):
+    def __init__(self, text: str, diagnostics: list[tuple[str, int | None, int | None, str, str, str | None]]):
         super().__init__(text)
-        self.findings = [Finding(*finding) for finding in findings]
+        self.diagnostics = [Diagnostic(*diagnostic) for diagnostic in diagnostics]
 
     def __reduce__(self) -> tuple[type, tuple[object, ...]]:
         """Lets it come back from another process."""
-        return type(self), (str(self), self.findings)
+        return type(self), (str(self), self.diagnostics)
 
 
 class StrategyError(RuntimeError):

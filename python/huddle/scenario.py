@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from huddle import _huddle
 from huddle.command import File, Folder, Strategies, Strategy, call, line, options, plain, settings, yaml
-from huddle.errors import Notice
+from huddle.errors import ScenarioWarning
 from huddle.run import Run
 
 if TYPE_CHECKING:
@@ -142,13 +142,13 @@ class Scenario:
         return Path(f"{file}.py").resolve() if found else None
 
     def _read(self, known: Iterable[str] = ()) -> None:
-        """Reads the scenario, and warns of the notices that are not `known`."""
+        """Reads the scenario, and issues the warnings that are not `known`."""
         read = _huddle.read(self._path(), self._set)
-        self.name, self._strategy, self._text, graphs, files, self._notices = read
+        self.name, self._strategy, self._text, graphs, files, self._warnings = read
         self._own_file = self._strategy_file()
-        for notice in self._notices:
-            if notice not in known:
-                warnings.warn(notice, Notice, stacklevel=3)
+        for warning in self._warnings:
+            if warning not in known:
+                warnings.warn(warning, ScenarioWarning, stacklevel=3)
         self._named_files = {file: File(Folder(file.parent), file) for file in map(Path.absolute, files)}
         self._graphs = json.loads(graphs)
 
@@ -180,7 +180,7 @@ class Scenario:
         new = {field: yaml(self._named(value, field)) for field, value in values.items()}
         replaced = {field for field, text in new.items() if not text.lstrip().startswith("+")}
         other._set = [*self._settings(without=replaced), *new.items()]
-        other._read(self._notices)
+        other._read(self._warnings)
         for path in self._named_files.keys() & other._named_files.keys():
             self._named_files[path].check()
         return other

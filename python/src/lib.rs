@@ -135,7 +135,7 @@ fn call(
 }
 
 /// The name of a scenario, its strategy, its text, its graphs as JSON, the files that it names, and
-/// its notices.
+/// its warnings.
 type Read = (String, String, String, String, Vec<PathBuf>, Vec<String>);
 
 /// Reads a scenario file with other values of some fields.
@@ -151,7 +151,7 @@ fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResul
             plan.source.to_string(),
             graphs,
             plan.files.to_vec(),
-            plan.notices,
+            plan.warnings,
         ))
     })
 }
@@ -160,26 +160,26 @@ fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResul
 fn exception(py: Python<'_>, failure: &Failure, raised: &Raised) -> PyErr {
     let text = failure.to_string();
     let made = match failure {
-        Failure::Findings(findings) => {
-            let each = findings.findings().iter().map(|finding| {
-                let (line, column) = finding
+        Failure::Diagnostics(diagnostics) => {
+            let each = diagnostics.as_slice().iter().map(|diagnostic| {
+                let (line, column) = diagnostic
                     .place
                     .map(|place| (place.line, place.column))
                     .unzip();
-                let file = finding.file.display().to_string();
+                let file = diagnostic.file.display().to_string();
                 (
                     file,
                     line,
                     column,
-                    &finding.field,
-                    &finding.message,
-                    &finding.hint,
+                    &diagnostic.field,
+                    &diagnostic.message,
+                    &diagnostic.hint,
                 )
             });
             error_of(
                 py,
                 "ScenarioError",
-                (findings.render(false), each.collect::<Vec<_>>()),
+                (diagnostics.render(false), each.collect::<Vec<_>>()),
             )
         }
         Failure::Strategy(found, _) => {

@@ -390,7 +390,7 @@ impl Inspect for PythonStrategy {
         }
     }
 
-    fn notices(&self) -> Vec<String> {
+    fn warnings(&self) -> Vec<String> {
         let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of \
                       your own; give it arguments with other names.";
         Vec::from_iter(self.has_unused_settings.then(|| unused.to_owned()))

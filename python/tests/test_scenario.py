@@ -69,7 +69,7 @@ def test_all_mistakes_are_in_one_exception():
             conditions=[huddle.diff("web", "nobody")],
             network={"los": 0.1},
         )
-    fields = [finding.field for finding in caught.value.findings]
+    fields = [error.field for error in caught.value.diagnostics]
     assert len(fields) == 3
     assert any(field.startswith("network") for field in fields)
     assert "nobody" in str(caught.value)
@@ -336,9 +336,9 @@ def test_empty_cells_among_scores_are_left_out():
 
 def test_notices_about_a_scenario_are_warnings_once():
     scenario = huddle.Scenario(line_of({"cpu": 1}, {"cpu": 2}), {"a": {"type": "t"}})
-    with pytest.warns(huddle.Notice, match="no node lists `cpus`"):
+    with pytest.warns(huddle.ScenarioWarning, match="no node lists `cpus`"):
         typo = scenario.replace({"container.nodes.1.cpus": 3})
-    with pytest.warns(huddle.Notice, match="has none named `4`") as found:
+    with pytest.warns(huddle.ScenarioWarning, match="has none named `4`") as found:
         typo.replace({"container.nodes.4.cpu": 1})
     assert len(found) == 1
 

@@ -40,8 +40,8 @@ impl Refusal {
 }
 
 impl From<Diagnostics> for Refusal {
-    fn from(findings: Diagnostics) -> Self {
-        Self::invalid(findings.render(false))
+    fn from(diagnostics: Diagnostics) -> Self {
+        Self::invalid(diagnostics.render(false))
     }
 }
 

@@ -275,7 +275,7 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
                 .is_ok_and(|metadata| metadata.is_file())
         {
             let text = source::read_text_up_to(&file, MAX_REPORT_BYTES);
-            return Ok(text.map_err(|finding| Diagnostics::new(vec![finding]))?);
+            return Ok(text.map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?);
         }
         let mut recording = Recording::read(&folder).map_err(Refusal::invalid)?;
         if let Some(job) = query.auction {
@@ -363,7 +363,7 @@ async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
             .map(|name| shared.run_list.find(name, |listed| listed.run.is_some()));
         comparison::html_of_folders(&folders.collect::<Result<Vec<_>, _>>()?, names).map_err(
             |error| match error {
-                CompareError::Scenario(findings) => findings.into(),
+                CompareError::Scenario(diagnostics) => diagnostics.into(),
                 other => Refusal::invalid(other),
             },
         )

@@ -307,7 +307,7 @@ pub fn run_unrecorded(
 }
 
 /// The level at which a plan is recorded if the user does not choose one. If the container is too
-/// large for events, adds a notice to the plan.
+/// large for events, adds a warning to the plan.
 pub fn default_level(plan: &mut Plan) -> RecordLevel {
     let nodes = plan.instance.container.len();
     if plan.workload().is_some() && nodes > MAX_NODES_WITH_JOB_EVENTS {
@@ -316,9 +316,9 @@ pub fn default_level(plan: &mut Plan) -> RecordLevel {
     if nodes <= MAX_NODES_WITH_EVENTS {
         return RecordLevel::Events;
     }
-    let notice = "events are not recorded, as the container has more than 20,000 nodes; `--record \
+    let warning = "events are not recorded, as the container has more than 20,000 nodes; `--record \
                   events` records them";
-    plan.notices.push(notice.to_owned());
+    plan.warnings.push(warning.to_owned());
     RecordLevel::Metrics
 }
 

@@ -139,12 +139,12 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let cluster = Cluster::new(plan, directory, &pipeline.control)?;
-    // The screen shows only the first notices, so those about the question come first.
-    let notices = Vec::from_iter(
+    // The screen shows only the first warnings, so those about the question come first.
+    let warnings = Vec::from_iter(
         question
             .left_out(&cluster)
             .into_iter()
-            .chain(cluster.notices().to_vec()),
+            .chain(cluster.warnings().to_vec()),
     );
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
         Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
@@ -164,9 +164,9 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     }
     let changes = earlier.map(|earlier| answer.changes(&earlier));
     console.result(&match format {
-        Format::Json => screen::json_line(&answer, changes.as_deref(), &notices),
+        Format::Json => screen::json_line(&answer, changes.as_deref(), &warnings),
         Format::Text if console.verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
-        Format::Text => screen::whole(&answer, changes.as_deref(), &notices),
+        Format::Text => screen::whole(&answer, changes.as_deref(), &warnings),
     })?;
     let is_interrupted = pipeline.control.is_cancelled();
     if let Some(file) = page.filter(|_| !is_interrupted) {
@@ -182,7 +182,7 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
                 &answer,
                 &maps,
                 &changes.unwrap_or_default(),
-                &screen::sure(&answer, &notices),
+                &screen::sure(&answer, &warnings),
             ),
         )?;
     }

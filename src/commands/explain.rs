@@ -66,7 +66,7 @@ pub struct Arguments {
     format: Format,
 }
 
-/// If explanations will take longer than this, a notice says how to get them sooner.
+/// If explanations will take longer than this, a warning says how to get them sooner.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Reads the run and explains it.
@@ -158,7 +158,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
             let time = milliseconds(left.as_secs() as f64 * 1e3);
             let advice = "name those that you need, or give --alternatives 0";
             console::message(&format!(
-                "notice: the other request nodes may take {time}; {advice}\n"
+                "warning: the other request nodes may take {time}; {advice}\n"
             ));
         }
     }

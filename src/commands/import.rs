@@ -74,7 +74,7 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
     } else {
         "graph-stitcher"
     })?;
-    let Adopted { text, notices } = match <[PathBuf; 3]>::try_from(files) {
+    let Adopted { text, warnings } = match <[PathBuf; 3]>::try_from(files) {
         _ if is_cluster => kubernetes::adopt(&sources, &name, &strategies)?,
         Ok([container, request, mapping]) => graph_stitcher::adopt(
             &Files {
@@ -96,11 +96,11 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
             }
         ),
     };
-    for notice in notices.iter().filter(|_| !console.verbosity.quiet) {
+    for warning in warnings.iter().filter(|_| !console.verbosity.quiet) {
         console::message(&format!(
             "{} {}\n",
-            styled(STRONG, "notice"),
-            printable(notice)
+            styled(STRONG, "warning"),
+            printable(warning)
         ));
     }
     output.write(&text, console)
@@ -120,7 +120,7 @@ pub(super) fn sources(files: &[PathBuf]) -> Result<Vec<Source>, Failure> {
             Some(Err(error)) => bail!("standard input: {error}"),
             None => Source::read(file),
         };
-        Ok(source.map_err(|finding| Diagnostics::new(vec![finding]))?)
+        Ok(source.map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?)
     };
     files.iter().map(read).collect()
 }

@@ -197,7 +197,7 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let seen = count(seen as u64);
         let all = counted(jobs.len() as u64, "job");
         text += &format!(
-            "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have \
+            "  warning     episodes stop at `run.until.time`, when only {seen} of {all} have \
              arrived\n"
         );
     }

@@ -133,7 +133,7 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
                         .map(|(kind, events)| format!("{} of {kind:?}", count(*events)))
                         .join(", ");
                     message(&format!(
-                        "notice: only events {event:?} are printed; --event chooses others: \
+                        "warning: only events {event:?} are printed; --event chooses others: \
                          {others}\n"
                     ));
                 }

@@ -64,7 +64,7 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     } else {
         let (folder, names) = common_folder(&runs, output.file.is_some())?;
         let html = comparison::html_of_folders(&runs, names).map_err(|error| match error {
-            CompareError::Scenario(findings) => findings.into(),
+            CompareError::Scenario(diagnostics) => diagnostics.into(),
             other => Failure::input(other),
         })?;
         output.write(&html, folder.join(comparison::FILE_NAME))?

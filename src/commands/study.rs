@@ -427,12 +427,12 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
             .map(|line| styled(FAINT, line)),
     );
     rows.add(
-        "notices",
+        "warnings",
         summary
             .about
-            .notices
+            .warnings
             .iter()
-            .flat_map(|notice| wrapped(&printable(notice))),
+            .flat_map(|warning| wrapped(&printable(warning))),
     );
     rows.add("output", [folder.to_owned()]);
     rows.text

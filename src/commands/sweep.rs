@@ -237,7 +237,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         let runs = counted(todo.done(), "run");
         let path = console::printable_path(&path);
         console::message(&format!(
-            "notice: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
+            "warning: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
         ));
     }
     let done = run(

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
-use crate::load::{finding_json, load, refusal};
+use crate::load::{diagnostic_json, load, refusal};
 use crate::options::{Format, Printing, RunChanges};
 use crate::own::registry;
 use crate::wording::{counted, only_if};
@@ -29,7 +29,7 @@ pub struct Arguments {
     /// Scenario files
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// How to print findings
+    /// How to print errors and warnings
     #[arg(long, value_enum, default_value_t)]
     format: Format,
     #[command(flatten)]
@@ -50,9 +50,9 @@ pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
             (Ok(_), Printing::Problems) => String::new(),
             (Ok(plan), _) => describe(file, &plan, printing),
             (Err(all), Printing::Json) => all
-                .findings()
+                .as_slice()
                 .iter()
-                .map(|one| json_line(&finding_json(one)))
+                .map(|one| json_line(&diagnostic_json(one)))
                 .collect(),
             (Err(all), _) => all.render(console.is_output_coloured()),
         })?;
@@ -81,9 +81,9 @@ fn work(plan: &Plan) -> String {
     jobs.into_iter().chain(entities).join(", ")
 }
 
-/// A valid scenario in one line, and its notices.
+/// A valid scenario in one line, and its warnings.
 fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
-    let Plan { name, notices, .. } = plan;
+    let Plan { name, warnings, .. } = plan;
     let container = &plan.instance.container;
     let file = file.display().to_string();
     let strategy = &plan.bidding.strategy;
@@ -97,7 +97,7 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
         return json_line(&json!({
             "file": file, "ok": true, "scenario": name, "strategy": strategy, "runtime": runtime,
             "nodes": nodes, "edges": edges, "shortcuts": shortcuts, "components": components,
-            "request_nodes": requests, "notices": notices,
+            "request_nodes": requests, "notices": warnings,
         }));
     }
     let mut size = format!(
@@ -117,12 +117,12 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
         "{file}: {name}: {size}; {}; {strategy}, {runtime}",
         work(plan)
     ));
-    let notices = notices
+    let warnings = warnings
         .iter()
-        .map(|notice| format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
+        .map(|warning| format!("   {} {}\n", styled(STRONG, "warning"), printable(warning)));
     format!(
         "{} {line}\n{}",
         styled(GOOD, "ok"),
-        notices.collect::<String>()
+        warnings.collect::<String>()
     )
 }

@@ -270,11 +270,11 @@ frameworks:
 }
 
 #[test]
-fn what_is_blessed_comes_with_the_notices_that_may_explain_it() {
+fn what_is_blessed_comes_with_the_warnings_that_may_explain_it() {
     let place = Place::with(&[("two.yaml", &TWO_GROUPS.replace("rank: 5", "rank: '5'"))]);
     let ended = place.run("test --bless two.yaml");
     assert!(
-        ended.output.contains("notices") && ended.output.contains("`rank`"),
+        ended.output.contains("warnings") && ended.output.contains("`rank`"),
         "{ended:?}"
     );
 }

@@ -461,7 +461,7 @@ fn a_node_that_crashes_in_a_schedule_is_no_part_of_the_optimum_and_no_rival() {
 }
 
 #[test]
-fn a_check_of_jobs_names_their_seed_and_the_notices_and_refuses_what_cannot_run() {
+fn a_check_of_jobs_names_their_seed_and_the_warnings_and_refuses_what_cannot_run() {
     let jobs = "version: 1\nname: jobs\ncontainer: {nodes: {A: {cpu: 1}}}\nresources: {cpu: {}}
 bidding: {strategy: contract_net}
 credits: rnak

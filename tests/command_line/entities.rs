@@ -81,16 +81,16 @@ fn jobs_without_an_entity_are_counted_up_to_the_time_limit() {
         .replace("entities: {", late)
         .replace("[100s, 500", "[90s, 500")
         .replace("jobs: 1", "jobs: 9");
-    let notices = summary(&text, "--set run.until.time=450s")["notices"].to_string();
-    assert!(notices.contains("4 jobs never arrived"), "{notices}");
+    let warnings = summary(&text, "--set run.until.time=450s")["notices"].to_string();
+    assert!(warnings.contains("4 jobs never arrived"), "{warnings}");
 }
 
 #[test]
 fn a_job_that_follows_and_has_to_start_again_is_reported() {
     let text = MASTS.replace("range: 300 m", "jobs: follow")
         + "events: [{at: 20s, crash: west, lasts: 1s}, {at: 30s, crash: east, lasts: 1s}]";
-    let notices = summary(&text, "--strategy central")["notices"].to_string();
-    assert!(notices.contains("had to start again"), "{notices}");
+    let warnings = summary(&text, "--strategy central")["notices"].to_string();
+    assert!(warnings.contains("had to start again"), "{warnings}");
 }
 
 #[test]
@@ -217,10 +217,10 @@ fn a_column_of_a_trace_that_seems_to_name_entities_is_pointed_out() {
         cabs,
         "time,hired,x,y\n0,0,0,0\n1,0,5,0\n2,1,10,0\n3,1,15,0\n",
     );
-    let notices = summary["notices"].to_string();
+    let warnings = summary["notices"].to_string();
     assert!(
-        notices.contains("{entity: cab}") && !notices.contains("hired"),
-        "{notices}"
+        warnings.contains("{entity: cab}") && !warnings.contains("hired"),
+        "{warnings}"
     );
 }
 
@@ -343,8 +343,8 @@ fn ways_of_centuries_in_all_are_summed_up_and_rows_without_a_date_are_named() {
 }
 
 #[test]
-fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
-    let notices = |north: f64| {
+fn a_map_that_is_too_large_to_be_flat_gets_a_warning() {
+    let warnings = |north: f64| {
         let text = format!(
             "{{version: 1, name: it, container: {{nodes: {{a: {{latitude: 52, longitude: 13}}, b: \
              {{latitude: {north}, longitude: 13}}}}}},
@@ -352,7 +352,7 @@ fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
         );
         summary(&text, "")["notices"].to_string()
     };
-    assert!(notices(60.0).contains("flat") && !notices(52.5).contains("flat"));
+    assert!(warnings(60.0).contains("flat") && !warnings(52.5).contains("flat"));
 }
 
 #[test]

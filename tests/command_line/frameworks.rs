@@ -103,10 +103,10 @@ fn a_framework_waits_for_a_job_that_runs_again_and_for_a_host_that_starts() {
         ("events: [{at: 2d, crash: w, lasts: 1s}]", ""),
         ("", "--set frameworks.a.startup=25h"),
     ] {
-        let notices = summary(&format!("{QUEUES}{events}"), options)["notices"].to_string();
+        let warnings = summary(&format!("{QUEUES}{events}"), options)["notices"].to_string();
         assert!(
-            !notices.contains("given up"),
-            "{events}{options}: {notices}"
+            !warnings.contains("given up"),
+            "{events}{options}: {warnings}"
         );
     }
 }
@@ -226,8 +226,8 @@ fn a_verdict_that_such_a_run_never_has_is_refused() {
 #[test]
 fn a_framework_says_why_it_refuses_a_large_job() {
     let large = STUCK.replace("demand: {cpu: 1}", "demand: {cpu: 3}");
-    let notices = |text: &str| summary(text, "")["notices"].to_string();
-    let limited = notices(&large.replace(
+    let warnings = |text: &str| summary(text, "")["notices"].to_string();
+    let limited = warnings(&large.replace(
         "{pid: {interval: 10s, windup: always}}",
         "{backlog: {maximum: 2}}",
     ));
@@ -235,7 +235,7 @@ fn a_framework_says_why_it_refuses_a_large_job() {
         limited.contains("need 3 hosts or more: its controller holds at most 2"),
         "{limited}"
     );
-    let small = notices(&large.replace("cpu: 3", "cpu: 5"));
+    let small = warnings(&large.replace("cpu: 3", "cpu: 5"));
     assert!(
         small.contains("need 5 hosts or more: the nodes in its reach"),
         "{small}"

@@ -54,7 +54,7 @@ fn the_imported_scenario_runs_to_the_best_stitching() {
 }
 
 #[test]
-fn quiet_prints_no_notices_and_existing_files_are_kept() {
+fn quiet_prints_no_warnings_and_existing_files_are_kept() {
     let place = files();
     let quiet = place.run(&format!("{ALL} --quiet"));
     assert_eq!(

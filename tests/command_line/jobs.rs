@@ -292,7 +292,7 @@ fn a_wish_of_the_highest_weight_rules_no_node_out() {
 }
 
 #[test]
-fn a_wish_that_rounds_to_nothing_gets_a_notice() {
+fn a_wish_that_rounds_to_nothing_gets_a_warning() {
     let text = one_kind(
         "{demand: {cpu: 1}, where: [{exists: {attribute: ssd, enforce: soft, weight: 0.4}}]}",
     );

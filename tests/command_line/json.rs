@@ -136,7 +136,7 @@ fn options_override_the_scenario() {
 }
 
 #[test]
-fn validate_gives_one_object_per_good_file_and_per_finding() {
+fn validate_gives_one_object_per_good_file_and_per_diagnostic() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("bad.yaml", BAD)]);
     let lines = place
         .run("validate --format json bad.yaml two.yaml")

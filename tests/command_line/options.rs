@@ -89,7 +89,7 @@ const TRACE: &str =
     "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
 
 /// What `--processes` says where it cannot help.
-const UNDIVIDED: &str = "notice: s.yaml: `central` sends no messages, so every process simulates \
+const UNDIVIDED: &str = "warning: s.yaml: `central` sends no messages, so every process simulates \
                          the whole run, and it has no checkpoints\n";
 
 /// The files of a folder, by their paths in it.

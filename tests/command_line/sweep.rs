@@ -338,7 +338,7 @@ fn a_step_that_comes_from_acknowledgements_is_not_said_to_come_from_losses() {
 }
 
 #[test]
-fn notices_of_runs_are_not_lost_when_a_sweep_is_merged_or_repeated() {
+fn warnings_of_runs_are_not_lost_when_a_sweep_is_merged_or_repeated() {
     let place = Place::with(&[("apart.yaml", APART)]);
     let sweep = "sweep apart.yaml --no-charts --name z --vary bidding.strategy=coalition,cbba";
     for part in ["", "", "--shard 1/2", "--shard 2/2"] {

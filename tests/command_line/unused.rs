@@ -1,4 +1,4 @@
-//! Fields that have no effect get a notice.
+//! Fields that have no effect get a warning.
 
 use crate::place::{Place, summary};
 
@@ -12,11 +12,11 @@ workload: {jobs: {web: {demand: {cores: 1}}, db: {demand: {cores: 1}}}, order: l
 
 #[test]
 fn a_field_without_effect_is_named() {
-    let notices = |options: &str| summary(JOBS, options)["notices"].to_string();
-    assert_eq!(notices(""), "[]");
+    let warnings = |options: &str| summary(JOBS, options)["notices"].to_string();
+    assert_eq!(warnings(""), "[]");
     let fast = "--set workload.jobs.web.where=[{\"gte\":{\"attribute\":\"speed\",\"value\":5,\"\
                 enforce\":\"soft\"}}]";
-    assert_eq!(notices(&format!("{fast} --set credits=base")), "[]");
+    assert_eq!(warnings(&format!("{fast} --set credits=base")), "[]");
     let event = |what: &str| format!("--set events=[{{\"at\":\"1s\",{what}}}]");
     for (options, expected) in [
         (fast, "only counts in a formula with `base`"),
@@ -46,9 +46,9 @@ fn a_field_without_effect_is_named() {
         ),
     ] {
         assert!(
-            notices(options).contains(expected),
+            warnings(options).contains(expected),
             "{options}: {}",
-            notices(options)
+            warnings(options)
         );
     }
 }
@@ -96,7 +96,7 @@ fn nested_fields_of_a_study_get_one_error_with_their_path() {
 
 #[test]
 fn an_event_that_ends_no_outage_is_named() {
-    let notices = |events: &str| {
+    let warnings = |events: &str| {
         let text = JOBS.replace("zone: b}}", "zone: b}}, edges: [[A, B]]")
             + &format!("events: [{events}]");
         summary(&text, "")["notices"].to_string()
@@ -107,7 +107,7 @@ fn an_event_that_ends_no_outage_is_named() {
         ("partition: A", "link_down: [A, B]", "heal: true"),
     ] {
         let is_idle = |first: &str| {
-            notices(&format!("{{at: 2s, {end}}}, {{{first}}}")).contains("has no effect")
+            warnings(&format!("{{at: 2s, {end}}}, {{{first}}}")).contains("has no effect")
         };
         assert!(
             is_idle(&format!("at: 1s, {other}")) && is_idle(&format!("at: 3s, {outage}")),
@@ -116,14 +116,14 @@ fn an_event_that_ends_no_outage_is_named() {
         assert!(!is_idle(&format!("at: 1s, {outage}")), "{end}");
     }
     assert!(
-        !notices("{at: 2s, restart: A}, {rate: 1, until: 1s, crash: any}")
+        !warnings("{at: 2s, restart: A}, {rate: 1, until: 1s, crash: any}")
             .contains("has no effect")
     );
 }
 
 #[test]
 fn a_setting_that_the_strategy_does_not_read_is_named() {
-    let notices = |text, options: &str| summary(text, options)["notices"].to_string();
+    let warnings = |text, options: &str| summary(text, options)["notices"].to_string();
     let net = "--set bidding.strategy.contract_net";
     for (text, options, expected) in [
         (
@@ -158,12 +158,12 @@ fn a_setting_that_the_strategy_does_not_read_is_named() {
         ),
     ] {
         assert!(
-            notices(text, options).contains(expected),
+            warnings(text, options).contains(expected),
             "{options}: {}",
-            notices(text, options)
+            warnings(text, options)
         );
     }
-    assert_eq!(notices(REQUEST, "--set bidding.gossip_interval=1s"), "[]");
+    assert_eq!(warnings(REQUEST, "--set bidding.gossip_interval=1s"), "[]");
 }
 
 const REQUEST: &str = "{version: 1, name: it, container: {nodes: {A: {type: a, zone: east, cpu: \

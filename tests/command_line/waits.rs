@@ -91,18 +91,18 @@ fn jobs_that_follow_each_other_in_unix_time_do_not_overlap() {
 }
 
 #[test]
-fn a_lease_that_slow_links_make_longer_gets_a_notice() {
+fn a_lease_that_slow_links_make_longer_gets_a_warning() {
     let text = cluster(BRIEF)
         + "bidding: {strategy: contract_net}\nevents: [{at: 1s, crash: B, lasts: 1s}]";
-    let notices = |latency| {
+    let warnings = |latency| {
         summary(&text, &format!("--set network.latency={latency}"))["notices"].to_string()
     };
     assert!(
-        notices("100ms").contains("A lease lasts 51.46 s instead of 10 s"),
+        warnings("100ms").contains("A lease lasts 51.46 s instead of 10 s"),
         "{}",
-        notices("100ms")
+        warnings("100ms")
     );
-    assert!(!notices("10ms").contains("lease"));
+    assert!(!warnings("10ms").contains("lease"));
 }
 
 #[test]

@@ -290,8 +290,8 @@ impl<S: Inspect> Inspect for Erased<S> {
         self.0.report_stop(node, now);
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.0.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.0.warnings()
     }
 
     fn can_fail(&self) -> bool {
@@ -428,8 +428,8 @@ impl Inspect for AnyStrategy {
         self.0.report_stop(node, now);
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.0.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.0.warnings()
     }
 
     fn can_fail(&self) -> bool {

@@ -55,7 +55,7 @@ impl DutchClock {
     }
 
     /// One sentence for the recording.
-    pub fn notice(&self) -> String {
+    pub fn warning(&self) -> String {
         let milliseconds = self.duration as f64 / 1e6;
         format!(
             "The Dutch clock falls from {} to {} credits in {milliseconds} ms.",

@@ -171,8 +171,8 @@ impl<S: Inspect> Inspect for Resilient<S> {
         }
     }
 
-    fn notices(&self) -> Vec<String> {
-        let mut notices = self.strategies[self.strategies.len() - 1].notices();
+    fn warnings(&self) -> Vec<String> {
+        let mut warnings = self.strategies[self.strategies.len() - 1].warnings();
         let Timing {
             retry,
             probe_interval,
@@ -182,16 +182,16 @@ impl<S: Inspect> Inspect for Resilient<S> {
         } = self.timing;
         let [retry, every, until, silence] =
             [retry, probe_interval, probe_until, lost_after].map(|time| time.div_ceil(MILLISECOND));
-        notices.push(format!(
+        warnings.push(format!(
             "Messages that are not acknowledged are sent again after {retry} ms or more."
         ));
-        notices.extend((probe_until > 0).then(|| {
+        warnings.extend((probe_until > 0).then(|| {
             format!(
                 "Neighbours probe each other every {every} ms until {until} ms; one silent for \
                  {silence} ms counts as lost."
             )
         }));
-        notices
+        warnings
     }
 
     fn can_fail(&self) -> bool {

@@ -329,7 +329,7 @@ pub trait Inspect: Strategy {
     }
 
     /// What the user should know about how this strategy reads the scenario, one sentence each.
-    fn notices(&self) -> Vec<String> {
+    fn warnings(&self) -> Vec<String> {
         Vec::new()
     }
 

@@ -1,16 +1,16 @@
 //! Mistakes in a user's file: where they are, what is wrong, and what would fit.
 //!
 //! ```
-//! use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition};
+//! use huddle_problem::diagnostic::{Diagnostics, Diagnostic, TextPosition};
 //!
-//! let finding = Finding {
+//! let diagnostic = Diagnostic {
 //!     file: "city.yaml".into(),
 //!     place: Some(TextPosition { line: 3, column: 7 }),
 //!     field: "run.seed".to_owned(),
 //!     message: "expected a whole number, found `x`".to_owned(),
 //!     hint: None,
 //! };
-//! let found = Diagnostics::new(vec![finding]);
+//! let found = Diagnostics::new(vec![diagnostic]);
 //! assert_eq!(found.to_string(), "city.yaml:3:7: run.seed: expected a whole number, found `x`");
 //! ```
 //!
@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
 
-/// The most findings to print; others are only counted.
+/// The most diagnostics to print; others are only counted.
 pub const MAX_PRINTED: usize = 50;
 
 /// The most characters of a quoted text.
@@ -44,7 +44,7 @@ pub struct TextPosition {
 
 /// One mistake.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Finding {
+pub struct Diagnostic {
     /// The file, as the user named it.
     pub file: PathBuf,
     /// The place in the file; `None` if it concerns the whole file.
@@ -57,8 +57,8 @@ pub struct Finding {
     pub hint: Option<String>,
 }
 
-impl Finding {
-    /// A finding about a file, at a place in it or as a whole, without a field.
+impl Diagnostic {
+    /// A diagnostic about a file, at a place in it or as a whole, without a field.
     pub fn new(
         file: &Path,
         place: Option<TextPosition>,
@@ -84,7 +84,7 @@ impl Finding {
 }
 
 /// One line: `file:line:column: field: message (hint)`.
-impl fmt::Display for Finding {
+impl fmt::Display for Diagnostic {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let place = self
             .place
@@ -107,35 +107,35 @@ impl fmt::Display for Finding {
 /// All mistakes that were found at once, ordered by file and place.
 #[derive(Clone, Debug)]
 pub struct Diagnostics {
-    findings: Vec<Finding>,
+    diagnostics: Vec<Diagnostic>,
     lines: BTreeMap<(PathBuf, usize), String>,
 }
 
 impl Diagnostics {
-    /// Orders findings by file and place, and removes duplicates: a YAML alias repeats the mistakes
+    /// Orders diagnostics by file and place, and removes duplicates: a YAML alias repeats the mistakes
     /// of its anchor.
-    pub fn new(mut findings: Vec<Finding>) -> Self {
-        fn key(finding: &Finding) -> impl Ord {
-            (&finding.file, finding.place, &finding.message)
+    pub fn new(mut diagnostics: Vec<Diagnostic>) -> Self {
+        fn key(diagnostic: &Diagnostic) -> impl Ord {
+            (&diagnostic.file, diagnostic.place, &diagnostic.message)
         }
-        findings.sort_by(|one, other| key(one).cmp(&key(other)));
-        findings.dedup_by(|later, earlier| key(later) == key(earlier));
+        diagnostics.sort_by(|one, other| key(one).cmp(&key(other)));
+        diagnostics.dedup_by(|later, earlier| key(later) == key(earlier));
         Self {
-            findings,
+            diagnostics,
             lines: BTreeMap::new(),
         }
     }
 
     /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its
-    /// findings.
+    /// diagnostics.
     pub fn with_source(mut self, file: &Path, text: &str) -> Self {
         let printed = self
-            .findings
+            .diagnostics
             .iter()
             .take(MAX_PRINTED)
-            .filter(|finding| finding.file == file);
+            .filter(|diagnostic| diagnostic.file == file);
         let wanted: BTreeSet<usize> = printed
-            .filter_map(|finding| Some(finding.place?.line))
+            .filter_map(|diagnostic| Some(diagnostic.place?.line))
             .collect();
         let lines = (1..)
             .zip(text.lines())
@@ -153,12 +153,12 @@ impl Diagnostics {
         self
     }
 
-    /// The findings in order.
-    pub fn findings(&self) -> &[Finding] {
-        &self.findings
+    /// The diagnostics in order.
+    pub fn as_slice(&self) -> &[Diagnostic] {
+        &self.diagnostics
     }
 
-    /// Every finding with its line in the file and a mark below the place, coloured for a terminal
+    /// Every diagnostic with its line in the file and a mark below the place, coloured for a terminal
     /// or plain.
     pub fn render(&self, coloured: bool) -> String {
         let renderer = if coloured {
@@ -166,11 +166,11 @@ impl Diagnostics {
         } else {
             Renderer::plain()
         };
-        let printed = self.findings.iter().take(MAX_PRINTED).map(|finding| {
-            let line = finding
+        let printed = self.diagnostics.iter().take(MAX_PRINTED).map(|diagnostic| {
+            let line = diagnostic
                 .place
-                .and_then(|place| self.lines.get(&(finding.file.clone(), place.line)));
-            render::render(&renderer, finding, line.map(String::as_str))
+                .and_then(|place| self.lines.get(&(diagnostic.file.clone(), place.line)));
+            render::render(&renderer, diagnostic, line.map(String::as_str))
         });
         printed
             .chain(self.rest())
@@ -179,10 +179,10 @@ impl Diagnostics {
             .join("\n")
     }
 
-    /// The line below the printed findings if there are more.
+    /// The line below the printed diagnostics if there are more.
     fn rest(&self) -> Option<String> {
         let rest = self
-            .findings
+            .diagnostics
             .len()
             .checked_sub(MAX_PRINTED)
             .filter(|rest| *rest > 0)?;
@@ -190,14 +190,14 @@ impl Diagnostics {
     }
 }
 
-/// One line per finding, at most 50.
+/// One line per diagnostic, at most 50.
 impl fmt::Display for Diagnostics {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let printed = self
-            .findings
+            .diagnostics
             .iter()
             .take(MAX_PRINTED)
-            .map(Finding::to_string);
+            .map(Diagnostic::to_string);
         let lines: Vec<String> = printed.chain(self.rest()).collect();
         formatter.write_str(&lines.join("\n"))
     }
@@ -268,9 +268,9 @@ pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
 mod tests {
     use super::*;
 
-    fn finding(line: usize, message: &str) -> Finding {
+    fn diagnostic(line: usize, message: &str) -> Diagnostic {
         let place = Some(TextPosition { line, column: 3 });
-        Finding {
+        Diagnostic {
             file: "a.yaml".into(),
             place,
             field: String::new(),
@@ -280,14 +280,18 @@ mod tests {
     }
 
     #[test]
-    fn findings_are_ordered_by_place_without_duplicates() {
-        let diagnostics = Diagnostics::new(vec![finding(2, "b"), finding(1, "a"), finding(2, "b")]);
+    fn diagnostics_are_ordered_by_place_without_duplicates() {
+        let diagnostics = Diagnostics::new(vec![
+            diagnostic(2, "b"),
+            diagnostic(1, "a"),
+            diagnostic(2, "b"),
+        ]);
         assert_eq!(diagnostics.to_string(), "a.yaml:1:3: a\na.yaml:2:3: b");
     }
 
     #[test]
-    fn fifty_findings_are_printed_and_the_others_are_counted() {
-        let diagnostics = Diagnostics::new((1..=80).map(|line| finding(line, "x")).collect());
+    fn fifty_diagnostics_are_printed_and_the_others_are_counted() {
+        let diagnostics = Diagnostics::new((1..=80).map(|line| diagnostic(line, "x")).collect());
         assert_eq!(diagnostics.to_string().lines().count(), 51);
         assert!(diagnostics.to_string().ends_with("\nand 30 more"));
         assert!(diagnostics.render(false).ends_with("and 30 more\n"));
@@ -295,7 +299,7 @@ mod tests {
 
     #[test]
     fn control_characters_of_a_scenario_never_reach_the_terminal() {
-        let diagnostics = Diagnostics::new(vec![finding(1, "unknown \u{1b}[31m\u{202e}name")])
+        let diagnostics = Diagnostics::new(vec![diagnostic(1, "unknown \u{1b}[31m\u{202e}name")])
             .with_source(Path::new("a.yaml"), "x: \u{1b}[31m\u{9b}2J");
         for text in [diagnostics.to_string(), diagnostics.render(false)] {
             assert!(
@@ -321,9 +325,9 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_in_a_long_line_shows_only_the_text_around_it() {
+    fn a_diagnostic_in_a_long_line_shows_only_the_text_around_it() {
         let line = "x, ".repeat(100_000);
-        let mut far = finding(1, "here");
+        let mut far = diagnostic(1, "here");
         far.place = Some(TextPosition {
             line: 1,
             column: 150_001,
@@ -339,7 +343,7 @@ mod tests {
 
     #[test]
     fn the_mark_is_below_the_place_even_if_the_line_is_shortened() {
-        let mut far = finding(1, "here");
+        let mut far = diagnostic(1, "here");
         far.place = Some(TextPosition {
             line: 1,
             column: 101,
@@ -359,8 +363,8 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_about_a_whole_file_names_it_in_its_title() {
-        let mut missing = finding(1, "there is no such file");
+    fn a_diagnostic_about_a_whole_file_names_it_in_its_title() {
+        let mut missing = diagnostic(1, "there is no such file");
         missing.place = None;
         let shown = Diagnostics::new(vec![missing]).render(false);
         assert_eq!(shown, "error: a.yaml: there is no such file\n");

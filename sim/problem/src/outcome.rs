@@ -59,8 +59,8 @@ pub struct Outcome {
     /// Mean memory per node at the end in bytes, as counted by the strategy; 0 if it does not
     /// count.
     pub bytes_per_node: f64,
-    /// Notices for the user, one sentence each.
-    pub notices: Vec<String>,
+    /// Warnings for the user, one sentence each.
+    pub warnings: Vec<String>,
 }
 
 /// What became of the [`Work`](crate::plan::Work) of a plan.

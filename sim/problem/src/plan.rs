@@ -73,8 +73,8 @@ pub struct Plan {
     pub run: RunSettings,
     /// The expected outcome.
     pub expect: Expectations,
-    /// Notices for the user, one sentence each.
-    pub notices: Vec<String>,
+    /// Warnings for the user, one sentence each.
+    pub warnings: Vec<String>,
 }
 
 impl Plan {

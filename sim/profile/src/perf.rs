@@ -24,7 +24,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use flate2::bufread::MultiGzDecoder;
-use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition, quoted};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition, quoted};
 use huddle_problem::plan::{Nanos, SECOND};
 use indexmap::IndexMap;
 use regex::Regex;
@@ -161,14 +161,18 @@ pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Tr
             let line = reader.lines;
             let field = String::new();
             let place = column.map(|column| TextPosition { line, column });
-            let finding = Finding {
+            let diagnostic = Diagnostic {
                 file: file.to_owned(),
                 place,
                 field,
                 message,
                 hint: Some(hint),
             };
-            Diagnostics::new(vec![finding]).with_line(file, line, &String::from_utf8_lossy(&text))
+            Diagnostics::new(vec![diagnostic]).with_line(
+                file,
+                line,
+                &String::from_utf8_lossy(&text),
+            )
         },
     )?;
     Ok(reader.trace)
@@ -1265,8 +1269,8 @@ mod tests {
                     prop_assert_eq!(profile.cells().iter().map(|cell| cell.samples).sum::<u64>(), shown);
                     prop_assert!(profile.samples().len() as u64 + idle + others.values().sum::<u64>() > 0);
                 }
-                Err(findings) => {
-                    let is_clean = !findings.to_string().contains('\u{1b}');
+                Err(diagnostics) => {
+                    let is_clean = !diagnostics.to_string().contains('\u{1b}');
                     prop_assert!(is_clean);
                 }
             }

@@ -99,8 +99,8 @@ impl GraphRecord {
         })
     }
 
-    /// The notice to the user if the graph is too large to be recorded.
-    pub fn notice(nodes: usize) -> Option<String> {
+    /// The warning to the user if the graph is too large to be recorded.
+    pub fn warning(nodes: usize) -> Option<String> {
         let file = Self::FILE_NAME;
         let most = Self::MAX_NODES;
         (nodes > most).then(|| {
@@ -231,11 +231,11 @@ mod tests {
     }
 
     #[test]
-    fn a_container_that_is_too_large_is_left_out_with_a_notice() {
-        assert_eq!(GraphRecord::notice(GraphRecord::MAX_NODES), None);
-        let notice = GraphRecord::notice(GraphRecord::MAX_NODES + 1).unwrap();
+    fn a_container_that_is_too_large_is_left_out_with_a_warning() {
+        assert_eq!(GraphRecord::warning(GraphRecord::MAX_NODES), None);
+        let warning = GraphRecord::warning(GraphRecord::MAX_NODES + 1).unwrap();
         assert_eq!(
-            notice,
+            warning,
             "graph.json is left out: the container has 200001 nodes, at most 200000 are recorded"
         );
     }

@@ -65,8 +65,9 @@ pub struct Summary {
     /// What must hold in every run, and was checked. For requests, runs that record events check
     /// it.
     pub properties: Vec<PropertySummary>,
-    /// Notices to the user, one sentence each.
-    pub notices: Vec<String>,
+    /// Warnings to the user, one sentence each.
+    #[serde(rename = "notices")]
+    pub warnings: Vec<String>,
     /// Figures that differ between machines and runs.
     pub measured: Measured,
 }

@@ -179,7 +179,7 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 }
 
 /// What the user should know about a run of jobs.
-pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
+pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
     let cut_short = Some(outcome.searches_cut_short)
         .filter(|jobs| *jobs > 0)
         .map(|jobs| {

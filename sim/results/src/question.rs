@@ -179,7 +179,7 @@ impl<'a> Cluster<'a> {
             |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let jobs = jobs.filter(is_there).collect_vec();
         if !plan.faults.is_empty() {
-            plan.notices.push(
+            plan.warnings.push(
                 "the `events` of the scenario are left out, so all of its nodes count as up"
                     .to_owned(),
             );
@@ -261,8 +261,8 @@ impl<'a> Cluster<'a> {
     }
 
     /// What the user should know about how the cluster was read.
-    pub fn notices(&self) -> &[String] {
-        &self.plan.notices
+    pub fn warnings(&self) -> &[String] {
+        &self.plan.warnings
     }
 
     /// The nodes.

@@ -34,13 +34,13 @@ pub fn summarise_by(
     outcome: &Outcome,
     measured: Measured,
 ) -> Summary {
-    let (placed, properties, notices) = match &outcome.placed {
+    let (placed, properties, warnings) = match &outcome.placed {
         Placed::Request(request) => {
             let section = summarise_request(plan, request, outcome);
             (
                 PlacedSummary::Request(Box::new(section)),
                 Vec::new(),
-                notices_of(request, plan),
+                warnings_of(request, plan),
             )
         }
         Placed::Jobs(found) => {
@@ -58,11 +58,11 @@ pub fn summarise_by(
             } else {
                 Vec::new()
             };
-            let notices = jobs::notices(plan, outcome.verdict, found);
-            (PlacedSummary::Jobs(Box::new(section)), properties, notices)
+            let warnings = jobs::warnings(plan, outcome.verdict, found);
+            (PlacedSummary::Jobs(Box::new(section)), properties, warnings)
         }
     };
-    let unused = unused::notice(plan);
+    let unused = unused::warning(plan);
     let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
@@ -73,7 +73,7 @@ pub fn summarise_by(
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         properties,
-        notices: chain!(&plan.notices, &unused, &outcome.notices, &notices)
+        warnings: chain!(&plan.warnings, &unused, &outcome.warnings, &warnings)
             .unique()
             .cloned()
             .collect(),
@@ -87,7 +87,7 @@ pub fn summarise_by(
     if judge.is_cut_short(plan) {
         summary.partial = true;
         summary
-            .notices
+            .warnings
             .push("The search for the optimum was interrupted.".to_owned());
     }
     summary
@@ -139,7 +139,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
         shortcuts: container.shortcuts().count(),
         components: container.components().len(),
         disturbances: disturbances(plan, seed, until),
-        notices: plan.notices.clone(),
+        warnings: plan.warnings.clone(),
         ..Summary::default()
     }
 }
@@ -359,14 +359,14 @@ fn on_lost_nodes(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSum
 }
 
 /// What the user should know about the result of a request.
-fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
-    // The plan already has the notice for the initial problem.
+fn warnings_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
+    // The plan already has the warning for the initial problem.
     let is_changed = !Arc::ptr_eq(&outcome.problem, &plan.instance);
     let out_of_range = is_changed
-        .then(|| out_of_range::notice(&outcome.problem))
+        .then(|| out_of_range::warning(&outcome.problem))
         .flatten();
-    let out_of_range = out_of_range.filter(|notice| !plan.notices.contains(notice));
-    let out_of_range = out_of_range.map(|notice| format!("at the end of the run, {notice}"));
+    let out_of_range = out_of_range.filter(|warning| !plan.warnings.contains(warning));
+    let out_of_range = out_of_range.map(|warning| format!("at the end of the run, {warning}"));
     let [most_parts, most_conditions] = [RequestSummary::MAX_PARTS, RequestSummary::MAX_CONDITIONS];
     let parts = outcome.components.len();
     let cut = (parts > most_parts)

@@ -1,4 +1,4 @@
-//! Notices about settings that the strategy of a plan does not read.
+//! Warnings about settings that the strategy of a plan does not read.
 //!
 //! These are not errors, since one scenario may serve several strategies. They are about the plan
 //! and not its file, since a comparison changes the strategy after the file was read.
@@ -10,7 +10,7 @@ use huddle_runtime::central;
 use itertools::Itertools;
 
 /// One sentence that names all such settings, if there are any.
-pub(crate) fn notice(plan: &Plan) -> Option<String> {
+pub(crate) fn warning(plan: &Plan) -> Option<String> {
     let Bidding {
         strategy,
         parameters,

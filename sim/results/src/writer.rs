@@ -86,7 +86,9 @@ impl RunWriter {
         if let Some(properties) = self.properties {
             summary.properties = properties.verdicts(outcome);
         }
-        summary.notices.extend(GraphRecord::notice(container.len()));
+        summary
+            .warnings
+            .extend(GraphRecord::warning(container.len()));
         if let Some(scope) = &self.scope {
             let names: Vec<String> = scope
                 .nodes()
@@ -94,8 +96,8 @@ impl RunWriter {
                 .map(|node| container.name(*node).to_owned())
                 .collect();
             summary
-                .notices
-                .push(notice_of_scope(&names, container.len()));
+                .warnings
+                .push(warning_of_scope(&names, container.len()));
             summary.event_nodes = Some(names);
         }
         write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| {
@@ -153,7 +155,7 @@ impl Observer for RunWriter {
 }
 
 /// Says which nodes' events were recorded; names up to five of them.
-fn notice_of_scope(names: &[String], nodes: usize) -> String {
+fn warning_of_scope(names: &[String], nodes: usize) -> String {
     let count = names.len();
     let listed = if (1..=5).contains(&count) {
         format!(": {}", names.join(", "))

@@ -192,10 +192,10 @@ pub fn run(
             && job_tracker.are_over();
         job_tracker.pass_time(if is_idle { last_step } else { end });
         outcome
-            .notices
+            .warnings
             .extend(is_idle.then(|| IDLE_AT_LIMIT.to_owned()));
     }
-    outcome.notices.extend(
+    outcome.warnings.extend(
         schedule
             .as_ref()
             .and_then(|schedule| crate::faults::longer_lease(&plan, schedule)),

@@ -301,7 +301,7 @@ impl Central {
             bytes: 0,
             placed: Placed::Jobs(Box::new(jobs)),
             bytes_per_node: 0.0,
-            notices: Vec::new(),
+            warnings: Vec::new(),
         }
     }
 

@@ -23,7 +23,7 @@ pub enum Ending {
 impl Ending {
     /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the
     /// summary tells of the time limit, since they may all be done by then.
-    pub fn notices(
+    pub fn warnings(
         self,
         traffic: &Traffic,
         backlog: Nanos,
@@ -124,5 +124,5 @@ pub struct Ended {
     /// One period of an oscillation, if it was recorded.
     pub cycle: Option<Cycle>,
     /// What the user should know about the run.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
 }

@@ -238,5 +238,5 @@ pub struct Checked {
     /// Whether the check was cancelled before it found anything.
     pub interrupted: bool,
     /// What the user should know.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
 }

@@ -322,7 +322,7 @@ impl Registry {
             if !is_stopped || plan.workload().is_none_or(|it| it.kinds.is_empty()) {
                 found.ended_at = found.ended_at.max(ways_end);
             } else if found.ended_at < ways_end {
-                found.notices.push(
+                found.warnings.push(
                     "The jobs stopped early, so the figures of entities cover a longer time."
                         .to_owned(),
                 );
@@ -388,7 +388,7 @@ impl Registry {
                         messages are sent again. In runs, nodes repeat their state at each beat, \
                         and only those near a fault elect anew; that is not explored.";
             checked
-                .notices
+                .warnings
                 .extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
             return Ok(checked);
         }

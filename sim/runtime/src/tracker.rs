@@ -473,7 +473,7 @@ impl Tracker {
             traffic,
             footprints,
             cycle,
-            notices,
+            warnings,
         } = ended;
         let steps = FINAL_STEPS.saturating_mul(self.judged.all().len().max(1) as u64);
         self.look_at_all(steps, decide)?;
@@ -557,7 +557,7 @@ impl Tracker {
             bytes: traffic.bytes,
             placed: Placed::Request(Box::new(request)),
             bytes_per_node: footprints.bytes as f64 / footprints.agents.max(1) as f64,
-            notices,
+            warnings,
         })
     }
 

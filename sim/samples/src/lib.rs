@@ -130,7 +130,7 @@ pub fn plan() -> Plan {
             ],
             ..Expectations::default()
         },
-        notices: vec!["the plan has something to say".to_owned()],
+        warnings: vec!["the plan has something to say".to_owned()],
     }
 }
 
@@ -175,7 +175,7 @@ pub fn outcome() -> Outcome {
         bytes: 320,
         placed: Placed::Request(Box::new(request)),
         bytes_per_node: 0.0,
-        notices: vec!["the run has something to say".to_owned()],
+        warnings: vec!["the run has something to say".to_owned()],
     }
 }
 

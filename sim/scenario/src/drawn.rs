@@ -98,7 +98,7 @@ pub fn draw(
         }
     };
     let text = write(name, origin, recipe, &drawn, &problem);
-    let plan = writing::read_back(&text, strategies).map_err(|findings| findings.to_string())?;
+    let plan = writing::read_back(&text, strategies).map_err(|context| context.to_string())?;
     let is_valid = problem
         .plant
         .is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));

@@ -13,7 +13,7 @@
 //! before it. Nothing is evaluated: both become sections of a scenario, which are read as if they
 //! were written in one, but for the places of mistakes.
 //!
-//! What a scenario cannot express becomes a notice and a comment at the top of the text.
+//! What a scenario cannot express becomes a warning and a comment at the top of the text.
 
 mod conditions;
 
@@ -23,11 +23,11 @@ mod tests;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition, escaped, quoted};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition, escaped, quoted};
 use huddle_problem::model::{Condition, Container, Instance, Request, TYPE_ATTRIBUTE};
 use huddle_problem::parameter::StrategySpec;
 
-use super::findings::{Findings, Spot};
+use super::context::{Context, Spot};
 use super::import::scanner::{Mistake, Scanner, locator};
 use super::import::{self, Format, literal};
 use super::schema::{Built, read_problem};
@@ -53,14 +53,14 @@ pub struct Adopted {
     /// The scenario.
     pub text: String,
     /// What could not be carried over, and what means something else here; one sentence each.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 impl Adopted {
-    /// Reads the text back as a scenario, and adds the notices of that.
+    /// Reads the text back as a scenario, and adds the warnings of that.
     pub(crate) fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
-        self.notices
-            .extend(writing::read_back(&self.text, strategies)?.notices);
+        self.warnings
+            .extend(writing::read_back(&self.text, strategies)?.warnings);
         Ok(self)
     }
 }
@@ -75,18 +75,18 @@ pub fn adopt(
     strategies: &[StrategySpec],
 ) -> Result<Adopted, Diagnostics> {
     let mut found = Vec::new();
-    let mut notices = Vec::new();
+    let mut warnings = Vec::new();
     let [container, graph] = [&files.container, &files.request].map(|path| {
         // Files of no known extension are read as JSON, which the tool takes.
         let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
         let imported = import::read(path, format, false)
-            .map_err(|findings| found.extend(findings))
+            .map_err(|diagnostics| found.extend(diagnostics))
             .ok()?;
-        notices.extend(
+        warnings.extend(
             imported
-                .notices
+                .warnings
                 .iter()
-                .map(|notice| format!("{}: {notice}", path.display())),
+                .map(|warning| format!("{}: {warning}", path.display())),
         );
         Some(imported.builder.build())
     });
@@ -97,46 +97,47 @@ pub fn adopt(
         files.conditions.as_ref(),
     ];
     let mut read = |path: &Path| {
-        source::read_text_up_to(path, import::MAX_FILE_BYTES).map_err(|finding| found.push(finding))
+        source::read_text_up_to(path, import::MAX_FILE_BYTES)
+            .map_err(|diagnostic| found.push(diagnostic))
     };
     let [request, mapping, conditions] = paths.map(|path| path.and_then(|path| read(path).ok()));
-    let findings = Findings::of_files(paths.into_iter().flatten().cloned());
+    let context = Context::of_files(paths.into_iter().flatten().cloned());
     let request = graph
         .as_ref()
         .map(|graph| request_section(graph, &request.unwrap_or_default()));
-    let mapping = mapping.and_then(|text| parse(&text, 0, 1, &findings));
-    let conditions = conditions.and_then(|text| conditions::read(&text, 2, &findings));
+    let mapping = mapping.and_then(|text| parse(&text, 0, 1, &context));
+    let conditions = conditions.and_then(|text| conditions::read(&text, 2, &context));
     let built = container.map(Built::from);
     let problem = read_problem(
         &document(request, mapping.clone(), conditions),
         built.as_ref(),
-        &findings,
+        &context,
     );
-    found.extend(findings.finish().0);
+    found.extend(context.finish().0);
     let (Some((request, conditions)), Some(built), Some(graph), Some(mapping), []) =
         (problem, built, graph, mapping, &found[..])
     else {
         return Err(located(found, Path::new(""), ""));
     };
-    notices.extend(left_out(files, &graph, &request, &mapping));
+    warnings.extend(left_out(files, &graph, &request, &mapping));
     let instance = Instance {
         container: built.container,
         request,
         conditions,
         ..Instance::default()
     };
-    notices.extend(
+    warnings.extend(
         instance
             .conditions
             .iter()
             .filter_map(|each| conditions::difference(each, &instance)),
     );
-    let text = write(name, files, &instance, &mut notices);
-    Adopted { text, notices }.checked(strategies)
+    let text = write(name, files, &instance, &mut warnings);
+    Adopted { text, warnings }.checked(strategies)
 }
 
 /// The conditions that a text states in the tool's notation, on a request and a container; `file`
-/// names it in findings.
+/// names it in diagnostics.
 ///
 /// # Errors
 /// Everything that is wrong with the text.
@@ -145,14 +146,14 @@ pub fn parse_conditions(
     file: &Path,
     request: &Request,
     container: &Container,
-) -> Result<Vec<Condition>, Vec<Finding>> {
-    let findings = Findings::of_files([file.to_owned()]);
+) -> Result<Vec<Condition>, Vec<Diagnostic>> {
+    let context = Context::of_files([file.to_owned()]);
     let section = |text: String, key| crate::tree::parse(&text, 0).ok()?.get(key).cloned();
     let nodes = section(writing::request(request), "request");
     let mapping = section(writing::mapping(request), "mapping");
-    let document = document(nodes, mapping, conditions::read(text, 0, &findings));
-    let problem = read_problem(&document, Some(&container.clone().into()), &findings);
-    let (found, _) = findings.finish();
+    let document = document(nodes, mapping, conditions::read(text, 0, &context));
+    let problem = read_problem(&document, Some(&container.clone().into()), &context);
+    let (found, _) = context.finish();
     problem
         .map(|(_, conditions)| conditions)
         .filter(|_| found.is_empty())
@@ -173,8 +174,8 @@ fn document(request: Option<Node>, mapping: Option<Node>, conditions: Option<Nod
     )
 }
 
-/// The value of Python that starts at a byte of a text, with marks of this origin; or a finding.
-fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node> {
+/// The value of Python that starts at a byte of a text, with marks of this origin; or a diagnostic.
+fn parse(text: &str, at: usize, origin: u16, context: &Context) -> Option<Node> {
     let place = locator(text);
     let mark = |at| {
         let TextPosition { line, column } = place(at);
@@ -191,7 +192,7 @@ fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node
                       message,
                       hint,
                   }| {
-        findings.refuse(
+        context.refuse(
             &Spot {
                 mark: mark(at.unwrap_or(0)),
                 field,
@@ -237,7 +238,7 @@ fn request_section(graph: &Container, text: &str) -> Node {
 
 /// Where the nodes stand in node-link JSON, by id; `None` for any other text.
 fn node_marks(text: &str) -> Option<HashMap<String, Mark>> {
-    let root = parse(text, 0, 0, &Findings::of_files([PathBuf::new()]))?;
+    let root = parse(text, 0, 0, &Context::of_files([PathBuf::new()]))?;
     let Content::List(nodes) = &root.get("nodes")?.content else {
         return None;
     };
@@ -249,26 +250,26 @@ fn node_marks(text: &str) -> Option<HashMap<String, Mark>> {
     )
 }
 
-/// Notices on what the request and the mapping have and a scenario has not.
+/// Warnings on what the request and the mapping have and a scenario has not.
 fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node) -> Vec<String> {
     let file = files.request.display();
-    let mut notices = Vec::new();
+    let mut warnings = Vec::new();
     for name in graph
         .attributes()
         .filter(|name| *name != TYPE_ATTRIBUTE)
         .map(quoted)
     {
-        notices.push(format!(
+        warnings.push(format!(
             "{file}: the attribute {name} is left out: request nodes have a type and nothing else"
         ));
     }
     if graph.edges().iter().any(|edge| !edge.attributes.is_empty()) {
-        notices.push(format!(
+        warnings.push(format!(
             "{file}: the attributes of edges are left out: those of a request have none"
         ));
     }
     let Content::Map(kinds) = &mapping.content else {
-        return notices;
+        return warnings;
     };
     let is_asked = |kind: &Key| {
         request
@@ -279,21 +280,21 @@ fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node)
     for (kind, _) in kinds.iter().filter(|(kind, _)| !is_asked(kind)) {
         let file = files.mapping.display();
         let kind = quoted(&kind.text);
-        notices.push(format!(
+        warnings.push(format!(
             "{file}: the type {kind} is left out: no request node is of it"
         ));
     }
-    notices
+    warnings
 }
 
 /// The text of the scenario, with comments that say where each section comes from. A container that
 /// is too large to edit stays in its file.
-fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<String>) -> String {
+fn write(name: &str, files: &Files, instance: &Instance, warnings: &mut Vec<String>) -> String {
     let container = if recorded::fits_inline(&instance.container) {
         writing::container(&instance.container)
     } else {
         let why = "it is very large, or an edge has an attribute `from`, `to` or `directed`";
-        notices.push(format!(
+        warnings.push(format!(
             "the container is not written out, since {why}: the scenario reads it from its file"
         ));
         let format = if Format::from_extension(&files.container).is_some() {
@@ -321,7 +322,10 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
     let conditions = writing::conditions(&comment, &instance.request, &instance.conditions);
     let request = writing::request(&instance.request);
     let mapping = writing::mapping(&instance.request);
-    let changes = writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice)));
+    let changes = writing::lines(
+        "# Changed: ",
+        warnings.iter().map(|warning| escaped(warning)),
+    );
     let title = writing::name(name);
     format!(
         "# Made by `huddle import` of files of graph_stitcher \

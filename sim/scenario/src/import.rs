@@ -2,12 +2,12 @@
 //!
 //! ```text
 //! path ──▶ source (kind, size, UTF-8) ──▶ one module per format ──▶ Draft ──┬──▶ ContainerBuilder
-//!                                                                           └──▶ findings (all at once, each with its place)
+//!                                                                           └──▶ diagnostics (all at once, each with its place)
 //! ```
 //!
 //! In all formats a node's *name* is its id in the file. Labels need not be unique, so a label is
 //! an ordinary attribute. Attributes are integers, floats, strings and booleans; nested ones are
-//! left out with a notice. Nodes and edges keep the order of the file; parallel edges and
+//! left out with a warning. Nodes and edges keep the order of the file; parallel edges and
 //! self-loops are kept.
 //!
 //! DOT and edge lists do not declare nodes: a node exists from the first mention of its name. They
@@ -31,7 +31,7 @@ mod untyped;
 
 use std::path::Path;
 
-use huddle_problem::diagnostic::Finding;
+use huddle_problem::diagnostic::Diagnostic;
 use huddle_problem::model::ContainerBuilder;
 
 use super::source;
@@ -47,7 +47,7 @@ pub struct Imported {
     /// The nodes, attributes and edges of the file.
     pub builder: ContainerBuilder,
     /// One sentence for each thing that was left out, or is probably not meant.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// A format of graph files.
@@ -115,8 +115,13 @@ impl Format {
 /// Everything that is wrong, in the order of the file (a syntax error alone stops the reading): a
 /// file that cannot be read, is no regular file, is empty, binary or too large; ids that are
 /// missing or given twice; edges to nodes that do not exist; values that are not of their kind.
-pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Imported, Vec<Finding>> {
-    let text = source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|finding| vec![finding])?;
+pub fn read(
+    path: &Path,
+    format: Option<Format>,
+    directed: bool,
+) -> Result<Imported, Vec<Diagnostic>> {
+    let text =
+        source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|diagnostic| vec![diagnostic])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {
         let hint = format!(
             "name it with `format:`, one of {}",
@@ -128,7 +133,7 @@ pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Impor
     parse(path, &text, format, directed)
 }
 
-/// Reads a graph from its text; `path` names it in findings.
+/// Reads a graph from its text; `path` names it in diagnostics.
 ///
 /// # Errors
 /// As for [`read`], but for what concerns the file itself.
@@ -137,7 +142,7 @@ pub fn parse(
     text: &str,
     format: Format,
     directed: bool,
-) -> Result<Imported, Vec<Finding>> {
+) -> Result<Imported, Vec<Diagnostic>> {
     let read = match format {
         Format::NodeLinkJson => node_link::read,
         Format::GraphMl => graphml::read,

@@ -8,7 +8,7 @@
 //!
 //! Objects are those that `kubectl get -o json` or `-o yaml` prints, and manifests. Selectors of
 //! pods are resolved to the kinds that they match, since all of them are known here. What a
-//! scenario cannot express becomes a notice.
+//! scenario cannot express becomes a warning.
 
 mod admission;
 mod budgets;
@@ -28,7 +28,7 @@ mod volumes;
 
 use std::path::{Path, PathBuf};
 
-use huddle_problem::diagnostic::{Diagnostics, Finding};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
@@ -61,7 +61,7 @@ pub enum Interest<'a> {
 /// A file of objects.
 #[derive(Clone, Debug)]
 pub struct Source {
-    /// Its name in findings and notices.
+    /// Its name in diagnostics and warnings.
     pub file: PathBuf,
     /// Its content: JSON, or one or several YAML documents.
     pub text: String,
@@ -72,7 +72,7 @@ impl Source {
     ///
     /// # Errors
     /// When it is no text, or too large.
-    pub fn read(path: &Path) -> Result<Self, Finding> {
+    pub fn read(path: &Path) -> Result<Self, Diagnostic> {
         Ok(Self {
             file: path.to_owned(),
             text: source::read_text_up_to(path, MAX_FILE_BYTES)?,
@@ -83,7 +83,7 @@ impl Source {
     ///
     /// # Errors
     /// When they are no text.
-    pub fn decode(file: PathBuf, bytes: Vec<u8>) -> Result<Self, Finding> {
+    pub fn decode(file: PathBuf, bytes: Vec<u8>) -> Result<Self, Diagnostic> {
         Ok(Self {
             text: source::decode(&file, bytes)?,
             file,
@@ -115,7 +115,7 @@ pub fn adopt(
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the
-/// cluster. Notices for those who edit the scenario are left out.
+/// cluster. Warnings for those who edit the scenario are left out.
 ///
 /// # Errors
 /// As for [`adopt`].
@@ -125,15 +125,16 @@ pub fn read(
     interest: Interest,
     strategies: &[StrategySpec],
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (Adopted { text, notices }, directory) = convert(sources, name, interest)?;
+    let (Adopted { text, warnings }, directory) = convert(sources, name, interest)?;
     let mut plan = writing::read_back(&text, strategies)?;
     // The answer says which labels are missing.
-    plan.notices.retain(|notice| !notice.contains(NO_ATTRIBUTE));
-    plan.notices.splice(
+    plan.warnings
+        .retain(|warning| !warning.contains(NO_ATTRIBUTE));
+    plan.warnings.splice(
         ..0,
-        notices
+        warnings
             .into_iter()
-            .filter(|notice| kinds::is_about_pods(notice)),
+            .filter(|warning| kinds::is_about_pods(warning)),
     );
     Ok((plan, directory))
 }
@@ -149,9 +150,9 @@ fn convert(
         sources.iter().fold(Diagnostics::new(found), with_source)
     };
     let mut objects = Objects::read(sources).map_err(located)?;
-    let mut notices = objects.notices();
-    admission::admit(&mut objects, &mut notices);
-    let mut cluster = Cluster::new(&objects, &mut notices);
+    let mut warnings = objects.warnings();
+    admission::admit(&mut objects, &mut warnings);
+    let mut cluster = Cluster::new(&objects, &mut warnings);
     if !cluster.has("pods") {
         let message = "no Node is ready and says how many `pods` it can run (`status.allocatable`)";
         let mistake =
@@ -159,15 +160,15 @@ fn convert(
         let file = sources.first().map_or(Path::new(""), |source| &source.file);
         return Err(located(Mistake::locate([mistake], file, "")));
     }
-    let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
-    let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
+    let workload = kinds::gather(&objects, interest, &mut cluster, &mut warnings);
+    let rules = rules::of_all(&workload, &mut cluster, &objects, &mut warnings);
     let text = page::write(
         name,
         sources,
         &cluster,
         &workload.kinds,
         &rules,
-        &mut notices,
+        &mut warnings,
     );
     let bytes = cluster
         .resources
@@ -209,5 +210,5 @@ fn convert(
             },
         );
     }
-    Ok((Adopted { text, notices }, directory))
+    Ok((Adopted { text, warnings }, directory))
 }

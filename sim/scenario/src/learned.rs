@@ -143,7 +143,7 @@ pub fn read(
     workload: &Workload,
     container: &Container,
 ) -> Result<(Learned, TrainedOn), (String, String)> {
-    let text = source::read_text_up_to(path, MAX_BYTES).map_err(|finding| finding.message);
+    let text = source::read_text_up_to(path, MAX_BYTES).map_err(|diagnostic| diagnostic.message);
     let table = text.and_then(|text| parse(&text, workload, container));
     table.map_err(|message| {
         (

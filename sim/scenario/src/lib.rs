@@ -5,16 +5,16 @@
 //!         (text)   (located)    (edits)     (sections)
 //! ```
 //!
-//! Every stage adds to the same findings and goes on, so that one reading reports everything that
+//! Every stage adds to the same diagnostics and goes on, so that one reading reports everything that
 //! is wrong. Only a text that is not YAML stops it.
 #![forbid(unsafe_code)]
 
 pub mod attributes;
+mod context;
 mod differing;
 pub mod directory;
 pub mod drawn;
 pub mod files;
-mod findings;
 pub mod format;
 pub mod generate;
 pub mod graph_stitcher;
@@ -38,7 +38,7 @@ mod tests;
 
 use std::path::Path;
 
-use huddle_problem::diagnostic::{Diagnostics, Finding};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
@@ -49,12 +49,12 @@ pub use schema::SCENARIO;
 pub use schema::duration::parse as parse_duration;
 pub use schema::network::parse_bandwidth;
 
-use findings::{Findings, Spot};
+use context::{Context, Spot};
 use tree::SyntaxError;
 
-/// For reading other YAML files, such as studies, with the same kind of findings.
+/// For reading other YAML files, such as studies, with the same kind of diagnostics.
 pub mod reading {
-    pub use super::findings::Findings;
+    pub use super::context::Context;
     pub use super::schema::reader::At;
     pub use super::tree::{Content, parse};
     pub use super::{located, unparsed};
@@ -63,13 +63,13 @@ pub mod reading {
 /// Reads a scenario file.
 ///
 /// # Errors
-/// All findings, in the scenario, its overrides and its graph file.
+/// All diagnostics, in the scenario, its overrides and its graph file.
 pub fn load(
     path: &Path,
     overrides: &Overrides,
     strategies: &[StrategySpec],
 ) -> Result<Plan, Diagnostics> {
-    let text = source::read_text(path).map_err(|finding| Diagnostics::new(vec![finding]))?;
+    let text = source::read_text(path).map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?;
     load_text(&text, path, overrides, strategies)
 }
 
@@ -77,7 +77,7 @@ pub fn load(
 /// folder of `file`.
 ///
 /// # Errors
-/// All findings, as for [`load`].
+/// All diagnostics, as for [`load`].
 pub fn load_text(
     text: &str,
     file: &Path,
@@ -85,21 +85,21 @@ pub fn load_text(
     strategies: &[StrategySpec],
 ) -> Result<Plan, Diagnostics> {
     let edits = overrides.edits();
-    let mut findings = Findings::new(file, text, edits.iter().map(|edit| edit.label.clone()));
-    findings.limits = overrides.generated;
+    let mut context = Context::new(file, text, edits.iter().map(|edit| edit.label.clone()));
+    context.limits = overrides.generated;
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
-    overrides::apply(&mut root, &edits, strategies, &findings);
-    let plan = schema::read(&root, strategies, &findings);
-    let folder = findings.folder().to_owned();
-    let files = findings.files.take();
-    let (found, notices) = findings.finish();
+    overrides::apply(&mut root, &edits, strategies, &context);
+    let plan = schema::read(&root, strategies, &context);
+    let folder = context.folder().to_owned();
+    let files = context.files.take();
+    let (found, warnings) = context.finish();
     let plan = plan.ok_or_else(|| located(found, file, text))?;
     let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
     Ok(Plan {
         variant: overrides.variant(),
         source,
         files,
-        notices,
+        warnings,
         ..plan
     })
 }
@@ -114,9 +114,9 @@ pub fn refuse(
 ) -> Diagnostics {
     let text = source::read_text(file).unwrap_or_default();
     let edits = overrides.edits();
-    let findings = Findings::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
+    let context = Context::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
     let mark = tree::parse(&text, 0).ok().and_then(|mut root| {
-        overrides::apply(&mut root, &edits, strategies, &findings);
+        overrides::apply(&mut root, &edits, strategies, &context);
         Some(
             field
                 .split('.')
@@ -124,7 +124,7 @@ pub fn refuse(
                 .mark,
         )
     });
-    findings.refuse(
+    context.refuse(
         &Spot {
             mark: mark.unwrap_or_default(),
             field: field.to_owned(),
@@ -132,27 +132,32 @@ pub fn refuse(
         message,
         None,
     );
-    located(findings.finish().0, file, &text)
+    located(context.finish().0, file, &text)
 }
 
 /// The hint for an unknown name: the nearest known one, and all known names unless they are many.
 pub fn hint<'n>(name: &str, known: impl Iterator<Item = &'n str> + Clone) -> Option<String> {
-    Findings::default().hint(name, known)
+    Context::default().hint(name, known)
 }
 
-/// The finding for a text that is not YAML.
+/// The diagnostic for a text that is not YAML.
 pub fn unparsed(file: &Path, text: &str, error: SyntaxError) -> Diagnostics {
-    Diagnostics::new(vec![Finding::new(file, error.place, error.message, None)])
-        .with_source(file, text)
+    Diagnostics::new(vec![Diagnostic::new(
+        file,
+        error.place,
+        error.message,
+        None,
+    )])
+    .with_source(file, text)
 }
 
-/// Adds the source lines that the findings point at, from the scenario and from graph files.
-pub fn located(found: Vec<Finding>, file: &Path, text: &str) -> Diagnostics {
+/// Adds the source lines that the diagnostics point at, from the scenario and from graph files.
+pub fn located(found: Vec<Diagnostic>, file: &Path, text: &str) -> Diagnostics {
     let elsewhere = found
         .iter()
-        .filter(|finding| finding.place.is_some() && finding.file != file);
+        .filter(|diagnostic| diagnostic.place.is_some() && diagnostic.file != file);
     let others = elsewhere
-        .map(|finding| finding.file.clone())
+        .map(|diagnostic| diagnostic.file.clone())
         .unique()
         .collect_vec();
     let texts = others.iter().filter_map(|other| {

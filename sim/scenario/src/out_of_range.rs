@@ -1,4 +1,4 @@
-//! The notice about credits that are not finite or too large: such nodes make no bid.
+//! The warning about credits that are not finite or too large: such nodes make no bid.
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{Credits, Instance};
@@ -12,7 +12,7 @@ const MAX_BIDS: usize = 20_000_000;
 const MAX_NAMED: usize = 5;
 
 /// One sentence on the bids of a problem that are out of range; `None` where none is.
-pub fn notice(instance: &Instance) -> Option<String> {
+pub fn warning(instance: &Instance) -> Option<String> {
     let nodes = instance.container.len();
     let looked_at = nodes.min(MAX_BIDS / instance.request.len().max(1)).max(1);
     let found = instance.out_of_range(looked_at);

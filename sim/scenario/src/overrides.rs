@@ -16,7 +16,7 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, RunSettings};
 use itertools::Itertools;
 
-use super::findings::{Findings, Spot};
+use super::context::{Context, Spot};
 use super::generate::Limits;
 use super::schema::{FORM, duration};
 use super::tree::{self, Content, Key, Mark, Node};
@@ -159,7 +159,7 @@ pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it ke
 
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the
 /// origin of what it sets.
-pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
+pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], context: &Context) {
     let numbered = edits.iter().enumerate();
     for (position, edit) in
         numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some())
@@ -177,17 +177,17 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             entries.map(|(key, _)| key.text.clone()).collect_vec()
         };
         let before = keys(root);
-        if let Some(notice) = makes_up(root, &edit.path) {
-            findings.notice(notice);
+        if let Some(warning) = makes_up(root, &edit.path) {
+            context.warn(warning);
         }
         let at = ["bidding", "strategy", &edit.value, "at"]
             .iter()
             .try_fold(&*root, |node, key| node.get(key));
         if edit.option == "--strategy" && at.is_some() {
-            findings.notice(KEEPS_AT.to_owned());
+            context.warn(KEEPS_AT.to_owned());
         }
         if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
-            findings.refuse(
+            context.refuse(
                 &Spot {
                     mark,
                     field: edit.path.clone(),
@@ -205,7 +205,7 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             .find(|key| !after.contains(key))
             .zip(after.first())
         {
-            findings.notice(format!(
+            context.warn(format!(
                 "setting all of `{section}` removes `{section}.{gone}`; set `{section}.{new}` to \
                  keep it"
             ));

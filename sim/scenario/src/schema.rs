@@ -5,7 +5,7 @@
 //! Schema and the reference page.
 //!
 //! Sections are read in an order in which each can look up what it refers to: first the container,
-//! then the mapping and the request, then all others. Reading never stops at a finding: what does
+//! then the mapping and the request, then all others. Reading never stops at a diagnostic: what does
 //! not fit is left out, and what refers to it is not checked, so that one reading reports every
 //! mistake once.
 
@@ -43,7 +43,7 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::faults::RequestChange;
 use huddle_problem::plan::{Bidding, Jobs, Limits, Plan, RunSettings, RuntimeKind, Work};
 
-use super::findings::Findings;
+use super::context::Context;
 use super::out_of_range;
 use expect::Subject;
 pub use lookup::Built;
@@ -159,12 +159,12 @@ section! {
     }
 }
 
-/// Reads a scenario; `None` when there are findings. The plan's `source` and `notices` are left
+/// Reads a scenario; `None` when there are diagnostics. The plan's `source` and `warnings` are left
 /// empty.
-pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Option<Plan> {
+pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Option<Plan> {
     let at = At {
         strategies,
-        ..At::root(root, findings)
+        ..At::root(root, context)
     };
     at.refuse_duplicate_keys();
     if root.get("vary").is_some() && root.get("container").is_none() {
@@ -210,7 +210,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     let mut plan = Plan {
         name: name?,
         description: description?,
-        ..plan.filter(|_| findings.is_empty())?
+        ..plan.filter(|_| context.is_empty())?
     };
     plan.faults.detector = detector;
     let kinds = plan
@@ -232,8 +232,8 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     }
     if !has_jobs {
         instance.find_places();
-        if let Some(notice) = out_of_range::notice(instance) {
-            findings.notice(notice);
+        if let Some(warning) = out_of_range::warning(instance) {
+            context.warn(warning);
         }
     }
     Some(plan)
@@ -281,7 +281,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
         network::check_latencies(at, &plan.network, &problem.conditions)
     });
     if let Some(formula) = &credits {
-        unused::notice_base(&at, formula, &request, &conditions);
+        unused::warn_about_base(&at, formula, &request, &conditions);
     }
     let container = Container::default();
     let resources = at.resources?.to_vec();
@@ -304,7 +304,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     })
 }
 
-/// Reads the request with all its conditions, and the names of its nodes. Where it has findings, it
+/// Reads the request with all its conditions, and the names of its nodes. Where it has diagnostics, it
 /// is empty and has no names.
 fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
     let (mut problem, names) = match at.optional("request", request::read) {
@@ -338,11 +338,11 @@ fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
 pub fn read_problem(
     root: &Node,
     built: Option<&Built>,
-    findings: &Findings,
+    context: &Context,
 ) -> Option<(Request, Vec<Condition>)> {
     let at = At {
         form: FORM,
-        ..At::root(root, findings).among(built)
+        ..At::root(root, context).among(built)
     };
     at.refuse_duplicate_keys();
     let mapping = at.optional("mapping", request::read_mapping);
@@ -383,8 +383,8 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         .is_some_and(|mobility| mobility.jobs_follow)
         && !at.has("workload")
     {
-        at.findings
-            .notice("`clusters.jobs` changes nothing without a `workload`".to_owned());
+        at.context
+            .warn("`clusters.jobs` changes nothing without a `workload`".to_owned());
     }
     let once = workload
         .iter()
@@ -419,8 +419,8 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     }
     resources::check(at, &faults);
     if let Some(workload) = &workload {
-        workload::notice_overfull_nodes(at, workload);
-        unused::notice(at, workload);
+        workload::warn_about_overfull_nodes(at, workload);
+        unused::warning(at, workload);
     }
     for kind in workload.iter().flat_map(|workload| &workload.kinds) {
         at.optional("network", |at| {

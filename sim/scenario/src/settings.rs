@@ -4,7 +4,7 @@
 //! The keys of a strategy are its parameters and those of the section `bidding` (`auction`,
 //! `gossip_interval`, `start`; a parameter of the same name comes first); those of a strategy for
 //! jobs and of a solver are its parameters alone. They are read by the code that reads scenarios,
-//! so that findings look the same.
+//! so that diagnostics look the same.
 
 use std::path::Path;
 
@@ -13,7 +13,7 @@ use huddle_problem::model::Container;
 use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::Bidding;
 
-use super::findings::{Findings, Spot};
+use super::context::{Context, Spot};
 use super::schema::reader::At;
 use super::schema::{FORM, bidding};
 use super::tree::{self, Content, Key, Mark, Node};
@@ -21,7 +21,7 @@ use super::tree::{self, Content, Key, Mark, Node};
 /// Keys of `bidding` that settings may change.
 const BIDDING_KEYS: [&str; 3] = ["auction", "gossip_interval", "start"];
 
-/// Where settings stand: findings name them as the user wrote them.
+/// Where settings stand: diagnostics name them as the user wrote them.
 const MARK: Mark = Mark {
     origin: 1,
     is_respelled: false,
@@ -43,9 +43,9 @@ pub fn of_strategy(
     has_jobs: bool,
     container: &Container,
 ) -> Result<Bidding, Diagnostics> {
-    let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
+    let context = Context::new(Path::new(""), "", [label.to_owned()]);
     let bidding_keys: &[&str] = if has_jobs { &[] } else { &BIDDING_KEYS };
-    let (parameters, others): (Vec<_>, Vec<_>) = entries(settings, &findings)
+    let (parameters, others): (Vec<_>, Vec<_>) = entries(settings, &context)
         .into_iter()
         .partition(|(key, _)| spec.parameter(&key.text).is_some());
     let (mut keys, unknown): (Vec<_>, Vec<_>) = others
@@ -53,13 +53,13 @@ pub fn of_strategy(
         .partition(|(key, _)| bidding_keys.contains(&&*key.text));
     for (Key { text: field, .. }, _) in unknown {
         let known = spec.parameters.iter().map(|parameter| parameter.name);
-        let hint = findings.hint(&field, known.chain(bidding_keys.iter().copied()));
+        let hint = context.hint(&field, known.chain(bidding_keys.iter().copied()));
         let message = format!(
             "the strategy {} has no setting {}",
             quoted(&spec.name),
             quoted(&field)
         );
-        findings.refuse(&Spot { mark: MARK, field }, message, hint);
+        context.refuse(&Spot { mark: MARK, field }, message, hint);
     }
     keys.push(entry("strategy", vec![entry(&spec.name, parameters)]));
     let (_, document) = entry("", vec![entry("bidding", keys)]);
@@ -69,7 +69,7 @@ pub fn of_strategy(
         form: FORM,
         nodes,
         strategies,
-        ..At::root(&document, &findings)
+        ..At::root(&document, &context)
     };
     at.refuse_duplicate_keys();
     let read = at
@@ -91,7 +91,7 @@ pub fn of_strategy(
         .chain(read.parameters)
         .collect();
     finish(
-        findings,
+        context,
         Bidding {
             parameters,
             auction,
@@ -112,15 +112,15 @@ pub fn of_solver(
     settings: &[(String, String)],
     mut given: Parameters,
 ) -> Result<Parameters, Diagnostics> {
-    let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
+    let context = Context::new(Path::new(""), "", [label.to_owned()]);
     let (_, document) = entry(
         "",
         vec![entry(
             "solvers",
-            vec![entry(solver, entries(settings, &findings))],
+            vec![entry(solver, entries(settings, &context))],
         )],
     );
-    let at = At::root(&document, &findings);
+    let at = At::root(&document, &context);
     at.refuse_duplicate_keys();
     given.extend(
         at.optional("solvers", bidding::read_solvers)
@@ -128,11 +128,11 @@ pub fn of_solver(
             .into_values()
             .flatten(),
     );
-    finish(findings, given)
+    finish(context, given)
 }
 
-fn finish<T>(findings: Findings<'_>, value: T) -> Result<T, Diagnostics> {
-    let (found, _) = findings.finish();
+fn finish<T>(context: Context<'_>, value: T) -> Result<T, Diagnostics> {
+    let (found, _) = context.finish();
     if found.is_empty() {
         Ok(value)
     } else {
@@ -155,14 +155,14 @@ fn entry(key: &str, entries: Vec<(Key, Node)>) -> (Key, Node) {
 }
 
 /// Settings as entries of a mapping; their values are YAML.
-fn entries(settings: &[(String, String)], findings: &Findings) -> Vec<(Key, Node)> {
+fn entries(settings: &[(String, String)], context: &Context) -> Vec<(Key, Node)> {
     let parsed = settings.iter().filter_map(|(name, value)| {
         let spot = Spot {
             mark: MARK,
             field: name.clone(),
         };
         let value = tree::parse(value, MARK.origin)
-            .map_err(|error| findings.refuse(&spot, error.message, None));
+            .map_err(|error| context.refuse(&spot, error.message, None));
         Some((
             Key {
                 mark: MARK,

@@ -9,7 +9,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
-use huddle_problem::diagnostic::Finding;
+use huddle_problem::diagnostic::Diagnostic;
 
 /// The largest scenario that is read, in bytes.
 pub const MAX_BYTES: u64 = 64 << 20;
@@ -18,7 +18,7 @@ pub const MAX_BYTES: u64 = 64 << 20;
 ///
 /// # Errors
 /// As for [`read_text_up_to`].
-pub fn read_text(path: &Path) -> Result<String, Finding> {
+pub fn read_text(path: &Path) -> Result<String, Diagnostic> {
     read_text_up_to(path, MAX_BYTES)
 }
 
@@ -26,8 +26,8 @@ pub fn read_text(path: &Path) -> Result<String, Finding> {
 /// mark is left out.
 ///
 /// # Errors
-/// One finding about the file as a whole: as for [`read_bytes`], or that it is no text.
-pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
+/// One diagnostic about the file as a whole: as for [`read_bytes`], or that it is no text.
+pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Diagnostic> {
     decode(path, read_bytes(path, most)?)
 }
 
@@ -35,8 +35,8 @@ pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
 /// size then counts.
 ///
 /// # Errors
-/// One finding about the file as a whole: missing, not a regular file, too large, empty or damaged.
-pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
+/// One diagnostic about the file as a whole: missing, not a regular file, too large, empty or damaged.
+pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Diagnostic> {
     let unreadable = |error: io::Error| match error.kind() {
         io::ErrorKind::NotFound if path.is_symlink() => {
             refuse(path, "this link leads to no file", None)
@@ -118,7 +118,7 @@ pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize
 }
 
 /// The text that the bytes of a file are.
-pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Finding> {
+pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Diagnostic> {
     let text = match *bytes {
         [0xff, 0xfe, ..] => from_utf16(path, &bytes, u16::from_le_bytes)?,
         [0xfe, 0xff, ..] => from_utf16(path, &bytes, u16::from_be_bytes)?,
@@ -144,7 +144,7 @@ pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Finding> {
 }
 
 /// Spreadsheets and the shell of Windows write such files.
-fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Finding> {
+fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Diagnostic> {
     let (pairs, rest) = bytes.as_chunks::<2>();
     let mut text = String::with_capacity(pairs.len());
     for character in char::decode_utf16(pairs.iter().map(|pair| unit(*pair))) {
@@ -159,13 +159,13 @@ fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Str
     }
 }
 
-fn not_text(path: &Path, encoding: &str, offset: usize) -> Finding {
+fn not_text(path: &Path, encoding: &str, offset: usize) -> Diagnostic {
     let message = format!("this is not {encoding} text: byte {offset} is not part of a character");
     refuse(path, &message, Some("save the file as UTF-8"))
 }
 
-fn refuse(path: &Path, message: &str, hint: Option<&str>) -> Finding {
-    Finding::new(path, None, message, hint.map(str::to_owned))
+fn refuse(path: &Path, message: &str, hint: Option<&str>) -> Diagnostic {
+    Diagnostic::new(path, None, message, hint.map(str::to_owned))
 }
 
 #[cfg(test)]
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_binary_and_wrongly_encoded_files_have_different_findings() {
+    fn empty_binary_and_wrongly_encoded_files_have_different_diagnostics() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("scenario.yaml");
         for (bytes, expected) in [

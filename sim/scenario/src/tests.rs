@@ -1,6 +1,6 @@
 //! Whole scenarios: what a full one becomes, and what each kind of mistake is reported as.
 
-mod findings;
+mod diagnostics;
 mod plans;
 mod robustness;
 

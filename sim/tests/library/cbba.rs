@@ -228,14 +228,14 @@ fn no_node_of_capacity_1_gets_two_request_nodes() {
 }
 
 #[test]
-fn compositions_are_ignored_with_a_notice_and_may_be_broken() {
+fn compositions_are_ignored_with_a_warning_and_may_be_broken() {
     let mut broken = 0;
     for seed in 0..60 {
         let instance = instances::feasible(seed, &Mix::coupled());
         let outcome = run(&instance, 0);
         assert_eq!(outcome.verdict, Verdict::Converged, "seed {seed}");
-        let notice = &outcome.notices[0];
-        assert!(notice.starts_with("cbba ignores `"), "{notice}");
+        let warning = &outcome.warnings[0];
+        assert!(warning.starts_with("cbba ignores `"), "{warning}");
         broken += u64::from(!instance.is_valid(outcome.stitching()));
     }
     assert!(

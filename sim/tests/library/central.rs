@@ -247,7 +247,10 @@ fn a_condition_on_a_job_of_several_tasks_is_refused() {
         &Overrides::default(),
         &specs,
     );
-    assert!(loaded.is_err_and(|findings| findings.to_string().contains("which has several tasks")));
+    assert!(
+        loaded
+            .is_err_and(|diagnostics| diagnostics.to_string().contains("which has several tasks"))
+    );
 }
 
 #[test]

@@ -725,7 +725,7 @@ workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s
         );
         let plan = crate::support::plan_of_text("lossy", &text);
         let outcome = crate::support::outcome_of_seed(&plan, seed, None);
-        let notices = summarise(&plan, seed, &outcome, Measured::default()).notices;
+        let warnings = summarise(&plan, seed, &outcome, Measured::default()).warnings;
         let waits = outcome
             .into_jobs()
             .jobs
@@ -733,9 +733,9 @@ workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s
             .any(|job| job.state == JobState::Waiting);
         (
             waits,
-            notices
+            warnings
                 .iter()
-                .any(|notice| notice.ends_with("A real scheduler would keep trying.")),
+                .any(|warning| warning.ends_with("A real scheduler would keep trying.")),
         )
     };
     let runs: Vec<_> = (0..20)

@@ -20,7 +20,7 @@ fn plan(container: &str, rest: &str) -> Plan {
         &Overrides::default(),
         &Registry::default().specs(),
     )
-    .unwrap_or_else(|findings| panic!("{findings}"))
+    .unwrap_or_else(|diagnostics| panic!("{diagnostics}"))
 }
 
 const TWO: &str = "{nodes: {A: {type: a, rank: 1}, B: {type: a, rank: 5}}, edges: [[A, B]]}";
@@ -321,10 +321,13 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
     let load = |text| {
         huddle_sim::scenario::load_text(text, Path::new("a.yaml"), &Overrides::default(), &specs)
     };
-    let findings = load(&text)
+    let diagnostics = load(&text)
         .expect_err("the third copy could join the first")
         .to_string();
-    assert!(findings.contains("`web` gets more copies"), "{findings}");
+    assert!(
+        diagnostics.contains("`web` gets more copies"),
+        "{diagnostics}"
+    );
     let anew = text.replace(
         "request: {nodes: {web: {type: t, replicas: 3",
         "request: {conditions: [{diff: {nodes: [web]}}], nodes: {web: {type: t, replicas: 3",
@@ -337,7 +340,7 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
 
 #[test]
 fn a_single_request_node_does_not_lose_its_conditions_when_it_gets_copies() {
-    for (first, finding) in [
+    for (first, diagnostic) in [
         ("{type: t}", "`web` has `replicas` in one request"),
         ("{type: t, replicas: 1}", "`web` gets more copies"),
     ] {
@@ -354,10 +357,10 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 2}}}}}}}}]"
             &Overrides::default(),
             &specs,
         );
-        let findings = plan
+        let diagnostics = plan
             .expect_err("both copies could share a node")
             .to_string();
-        assert!(findings.contains(finding), "{findings}");
+        assert!(diagnostics.contains(diagnostic), "{diagnostics}");
     }
 }
 

@@ -128,11 +128,11 @@ fn a_run_without_faults_sends_no_acknowledgement_and_no_probe() {
     assert_eq!(acknowledged.stitching(), smooth.stitching());
     assert!(
         smooth
-            .notices
+            .warnings
             .iter()
-            .all(|notice| !notice.contains("acknowledged")),
+            .all(|warning| !warning.contains("acknowledged")),
         "{:?}",
-        smooth.notices
+        smooth.warnings
     );
     assert!(
         acknowledged.messages > smooth.messages,

@@ -37,7 +37,7 @@ run: {{until: {{time: 36000d}}}}
         &Overrides::default(),
         &Registry::default().specs(),
     )
-    .map_err(|findings| findings.to_string())
+    .map_err(|diagnostics| diagnostics.to_string())
 }
 
 /// Runs a plan, in which all that must hold does hold.
@@ -71,7 +71,7 @@ fn run_text(text: &str) -> JobsOutcome {
         &Overrides::default(),
         &Registry::default().specs(),
     );
-    run(&plan.unwrap_or_else(|findings| panic!("{findings}")))
+    run(&plan.unwrap_or_else(|diagnostics| panic!("{diagnostics}")))
 }
 
 const FOUR: &str = "{pools: {node: {count: 4, cpu: 8}}}";
@@ -123,35 +123,37 @@ JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
     );
     for left_out in [": 1 (`42`)", "take no time are left out: 1 (`44`)"] {
         assert!(
-            plan.notices.iter().any(|notice| notice.contains(left_out)),
+            plan.warnings
+                .iter()
+                .any(|warning| warning.contains(left_out)),
             "{:?}",
-            plan.notices
+            plan.warnings
         );
     }
 }
 
 #[test]
-fn cells_without_a_number_and_times_beyond_all_bounds_are_findings_with_their_lines() {
+fn cells_without_a_number_and_times_beyond_all_bounds_are_diagnostics_with_their_lines() {
     let columns = "{demand: {cpu: cores}, arrival: start, lifetime: end - start}";
     let table = "start,end,cores\n0,10,1\n5,,1\n1e30,2e30,1\n7,3,1\n8,9,many\n";
     let workload = format!("{{file: jobs.csv, columns: {columns}}}");
-    let findings = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
+    let diagnostics = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
     for expected in [
         "line 3 of the table: `end` is empty",
         "line 4 of the table: the job runs 1e30 s",
         "line 5 of the table: the job runs -4.0 s",
         "line 6 of the table: `cores` is `many`, expected a number",
     ] {
-        assert!(findings.contains(expected), "{expected}\n{findings}");
+        assert!(diagnostics.contains(expected), "{expected}\n{diagnostics}");
     }
     // Times count from the first job, which may have come long ago.
     let table = "start,end,cores\n1e9,1000000010,1\n1e30,1e30,1\n";
-    let findings = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
+    let diagnostics = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
     assert!(
-        findings.contains(
+        diagnostics.contains(
             "line 3 of the table: the job arrives more than 100 years after that of line 2"
         ),
-        "{findings}"
+        "{diagnostics}"
     );
 }
 
@@ -172,11 +174,11 @@ fn jobs_of_a_log_whose_run_time_is_unknown_are_counted_and_named() {
     .concat();
     let plan = plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", &log)).unwrap();
     assert!(
-        plan.notices
+        plan.warnings
             .iter()
-            .any(|notice| notice.contains(": 1 (`2`)")),
+            .any(|warning| warning.contains(": 1 (`2`)")),
         "{:?}",
-        plan.notices
+        plan.warnings
     );
     let outcome = run(&plan);
     assert_eq!(
@@ -212,7 +214,7 @@ fn no_line_of_a_log_is_dropped_or_changed_without_a_word() {
     ] {
         let plan = read(line).unwrap();
         assert_eq!(
-            plan.notices,
+            plan.warnings,
             [format!(
                 "workload.file: jobs {reason} are left out: 1 (`2`)"
             )]
@@ -283,9 +285,9 @@ network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
         );
         let summary = crate::support::run(&crate::support::plan_of_text("two", &text));
         summary
-            .notices
+            .warnings
             .iter()
-            .any(|notice| notice.contains("limit of 3 messages"))
+            .any(|warning| warning.contains("limit of 3 messages"))
     };
     assert_eq!(["1min", "500ms"].map(names_it), [true, false]);
 }
@@ -704,14 +706,14 @@ fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
             &format!("{{file: jobs.txt, columns: {columns}}}"),
             ("jobs.txt", &table),
         );
-        found.map(|plan| plan.notices.join("\n"))
+        found.map(|plan| plan.warnings.join("\n"))
     };
     assert_eq!(said("\"2\"|1|1.200").as_deref(), Ok(""));
     assert_eq!(said("2;1;1.25").as_deref(), Ok(""));
-    assert!(said("2;1;1.200").is_ok_and(|notices| notices.contains("separates thousands")));
+    assert!(said("2;1;1.200").is_ok_and(|warnings| warnings.contains("separates thousands")));
     for row in ["0|0|Unknown", "0|0|00:00:00", "None|1|"] {
         assert!(
-            said(&format!("2|1|5\n{row}")).is_ok_and(|notices| notices.contains("left out")),
+            said(&format!("2|1|5\n{row}")).is_ok_and(|warnings| warnings.contains("left out")),
             "{row}"
         );
     }
@@ -987,8 +989,8 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
             "`weight`",
         ),
     ] {
-        let findings = plan_of(FOUR, &workload, ("jobs.csv", "n\n1\n")).unwrap_err();
-        assert!(findings.contains(said), "{findings}");
+        let diagnostics = plan_of(FOUR, &workload, ("jobs.csv", "n\n1\n")).unwrap_err();
+        assert!(diagnostics.contains(said), "{diagnostics}");
     }
 }
 
@@ -1046,21 +1048,21 @@ fn times_of_postgresql_and_python_are_read_and_years_of_two_digits_are_not() {
 }
 
 #[test]
-fn the_rules_of_slurm_get_a_notice_in_other_tables() {
+fn the_rules_of_slurm_get_a_warning_in_other_tables() {
     let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start}}";
-    let notices = |table: &str| {
+    let warnings = |table: &str| {
         plan_of(FOUR, workload, ("jobs.csv", table))
             .unwrap()
-            .notices
+            .warnings
             .concat()
     };
     let table = "JobID,start\n1,08:30\n1.1,08:40\n";
-    assert!(notices(table).contains("`08:30` is read as minutes and seconds"));
-    assert!(notices(table).contains("would call steps are left out: 1 (`1.1`)"));
-    assert_eq!(notices(&table.replace(',', "|")), "");
-    assert_eq!(notices("start,note\n08:30:00,1:2\n"), "");
+    assert!(warnings(table).contains("`08:30` is read as minutes and seconds"));
+    assert!(warnings(table).contains("would call steps are left out: 1 (`1.1`)"));
+    assert_eq!(warnings(&table.replace(',', "|")), "");
+    assert_eq!(warnings("start,note\n08:30:00,1:2\n"), "");
     assert!(
-        notices("start,note\n1,a\n,\n").contains("without any value are left out: 1 (`line 3`)")
+        warnings("start,note\n1,a\n,\n").contains("without any value are left out: 1 (`line 3`)")
     );
 }
 
@@ -1238,18 +1240,18 @@ fn random_crashes_do_not_start_a_node_before_it_joins() {
 }
 
 #[test]
-fn a_size_in_a_column_of_times_gets_a_notice() {
+fn a_size_in_a_column_of_times_gets_a_warning() {
     let workload =
         "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, lifetime: runs}}";
-    let notices = |runs| {
+    let warnings = |runs| {
         plan_of(FOUR, workload, ("jobs.csv", &format!("runs\n{runs}\n")))
             .unwrap()
-            .notices
+            .warnings
             .concat()
     };
     assert!(
-        notices("30M").contains("`30M` in a time is read as a size")
-            && notices("00:30:00").is_empty()
+        warnings("30M").contains("`30M` in a time is read as a size")
+            && warnings("00:30:00").is_empty()
     );
 }
 

@@ -145,9 +145,9 @@ network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
         );
         run(&text, 1)
             .0
-            .notices
+            .warnings
             .iter()
-            .any(|notice| notice.contains("overloaded"))
+            .any(|warning| warning.contains("overloaded"))
     };
     assert!(is_overloaded("300B/s") && !is_overloaded("1MB/s"));
 }
@@ -407,18 +407,20 @@ run: {until: {time: 39s}}
 
 #[test]
 fn a_run_says_if_nodes_are_beyond_the_greatest_reach() {
-    let notices = |nodes: u32| {
+    let warnings = |nodes: u32| {
         let text = "container: {generate: {topology: ring, nodes: COUNT}, attributes: {cpu: \
                     {constant: 1}}}
 resources: {cpu: {}}
 workload: {jobs: {db: {demand: {cpu: 1}, replicas: COUNT, together: true}}, until: {jobs: 1}}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
-        run(&text.replace("COUNT", &nodes.to_string()), 0).0.notices
+        run(&text.replace("COUNT", &nodes.to_string()), 0)
+            .0
+            .warnings
     };
-    assert_eq!(notices(65), [""; 0]);
+    assert_eq!(warnings(65), [""; 0]);
     assert_eq!(
-        notices(67),
+        warnings(67),
         ["Even `reach: all` ends after 32 hops, so job 0 was not announced to 2 nodes."]
     );
 }
@@ -537,13 +539,13 @@ bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
         summary.jobs().counts.refused
     );
     assert!(
-        summary.notices[0].starts_with(&said),
+        summary.warnings[0].starts_with(&said),
         "{:?}",
-        summary.notices
+        summary.warnings
     );
     let (summary, _) = run(&text.replace("attempts: 1", "attempts: 100"), 0);
     assert_eq!(
-        (summary.jobs().counts.refused, summary.notices.len()),
+        (summary.jobs().counts.refused, summary.warnings.len()),
         (0, 0)
     );
 }

@@ -41,7 +41,7 @@ fn plan(instance: Instance) -> Plan {
         faults: Default::default(),
         run: RunSettings::default(),
         expect: Expectations::default(),
-        notices: Vec::new(),
+        warnings: Vec::new(),
     }
 }
 

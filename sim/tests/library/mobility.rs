@@ -657,7 +657,7 @@ fn every_interleaving_of_a_small_election_ends_alike_also_with_losses_and_crashe
             checked.finding,
             Finding::Converges,
             "{hops} hops, {faults:?}: {:?}",
-            checked.notices
+            checked.warnings
         );
         let whole = checked
             .outcomes
@@ -953,16 +953,16 @@ fn what_does_not_fit_is_reported_where_it_stands() {
         let found = load(&file, &Overrides::default(), &Registry::default().specs())
             .expect_err("it is wrong");
         let text: Vec<String> = found
-            .findings()
+            .as_slice()
             .iter()
-            .map(|finding| {
-                let place = finding.place.expect("it has a place");
+            .map(|diagnostic| {
+                let place = diagnostic.place.expect("it has a place");
                 format!(
                     "{}:{}:{} {}",
-                    finding.file.display(),
+                    diagnostic.file.display(),
                     place.line,
                     place.column,
-                    finding.message
+                    diagnostic.message
                 )
             })
             .collect();
@@ -1074,16 +1074,16 @@ fn the_other_forms_of_sumos_export_give_the_same_ways() {
 }
 
 #[test]
-fn a_vehicle_that_leaves_and_returns_gets_a_notice_unless_there_is_a_gap() {
-    let notices = |times, own| {
+fn a_vehicle_that_leaves_and_returns_gets_a_warning_unless_there_is_a_gap() {
+    let warnings = |times, own| {
         traced(&[("a.xml", &export(times))], [own, ""])
             .unwrap()
-            .notices
+            .warnings
             .join("\n")
     };
-    assert!(notices(&["0", "1", "-2", "3"], "").contains("`b` is missing in some steps"));
-    assert_eq!(notices(&["0", "1", "-2", "3"], "gap: 1s"), "");
-    assert_eq!(notices(&["-0", "1", "2", "-3"], ""), "");
+    assert!(warnings(&["0", "1", "-2", "3"], "").contains("`b` is missing in some steps"));
+    assert_eq!(warnings(&["0", "1", "-2", "3"], "gap: 1s"), "");
+    assert_eq!(warnings(&["-0", "1", "2", "-3"], ""), "");
 }
 
 #[test]
@@ -1145,17 +1145,17 @@ fn a_trace_that_would_be_misread_is_refused() {
 }
 
 #[test]
-fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_notice() {
-    let notices = |x: u32, own| {
+fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_warning() {
+    let warnings = |x: u32, own| {
         let table = format!("time,x,y\n0,0,0\n60,{x},0\n");
         traced(&[("a.csv", &table)], [own, ""])
             .unwrap()
-            .notices
+            .warnings
             .join("\n")
     };
-    assert_eq!(notices(50_000, "gap: 60s"), "");
-    assert!(notices(5_000_000, "").contains("1 point far from all nodes, up to 5,000 km"));
-    assert!(notices(500, "gap: 59s").contains("never there: 1 of 1"));
+    assert_eq!(warnings(50_000, "gap: 60s"), "");
+    assert!(warnings(5_000_000, "").contains("1 point far from all nodes, up to 5,000 km"));
+    assert!(warnings(500, "gap: 59s").contains("never there: 1 of 1"));
 }
 
 #[test]
@@ -1186,28 +1186,28 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
     assert_eq!(starts("2024-05-01 08:45"), [0, 2_700]);
     assert_eq!(starts("2024-05-01 07:59"), [60, 0]);
     assert_eq!(starts("2019-05-01 08:45"), [0, 0]);
-    let notices = planned("2024-05-01 08:45", "until: {time: 10min}")
-        .notices
+    let warnings = planned("2024-05-01 08:45", "until: {time: 10min}")
+        .warnings
         .join("\n");
     assert!(
-        notices.contains("over before the first job arrives"),
-        "{notices}"
+        warnings.contains("over before the first job arrives"),
+        "{warnings}"
     );
 }
 
 #[test]
 fn a_run_names_settings_and_nodes_that_entities_cannot_use() {
-    let notices = |from, to| {
+    let warnings = |from, to| {
         of_text(&STRAIGHT_DRIVE.replace(from, to))
-            .notices
+            .warnings
             .join("\n")
     };
     assert!(
-        notices("x: 500, y: 0}", "x: 500}")
+        warnings("x: 500, y: 0}", "x: 500}")
             .contains("lack a number for one of `x` and `y`, such as east")
     );
     assert!(
-        notices("time_to_trigger: 256ms", "relay: 50 m")
+        warnings("time_to_trigger: 256ms", "relay: 50 m")
             .contains("changes nothing without `range`")
     );
 }

@@ -120,7 +120,7 @@ pub fn plan_with(path: &Path, set: &[(&str, &str)]) -> Plan {
         ..Overrides::default()
     };
     scenario::load(path, &overrides, &Registry::default().specs())
-        .unwrap_or_else(|findings| panic!("{}: {findings}", path.display()))
+        .unwrap_or_else(|diagnostics| panic!("{}: {diagnostics}", path.display()))
 }
 
 /// The plan of a scenario text. Its relative paths start at the folder of shipped scenarios.
@@ -132,7 +132,7 @@ pub fn plan_of_text(name: &str, text: &str) -> Plan {
         &Overrides::default(),
         &Registry::default().specs(),
     )
-    .unwrap_or_else(|findings| panic!("{name}, edited: {findings}"))
+    .unwrap_or_else(|diagnostics| panic!("{name}, edited: {diagnostics}"))
 }
 
 /// Runs a plan with its own seed.

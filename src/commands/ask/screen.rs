@@ -10,13 +10,13 @@ use crate::wording::{at_most, count, counted, list, only_if, wrapped};
 /// The most groups of pods of a case, and the most names of a group: of several cases, of one, and
 /// of one with a single group.
 const MOST: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
-const MAX_NOTICES: usize = 5;
+const MAX_WARNINGS: usize = 5;
 
 /// The answer as one line of JSON.
-pub fn json_line(answer: &Answer, changes: Option<&[String]>, notices: &[String]) -> String {
+pub fn json_line(answer: &Answer, changes: Option<&[String]>, warnings: &[String]) -> String {
     let mut json =
         serde_json::to_value(answer).expect("an answer has text keys and plain values only");
-    json["notices"] = notices.into();
+    json["notices"] = warnings.into();
     if let Some(changes) = changes {
         json["changes"] = changes.into();
     }
@@ -29,7 +29,7 @@ pub fn sentence(answer: &Answer) -> String {
 }
 
 /// The answer with everything that is behind it.
-pub fn whole(answer: &Answer, changes: Option<&[String]>, notices: &[String]) -> String {
+pub fn whole(answer: &Answer, changes: Option<&[String]>, warnings: &[String]) -> String {
     let mut text = format!("{}\n", sentence(answer));
     let (most_groups, most_names) = match &answer.cases[..] {
         [case] => MOST[if case.groups.len() == 1 { 2 } else { 1 }],
@@ -85,11 +85,11 @@ pub fn whole(answer: &Answer, changes: Option<&[String]>, notices: &[String]) ->
     let rest = |more| {
         format!(
             "{} more: --page and --format json have all.",
-            counted(more, "notice")
+            counted(more, "warning")
         )
     };
-    let notices = at_most(MAX_NOTICES, notices.iter().cloned(), rest);
-    let sure = sure(answer, &notices)
+    let warnings = at_most(MAX_WARNINGS, warnings.iter().cloned(), rest);
+    let sure = sure(answer, &warnings)
         .into_iter()
         .flat_map(|line| wrapped(&printable(&line)));
     text + "\n"
@@ -141,7 +141,7 @@ pub fn sure(
         missing,
         ..
     }: &Answer,
-    notices: &[String],
+    warnings: &[String],
 ) -> Vec<String> {
     let mut lines = vec![match orders {
         1 => "The order in which pods are placed does not change this.".to_owned(),
@@ -168,5 +168,5 @@ pub fn sure(
             "There is no {kinds} here: if the cluster has any, add them to `kubectl get`."
         ));
     }
-    [&lines, notices].concat()
+    [&lines, warnings].concat()
 }

@@ -95,7 +95,7 @@ impl Screen<'_> {
             "schedules": schedules,
             "story": checked.story,
             "decision_budget_exhausted": checked.budget_exhausted,
-            "notices": self.notices().collect_vec(),
+            "notices": self.warnings().collect_vec(),
             "measured": {
                 "wall_seconds": seconds,
                 "states_per_second": explored.expanded as f64 / self.seconds_exploring(),
@@ -123,8 +123,8 @@ impl Screen<'_> {
         .max(1e-9)
     }
 
-    fn notices(&self) -> impl Iterator<Item = &String> {
-        self.plan.notices.iter().chain(&self.checked.notices)
+    fn warnings(&self) -> impl Iterator<Item = &String> {
+        self.plan.warnings.iter().chain(&self.checked.warnings)
     }
 
     fn verdict(&self) -> String {
@@ -341,12 +341,12 @@ impl fmt::Display for Screen<'_> {
                 row("not valid", &violation)?;
             }
         }
-        for notice in self.notices() {
-            row("notice", notice)?;
+        for warning in self.warnings() {
+            row("warning", warning)?;
         }
         if self.checked.budget_exhausted {
             row(
-                "notice",
+                "warning",
                 "a decision exhausted its budget, so it may not be the best",
             )?;
         }

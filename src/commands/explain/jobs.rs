@@ -114,7 +114,7 @@ pub fn explain(
             let all = count(found.len() as u64);
             let name = printable(name);
             console::message(&format!(
-                "notice: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a \
+                "warning: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a \
                  place first; name others by their numbers\n"
             ));
             found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());

@@ -104,7 +104,7 @@ impl Division {
             let reason = "`central` sends no messages, so every process simulates the whole run, \
                           and it has no checkpoints";
             console::message(&format!(
-                "notice: {}: {reason}\n",
+                "warning: {}: {reason}\n",
                 console::printable_path(file)
             ));
         }

@@ -91,8 +91,8 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
     );
     rows.add("broken", broken(summary));
     rows.add(
-        "notices",
-        summary.notices.iter().map(|notice| printable(notice)),
+        "warnings",
+        summary.warnings.iter().map(|warning| printable(warning)),
     );
     let replaced = only_if(run.has_replaced, ", in place of an earlier run");
     rows.add("output", [console::printable_path(&run.folder) + &replaced]);

@@ -35,7 +35,7 @@ pub struct Case {
     /// How many runs have to meet them.
     pub quota: Quota,
     /// What was assumed or left out when it was read.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
     /// The complete runs.
     pub tally: Tally,
     /// The first runs that did not meet the expectations.
@@ -119,10 +119,10 @@ impl Case {
             ..Self::default()
         };
         case.ending = match load(&case.file, overrides, &pipeline.registry) {
-            Err(findings) => Ending::Invalid(findings),
+            Err(diagnostics) => Ending::Invalid(diagnostics),
             Ok(plan) => {
                 case.scenario = Some(plan.name.clone());
-                case.notices = plan.notices.clone();
+                case.warnings = plan.warnings.clone();
                 case.expectations = plan.expect.len();
                 case.quota = plan.expect.runs;
                 match last_seed(plan.run.seed, plan.run.repeat.into()) {
@@ -240,12 +240,12 @@ impl Case {
             &Overrides::default(),
             &registry().specs(),
         ) {
-            let findings = all
-                .findings()
+            let diagnostics = all
+                .as_slice()
                 .iter()
                 .map(|it| format!("{}: {}", it.field, it.message))
                 .join("; ");
-            bail!("the new expectations would not be valid: {findings}");
+            bail!("the new expectations would not be valid: {diagnostics}");
         }
         let is_unchanged = std::fs::read(&self.file).is_ok_and(|now| now == original);
         ensure!(

@@ -16,7 +16,7 @@ use crate::console::{
 };
 use crate::exit::Exit;
 use crate::expectation;
-use crate::load::finding_json;
+use crate::load::diagnostic_json;
 use crate::options::Printing;
 use crate::table::Rows;
 use crate::wording::{count, counted, decimal, milliseconds, only_if};
@@ -62,9 +62,9 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
             "runs": case.tally.runs(),
             "runs_met": case.tally.met(),
             "failures": case.failures,
-            "notices": case.notices,
+            "notices": case.warnings,
             "findings": match &case.ending {
-                Ending::Invalid(findings) => findings.findings().iter().map(finding_json).collect(),
+                Ending::Invalid(diagnostics) => diagnostics.as_slice().iter().map(diagnostic_json).collect(),
                 _ => Vec::new(),
             },
             "difference": if let Ending::Blessed(difference) = &case.ending { Some(difference) } else { None },
@@ -150,8 +150,8 @@ fn message(case: &Case) -> String {
         Ending::Blessed(_) => "now expects these results".to_owned(),
         Ending::NotBlessed(failure) | Ending::Refused(failure) => failure.to_string(),
         Ending::NoExpectations => "no expectations, so nothing was tested".to_owned(),
-        Ending::Invalid(findings) => {
-            counted(findings.findings().len() as u64, "finding") + "; not run"
+        Ending::Invalid(diagnostics) => {
+            counted(diagnostics.as_slice().len() as u64, "error") + "; not run"
         }
         Ending::Interrupted => "interrupted".to_owned(),
         Ending::NotRun => "not run, because another scenario failed".to_owned(),
@@ -166,21 +166,21 @@ fn details(case: &Case, is_coloured: bool) -> String {
         _ => printable(line),
     };
     // They may say why a result is not what it should be.
-    let mut notices = Rows::default();
-    notices.add(
-        "notices",
-        case.notices.iter().map(|notice| printable(notice)),
+    let mut warnings = Rows::default();
+    warnings.add(
+        "warnings",
+        case.warnings.iter().map(|warning| printable(warning)),
     );
     match &case.ending {
-        Ending::Failed | Ending::NotBlessed(_) => failed_runs(case) + &notices.text,
+        Ending::Failed | Ending::NotBlessed(_) => failed_runs(case) + &warnings.text,
         Ending::Blessed(difference) => {
             difference
                 .lines()
                 .map(|line| format!("  {}\n", changed(line)))
                 .join("")
-                + &notices.text
+                + &warnings.text
         }
-        Ending::Invalid(findings) => findings.render(is_coloured),
+        Ending::Invalid(diagnostics) => diagnostics.render(is_coloured),
         _ => String::new(),
     }
 }

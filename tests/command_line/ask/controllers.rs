@@ -233,7 +233,7 @@ fn a_job_gets_no_pods_that_its_controller_would_not_make() {
         ask(["annotations: {helm.sh/hook: 'pre-install,test'}", "", ""]).1,
         Some(1)
     );
-    for (fields, notice) in [
+    for (fields, warning) in [
         ([DELETED, "", ""], ""),
         (["", "", "failedIndexes: '0,2-3'"], ""),
         (
@@ -256,7 +256,7 @@ fn a_job_gets_no_pods_that_its_controller_would_not_make() {
     ] {
         let (text, code) = ask(fields);
         assert!(
-            code == Some(0) && text.contains(notice),
+            code == Some(0) && text.contains(warning),
             "{fields:?}: {text}"
         );
     }

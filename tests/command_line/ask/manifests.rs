@@ -381,7 +381,7 @@ fn a_new_init_container_runs_before_the_sidecar_that_comes_after_it() {
 }
 
 #[test]
-fn a_manifest_whose_rollout_is_held_up_gets_a_notice() {
+fn a_manifest_whose_rollout_is_held_up_gets_a_warning() {
     let manifest = controller("Deployment", "web", "cpu: 3", ["paused: true", ""]);
     let (text, _) = ask_about(
         Cluster::with(&["a"], 1),
@@ -392,7 +392,7 @@ fn a_manifest_whose_rollout_is_held_up_gets_a_notice() {
 }
 
 #[test]
-fn a_container_that_only_outdated_pods_have_gets_a_notice() {
+fn a_container_that_only_outdated_pods_have_gets_a_warning() {
     let web = |own| controller("Deployment", "web", "cpu: 1", [own, ""]);
     let [up_to_date, old] = rolled_out(&web(""));
     let told = |saved: &str| {
@@ -573,7 +573,7 @@ fn the_manifest_of_a_limit_range_counts_before_the_dump_too() {
 }
 
 #[test]
-fn a_budget_without_a_namespace_gets_a_notice_if_default_has_no_pods() {
+fn a_budget_without_a_namespace_gets_a_warning_if_default_has_no_pods() {
     let budget = object(
         "policy/v1",
         "PodDisruptionBudget",

@@ -1060,7 +1060,7 @@ fn selecting_pods_by_their_hash_does_not_change_whether_they_wait() {
 }
 
 #[test]
-fn the_page_of_an_answer_has_the_notices_that_the_screen_leaves_out() {
+fn the_page_of_an_answer_has_the_warnings_that_the_screen_leaves_out() {
     let others: String = (0..9)
         .map(|kind| object("example.com/v1", &format!("Kind{kind}"), "x", ""))
         .collect();

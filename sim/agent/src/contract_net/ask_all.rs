@@ -316,8 +316,8 @@ impl Inspect for AskAll {
         }
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.rules.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.rules.warnings()
     }
 }
 

@@ -37,7 +37,7 @@
 //! - *Tasks may need different amounts.* The paper limits their number. Here a node stops at the
 //!   first task for which it has no room, even if a later one would fit. Otherwise it might have to
 //!   give up that one when it loses another, and its claims could change for ever.
-//! - *Compositions are not part of the model.* They are ignored with a notice, so the stitching may
+//! - *Compositions are not part of the model.* They are ignored with a warning, so the stitching may
 //!   break them.
 
 mod belief;

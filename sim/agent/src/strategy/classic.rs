@@ -75,11 +75,11 @@ impl BiddingRules {
         }
     }
 
-    fn notices(&self) -> Vec<String> {
+    fn warnings(&self) -> Vec<String> {
         let ignored = ignored("classic", &self.instance, is_basic);
         ignored
             .into_iter()
-            .chain(self.clock.iter().map(DutchClock::notice))
+            .chain(self.clock.iter().map(DutchClock::warning))
             .collect()
     }
 }

@@ -1,8 +1,8 @@
-//! Shows findings with their lines in the file.
+//! Shows diagnostics with their lines in the file.
 
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 
-use crate::diagnostic::{Finding, TextPosition, escaped};
+use crate::diagnostic::{Diagnostic, TextPosition, escaped};
 
 /// The number of characters to show before and after the place. Lines of data can be megabytes
 /// long.
@@ -11,10 +11,10 @@ const SURROUNDINGS: usize = 60;
 /// Replaces the start of a shortened line.
 const CUT: &str = "...";
 
-/// A finding, with the text around its place if its line is given.
-pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>) -> String {
-    let file = escaped(&finding.file.to_string_lossy());
-    let help = finding
+/// A diagnostic, with the text around its place if its line is given.
+pub(super) fn render(renderer: &Renderer, diagnostic: &Diagnostic, line: Option<&str>) -> String {
+    let file = escaped(&diagnostic.file.to_string_lossy());
+    let help = diagnostic
         .hint
         .as_ref()
         .map(|hint| Level::HELP.message(escaped(hint)));
@@ -22,11 +22,12 @@ pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>)
     let Some(TextPosition {
         line: number,
         column,
-    }) = finding.place
+    }) = diagnostic.place
     else {
-        return renderer.render(&[titled(format!("{file}: {}", finding.title())).elements(help)]);
+        return renderer
+            .render(&[titled(format!("{file}: {}", diagnostic.title())).elements(help)]);
     };
-    let group = titled(finding.title());
+    let group = titled(diagnostic.title());
     let Some((line, before)) = line.zip(column.checked_sub(1)) else {
         let origin = Origin::path(&file).line(number).char_column(column);
         return renderer.render(&[group.element(origin).elements(help)]);

@@ -39,7 +39,7 @@ pub enum NoBid {
     Condition(usize),
     /// The credits expression needs an attribute that it lacks or that is not a number.
     MissingInExpression,
-    /// Its credits are not finite or exceed [`Credits::LIMIT`]. Users get a notice.
+    /// Its credits are not finite or exceed [`Credits::LIMIT`]. Users get a warning.
     OutOfRange,
     /// It has too little of the resource at this position of [`Instance::resources`].
     TooLittle(usize),

@@ -179,7 +179,8 @@ fn settings(folders: &[PathBuf]) -> Result<Option<Differing>, Diagnostics> {
         if matches!(file.symlink_metadata(), Err(error) if error.kind() == ErrorKind::NotFound) {
             return Ok(None);
         }
-        let text = source::read_text(&file).map_err(|finding| Diagnostics::new(vec![finding]))?;
+        let text =
+            source::read_text(&file).map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?;
         texts.push((file, text));
     }
     let documents: Vec<_> = texts

@@ -473,7 +473,7 @@ fn notes(results: &Results) -> Vec<String> {
     results
         .summary
         .about
-        .notices
+        .warnings
         .iter()
         .cloned()
         .chain(results.summary.limits_reached())

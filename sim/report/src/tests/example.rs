@@ -396,7 +396,7 @@ impl Run {
             disturbances: Vec::new(),
             expectations: Vec::new(),
             properties: Vec::new(),
-            notices: Vec::new(),
+            warnings: Vec::new(),
             measured: Measured::default(),
         }
     }

@@ -1,6 +1,6 @@
 //! A contender: a strategy or a solver, with its settings.
 
-use huddle_problem::diagnostic::{Diagnostics, Finding};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::{Bidding, Plan};
 use huddle_runtime::Registry;
@@ -121,7 +121,7 @@ impl Contender {
     /// the scenario names.
     ///
     /// # Errors
-    /// One finding for each setting that does not fit.
+    /// One diagnostic for each setting that does not fit.
     pub fn check(&self, plan: &Plan, registry: &Registry) -> Result<Setup, Diagnostics> {
         let Self {
             base,
@@ -133,7 +133,7 @@ impl Contender {
         let source = format!("--with {name}");
         let refuse = |message, hint| {
             let file = source.as_str().into();
-            Err(Diagnostics::new(vec![Finding {
+            Err(Diagnostics::new(vec![Diagnostic {
                 file,
                 place: None,
                 field: String::new(),

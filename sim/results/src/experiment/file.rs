@@ -16,9 +16,9 @@
 use std::borrow::Cow;
 use std::path::Path;
 
-use huddle_problem::diagnostic::{Diagnostics, Finding, escaped_json};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics, escaped_json};
 use huddle_scenario::format::shape::{Form, Key, Section, by};
-use huddle_scenario::reading::{At, Content, Findings, located, parse, unparsed};
+use huddle_scenario::reading::{At, Content, Context, located, parse, unparsed};
 use huddle_scenario::{declare, source};
 
 use super::design::Design;
@@ -104,9 +104,9 @@ const MAX_VALUES: usize = 2_000_000;
 /// Reads a study file.
 ///
 /// # Errors
-/// All findings in it.
+/// All diagnostics in it.
 pub fn read_study(path: &Path) -> Result<Study, Diagnostics> {
-    let text = source::read_text(path).map_err(|finding| Diagnostics::new(vec![finding]))?;
+    let text = source::read_text(path).map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?;
     parse_study(&text, path)
 }
 
@@ -114,15 +114,15 @@ pub fn read_study(path: &Path) -> Result<Study, Diagnostics> {
 /// folder.
 ///
 /// # Errors
-/// All findings in it.
+/// All diagnostics in it.
 pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
     let root = parse(text, 0).map_err(|error| unparsed(path, text, error))?;
-    let findings = Findings::new(path, text, []);
-    let study = read(&At::root(&root, &findings), path);
+    let context = Context::new(path, text, []);
+    let study = read(&At::root(&root, &context), path);
     if let Some(Err(error)) = study.as_ref().map(Study::check) {
         let file = path.to_owned();
         let message = error.to_string();
-        findings.add(Finding {
+        context.add(Diagnostic {
             file,
             place: None,
             field: String::new(),
@@ -130,7 +130,7 @@ pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
             hint: None,
         });
     }
-    let (found, _) = findings.finish();
+    let (found, _) = context.finish();
     match study {
         Some(study) if found.is_empty() => Ok(study),
         _ => Err(located(found, path, text)),

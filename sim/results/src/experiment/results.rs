@@ -59,8 +59,9 @@ pub struct About {
     pub edges: usize,
     /// The first seed.
     pub first_seed: u64,
-    /// Notices for the user, one sentence each.
-    pub notices: Vec<String>,
+    /// Warnings for the user, one sentence each.
+    #[serde(rename = "notices")]
+    pub warnings: Vec<String>,
 }
 
 /// `study.json`: the statistics of all runs.
@@ -220,11 +221,11 @@ impl StudySummary {
     fn add(&mut self, study: &Study, variant: VariantSummary, runs: &[Run]) {
         self.runs += variant.runs;
         for run in runs {
-            for notice in run.notices.split_terminator('\t') {
-                let own = gist(notice);
+            for warning in run.warnings.split_terminator('\t') {
+                let own = gist(warning);
                 if self
                     .about
-                    .notices
+                    .warnings
                     .iter()
                     .any(|known| gist(known).starts_with(&own))
                 {
@@ -232,11 +233,11 @@ impl StudySummary {
                 }
                 // Its numbers can be different in other runs.
                 let which = match study.variants() {
-                    _ if own == notice => String::new(),
+                    _ if own == warning => String::new(),
                     1 => format!(" (first seen with seed {})", run.seed),
                     _ => format!(" (first seen with {}, seed {})", variant.name, run.seed),
                 };
-                self.about.notices.push(format!("{notice}{which}"));
+                self.about.warnings.push(format!("{warning}{which}"));
             }
         }
         self.drawn |= do_seeds_matter(study, runs.iter());
@@ -250,7 +251,7 @@ impl StudySummary {
             self.variants.push(variant);
         } else if self.is_broken && !was_broken {
             let properties = variant.broken.iter().join(", ");
-            self.about.notices.push(format!(
+            self.about.warnings.push(format!(
                 "runs with {} break {properties}; runs.csv has all runs",
                 variant.name
             ));
@@ -258,9 +259,9 @@ impl StudySummary {
     }
 }
 
-/// A notice without its numbers. Of all with the same gist, only the first is shown.
-pub(super) fn gist(notice: &str) -> String {
-    notice.replace(|character: char| character.is_ascii_digit(), "")
+/// A warning without its numbers. Of all with the same gist, only the first is shown.
+pub(super) fn gist(warning: &str) -> String {
+    warning.replace(|character: char| character.is_ascii_digit(), "")
 }
 
 impl About {
@@ -273,7 +274,7 @@ impl About {
             nodes: plan.instance.container.len(),
             edges: plan.instance.container.edges().len(),
             first_seed: plan.run.seed,
-            notices: plan.notices.clone(),
+            warnings: plan.warnings.clone(),
         }
     }
 }
@@ -340,15 +341,15 @@ impl Results {
             ..summary
         };
         if !summary.drawn && summary.seeds > 1 {
-            summary.about.notices.push(ALL_EQUAL.to_owned());
+            summary.about.warnings.push(ALL_EQUAL.to_owned());
         }
         if study.runs() > MAX_RUNS_KEPT {
             let most = count(MAX_RUNS_KEPT);
-            let notice = format!(
+            let warning = format!(
                 "with more than {most} runs, no differences are tested and no `ecdf` is drawn; \
                  runs.parquet has all runs"
             );
-            summary.about.notices.push(notice);
+            summary.about.warnings.push(warning);
         }
         summary.headline = summary.headline(&[]);
         Ok(Self {

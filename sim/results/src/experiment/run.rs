@@ -25,8 +25,9 @@ pub struct Run {
     pub limit_reached: bool,
     /// The properties that it did not keep, separated by spaces.
     pub broken: String,
-    /// The notices that no earlier run of its process gave, separated by tabs.
-    pub notices: String,
+    /// The warnings that no earlier run of its process gave, separated by tabs.
+    #[serde(rename = "notices")]
+    pub warnings: String,
     /// Wall-clock seconds. Other runs may have used the machine at the same time.
     pub wall_seconds: f64,
     /// The metrics of its [`Study`](super::Study), in their order.
@@ -84,7 +85,7 @@ impl Run {
             }),
             limit_reached: limits.into_iter().any(|limit| summary[limit] == true),
             broken: broken.join(" "),
-            notices: String::new(),
+            warnings: String::new(),
             wall_seconds: summary["measured"]["wall_seconds"]
                 .as_f64()
                 .unwrap_or_default(),

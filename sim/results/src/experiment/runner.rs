@@ -7,7 +7,7 @@ use std::time::Instant;
 use std::{fs, io};
 
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::diagnostic::{Diagnostics, Finding};
+use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::metric::METRICS;
 use huddle_problem::model::Instance;
 use huddle_problem::parameter::StrategySpec;
@@ -79,8 +79,8 @@ pub struct Runner<'a> {
     optima: Cache<u64, (Solved, f64)>,
     /// What all runs have in common.
     pub about: About,
-    /// The gists of the notices that runs have given, each with the lowest number of such a run.
-    notices: Mutex<BTreeMap<String, u64>>,
+    /// The gists of the warnings that runs have given, each with the lowest number of such a run.
+    warnings: Mutex<BTreeMap<String, u64>>,
 }
 
 /// A variant on a problem: the plan, and the solver if it is not a strategy that is run.
@@ -96,11 +96,11 @@ impl<'a> Runner<'a> {
     /// Reads the scenarios, and checks them with the values of the first variant, and with each
     /// value of each field.
     ///
-    /// `varied_by` is the option or key that lists the fields, for findings. With limits for the
+    /// `varied_by` is the option or key that lists the fields, for diagnostics. With limits for the
     /// exact solver, runs are compared with the optimum.
     ///
     /// # Errors
-    /// The findings for the first values with which a scenario is not valid.
+    /// The diagnostics for the first values with which a scenario is not valid.
     pub fn new(
         study: Study,
         varied_by: &'static str,
@@ -130,7 +130,7 @@ impl<'a> Runner<'a> {
                 kept: Mutex::default(),
             },
             about: About::default(),
-            notices: Mutex::default(),
+            warnings: Mutex::default(),
         };
         runner.list_contenders()?;
         runner.first = runner.task(0, 0)?.plan;
@@ -234,17 +234,17 @@ impl<'a> Runner<'a> {
             .sorted_by_key(position)
             .collect();
         self.about
-            .notices
+            .warnings
             .extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
         let varies_seed = |factor: &Factor| factor.is_seed() && factor.levels.len() != Some(1);
         let has_fixed_seeds = self.study.design == Design::Grid
             && self.study.factors.len() > 1
             && self.study.factors.iter().any(varies_seed);
         self.about
-            .notices
+            .warnings
             .extend(has_fixed_seeds.then(|| FIXED_SEEDS.to_owned()));
         self.about
-            .notices
+            .warnings
             .extend(keeps_at.then(|| huddle_scenario::KEEPS_AT.to_owned()));
         Ok(())
     }
@@ -313,7 +313,7 @@ impl<'a> Runner<'a> {
     fn refusal(&self, field: &str, message: &str, hint: &str) -> Diagnostics {
         let file = self.study.scenarios.first().cloned().unwrap_or_default();
         let [field, message, hint] = [field, message, hint].map(str::to_owned);
-        Diagnostics::new(vec![Finding {
+        Diagnostics::new(vec![Diagnostic {
             file,
             place: None,
             field,
@@ -511,26 +511,26 @@ impl<'a> Runner<'a> {
         }
         let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
         optimum.inspect(|optimum| optimum.judge(&mut summary));
-        let notices = summary["notices"]
+        let warnings = summary["notices"]
             .as_array()
             .into_iter()
             .flatten()
             .filter_map(Json::as_str);
-        let notices = notices.chain(
+        let warnings = warnings.chain(
             optimum
                 .filter(|optimum| !optimum.proven)
                 .map(|_| BOUND_ONLY),
         );
         let has_given_up =
             solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
-        let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
-        let new = notices.filter(|notice| {
-            let mut known = self.notices.lock();
-            let first = known.entry(gist(notice)).or_insert(u64::MAX);
+        let warnings = warnings.chain(has_given_up.then_some(NOT_TRIED));
+        let new = warnings.filter(|warning| {
+            let mut known = self.warnings.lock();
+            let first = known.entry(gist(warning)).or_insert(u64::MAX);
             std::mem::replace(first, number.min(*first)) > number
         });
-        let notices = new
-            .map(|notice| notice.replace(char::is_control, " "))
+        let warnings = new
+            .map(|warning| warning.replace(char::is_control, " "))
             .join("\t");
         // Random faults decide which problem a solver gets.
         let is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
@@ -539,7 +539,7 @@ impl<'a> Runner<'a> {
         Ok(Some(Run {
             run: number,
             drawn,
-            notices,
+            warnings,
             ..Run::of(&summary, &self.study.metrics)
         }))
     }

@@ -79,9 +79,9 @@ fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
     assert!(
         summary
             .about
-            .notices
+            .warnings
             .iter()
-            .any(|notice| notice.contains("break agreement"))
+            .any(|warning| warning.contains("break agreement"))
     );
 }
 

@@ -116,7 +116,7 @@ pub struct Moment {
 }
 
 /// The moments that questions are about: at least one, and the fullest first. If they leave out
-/// jobs, a notice in its plan says so.
+/// jobs, a warning in its plan says so.
 pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     let workload = plan.workload().expect("a cluster has jobs");
     let container = &plan.instance.container;
@@ -163,7 +163,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
         let tried = list(&tried);
         let only = "jobs come and go, so this is only about the times at which they need the most \
                     of a resource";
-        moments[0].plan.notices.insert(
+        moments[0].plan.warnings.insert(
             0,
             format!("{only}. Of {all}, these are there if none has to wait: {tried}"),
         );

@@ -71,7 +71,7 @@ pub fn check(
     let mut model = Convergence::new(&rules, settings.pruned);
     let mut checked = search(&mut model, settings, control);
     checked.budget_exhausted = model.endings.budget_exhausted;
-    checked.notices.extend(strategy.notices());
+    checked.warnings.extend(strategy.warnings());
     checked
 }
 
@@ -530,7 +530,7 @@ impl Model for Convergence<'_> {
                 )
             };
             checked
-                .notices
+                .warnings
                 .push(format!("{why}, so only random schedules are tried"));
             checked.explored = Explored::default();
             return true;
@@ -556,7 +556,7 @@ impl Model for Convergence<'_> {
                     return false;
                 }
                 checked
-                    .notices
+                    .warnings
                     .push("there may be a shorter counterexample".to_owned());
             }
             checked.finding = finding;
@@ -564,15 +564,15 @@ impl Model for Convergence<'_> {
                 self.show(&graph.way_to(end.state), end, checked);
             }
         } else if whole && may_be_endless {
-            checked.notices.push(NO_FAIR_CYCLE.to_owned());
+            checked.warnings.push(NO_FAIR_CYCLE.to_owned());
         } else if whole && !self.endings.found.is_empty() {
             checked.finding = Finding::Converges;
             checked.outcomes = self.endings.outcomes();
-            let notice = "some nodes keep each other busy for as long as an earlier message or \
+            let warning = "some nodes keep each other busy for as long as an earlier message or \
                           timer is late, so runs can have any length";
             checked
-                .notices
-                .extend(checked.unfair_cycles.then(|| notice.to_owned()));
+                .warnings
+                .extend(checked.unfair_cycles.then(|| warning.to_owned()));
         }
         checked.finding != Finding::Undecided
     }
@@ -595,7 +595,7 @@ impl Model for Convergence<'_> {
         match sampled {
             Sampled::Failed(reason) => fail(run, &reason, checked),
             Sampled::Cycle(rounds) => {
-                checked.notices.retain(|notice| notice != NO_FAIR_CYCLE);
+                checked.warnings.retain(|warning| warning != NO_FAIR_CYCLE);
                 checked.finding = Finding::Endless;
                 checked.schedules = vec![run.schedule(rounds)];
             }

@@ -342,7 +342,7 @@ impl Inspect for Faulty {
         }
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.resilient.strategy(0).notices()
+    fn warnings(&self) -> Vec<String> {
+        self.resilient.strategy(0).warnings()
     }
 }

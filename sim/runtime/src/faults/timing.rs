@@ -209,7 +209,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     }
 }
 
-/// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than
+/// A warning if the leases of `contract_net` matter in a run, and slow links make them longer than
 /// the strategy says.
 pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
     let Reliability {

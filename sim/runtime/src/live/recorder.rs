@@ -109,15 +109,15 @@ impl<'a> Recorder<'a> {
         } else {
             at
         };
-        let mut notices = self.run.strategy.notices();
-        notices.extend(ending.notices(&traffic, footprints.backlog, &self.run.environment.plan));
+        let mut warnings = self.run.strategy.warnings();
+        warnings.extend(ending.warnings(&traffic, footprints.backlog, &self.run.environment.plan));
         let ended = Ended {
             ending,
             at,
             traffic,
             footprints,
             cycle: None,
-            notices,
+            warnings,
         };
         self.tracker.finish(ended, &mut |states| {
             Ok(decide(self.run, &self.snapshots, states))

@@ -231,7 +231,7 @@ impl Replayer<'_> {
             traffic,
             footprints,
             cycle: None,
-            notices: strategy.notices(),
+            warnings: strategy.warnings(),
         };
         tracker.finish(ended, &mut |states| Ok(decide(&run, states)))
     }

@@ -32,7 +32,7 @@ fn silent(at: Nanos) -> Ended {
         traffic,
         footprints,
         cycle: None,
-        notices: Vec::new(),
+        warnings: Vec::new(),
     }
 }
 

@@ -501,24 +501,24 @@ impl Engine<'_> {
             None => self.simulation.footprints(self.now),
         };
         let plan = &self.environment.plan;
-        let mut notices = self.simulation.notices();
+        let mut warnings = self.simulation.warnings();
         if let (threads @ 2.., None, Some(obstacle)) =
             (plan.run.threads, self.division.windows, obstacle(plan))
             && plan.jobs().is_none()
         {
-            notices.push(format!(
+            warnings.push(format!(
                 "The run used one thread instead of {threads}, because {obstacle}. The outcome is \
                  the same."
             ));
         }
-        notices.extend(ending.notices(&self.traffic, footprints.backlog, plan));
+        warnings.extend(ending.warnings(&self.traffic, footprints.backlog, plan));
         let ended = Ended {
             ending,
             at: self.now,
             traffic: self.traffic,
             footprints,
             cycle: self.cycle,
-            notices,
+            warnings,
         };
         self.tracker
             .finish(ended, &mut decider(self.simulation, &mut self.team))

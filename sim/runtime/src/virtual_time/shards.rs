@@ -91,8 +91,8 @@ pub trait Simulation: Sync {
     /// See [`Inspect::hear_reports`](huddle_agent::Inspect::hear_reports).
     fn enter_job_reports(&self, job_reports: Vec<Vec<u8>>);
 
-    /// See [`Inspect::notices`](huddle_agent::Inspect::notices).
-    fn notices(&self) -> Vec<String>;
+    /// See [`Inspect::warnings`](huddle_agent::Inspect::warnings).
+    fn warnings(&self) -> Vec<String>;
 }
 
 pub struct Shards<'a, S: Hints> {
@@ -447,7 +447,7 @@ impl<S: Hints> Simulation for Shards<'_, S> {
         self.strategy.hear_reports(job_reports);
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.strategy.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.strategy.warnings()
     }
 }

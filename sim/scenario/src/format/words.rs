@@ -1,4 +1,4 @@
-//! Forms in words, for the reference page and for findings.
+//! Forms in words, for the reference page and for diagnostics.
 
 use huddle_problem::parameter::ParameterKind;
 use itertools::Itertools;
@@ -11,7 +11,7 @@ pub fn form(form: &Form) -> String {
     described(form, link)
 }
 
-/// What fits, in words for a finding; sections become examples.
+/// What fits, in words for a diagnostic; sections become examples.
 pub fn expected(form: &Form) -> String {
     match form {
         Form::Number(f64::MIN, f64::MAX) => "a finite number".to_owned(),

@@ -14,7 +14,7 @@ use huddle_problem::model::{
 };
 use itertools::Itertools;
 
-use crate::findings::{Findings, Spot};
+use crate::context::{Context, Spot};
 use crate::hint;
 use crate::import::literal::{self, is_of_name};
 use crate::import::scanner::Scanner;
@@ -29,14 +29,14 @@ const GROUP_FORM: &str = "this composition is written as in `('share', ('group',
 
 /// The section `conditions` of a scenario: on attributes first, then compositions, as the tool
 /// applies them. Whether they fit the graphs is checked when that is read.
-pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node> {
-    let Node { content, mark } = super::parse(text, start(text), origin, findings)?;
+pub(super) fn read(text: &str, origin: u16, context: &Context) -> Option<Node> {
+    let Node { content, mark } = super::parse(text, start(text), origin, context)?;
     let Content::Map(entries) = &content else {
         return unexpected(
             &content,
             mark,
             "a dictionary with `attributes` and `compositions`",
-            findings,
+            context,
         );
     };
     let mut conditions = [Vec::new(), Vec::new()];
@@ -54,7 +54,7 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
                 scalar,
                 *mark,
                 "the name of a section of conditions",
-                findings,
+                context,
             );
         }
         match (
@@ -64,13 +64,13 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
             (Some(0), Content::List(items)) => {
                 conditions[0] = items
                     .iter()
-                    .filter_map(|item| attribute(item, findings))
+                    .filter_map(|item| attribute(item, context))
                     .collect();
             }
             (Some(_), Content::List(items)) => {
                 conditions[1] = items
                     .iter()
-                    .filter_map(|item| composition(item, findings))
+                    .filter_map(|item| composition(item, context))
                     .collect();
             }
             (Some(_), other) => {
@@ -78,7 +78,7 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
                     "found {}, expected a list of conditions",
                     literal::kind(other)
                 );
-                findings.refuse(
+                context.refuse(
                     &Spot {
                         mark: value.mark,
                         field: name.clone(),
@@ -92,7 +92,7 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
                     "{} is not the name of a section of conditions",
                     quoted(name)
                 );
-                findings.refuse(
+                context.refuse(
                     &Spot {
                         mark: *mark,
                         field: String::new(),
@@ -124,9 +124,9 @@ fn start(text: &str) -> usize {
     }
 }
 
-fn unexpected(found: &Content, mark: Mark, expected: &str, findings: &Findings) -> Option<Node> {
+fn unexpected(found: &Content, mark: Mark, expected: &str, context: &Context) -> Option<Node> {
     let message = format!("found {}, expected {expected}", literal::kind(found));
-    findings.refuse(
+    context.refuse(
         &Spot {
             mark,
             field: String::new(),
@@ -137,38 +137,34 @@ fn unexpected(found: &Content, mark: Mark, expected: &str, findings: &Findings) 
     None
 }
 
-fn attribute(item: &Node, findings: &Findings) -> Option<Node> {
-    let [kind, rest] = pair(item, ATTRIBUTE_FORM, findings)?;
-    let [node, rest] = pair(rest, ATTRIBUTE_FORM, findings)?;
-    let [attribute, value] = pair(rest, ATTRIBUTE_FORM, findings)?;
+fn attribute(item: &Node, context: &Context) -> Option<Node> {
+    let [kind, rest] = pair(item, ATTRIBUTE_FORM, context)?;
+    let [node, rest] = pair(rest, ATTRIBUTE_FORM, context)?;
+    let [attribute, value] = pair(rest, ATTRIBUTE_FORM, context)?;
     condition(
         kind,
         &[("node", node), ("attribute", attribute), ("value", value)],
-        findings,
+        context,
     )
 }
 
-fn composition(item: &Node, findings: &Findings) -> Option<Node> {
-    let [kind, rest] = pair(item, PAIR_FORM, findings)?;
+fn composition(item: &Node, context: &Context) -> Option<Node> {
+    let [kind, rest] = pair(item, PAIR_FORM, context)?;
     if !matches!(&kind.content, Content::Text(kind) if kind.ends_with("share")) {
-        return condition(kind, &[("nodes", rest)], findings);
+        return condition(kind, &[("nodes", rest)], context);
     }
-    let [attribute, nodes] = pair(rest, GROUP_FORM, findings)?;
-    condition(
-        kind,
-        &[("nodes", nodes), ("attribute", attribute)],
-        findings,
-    )
+    let [attribute, nodes] = pair(rest, GROUP_FORM, context)?;
+    condition(kind, &[("nodes", nodes), ("attribute", attribute)], context)
 }
 
 /// A condition of a scenario, which stands where its kind does.
 fn condition(
     &Node { ref content, mark }: &Node,
     fields: &[(&str, &Node)],
-    findings: &Findings,
+    context: &Context,
 ) -> Option<Node> {
     let Content::Text(name) = content else {
-        return unexpected(content, mark, "the name of a condition", findings);
+        return unexpected(content, mark, "the name of a condition", context);
     };
     let mapping = |entries: &[(&str, &Node)]| {
         let entries = entries.iter().map(|&(key, value)| {
@@ -189,7 +185,7 @@ fn condition(
 }
 
 /// The two items of a tuple; `form` says how it should be written.
-fn pair<'n>(tuple: &'n Node, form: &str, findings: &Findings) -> Option<[&'n Node; 2]> {
+fn pair<'n>(tuple: &'n Node, form: &str, context: &Context) -> Option<[&'n Node; 2]> {
     let found = match &tuple.content {
         Content::List(items) if let [first, second] = &items[..] => return Some([first, second]),
         Content::List(items) => format!("a tuple of {}", items.len()),
@@ -199,7 +195,7 @@ fn pair<'n>(tuple: &'n Node, form: &str, findings: &Findings) -> Option<[&'n Nod
         mark: tuple.mark,
         field: String::new(),
     };
-    findings.refuse(
+    context.refuse(
         &spot,
         format!("found {found}, expected a tuple of two"),
         Some(form.to_owned()),
@@ -207,7 +203,7 @@ fn pair<'n>(tuple: &'n Node, form: &str, findings: &Findings) -> Option<[&'n Nod
     None
 }
 
-/// A notice if a condition means something else here than in the tool, and that can change the
+/// A warning if a condition means something else here than in the tool, and that can change the
 /// result.
 pub(super) fn difference(
     condition: &Condition,

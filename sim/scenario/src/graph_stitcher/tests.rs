@@ -58,7 +58,7 @@ fn plan(text: &str) -> Plan {
     load_text(text, Path::new("made.yaml"), &Overrides::default(), &specs).expect("a scenario")
 }
 
-/// Text and notices without the name of the folder.
+/// Text and warnings without the name of the folder.
 fn shown(text: &str, folder: &TempDir) -> String {
     text.replace(&format!("{}/", folder.path().display()), "")
 }
@@ -74,7 +74,7 @@ fn four_files_become_one_commented_scenario() {
     let (folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
     let adopted = adopt(&files, "made", &strategies()).unwrap();
     insta::assert_snapshot!(shown(&adopted.text, &folder));
-    insta::assert_snapshot!(shown(&adopted.notices.join("\n"), &folder));
+    insta::assert_snapshot!(shown(&adopted.warnings.join("\n"), &folder));
 }
 
 #[test]

@@ -56,7 +56,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     if let Some(others) = others {
         let [[from, to], [one, other]] =
             [ends, others].map(|pair| pair.map(|it| quoted(&heading[it].text)));
-        draft.notices.push(format!(
+        draft.warnings.push(format!(
             "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
         ));
     }

@@ -29,7 +29,7 @@ pub(super) struct Draft {
     /// Whether edges are directed that do not say it themselves.
     pub directed: bool,
     /// What may not have been read as it was meant.
-    pub notices: Vec<String>,
+    pub warnings: Vec<String>,
     builder: ContainerBuilder,
     nodes: FxHashMap<Box<str>, ContainerId>,
     /// Strings seen as values; many nodes hold the same ones.
@@ -183,7 +183,7 @@ impl Draft {
     /// The graph; or the mistakes in the order of the file, those about the whole file last.
     pub fn finish(self) -> Result<Imported, Vec<Mistake>> {
         let Self {
-            mut notices,
+            mut warnings,
             builder,
             nodes,
             mut mistakes,
@@ -224,9 +224,9 @@ impl Draft {
         let twins = twin.map(|name| {
             format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
         });
-        notices.extend(left_out.chain(twins));
+        warnings.extend(left_out.chain(twins));
         if mistakes.is_empty() {
-            Ok(Imported { builder, notices })
+            Ok(Imported { builder, warnings })
         } else {
             Err(mistakes)
         }

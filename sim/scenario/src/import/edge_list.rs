@@ -70,7 +70,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     {
         let advice = "if names have blanks, use `format: csv`, with a heading that names `source` \
                       and `target`, and no comments";
-        draft.notices.push(format!(
+        draft.warnings.push(format!(
             "{} is read as several words, since blanks separate words, too; {advice}",
             quoted(name)
         ));

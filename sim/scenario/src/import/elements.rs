@@ -15,7 +15,7 @@ pub(super) const ENDS: [&str; 2] = ["source", "target"];
 pub(super) struct Element<'t> {
     /// The byte at which it starts.
     pub at: usize,
-    /// Its name in findings, such as `nodes[3]`.
+    /// Its name in diagnostics, such as `nodes[3]`.
     pub field: String,
     pub properties: Vec<Property<'t>>,
 }
@@ -123,7 +123,7 @@ impl Element<'_> {
         Some([from?, to?])
     }
 
-    /// The name of one of its keys in findings.
+    /// The name of one of its keys in diagnostics.
     pub fn path(&self, key: &str) -> String {
         format!("{}.{key}", self.field)
     }

@@ -14,7 +14,7 @@
 //! `nan` is a missing number. Nodes and edges may come in any order. Characters may be written as
 //! entities, by number or by the names of ISO 8859-1; unknown ones stay as they are. networkx
 //! writes a list by repeating its key: such attributes, and lists in brackets (the drawings of
-//! yEd), are left out with a notice. Graphs inside nodes are refused; other keys of the graph and
+//! yEd), are left out with a warning. Graphs inside nodes are refused; other keys of the graph and
 //! of the file are ignored.
 
 mod entities;

@@ -9,7 +9,7 @@
 //! `nan` are missing ones. `edgedefault` and an edge's `directed` say which edges are directed.
 //!
 //! Of the drawings of yEd, which are nested data, only the text is read, as the attribute `label`;
-//! other nested data are left out with a notice. A node with a graph inside is a group: the nodes
+//! other nested data are left out with a warning. A node with a graph inside is a group: the nodes
 //! in it have its id as their attribute `group` and its label as `group_label`, unless they have
 //! their own. The group itself is a node only where an edge ends at it.
 //!

@@ -11,7 +11,7 @@
 //! Python, a list; a number is the same name as the string of its digits. Nodes without ids go by
 //! their position from 0, and so do the ends of edges where they are integers of which none is an
 //! id (networkx before 2.0, D3). `null` and `NaN` mean that an attribute is missing; a list or an
-//! object as an attribute is left out with a notice. Other keys are ignored.
+//! object as an attribute is left out with a warning. Other keys are ignored.
 //!
 //! Cytoscape holds both lists under `elements`, or one list of all, and each element's keys under
 //! `data`. Graphology calls the id of a node `key`, holds attributes under `attributes`, and says
@@ -101,9 +101,9 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             number.is_some_and(|number: usize| number < count && number != position)
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
-            let notice = "nodes have no `id`, so the ends of edges are read as positions in the \
+            let warning = "nodes have no `id`, so the ends of edges are read as positions in the \
                           list of nodes; if they are names, rename `name` to `id`";
-            draft.notices.push(notice.to_owned());
+            draft.warnings.push(warning.to_owned());
         }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
             let value = RawValue::Text(position.to_string().into());

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use huddle_problem::diagnostic::{Finding, TextPosition};
+use huddle_problem::diagnostic::{Diagnostic, TextPosition};
 
 /// The message for a quote that nothing closes.
 pub(super) const NO_CLOSING_QUOTE: &str = "the text that starts here has no closing quote";
@@ -41,21 +41,21 @@ impl Mistake {
         }
     }
 
-    /// Turns mistakes in the text of a file into findings with line and column.
+    /// Turns mistakes in the text of a file into diagnostics with line and column.
     pub fn locate(
         mistakes: impl IntoIterator<Item = Self>,
         file: &Path,
         text: &str,
-    ) -> Vec<Finding> {
+    ) -> Vec<Diagnostic> {
         let place = locator(text);
-        let finding = |Self {
-                           at,
-                           field,
-                           message,
-                           hint,
-                       }| {
+        let diagnostic = |Self {
+                              at,
+                              field,
+                              message,
+                              hint,
+                          }| {
             let place = at.map(&place);
-            Finding {
+            Diagnostic {
                 file: file.to_owned(),
                 place,
                 field,
@@ -63,7 +63,7 @@ impl Mistake {
                 hint,
             }
         };
-        mistakes.into_iter().map(finding).collect()
+        mistakes.into_iter().map(diagnostic).collect()
     }
 }
 

@@ -13,9 +13,9 @@ mod gml;
 mod hostile;
 mod round_trips;
 
-fn parsed(text: &str, format: Format) -> Result<Imported, Vec<Finding>> {
+fn parsed(text: &str, format: Format) -> Result<Imported, Vec<Diagnostic>> {
     let text = source::decode(Path::new("graph"), text.as_bytes().to_vec())
-        .map_err(|finding| vec![finding])?;
+        .map_err(|diagnostic| vec![diagnostic])?;
     parse(Path::new("graph"), &text, format, false)
 }
 
@@ -27,8 +27,8 @@ fn imported(text: &str, format: Format) -> Container {
 }
 
 fn reported(text: &str, format: Format) -> String {
-    let findings = parsed(text, format).expect_err("the text is no graph");
-    findings
+    let diagnostics = parsed(text, format).expect_err("the text is no graph");
+    diagnostics
         .iter()
         .map(ToString::to_string)
         .collect::<Vec<_>>()
@@ -36,9 +36,9 @@ fn reported(text: &str, format: Format) -> String {
 }
 
 fn message(path: &Path) -> String {
-    let findings = read(path, None, false).expect_err("refused");
-    assert_eq!(findings.len(), 1);
-    findings[0]
+    let diagnostics = read(path, None, false).expect_err("refused");
+    assert_eq!(diagnostics.len(), 1);
+    diagnostics[0]
         .to_string()
         .replace(&path.display().to_string(), "FILE")
 }
@@ -72,8 +72,8 @@ fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
     for path in real("topologies") {
         let text = std::fs::read_to_string(&path).unwrap();
         let imported =
-            read(&path, None, false).unwrap_or_else(|findings| panic!("{}", findings[0]));
-        assert_eq!(imported.notices, Vec::<String>::new());
+            read(&path, None, false).unwrap_or_else(|diagnostics| panic!("{}", diagnostics[0]));
+        assert_eq!(imported.warnings, Vec::<String>::new());
         let container = imported.builder.build();
         assert_eq!(
             container.len(),
@@ -200,10 +200,10 @@ fn multigraphs_keep_parallel_edges_and_loops() {
 }
 
 #[test]
-fn nested_attributes_are_left_out_with_a_notice() {
+fn nested_attributes_are_left_out_with_a_warning() {
     let text = r#"{"nodes": [{"id": "A", "pos": [1, 2]}, {"id": "B", "pos": [2, 3], "x": {"y": 1}}], "links": []}"#;
     let imported = parsed(text, Format::NodeLinkJson).unwrap();
-    insta::assert_snapshot!(imported.notices.join("\n"));
+    insta::assert_snapshot!(imported.warnings.join("\n"));
     assert_eq!(imported.builder.build().attributes().count(), 0);
 }
 
@@ -211,7 +211,10 @@ fn nested_attributes_are_left_out_with_a_notice() {
 fn attributes_of_graphology_do_not_replace_names_and_ends() {
     let text = r#"{"nodes": [{"key": "a", "attributes": {"id": 17}}, {"key": "b"}],
         "edges": [{"source": "a", "target": "b", "attributes": {"source": "atlas", "delay": 5}}]}"#;
-    assert_eq!(parsed(text, Format::NodeLinkJson).unwrap().notices.len(), 2);
+    assert_eq!(
+        parsed(text, Format::NodeLinkJson).unwrap().warnings.len(),
+        2
+    );
     let container = imported(text, Format::NodeLinkJson);
     assert_eq!(
         (names(&container), container.edges()[0].from),
@@ -348,13 +351,13 @@ fn invalid_node_link_json_is_refused_with_a_reason() {
 }
 
 #[test]
-fn findings_beyond_a_hundred_are_only_counted() {
+fn diagnostics_beyond_a_hundred_are_only_counted() {
     let links = vec![r#"{"source": "A", "target": "X"}"#; 150].join(",\n");
     let text = format!(r#"{{"nodes": [{{"id": "A"}}], "links": [{links}]}}"#);
-    let findings = parsed(&text, Format::NodeLinkJson).unwrap_err();
-    assert_eq!(findings.len(), 101);
+    let diagnostics = parsed(&text, Format::NodeLinkJson).unwrap_err();
+    assert_eq!(diagnostics.len(), 101);
     assert_eq!(
-        findings[100].message,
+        diagnostics[100].message,
         "there are 50 more findings like these"
     );
 }
@@ -377,8 +380,8 @@ fn graphml_takes_types_defaults_and_directions() {
     <edge source="b" target="b"><data key="f">0.25</data></edge>
   </graph>
 </graphml>"#;
-    let notices = parsed(text, Format::GraphMl).unwrap().notices;
-    assert_eq!(notices, ["nested data of the key `y` was left out once"]);
+    let warnings = parsed(text, Format::GraphMl).unwrap().warnings;
+    assert_eq!(warnings, ["nested data of the key `y` was left out once"]);
     let container = imported(text, Format::GraphMl);
     assert_eq!(
         attribute(&container, "a", "color"),
@@ -432,7 +435,7 @@ fn what_a_node_says_of_itself_is_kept() {
     let json = r#"{"nodes": [{"id": "A", "group": "blue", "attributes": {"group": "rack"}}], "edges": []}"#;
     for (text, format) in [(graphml, Format::GraphMl), (json, Format::NodeLinkJson)] {
         let read = parsed(text, format).unwrap();
-        assert_eq!(read.notices.len(), 1, "{:?}", read.notices);
+        assert_eq!(read.warnings.len(), 1, "{:?}", read.warnings);
         let container = read.builder.build();
         assert_eq!(
             container.attribute(container.find("A").unwrap(), "group"),
@@ -464,7 +467,7 @@ fn labels_and_groups_of_yed_are_attributes() {
         drawn("GroupNode", "Sjælland"),
     );
     let read = parsed(&text, Format::GraphMl).unwrap();
-    assert_eq!(read.notices, Vec::<String>::new());
+    assert_eq!(read.warnings, Vec::<String>::new());
     let container = read.builder.build();
     assert_eq!(
         names(&container),
@@ -646,7 +649,7 @@ fn formats_are_recognised_by_extension_and_by_name() {
 }
 
 #[test]
-fn infinite_numbers_of_networkx_are_left_out_with_a_notice() {
+fn infinite_numbers_of_networkx_are_left_out_with_a_warning() {
     let graphml = r#"<graphml><key id="d0" for="node" attr.name="room" attr.type="double"/><graph>
         <node id="a"><data key="d0">inf</data></node></graph></graphml>"#;
     for (text, format) in [
@@ -659,11 +662,11 @@ fn infinite_numbers_of_networkx_are_left_out_with_a_notice() {
     ] {
         let read = parsed(text, format).expect("the text is a graph");
         assert!(
-            read.notices
+            read.warnings
                 .concat()
                 .contains("an infinite value of `room`"),
             "{:?}",
-            read.notices
+            read.warnings
         );
         assert_eq!(attribute(&read.builder.build(), "a", "room"), None);
     }
@@ -676,16 +679,16 @@ fn options_that_name_no_type_of_graph_do_not_make_it_directed() {
 }
 
 #[test]
-fn a_notice_says_if_the_ends_of_edges_could_be_names_as_well_as_positions() {
-    let has_notice = |one, other| {
+fn a_warning_says_if_the_ends_of_edges_could_be_names_as_well_as_positions() {
+    let has_warning = |one, other| {
         let text = format!(
             r#"{{"nodes": [{{"name": {one}}}, {{"name": {other}}}], "links": [{{"source": 0, "target": 1}}]}}"#
         );
         parsed(&text, Format::NodeLinkJson)
             .expect("it is valid")
-            .notices
+            .warnings
             .iter()
             .any(|it| it.contains("as positions"))
     };
-    assert!(has_notice(1, 0) && !has_notice(0, 1) && !has_notice(7, 8));
+    assert!(has_warning(1, 0) && !has_warning(0, 1) && !has_warning(7, 8));
 }

@@ -29,7 +29,7 @@ const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-ui
 
 /// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get
 /// the namespace and the place of their controllers.
-pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
+pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
     learn_templates(objects);
     follow_resizing(objects);
     renew_pods(objects);
@@ -98,7 +98,7 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
                 set_priority(&mut pod.spec, objects),
                 set_runtime(&mut pod.spec, objects),
             );
-            notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
+            warnings.extend(unknown.map(|warning| format!("{}: {warning}", pod.place)));
         }
     }
     objects.pods = pods;
@@ -481,7 +481,7 @@ fn priority_class<'o>(name: &str, objects: &'o Objects) -> Option<&'o Plain<Prio
         .find(|class| class.metadata.name == name || (name.is_empty() && class.spec.global_default))
 }
 
-/// Sets a missing priority by its class. Returns a notice if the class is unknown.
+/// Sets a missing priority by its class. Returns a warning if the class is unknown.
 fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = spec.priority_class_name.as_str();
     match (priority_class(name, objects), name) {
@@ -522,7 +522,7 @@ fn runtime_class<'o>(name: &str, objects: &'o Objects) -> Option<&'o Plain<Runti
         .find(|class| class.metadata.name == name)
 }
 
-/// Adds what its RuntimeClass says. Returns a notice if the class is unknown.
+/// Adds what its RuntimeClass says. Returns a warning if the class is unknown.
 fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
     let Some(class) = runtime_class(name, objects) else {

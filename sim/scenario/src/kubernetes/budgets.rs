@@ -36,7 +36,7 @@ pub(super) fn keep(
     objects: &Objects,
     kinds: &mut [Kind],
     fixed: &[(&Pod, Vec<usize>)],
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) {
     let staying = objects
         .pods
@@ -110,7 +110,7 @@ pub(super) fn keep(
             .filter(|_| pods > 0);
         let spare = pods.saturating_sub(wanted);
         let remarks = remarks(budget, &covered, blocks, spare);
-        notices.extend(
+        warnings.extend(
             remarks.map(|remark| format!("{place}: the budget {} {remark}", metadata.name)),
         );
         let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")

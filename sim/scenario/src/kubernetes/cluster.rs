@@ -194,7 +194,7 @@ pub(super) struct Cluster<'o> {
 }
 
 impl<'o> Cluster<'o> {
-    pub fn new(objects: &'o Objects, notices: &mut Vec<String>) -> Self {
+    pub fn new(objects: &'o Objects, warnings: &mut Vec<String>) -> Self {
         let not_ready = objects
             .machines
             .values()
@@ -211,7 +211,7 @@ impl<'o> Cluster<'o> {
             } else {
                 format!(", like {} more", more.len())
             };
-            notices.push(format!(
+            warnings.push(format!(
                 "{place}: the node {} is not ready{more}: it runs no pods",
                 metadata.name
             ));
@@ -220,7 +220,7 @@ impl<'o> Cluster<'o> {
             .machines
             .values()
             .find(|machine| machine.metadata.deletion_timestamp.is_some());
-        notices.extend(leaving.map(
+        warnings.extend(leaving.map(
             |Object {
                  metadata, place, ..
              }| {
@@ -239,7 +239,7 @@ impl<'o> Cluster<'o> {
             .iter()
             .map(|node| &node.labels[HOSTNAME])
             .zip(objects.machines.values());
-        notices.extend(hosts.duplicates_by(|(host, _)| *host).next().map(
+        warnings.extend(hosts.duplicates_by(|(host, _)| *host).next().map(
             |(host, Object { place, .. })| {
                 format!(
                     "{place}: several nodes have the label {HOSTNAME}={host}; Kubernetes treats \
@@ -297,8 +297,8 @@ impl<'o> Cluster<'o> {
         cluster.in_bytes = in_bytes.unique().cloned().collect();
         let taken = cluster.resources.values().map(String::as_str).collect_vec();
         cluster.labels = names(cluster.useful_labels(objects), &taken);
-        cluster.notice_old_labels(notices);
-        cluster.notice_annotations(objects, notices);
+        cluster.warn_about_old_labels(warnings);
+        cluster.warn_about_annotations(objects, warnings);
         cluster
     }
 
@@ -326,7 +326,7 @@ impl<'o> Cluster<'o> {
 
     /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes
     /// count them.
-    fn notice_annotations(&self, objects: &Objects, notices: &mut Vec<String>) {
+    fn warn_about_annotations(&self, objects: &Objects, warnings: &mut Vec<String>) {
         let mut like_requests: IndexMap<&String, (&String, usize)> = IndexMap::new();
         for Object {
             metadata, place, ..
@@ -346,14 +346,14 @@ impl<'o> Cluster<'o> {
                 format!(", here and in {} more", count - 1)
             };
             let advice = "Kubernetes does not count it; if your scheduler does, add it to `demand`";
-            notices.push(format!(
+            warnings.push(format!(
                 "{place}: the annotation {name} looks like a request{more}. {advice}"
             ));
         }
     }
 
     /// Tells of nodes that a choice by the present name of a label would miss.
-    fn notice_old_labels(&self, notices: &mut Vec<String>) {
+    fn warn_about_old_labels(&self, warnings: &mut Vec<String>) {
         let old = self
             .nodes
             .iter()
@@ -363,7 +363,7 @@ impl<'o> Cluster<'o> {
             .filter(|(label, _)| self.labels.contains_key(current(label)))
         {
             let present = current(label);
-            notices.push(format!(
+            warnings.push(format!(
                 "nodes such as {node} have the old label {label}, but not {present}; choices and \
                  rules by that label leave them out"
             ));

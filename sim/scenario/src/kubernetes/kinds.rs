@@ -26,19 +26,19 @@ use differences::{about_template, differences, displaced};
 use fixed::{add_missing, is_fixed, keep_running};
 use restart::restart;
 
-/// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
+/// Warnings for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
 pub(super) const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
 
 const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
 
-/// Whether a notice matters to those who never see the scenario.
-pub(super) fn is_about_pods(notice: &str) -> bool {
-    !notice.ends_with(DIFFER)
-        && !notice.ends_with(GOES_ON)
-        && !notice.ends_with("stands in for them")
-        && !notice.contains(SPLIT)
+/// Whether a warning matters to those who never see the scenario.
+pub(super) fn is_about_pods(warning: &str) -> bool {
+    !warning.ends_with(DIFFER)
+        && !warning.ends_with(GOES_ON)
+        && !warning.ends_with("stands in for them")
+        && !warning.contains(SPLIT)
 }
 
 /// All pods.
@@ -107,7 +107,7 @@ pub(super) fn gather<'o>(
     objects: &'o Objects,
     interest: Interest,
     cluster: &mut Cluster,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) -> Workload<'o> {
     let mut families = families(objects);
     let selected = selected_labels(objects, interest);
@@ -117,24 +117,24 @@ pub(super) fn gather<'o>(
         it.is_replaced = it.is_changed() && interest != Interest::Moves;
     }
     for (owner, family) in &mut families {
-        settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
+        settle_number(owner, family, scaled.get(owner), objects, cluster, warnings);
     }
     if interest != Interest::Moves {
-        restart(&mut families, objects, cluster, notices);
+        restart(&mut families, objects, cluster, warnings);
     }
-    notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
-    notices.extend(displaced(objects, cluster));
+    warnings.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
+    warnings.extend(displaced(objects, cluster));
     let is_single = |([kind, ..], family): &(&Identity, &Family)| {
         kind == "Pod" && family.model().spec.is_bound()
     };
     if let Some(([.., name], family)) = families.iter().find(is_single) {
-        notices.push(format!(
+        warnings.push(format!(
             "{}: pods without a controller, such as {name}, {RETURN}",
             family.model().place
         ));
     }
     let mut workload = Workload::default();
-    let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, notices);
+    let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, warnings);
     let [running, replaced] = [false, true].map(|is_replaced| {
         let pods = families
             .values()
@@ -188,7 +188,7 @@ pub(super) fn gather<'o>(
             wanted.max(family.pods.len())
         };
         if !is_fixed(kind) {
-            notices.extend(
+            warnings.extend(
                 about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)),
             );
         }
@@ -234,12 +234,12 @@ pub(super) fn gather<'o>(
             &selected,
             cluster,
         );
-        notices.extend(differences(
+        warnings.extend(differences(
             &family, owner, with_next, &made, &selected, cluster,
         ));
         kinds.extend(made);
     }
-    volumes.finish(cluster, notices);
+    volumes.finish(cluster, warnings);
     // Ports that only pods on each node need are taken, and nobody else asks for them.
     let is_asked = |resource: &str| {
         kinds
@@ -249,8 +249,8 @@ pub(super) fn gather<'o>(
     cluster
         .resources
         .retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
-    budgets::keep(objects, kinds, fixed, notices);
-    notices.extend(make_room(kinds, cluster));
+    budgets::keep(objects, kinds, fixed, warnings);
+    warnings.extend(make_room(kinds, cluster));
     name_apart(kinds);
     workload
 }
@@ -262,7 +262,7 @@ fn place_fixed<'o>(
     objects: &Objects,
     cluster: &mut Cluster,
     Workload { fixed, daemons, .. }: &mut Workload<'o>,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) -> HashMap<Identity, Vec<Replica<'o>>> {
     let (on_each_node, movable): (Vec<_>, Vec<_>) =
         families.iter().partition(|([kind, ..], _)| is_fixed(kind));
@@ -285,7 +285,7 @@ fn place_fixed<'o>(
     all.sort_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
     let mut waiting = HashMap::new();
     for (owner @ [kind, namespace, name], family, mut placed) in all {
-        let (open, unplaced) = add_missing((owner, family), &others, objects, cluster, notices);
+        let (open, unplaced) = add_missing((owner, family), &others, objects, cluster, warnings);
         placed.extend(open.into_iter().map(|node| (family.model(), node)));
         if kind == "DaemonSet" && !placed.is_empty() {
             daemons.insert(
@@ -309,7 +309,7 @@ fn settle_number(
     limits: Option<&(usize, usize, bool)>,
     objects: &Objects,
     cluster: &Cluster,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) {
     let own = family.asks_for(kind);
     let place = &family.model().place;
@@ -325,7 +325,7 @@ fn settle_number(
     family.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
     if family.wanted != own && !family.is_written() {
         let wanted = family.wanted;
-        notices.push(format!(
+        warnings.push(format!(
             "{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its \
              HorizontalPodAutoscaler says"
         ));
@@ -336,7 +336,7 @@ fn settle_number(
         .map_or(own, |saved| owners::wanted(kind, saved));
     if family.wanted < before && !family.is_replaced {
         let surplus = family.surplus(kind, before, |pod| is_on_silent_node(pod, objects, cluster));
-        notices.extend(surplus.first().map(|first| {
+        warnings.extend(surplus.first().map(|first| {
             let pods = counted(surplus.len() as u64, "pod");
             let first = &first.metadata.name;
             format!("{place}: {name} is scaled down; here, it deletes {pods}, such as {first}")
@@ -797,7 +797,7 @@ fn kinds_of<'o>(
     kinds.collect()
 }
 
-/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice
+/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a warning
 /// about the first such node.
 fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
     let mut used = HashMap::<(usize, &String), i128>::new();

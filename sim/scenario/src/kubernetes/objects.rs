@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use huddle_problem::diagnostic::{Finding, escaped};
+use huddle_problem::diagnostic::{Diagnostic, escaped};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
@@ -187,7 +187,7 @@ fn is_irrelevant(group: &str, kind: &str) -> bool {
 impl Objects {
     /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace
     /// that is being deleted.
-    pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
+    pub fn read(sources: &[Source]) -> Result<Self, Vec<Diagnostic>> {
         let mut objects = Self::as_written(sources)?;
         let selected = if objects.controllers.values().all(|it| it.saved.is_none()) {
             Vec::new()
@@ -225,9 +225,9 @@ impl Objects {
     }
 
     /// Only reads them.
-    pub fn as_written(sources: &[Source]) -> Result<Self, Vec<Finding>> {
+    pub fn as_written(sources: &[Source]) -> Result<Self, Vec<Diagnostic>> {
         let mut objects = Self::default();
-        let mut findings = Vec::new();
+        let mut context = Vec::new();
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
             for Mismatch {
@@ -237,7 +237,7 @@ impl Objects {
             } in document::visit(text, |document| objects.add(document, &shown, text.len()))
             {
                 let field = field.trim_start_matches('.').to_owned();
-                findings.push(Finding {
+                context.push(Diagnostic {
                     file: file.clone(),
                     place,
                     field,
@@ -246,10 +246,10 @@ impl Objects {
                 });
             }
         }
-        if findings.is_empty() {
+        if context.is_empty() {
             Ok(objects)
         } else {
-            Err(findings)
+            Err(context)
         }
     }
 
@@ -473,8 +473,8 @@ impl Objects {
 
     /// What was left out and what that changes, except for objects that have nothing to do with
     /// pods.
-    pub fn notices(&self) -> Vec<String> {
-        let notices = self.others.iter().map(|(kind, (place, count))| {
+    pub fn warnings(&self) -> Vec<String> {
+        let warnings = self.others.iter().map(|(kind, (place, count))| {
             let more = if *count > 1 {
                 format!(" and {} more", count - 1)
             } else {
@@ -501,7 +501,7 @@ impl Objects {
         let leaving = self.leaving.keys().map(|name| {
             format!("the namespace {name} is being deleted, so all that is in it is left out")
         });
-        chain!(notices, leaving, left_out(self), self.one_namespace()).collect()
+        chain!(warnings, leaving, left_out(self), self.one_namespace()).collect()
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.

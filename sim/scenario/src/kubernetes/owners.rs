@@ -571,7 +571,7 @@ fn is_managed_elsewhere(job: &Controller) -> bool {
         .is_some_and(|name| name != "kubernetes.io/job-controller")
 }
 
-/// Notices on objects that get no pods here, although they have not ended.
+/// Warnings on objects that get no pods here, although they have not ended.
 pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
     let jobs = objects
         .controllers
@@ -651,7 +651,7 @@ fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
         && selector.matches(&pod.metadata.labels)
 }
 
-/// A notice on a manifest without a namespace that seems to be meant for an object in another one.
+/// A warning on a manifest without a namespace that seems to be meant for an object in another one.
 pub(super) fn misplaced(objects: &Objects) -> Option<String> {
     let (written, saved): (Vec<_>, Vec<_>) = objects
         .controllers
@@ -673,7 +673,7 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
     })
 }
 
-/// A notice on a manifest without a namespace that only acts on pods, although there are none in
+/// A warning on a manifest without a namespace that only acts on pods, although there are none in
 /// `default`.
 pub(super) fn without_effect(objects: &Objects) -> Option<String> {
     let mut all = chain!(

@@ -24,7 +24,7 @@ pub(super) fn write(
     cluster: &Cluster,
     kinds: &[Kind],
     rules: &[Rules],
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) -> String {
     let mut jobs: String = kinds
         .iter()
@@ -32,7 +32,7 @@ pub(super) fn write(
         .map(|(kind, rules)| job(kind, rules, cluster))
         .collect();
     if kinds.is_empty() {
-        notices.push(format!(
+        warnings.push(format!(
             "there are no pods in these files: the kind `{EXAMPLE}` stands in for them"
         ));
         let replicas = cluster.nodes.len().min(100);
@@ -40,12 +40,12 @@ pub(super) fn write(
             "    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n"
         );
     }
-    notices.extend(kinds.iter().filter_map(|kind| too_much(kind, cluster)));
+    warnings.extend(kinds.iter().filter_map(|kind| too_much(kind, cluster)));
     let files = sources
         .iter()
         .map(|source| escaped(&source.file.display().to_string()))
         .join(", ");
-    let notes = lines("# Note: ", notices.iter().map(|notice| escaped(notice)));
+    let notes = lines("# Note: ", warnings.iter().map(|warning| escaped(warning)));
     let resources = braces(resources(cluster).map(|(resource, attribute)| {
         let mut amounts = cluster
             .nodes
@@ -172,7 +172,7 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
     })
 }
 
-/// A notice if pods request more than a scenario can say, as after a typo in a unit.
+/// A warning if pods request more than a scenario can say, as after a typo in a unit.
 fn too_much(
     Kind {
         requests,

@@ -34,7 +34,7 @@ pub(super) fn of_all(
     workload: &Workload,
     cluster: &mut Cluster,
     objects: &Objects,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) -> Vec<Rules> {
     let taints = [true, false]
         .into_iter()
@@ -83,7 +83,7 @@ pub(super) fn of_all(
             selected,
             open,
             cluster,
-            notices,
+            warnings,
             rules: Rules::default(),
         };
         for attribute in &taints {
@@ -176,7 +176,7 @@ struct Writer<'w, 'c> {
     /// Whether copies may run on each node, however full it is.
     open: Vec<bool>,
     cluster: &'w mut Cluster<'c>,
-    notices: &'w mut Vec<String>,
+    warnings: &'w mut Vec<String>,
     rules: Rules,
 }
 

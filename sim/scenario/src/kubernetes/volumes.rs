@@ -465,7 +465,7 @@ impl Volumes {
     }
 
     /// Gives nodes their free volumes as resources, and tells what was assumed.
-    pub fn finish(self, cluster: &mut Cluster, notices: &mut Vec<String>) {
+    pub fn finish(self, cluster: &mut Cluster, warnings: &mut Vec<String>) {
         for (resource, volumes) in self.local {
             for node in volumes.into_values() {
                 cluster.nodes[node]
@@ -476,7 +476,7 @@ impl Volumes {
             }
             cluster.resources.insert(resource.clone(), resource);
         }
-        notices.extend(
+        warnings.extend(
             self.assumed
                 .into_iter()
                 .map(|(what, place)| format!("{place}: {what}")),

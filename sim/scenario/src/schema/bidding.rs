@@ -138,7 +138,7 @@ fn find_strategy<'a>(name: &str, at: &At<'a>, takes_jobs: bool) -> Option<&'a St
     let fitting = at.strategies.iter().filter(|spec| spec.fits(takes_jobs));
     at.fail(
         message,
-        at.findings
+        at.context
             .hint(name, fitting.map(|spec| spec.name.as_str())),
     )
 }
@@ -181,7 +181,7 @@ fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameter
     let owner = format!("the {what} {}", quoted(&spec.name));
     at.read_entries(|entry| {
         let Some(parameter) = spec.parameter(entry.key()) else {
-            let hint = at.findings.hint(
+            let hint = at.context.hint(
                 entry.key(),
                 spec.parameters.iter().map(|parameter| parameter.name),
             );

@@ -8,7 +8,7 @@ use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
 
-use crate::findings::Findings;
+use crate::context::Context;
 
 /// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
 pub const CALENDAR: f64 = 1e8;
@@ -88,7 +88,7 @@ impl<'a> Dated<'a> {
 /// Lets files begin when their dates say. They keep their distance, so that one log can be divided
 /// among files. A file that begins more than a week after all earlier ones have ended is taken for
 /// another log, and begins with the run.
-pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &Findings) {
+pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, context: &Context) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
     let mut first = 0.0;
     let mut last = f64::NEG_INFINITY;
@@ -105,7 +105,7 @@ pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &F
         }
         if delay > 0 {
             let later = milliseconds(delay as f64 / 1e6);
-            findings.notice(format!(
+            context.warn(format!(
                 "{field}: by its times, the file begins {later} after the start of the run"
             ));
         }

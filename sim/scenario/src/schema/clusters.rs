@@ -68,7 +68,7 @@ pub fn read(
     if !at.has("range") {
         obedience.range = f64::INFINITY;
         if at.has("relay") {
-            at.findings.notice(
+            at.context.warn(
                 "`clusters.relay` changes nothing without `range`: entities hear nodes at any \
                  distance"
                     .to_owned(),

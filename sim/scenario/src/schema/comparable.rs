@@ -1,4 +1,4 @@
-//! Notices about conditions that compare with a kind of value that no container node has, and about
+//! Warnings about conditions that compare with a kind of value that no container node has, and about
 //! values that look like something else.
 //!
 //! A string never equals a number or a boolean, and only numbers have an order. Such a condition is
@@ -14,7 +14,7 @@ use super::prelude::*;
 const YES: [&str; 3] = ["yes", "on", "y"];
 const NO: [&str; 3] = ["no", "off", "n"];
 
-/// Adds a notice where no node's value of the attribute is of a kind that the test compares with;
+/// Adds a warning where no node's value of the attribute is of a kind that the test compares with;
 /// `at` is the condition.
 pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<()> {
     let container = &at
@@ -53,16 +53,16 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
     let key = test.key();
     let name = quoted(attribute);
     let misread = misread.unwrap_or_default();
-    at.findings.notice(format!(
+    at.context.warn(format!(
         "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} \
          there, so that {result}{misread}"
     ));
     Some(())
 }
 
-/// Adds a notice for each attribute that has a number in quotes or with a unit among numbers, and
+/// Adds a warning for each attribute that has a number in quotes or with a unit among numbers, and
 /// one if the labels of nodes are the names of others.
-pub fn notice_lookalikes(container: &Container, at: &At) {
+pub fn warn_about_lookalikes(container: &Container, at: &At) {
     let is_quoted = |value: &Value| {
         value.as_text().is_some_and(|text| {
             text.parse().is_ok_and(f64::is_finite)
@@ -78,7 +78,7 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             let path = at.path();
             let attribute = quoted(attribute);
             let node = quoted(container.name(node));
-            at.findings.notice(format!(
+            at.context.warn(format!(
                 "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have \
                  numbers; conditions and `credits` do not take it for a number"
             ));
@@ -98,7 +98,7 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             let path = at.path();
             let name = quoted(container.name(node));
             let label = quoted(&label);
-            at.findings.notice(format!(
+            at.context.warn(format!(
                 "{path}: node {name} has the {key} {label}, which is the id of another node; \
                  scenarios and results name nodes by their id, not by their {key}"
             ));

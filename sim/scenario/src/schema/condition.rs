@@ -157,7 +157,7 @@ fn read_composition(at: &At) -> Option<Composition> {
                 && !values.is_empty()
                 && !container.values(name).any(|(_, own)| values.contains(own))
             {
-                at.notice_values(name, &values);
+                at.warn_about_values(name, &values);
             }
             Composition::Spread {
                 attribute,
@@ -230,7 +230,7 @@ fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
     let test = test?;
     let named = at.get("attribute")?;
     if test.passes(None) || matches!(test, Test::Exists) {
-        named.notice_attribute(&attribute, test.key());
+        named.warn_about_attribute(&attribute, test.key());
     } else {
         _ = named.check_attribute(&attribute);
     }
@@ -262,7 +262,7 @@ fn read_test(at: &At) -> Option<Test> {
         })
     };
     let compile = |at: &At| {
-        at.findings
+        at.context
             .patterns
             .compile(at.text()?)
             .map_err(|error| at.refuse(error, None))
@@ -283,11 +283,11 @@ fn read_test(at: &At) -> Option<Test> {
     }
 }
 
-/// Reads the formula for credits; findings point into it.
+/// Reads the formula for credits; diagnostics point into it.
 pub fn read_credits(at: &At) -> Option<Expression> {
     at.formula().inspect(|formula| {
         for name in formula.attributes() {
-            at.notice_input(name);
+            at.warn_about_input(name);
         }
     })
 }

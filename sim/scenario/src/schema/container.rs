@@ -139,7 +139,7 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
         }
     }
     let container = builder?.build();
-    super::comparable::notice_lookalikes(&container, at);
+    super::comparable::warn_about_lookalikes(&container, at);
     let has_latencies = || {
         container
             .edges()
@@ -153,7 +153,7 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
         && has_latencies()
     {
         let how = "messages take that long only with `network: {latency: {attribute: latency}}`";
-        at.findings.notice(format!(
+        at.context.warn(format!(
             "{}: edges have the attribute `latency`, but {how}",
             at.path()
         ));
@@ -220,7 +220,7 @@ fn read_pools(at: &At) -> Option<Vec<Pool>> {
     })?;
     match (
         pools.iter().map(|(_, count, _)| count).sum::<u64>(),
-        at.findings.limits.nodes,
+        at.context.limits.nodes,
     ) {
         (nodes, most) if nodes > most => at.fail(
             format!("{nodes} nodes are too many; at most {most} are generated"),
@@ -230,7 +230,7 @@ fn read_pools(at: &At) -> Option<Vec<Pool>> {
     }
 }
 
-/// Findings without a place in the graph file are reported where the scenario names it; the others
+/// Diagnostics without a place in the graph file are reported where the scenario names it; the others
 /// where they are.
 fn import_file(
     at: &At,
@@ -238,16 +238,16 @@ fn import_file(
     format: Option<Format>,
     directed: bool,
 ) -> Option<ContainerBuilder> {
-    let imported = import::read(&at.findings.file(path), format, directed);
+    let imported = import::read(&at.context.file(path), format, directed);
     let imported = imported
         .map_err(|found| {
-            for finding in found {
-                at.report(finding);
+            for diagnostic in found {
+                at.report(diagnostic);
             }
         })
         .ok()?;
-    for notice in &imported.notices {
-        at.findings.notice(format!("{path}: {notice}"));
+    for warning in &imported.warnings {
+        at.context.warn(format!("{path}: {warning}"));
     }
     Some(imported.builder)
 }

@@ -113,7 +113,7 @@ pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<V
         })
     });
     let jobs = workload.and_then(|workload| Dated::jobs("workload".to_owned(), workload));
-    put_on_one_clock(traces.chain(jobs), at.findings);
+    put_on_one_clock(traces.chain(jobs), at.context);
     let entities = groups
         .into_iter()
         .flat_map(|(.., entities)| entities)

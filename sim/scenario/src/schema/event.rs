@@ -145,7 +145,7 @@ struct Events {
     names: Option<RequestNames>,
     /// The same when `conditions` were last given: only these copies are covered by them.
     covered: Option<RequestNames>,
-    /// The request after the events so far; `None` where it has findings, or where there is none.
+    /// The request after the events so far; `None` where it has diagnostics, or where there is none.
     latest: Option<RequestChange>,
     /// Request nodes and conditions of all changes so far.
     changed: usize,
@@ -262,7 +262,7 @@ impl Events {
                 .on_key()
                 .fail("there is no `request` that could change", None)?,
         };
-        self.notice_idle(&at, &faults);
+        self.warn_about_idle(&at, &faults);
         event.at.map(|at| {
             self.faults
                 .events
@@ -274,8 +274,8 @@ impl Events {
         })
     }
 
-    /// Adds a notice if an event ends outages that no earlier one has begun.
-    fn notice_idle(&self, at: &At, faults: &[Fault]) {
+    /// Warns if an event ends outages that no earlier one has begun.
+    fn warn_about_idle(&self, at: &At, faults: &[Fault]) {
         let why = match at.key() {
             "restart" => "no earlier event stops these nodes; a reboot is a `crash` with `lasts`",
             "link_up" => "no earlier `link_down` cuts this link; a partition ends with `heal`",
@@ -296,8 +296,8 @@ impl Events {
         if !self.has_rates
             && !earlier.any(|earlier| faults.iter().any(|fault| ends(fault, &earlier.fault)))
         {
-            at.findings
-                .notice(format!("{}: this has no effect, since {why}", at.path()));
+            at.context
+                .warn(format!("{}: this has no effect, since {why}", at.path()));
         }
     }
 
@@ -406,7 +406,7 @@ impl Events {
 /// New values by attribute; `None` removes one.
 fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
     at.read_entries(|entry| {
-        at.notice_new_attribute(entry.key());
+        at.warn_about_new_attribute(entry.key());
         Some((
             entry.key().to_owned(),
             if entry.is_null() {

@@ -182,7 +182,7 @@ const SHARE: Form = declare! {
 /// What a scenario is about, and the names that its expectations may use.
 #[derive(Clone, Copy)]
 pub enum Subject<'a> {
-    /// A request. Without validators the container has findings.
+    /// A request. Without validators the container has diagnostics.
     Request(Option<&'a [Validator]>),
     /// Jobs, with or without frameworks, and entities.
     Jobs(&'a [Framework]),
@@ -340,14 +340,14 @@ fn read_stitching(at: &At) -> Option<ExpectedStitching> {
     let mut stitches = ExpectedStitching::new();
     let mut unknown = 0;
     for entry in at.entries()? {
-        let before = at.findings.count();
+        let before = at.context.count();
         let node = if entry.is_null() {
             None
         } else {
             ContainerId::read(&entry)
         };
         let requests = resolve(entry.key(), &entry.on_key());
-        unknown += at.findings.count() - before;
+        unknown += at.context.count() - before;
         for request in requests {
             if stitches
                 .insert(request, node)
@@ -376,7 +376,7 @@ fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidato
     let read = |entry: &At| {
         let name = entry.key().to_owned();
         if !names.contains(&name) {
-            let hint = at.findings.hint(&name, names.iter().map(String::as_str));
+            let hint = at.context.hint(&name, names.iter().map(String::as_str));
             entry.on_key().refuse(
                 format!("unknown validator {}", quoted(&name)),
                 hint.or(Some(format!("{NONE}; {HINT}"))),

@@ -146,14 +146,14 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
         .filter_map(|Framework { name, workload, .. }| {
             Dated::jobs(format!("frameworks.{name}"), Arc::make_mut(workload))
         });
-    put_on_one_clock(dated, at.findings);
+    put_on_one_clock(dated, at.context);
     Some(frameworks)
 }
 
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.
 fn read_workload(at: &At) -> Option<Workload> {
     let workload = workload::read(at)?;
-    unused::notice_arrivals(at, &workload);
+    unused::warn_about_arrivals(at, &workload);
     let listed = match &workload.source {
         Source::Listed(jobs) | Source::Shuffled(jobs) => jobs.iter().all(|job| job.runs.is_some()),
         Source::Kinds => false,

@@ -141,7 +141,7 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
 }
 
 /// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason.
-/// One finding names the first and counts the others.
+/// One diagnostic names the first and counts the others.
 fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)]) -> Option<()> {
     let (Some(container), [(kind, ends, why), others @ ..]) = (at.container(), unusable) else {
         return Some(());

@@ -24,7 +24,7 @@ pub struct Built {
     pub container: Container,
     /// The types of its nodes.
     pub types: Types,
-    /// Attributes with a value that has a finding; checks leave them out.
+    /// Attributes with a value that has a diagnostic; checks leave them out.
     pub doubtful: BTreeSet<String>,
     /// What generated parts are drawn from.
     pub seed: u64,
@@ -56,7 +56,7 @@ impl<'a> At<'a> {
         Some(&self.built?.container)
     }
 
-    /// The types of container nodes, unless some have findings.
+    /// The types of container nodes, unless some have diagnostics.
     pub(super) fn types(&self) -> Option<&'a Types> {
         self.built
             .filter(|built| !built.doubtful.contains("type"))
@@ -71,7 +71,7 @@ impl<'a> At<'a> {
             .or_else(|| self.unknown("unknown container node", name, nodes.iter()))
     }
 
-    /// Two neighbours, or a finding.
+    /// Two neighbours, or a diagnostic.
     pub(super) fn link(
         &self,
         (from, to): (ContainerId, ContainerId),
@@ -114,11 +114,11 @@ impl<'a> At<'a> {
         }
     }
 
-    /// Adds a notice if no container node has an attribute, for a `user` to which its absence is an
+    /// Adds a warning if no container node has an attribute, for a `user` to which its absence is an
     /// answer.
-    pub(super) fn notice_attribute(&self, name: &str, user: &str) {
+    pub(super) fn warn_about_attribute(&self, name: &str, user: &str) {
         if self.lacks(name) {
-            self.findings.notice(format!(
+            self.context.warn(format!(
                 "{}: {NO_ATTRIBUTE} {} of `{user}`",
                 self.path(),
                 quoted(name)
@@ -126,8 +126,8 @@ impl<'a> At<'a> {
         }
     }
 
-    /// Adds a notice about the first of some values of an attribute that no container node has.
-    pub(super) fn notice_values(&self, name: &str, values: &[Value]) {
+    /// Adds a warning about the first of some values of an attribute that no container node has.
+    pub(super) fn warn_about_values(&self, name: &str, values: &[Value]) {
         let Some(container) = self.container() else {
             return;
         };
@@ -136,31 +136,31 @@ impl<'a> At<'a> {
             .find(|value| container.values(name).all(|(_, own)| own != *value))
         {
             let [name, value] = [name, &value.to_string()].map(quoted);
-            self.findings.notice(format!(
+            self.context.warn(format!(
                 "{}: no container node has {value} as its {name}",
                 self.path()
             ));
         }
     }
 
-    /// Adds a notice if an event sets a new attribute whose name looks like a misspelt old one.
-    pub(super) fn notice_new_attribute(&self, name: &str) {
+    /// Adds a warning if an event sets a new attribute whose name looks like a misspelt old one.
+    pub(super) fn warn_about_new_attribute(&self, name: &str) {
         let known = self
             .container()
             .map(Container::attributes)
             .filter(|known| !known.clone().contains(&name));
-        if let Some(near) = known.and_then(|known| self.findings.nearest(name, known)) {
+        if let Some(near) = known.and_then(|known| self.context.nearest(name, known)) {
             let [name, near] = [name, near].map(quoted);
-            self.findings.notice(format!(
+            self.context.warn(format!(
                 "events: {name} is a new attribute; did you mean {near}?"
             ));
         }
     }
 
-    /// Adds a notice if the formula for credits cannot read an attribute: no container node has it,
+    /// Adds a warning if the formula for credits cannot read an attribute: no container node has it,
     /// or it is text.
-    pub(super) fn notice_input(&self, name: &str) {
-        self.notice_attribute(name, "credits");
+    pub(super) fn warn_about_input(&self, name: &str) {
+        self.warn_about_attribute(name, "credits");
         let Some(container) = self.container() else {
             return;
         };
@@ -169,7 +169,7 @@ impl<'a> At<'a> {
             .find_map(|(node, value)| Some((node, value.as_text()?)))
         {
             let [name, node, text] = [name, container.name(node), text].map(quoted);
-            self.findings.notice(format!(
+            self.context.warn(format!(
                 "{}: {name} of the node {node} is the text {text}, which counts as missing",
                 self.path()
             ));
@@ -204,7 +204,7 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
     if !at.is_mapping() {
         return read_listed(at);
     }
-    let (Some(container), before) = (at.container(), at.findings.count()) else {
+    let (Some(container), before) = (at.container(), at.context.count()) else {
         return Some(Vec::new());
     };
     let mut found = container.nodes().collect_vec();
@@ -222,7 +222,7 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
             }
         };
         entry.check_attribute(name);
-        if at.findings.count() == before
+        if at.context.count() == before
             && !container
                 .values(name)
                 .any(|(_, value)| values.contains(value))
@@ -235,18 +235,18 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
             let hint = if known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..]) {
                 Some(format!("its values are text; write \"{wanted}\" in quotes"))
             } else {
-                at.findings.hint(&wanted, known.iter().map(String::as_str))
+                at.context.hint(&wanted, known.iter().map(String::as_str))
             };
             entry.refuse(format!("no container node has this {}", quoted(name)), hint);
         }
-        entry.notice_values(name, &values);
+        entry.warn_about_values(name, &values);
         found.retain(|node| {
             container
                 .attribute(*node, name)
                 .is_some_and(|value| values.contains(value))
         });
     }
-    if found.is_empty() && at.findings.count() == before {
+    if found.is_empty() && at.context.count() == before {
         at.refuse("no container node has all of these attributes", None);
     }
     Some(found)

@@ -118,7 +118,7 @@ pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
         let at = network.get("overlay")?;
         let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
         let count = built.container.len() as u64 * u64::from(degree) / 2;
-        let most = at.findings.limits.edges;
+        let most = at.context.limits.edges;
         if count > most {
             return at.fail(
                 format!("{count} shortcuts are too many; at most {most} are drawn"),

@@ -1,7 +1,7 @@
 //! Typed reading of the document tree by its declaration.
 //!
 //! [`At`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from
-//! the declaration; a value that does not fit becomes a finding in the declaration's words, and the
+//! the declaration; a value that does not fit becomes a diagnostic in the declaration's words, and the
 //! caller goes on without it:
 //!
 //! ```text
@@ -12,27 +12,27 @@ mod keys;
 
 use std::borrow::Cow;
 
-use huddle_problem::diagnostic::Finding;
+use huddle_problem::diagnostic::Diagnostic;
 use huddle_problem::model::{Expression, NodeNames, Resource};
 use huddle_problem::parameter::StrategySpec;
 
 use super::prelude::*;
 use super::request::{Mapping, RequestNames};
 use super::{Built, duration};
-use crate::findings::{Findings, Spot};
+use crate::context::{Context, Spot};
 use crate::format::words;
 use crate::tree::{self, Mark};
 
 /// A value of the document with its path, and what it can refer to.
 ///
-/// What has findings of its own is `None`. References to it are not checked, so that one mistake is
+/// What has diagnostics of its own is `None`. References to it are not checked, so that one mistake is
 /// reported once.
 #[derive(Clone, Copy)]
 pub struct At<'a> {
     /// The value.
     pub node: &'a Node,
-    /// Where findings on it go.
-    pub findings: &'a Findings<'a>,
+    /// Where diagnostics on it go.
+    pub context: &'a Context<'a>,
     /// Where they point.
     pub(crate) mark: Mark,
     pub(crate) parent: Option<(&'a At<'a>, Position<'a>)>,
@@ -78,10 +78,10 @@ impl Hint for Option<String> {
 
 impl<'a> At<'a> {
     /// The document itself.
-    pub fn root(node: &'a Node, findings: &'a Findings<'a>) -> Self {
+    pub fn root(node: &'a Node, context: &'a Context<'a>) -> Self {
         Self {
             node,
-            findings,
+            context,
             mark: node.mark,
             parent: None,
             form: Form::Anything,
@@ -151,7 +151,7 @@ impl<'a> At<'a> {
         self.own_key().map_or("", |key| &key.text)
     }
 
-    /// The same value, but findings point at its key.
+    /// The same value, but diagnostics point at its key.
     pub fn on_key(&self) -> Self {
         Self {
             mark: self.own_key().map_or(self.mark, |key| key.mark),
@@ -187,9 +187,9 @@ impl<'a> At<'a> {
         self.parent?.0.get(key)
     }
 
-    /// Adds a finding about this value.
+    /// Adds a diagnostic about this value.
     pub fn refuse(&self, message: impl ToString, hint: impl Hint) {
-        self.findings.refuse(
+        self.context.refuse(
             &Spot {
                 mark: self.mark,
                 field: self.path(),
@@ -205,18 +205,18 @@ impl<'a> At<'a> {
         None
     }
 
-    /// Adds a finding about the file that this value names: where it is in that file, or else here.
-    pub fn report(&self, finding: Finding) {
-        match finding.place {
-            Some(_) => self.findings.add(finding),
+    /// Adds a diagnostic about the file that this value names: where it is in that file, or else here.
+    pub fn report(&self, diagnostic: Diagnostic) {
+        match diagnostic.place {
+            Some(_) => self.context.add(diagnostic),
             None => self.refuse(
-                format!("{}: {}", finding.file.display(), finding.message),
-                finding.hint,
+                format!("{}: {}", diagnostic.file.display(), diagnostic.message),
+                diagnostic.hint,
             ),
         }
     }
 
-    /// Adds the finding that there is no such name: `message` and the name, with the known names as
+    /// Adds the diagnostic that there is no such name: `message` and the name, with the known names as
     /// a hint.
     pub fn unknown<'n, T>(
         &self,
@@ -226,11 +226,11 @@ impl<'a> At<'a> {
     ) -> Option<T> {
         self.fail(
             format!("{message} {}", quoted(name)),
-            self.findings.hint(name, known),
+            self.context.hint(name, known),
         )
     }
 
-    /// The position of a name among the known ones, or the finding of [`At::unknown`].
+    /// The position of a name among the known ones, or the diagnostic of [`At::unknown`].
     pub fn find<'n>(
         &self,
         message: &str,
@@ -243,18 +243,18 @@ impl<'a> At<'a> {
             .or_else(|| self.unknown(message, name, known))
     }
 
-    /// What `read` returns, unless it adds a finding.
+    /// What `read` returns, unless it adds a diagnostic.
     pub fn strictly<T>(&self, read: impl FnOnce(&Self) -> Option<T>) -> Option<T> {
-        let before = self.findings.count();
-        read(self).filter(|_| self.findings.count() == before)
+        let before = self.context.count();
+        read(self).filter(|_| self.context.count() == before)
     }
 
-    /// Adds the finding that this value is not what is declared here.
+    /// Adds the diagnostic that this value is not what is declared here.
     pub fn unfit<T>(&self) -> Option<T> {
         self.unfit_for(&self.expected(self.form))
     }
 
-    /// Adds the finding that this value is not what is expected here.
+    /// Adds the diagnostic that this value is not what is expected here.
     pub fn unfit_for<T>(&self, expected: &str) -> Option<T> {
         self.fail(
             format!("found {}, expected {expected}", self.node.describe()),
@@ -262,7 +262,7 @@ impl<'a> At<'a> {
         )
     }
 
-    /// Adds the finding that a list or mapping has too few or too many entries.
+    /// Adds the diagnostic that a list or mapping has too few or too many entries.
     fn unfit_count<T>(&self, count: usize, form: Form) -> Option<T> {
         let count = match count {
             0 if self.is_null() => String::new(),
@@ -295,7 +295,7 @@ impl<'a> At<'a> {
             .unwrap_or(usual)
     }
 
-    /// The value, or the finding that what stands here is not of this form.
+    /// The value, or the diagnostic that what stands here is not of this form.
     fn or_unfit<T>(&self, value: Option<T>, form: Form) -> Option<T> {
         value.or_else(|| self.unfit_for(&self.expected(form)))
     }
@@ -325,14 +325,14 @@ impl<'a> At<'a> {
         self.or_unfit(self.node.text(), form.unwrap_or(Form::Text))
     }
 
-    /// The value as a formula. Findings point into it, if it is written on one line without
+    /// The value as a formula. Diagnostics point into it, if it is written on one line without
     /// escapes.
     pub fn formula(&self) -> Option<Expression> {
         let text = self.text()?;
         let refused = Expression::parse(text).map_err(|error| {
             let columns = error
                 .offset
-                .and_then(|offset| self.findings.columns_to(self.mark, text, offset));
+                .and_then(|offset| self.context.columns_to(self.mark, text, offset));
             let mark = Mark {
                 column: self.mark.column + columns.unwrap_or(0),
                 ..self.mark
@@ -464,7 +464,7 @@ impl<'a> At<'a> {
         }
     }
 
-    /// The same, but none after a finding.
+    /// The same, but none after a diagnostic.
     pub fn items(&self) -> impl Iterator<Item = At<'_>> {
         self.list().into_iter().flatten()
     }

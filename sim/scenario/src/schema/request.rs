@@ -11,7 +11,7 @@ use indexmap::{IndexMap, IndexSet};
 use super::event::time_of;
 use super::lookup::VALUES;
 use super::prelude::*;
-use crate::findings::Spot;
+use crate::context::Spot;
 
 /// The container types that fit each request type, which is found by its text.
 pub type Mapping = IndexMap<String, Vec<Value>>;
@@ -120,12 +120,12 @@ impl RequestNames {
     }
 }
 
-/// The request nodes that a value names, or a finding.
+/// The request nodes that a value names, or a diagnostic.
 pub fn read_named(at: &At) -> Option<Vec<RequestId>> {
     Some(resolve(&at.name()?, at))
 }
 
-/// The request nodes of that name; none after a finding.
+/// The request nodes of that name; none after a diagnostic.
 pub fn resolve(name: &str, at: &At) -> Vec<RequestId> {
     let Some(RequestNames { names, copies }) = at.requests else {
         return Vec::new();
@@ -195,7 +195,7 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
                     mark: key.mark,
                     field: "events".to_owned(),
                 };
-                at.findings.refuse(
+                at.context.refuse(
                     &spot,
                     message,
                     Some("write `replicas: 1` for a single copy".to_owned()),
@@ -219,7 +219,7 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
             if names.len() > MAX_REQUEST_NODES {
                 let message =
                     format!("with this one there are more than {MAX_REQUEST_NODES} request nodes");
-                at.findings.refuse(
+                at.context.refuse(
                     &Spot {
                         mark: key.mark,
                         field: "events".to_owned(),
@@ -294,7 +294,7 @@ fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
 }
 
 /// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits
-/// a node that has findings; it keeps its position.
+/// a node that has diagnostics; it keeps its position.
 pub fn read_nodes(
     at: &At,
     reader: Reader<RequestNode>,
@@ -341,7 +341,7 @@ pub fn read_nodes(
                     name: name.as_str().into(),
                     ..node.clone()
                 }),
-                // Two equal keys have a finding already.
+                // Two equal keys have a diagnostic already.
                 Some(false) if replicas.is_none() => {}
                 Some(_) => {
                     return key.fail(
@@ -366,7 +366,7 @@ fn read_scores(at: &At) -> Option<BTreeMap<ContainerId, f64>> {
     at.read_entries(|entry| entry.on_key().node_named(entry.key()).zip(entry.number()))
 }
 
-/// A request type, and the container types that fit it; a finding if the mapping lacks it.
+/// A request type, and the container types that fit it; a diagnostic if the mapping lacks it.
 fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
     let kind = at.value()?;
     let fits = at.mapping.and_then(|mapping| {

@@ -195,7 +195,7 @@ fn read_demand(at: &At) -> Option<Demand> {
     Some(all)
 }
 
-/// The position of the resource that a key names, or a finding.
+/// The position of the resource that a key names, or a diagnostic.
 pub fn find_resource(at: &At) -> Option<usize> {
     let name = at.key();
     let resources = at.resources?;

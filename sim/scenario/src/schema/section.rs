@@ -29,7 +29,7 @@ pub trait Readable: Sized {
     /// What fits, unless the key says something else.
     const FORM: Form;
 
-    /// The value, or a finding.
+    /// The value, or a diagnostic.
     fn read(at: &At) -> Option<Self>;
 
     /// What it is where a key without a default is left out: what an empty mapping would be.
@@ -46,7 +46,7 @@ pub trait Readable: Sized {
 pub struct Reader<T> {
     /// The section.
     pub form: Form,
-    /// The value, or a finding.
+    /// The value, or a diagnostic.
     pub read: fn(&At) -> Option<T>,
 }
 

@@ -91,7 +91,7 @@ pub fn generate(at: &At, names: Vec<String>, seed: u64) -> Option<ContainerBuild
         return at.fail("nothing says how many nodes there are", "nodes: 100");
     }
     topology
-        .check_within(at.findings.limits)
+        .check_within(at.context.limits)
         .map_err(|error| at.refuse(error, None))
         .ok()?;
     Some(generate::generate_named(&topology, names, connected, seed))

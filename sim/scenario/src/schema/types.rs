@@ -23,7 +23,7 @@ impl Types {
         Self(types)
     }
 
-    /// The types whose text is the key of `at`, or a finding. Types that events give to nodes
+    /// The types whose text is the key of `at`, or a diagnostic. Types that events give to nodes
     /// count, too.
     pub fn named(&self, at: &At) -> Option<Vec<Value>> {
         let key = at.key_of_value();
@@ -50,7 +50,7 @@ impl Types {
 
     fn hint(&self, name: &str, at: &At) -> Option<String> {
         if !self.0.is_empty() {
-            return at.findings.hint(name, self.0.keys().map(String::as_str));
+            return at.context.hint(name, self.0.keys().map(String::as_str));
         }
         let container = at.container()?;
         let has_it = |attribute: &&str| {
@@ -70,7 +70,7 @@ impl Types {
     }
 
     /// Refuses requested types that no container node can take, and container types that do not
-    /// exist. A type that nobody requests is only a notice. Types that events give to nodes count,
+    /// exist. A type that nobody requests is only a warning. Types that events give to nodes count,
     /// too.
     pub fn check(&self, mapping: &At, request: &Request) {
         let later = set_by_events(&mapping.document());
@@ -97,7 +97,7 @@ impl Types {
                 let fit = value.to_string();
                 if !requested.contains(&entry.key_of_value()) {
                     let fit = quoted(&fit);
-                    at.findings.notice(format!(
+                    at.context.warn(format!(
                         "mapping: no container node has the type {fit} that request type {kind} \
                          maps to"
                     ));

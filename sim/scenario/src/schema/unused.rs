@@ -1,4 +1,4 @@
-//! Notices about fields of a scenario that are valid, but have no effect with the other settings.
+//! Warnings about fields of a scenario that are valid, but have no effect with the other settings.
 //!
 //! These are not errors, since a comparison may well try the same jobs under a rule or a strategy
 //! for which they matter.
@@ -8,8 +8,8 @@ use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload}
 
 use super::prelude::*;
 
-/// Adds the notices for a workload; `at` is the whole scenario.
-pub fn notice(at: &At, workload: &Workload) {
+/// Adds the warnings for a workload; `at` is the whole scenario.
+pub fn warning(at: &At, workload: &Workload) {
     let Workload {
         rule,
         kinds,
@@ -24,10 +24,10 @@ pub fn notice(at: &At, workload: &Workload) {
     if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
         let why = "this rule only looks at the resources `cpu` and `memory`, so full and empty \
                    nodes bid alike";
-        at.findings.notice(format!("credits: {why}"));
+        at.context.warn(format!("credits: {why}"));
     }
     at.get("workload")
-        .inspect(|at| notice_arrivals(at, workload));
+        .inspect(|at| warn_about_arrivals(at, workload));
     let lowest = kinds.iter().map(|kind| kind.priority).min();
     let is_above = |kind: &&Kind| kind.preempts && Some(kind.priority) > lowest;
     if let Some(kind) = kinds
@@ -36,7 +36,7 @@ pub fn notice(at: &At, workload: &Workload) {
         .find(|kind| kind.demands.len() > 1)
     {
         let name = quoted(&kind.name);
-        at.findings.notice(format!(
+        at.context.warn(format!(
             "priority: {name} has several tasks, so it takes the room of no other job"
         ));
     }
@@ -44,14 +44,14 @@ pub fn notice(at: &At, workload: &Workload) {
         .iter()
         .find_map(|kind| Some((kind, ignored_wish(kind, rule)?)))
     {
-        at.findings
-            .notice(format!("credits: {} has {what}", quoted(&kind.name)));
+        at.context
+            .warn(format!("credits: {} has {what}", quoted(&kind.name)));
     }
 }
 
-/// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a
+/// Adds the warnings about which jobs arrive; `at` is the workload, which may be that of a
 /// framework.
-pub fn notice_arrivals(at: &At, workload: &Workload) {
+pub fn warn_about_arrivals(at: &At, workload: &Workload) {
     let Workload { kinds, source, .. } = workload;
     let field = at.path();
     let mut weights = kinds
@@ -59,7 +59,7 @@ pub fn notice_arrivals(at: &At, workload: &Workload) {
         .map(|kind| kind.weight)
         .filter(|weight| *weight > 0.0);
     if at.has("jobs") && !matches!(source, Source::Kinds) && !weights.all_equal() {
-        at.findings.notice(format!(
+        at.context.warn(format!(
             "{field}.order: each kind comes as often as any other, whatever its `weight`"
         ));
     }
@@ -67,14 +67,14 @@ pub fn notice_arrivals(at: &At, workload: &Workload) {
         (source, workload.until.time, workload.arrivals)
         && jobs.first().is_some_and(|first| first.arrives > limit)
     {
-        at.findings.notice(format!(
+        at.context.warn(format!(
             "{field}.until.time: it is over before the first job arrives"
         ));
     }
 }
 
-/// Adds a notice if the formula for the credits of a request leaves out what other fields give.
-pub fn notice_base(at: &At, formula: &Expression, request: &Request, conditions: &[Condition]) {
+/// Adds a warning if the formula for the credits of a request leaves out what other fields give.
+pub fn warn_about_base(at: &At, formula: &Expression, request: &Request, conditions: &[Condition]) {
     let has_wish = conditions
         .iter()
         .filter_map(Condition::as_attribute)
@@ -84,7 +84,7 @@ pub fn notice_base(at: &At, formula: &Expression, request: &Request, conditions:
     {
         let why =
             "a formula only counts `scores` and soft conditions on one node as part of `base`";
-        at.findings.notice(format!("credits: {why}"));
+        at.context.warn(format!("credits: {why}"));
     }
 }
 

@@ -274,7 +274,7 @@ fn check_count(at: &At, jobs: f64) -> Option<()> {
 }
 
 /// Says so if a node is too small for the jobs that are said to run there.
-pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
+pub fn warn_about_overfull_nodes(at: &At, workload: &Workload) {
     let Some(container) = at.container() else {
         return;
     };
@@ -287,7 +287,7 @@ pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
             if !room.fits(&kind.demands[0]) {
                 let node = container.name(*node);
                 let kind = quoted(&kind.name);
-                return at.findings.notice(format!(
+                return at.context.warn(format!(
                     "the node {node} has no room for all jobs that are `running` there, taken in \
                      the order of the list; a job of {kind} looks for another node"
                 ));
@@ -301,7 +301,7 @@ pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
 pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
     if at.is_mapping() {
         let path = at
-            .findings
+            .context
             .file(at.declared_fields()?.required("learned", At::text)?);
         return match learned::read(&path, workload, at.container()?) {
             Ok((table, _)) => Some(Rule::Learned(Arc::new(table))),
@@ -331,7 +331,7 @@ pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
                     resources.iter().map(|resource| &*resource.name),
                 );
             }
-            None => at.notice_input(attribute),
+            None => at.warn_about_input(attribute),
         }
     }
     Some(Rule::Formula(Box::new(formula)))

@@ -33,7 +33,7 @@ fn every_section_of_a_full_scenario_reaches_the_plan() {
     assert_eq!(plan.instance.capacity, Some(Capacity::Uniform(2)));
     assert_eq!(plan.instance.validators.len(), 2);
     assert_eq!(plan.instance.validators[1].kind, Value::Integer(1));
-    assert_eq!(plan.notices.len(), 1, "{:?}", plan.notices);
+    assert_eq!(plan.warnings.len(), 1, "{:?}", plan.warnings);
 }
 
 #[test]
@@ -514,7 +514,7 @@ fn a_parameter_under_bidding_is_that_of_the_strategy_that_is_run_whatever_comes_
         ),
     ];
     for (way, plan) in ways.into_iter().enumerate() {
-        let plan = plan.unwrap_or_else(|findings| panic!("way {way}: {findings}"));
+        let plan = plan.unwrap_or_else(|diagnostics| panic!("way {way}: {diagnostics}"));
         assert_eq!(plan.bidding.strategy, "classic", "way {way}");
         assert_eq!(
             plan.bidding.parameters["assigned_boost"],
@@ -565,7 +565,7 @@ fn a_plus_before_a_value_adds_to_what_is_written_or_to_the_default() {
 }
 
 #[test]
-fn findings_about_overrides_name_the_option() {
+fn diagnostics_about_overrides_name_the_option() {
     let set = [
         ("run.treads", "2"),
         ("name.x", "1"),
@@ -841,7 +841,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
 
 #[test]
 fn credits_out_of_range_are_reported_once() {
-    let notices = |cores: &str, rest: &str| {
+    let warnings = |cores: &str, rest: &str| {
         let container = format!(
             "container: {{nodes: {{A: {{type: a, cores: 2}}, B: {{type: a, cores: {cores}}}}}}}"
         );
@@ -849,7 +849,7 @@ fn credits_out_of_range_are_reported_once() {
             "{container}\nmapping: {{t: a, u: a}}\n{rest}"
         )))
         .unwrap()
-        .notices
+        .warnings
     };
     let gte = "conditions: [gte: {node: x, attribute: cores, value: 1}]";
     let beyond = "credits that are not finite or beyond ±1000000000 make no bid: ";
@@ -861,33 +861,33 @@ fn credits_out_of_range_are_reported_once() {
     ] {
         let soft = gte.replace("value: 1", "value: 1, enforce: soft");
         assert_eq!(
-            notices(cores, &soft),
+            warnings(cores, &soft),
             [format!("{beyond}for `x` on 1 node (`B`)")],
             "{cores}"
         );
-        assert_eq!(notices(cores, ""), [""; 0], "{cores}");
+        assert_eq!(warnings(cores, ""), [""; 0], "{cores}");
     }
-    assert_eq!(notices("4", gte), [""; 0]);
+    assert_eq!(warnings("4", gte), [""; 0]);
     let scores = "request: {nodes: {x: {type: t, scores: {B: 1000000000}}, y: {type: u}}}";
     assert_eq!(
-        notices("4", &format!("{gte}\n{scores}")),
+        warnings("4", &format!("{gte}\n{scores}")),
         [format!("{beyond}for `x` on 1 node (`B`)")]
     );
-    assert_eq!(notices("4", "credits: base * cores"), [""; 0]);
+    assert_eq!(warnings("4", "credits: base * cores"), [""; 0]);
     let all = "for `x` on 2 nodes (the first is `A`), for `y` on 2 nodes (the first is `A`)";
     assert_eq!(
-        notices("4", "credits: base / 0"),
+        warnings("4", "credits: base / 0"),
         [format!("{beyond}{all}")]
     );
     assert_eq!(
-        notices("4", "credits: base + gpu").len(),
+        warnings("4", "credits: base + gpu").len(),
         1,
         "a missing attribute is another matter"
     );
 }
 
 #[test]
-fn the_notice_on_bids_out_of_range_names_few_of_many_request_nodes() {
+fn the_warning_on_bids_out_of_range_names_few_of_many_request_nodes() {
     let names: Vec<String> = (0..40)
         .map(|number| format!("r{number}: {{type: t}}"))
         .collect();
@@ -896,27 +896,27 @@ fn the_notice_on_bids_out_of_range_names_few_of_many_request_nodes() {
         names.join(", ")
     )))
     .unwrap();
-    let [notice] = plan
-        .notices
+    let [warning] = plan
+        .warnings
         .iter()
-        .filter(|notice| notice.contains("no bid"))
+        .filter(|warning| warning.contains("no bid"))
         .collect::<Vec<_>>()[..]
     else {
-        panic!("{:?}", plan.notices)
+        panic!("{:?}", plan.warnings)
     };
     assert!(
-        notice.contains("`r4`") && !notice.contains("`r5`"),
-        "{notice}"
+        warning.contains("`r4`") && !warning.contains("`r5`"),
+        "{warning}"
     );
     assert!(
-        notice.ends_with("and for 35 more request nodes"),
-        "{notice}"
+        warning.ends_with("and for 35 more request nodes"),
+        "{warning}"
     );
 }
 
 #[test]
 fn a_condition_that_no_value_can_be_compared_with_is_reported() {
-    let notices = |values: [&str; 2], condition: &str| {
+    let warnings = |values: [&str; 2], condition: &str| {
         let nodes = format!(
             "A: {{type: a, at: {}}}, B: {{type: b, at: {}}}",
             values[0], values[1]
@@ -933,7 +933,7 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
             .nodes()
             .filter(|node| condition.admits(container.attribute(*node, "at")))
             .count();
-        (plan.notices, admitted)
+        (plan.warnings, admitted)
     };
     for (values, condition, admitted, parts) in [
         (
@@ -985,17 +985,17 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
             "booleans and strings|only numbers",
         ),
     ] {
-        let (notices, found) = notices(values, condition);
+        let (warnings, found) = warnings(values, condition);
         assert_eq!(
-            (notices.len(), found),
+            (warnings.len(), found),
             (1, admitted),
-            "{condition}: {notices:?}"
+            "{condition}: {warnings:?}"
         );
-        assert!(notices[0].starts_with("conditions[0]."), "{notices:?}");
+        assert!(warnings[0].starts_with("conditions[0]."), "{warnings:?}");
         for part in parts.split('|') {
             assert!(
-                notices[0].contains(part),
-                "`{part}` is missing: {notices:?}"
+                warnings[0].contains(part),
+                "`{part}` is missing: {warnings:?}"
             );
         }
     }
@@ -1008,7 +1008,7 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
         (["8", "9"], "in: {node: x, attribute: at, value: [a, 8.0]}"),
         (["true", "false"], "exists: {node: x, attribute: at}"),
     ] {
-        assert_eq!(notices(values, condition).0, [""; 0], "{condition}");
+        assert_eq!(warnings(values, condition).0, [""; 0], "{condition}");
     }
 }
 
@@ -1106,19 +1106,21 @@ fn an_event_that_adds_copies_keeps_what_the_request_demands_of_all() {
 }
 
 #[test]
-fn values_that_look_like_something_else_get_a_notice() {
-    let notices = |nodes: &str| {
+fn values_that_look_like_something_else_get_a_warning() {
+    let warnings = |nodes: &str| {
         let text = format!("container: {{nodes: {{A: {{type: a}}, B: {{type: b}}, {nodes}}}}}");
-        load(&with(&text)).unwrap().notices.concat()
+        load(&with(&text)).unwrap().warnings.concat()
     };
-    assert!(notices("c: {cpu: 4}, d: {cpu: '500'}").contains("`cpu` of `d` is the string \"500\""));
-    assert!(notices("0: {label: '1'}, 1: {label: '2'}").contains("node `0` has the label `1`"));
+    assert!(
+        warnings("c: {cpu: 4}, d: {cpu: '500'}").contains("`cpu` of `d` is the string \"500\"")
+    );
+    assert!(warnings("0: {label: '1'}, 1: {label: '2'}").contains("node `0` has the label `1`"));
     for nodes in [
         "c: {cpu: 4}, d: {cpu: many}",
         "0: {label: '0'}",
         "0: {label: '1'}, 1: {label: '1'}",
     ] {
-        assert!(!notices(nodes).contains("container:"), "{nodes}");
+        assert!(!warnings(nodes).contains("container:"), "{nodes}");
     }
 }
 

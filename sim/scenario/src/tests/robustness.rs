@@ -21,7 +21,7 @@ fn reported_soon(text: &str) -> String {
 }
 
 #[test]
-fn an_alias_bomb_is_one_located_finding() {
+fn an_alias_bomb_is_one_located_diagnostic() {
     let mut bomb = "a0: &a0 [x, x, x, x, x, x, x, x, x]\n".to_owned();
     for level in 1..12 {
         let aliases = vec![format!("*a{}", level - 1); 9].join(", ");
@@ -31,7 +31,7 @@ fn an_alias_bomb_is_one_located_finding() {
 }
 
 #[test]
-fn deep_nesting_is_one_located_finding() {
+fn deep_nesting_is_one_located_diagnostic() {
     let deep: String = (0..200)
         .map(|depth| format!("{}a:\n", " ".repeat(depth)))
         .collect();
@@ -40,7 +40,7 @@ fn deep_nesting_is_one_located_finding() {
 }
 
 #[test]
-fn a_name_that_is_too_long_is_one_located_finding() {
+fn a_name_that_is_too_long_is_one_located_diagnostic() {
     let long = "n".repeat(1_001);
     let found = reported_soon(&with(&format!(
         "mapping: {{t: a, u: b}}\nevents:\n  - {{{long}: 1}}"
@@ -53,7 +53,7 @@ fn a_name_that_is_too_long_is_one_located_finding() {
 }
 
 #[test]
-fn more_values_than_a_document_may_hold_are_one_finding() {
+fn more_values_than_a_document_may_hold_are_one_diagnostic() {
     let list = |length| format!("[{}]", "0,".repeat(length));
     assert!(
         tree::parse_up_to(100, &list(99), 0).is_ok(),
@@ -183,7 +183,7 @@ fn patterns_are_compiled_within_limits() {
 }
 
 #[test]
-fn every_kind_of_empty_container_is_a_finding() {
+fn every_kind_of_empty_container_is_a_diagnostic() {
     for container in [
         "",
         "{}",
@@ -258,7 +258,7 @@ proptest! {
         }
         let text: String = text.into_iter().collect();
         if let Err(diagnostics) = load(&text) {
-            prop_assert!(!diagnostics.findings().is_empty());
+            prop_assert!(!diagnostics.as_slice().is_empty());
             prop_assert!(!diagnostics.render(true).is_empty());
         }
     }
@@ -274,7 +274,7 @@ proptest! {
         }
         let text = serde_yaml::to_string(&root).unwrap();
         if let Err(diagnostics) = load(&text) {
-            prop_assert!(!diagnostics.findings().is_empty(), "{text}");
+            prop_assert!(!diagnostics.as_slice().is_empty(), "{text}");
         }
     }
 

@@ -392,11 +392,11 @@ impl Inspect for Cbba {
         true
     }
 
-    fn notices(&self) -> Vec<String> {
+    fn warnings(&self) -> Vec<String> {
         let compositions = ignored("cbba", &self.instance, |_| false);
         compositions
             .into_iter()
-            .chain(self.clock.iter().map(DutchClock::notice))
+            .chain(self.clock.iter().map(DutchClock::warning))
             .collect()
     }
 }

@@ -151,8 +151,8 @@ impl Inspect for Classic {
         format!("{}; {}", list("bids", bids), list("claims", claims))
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.rules.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.rules.warnings()
     }
 }
 

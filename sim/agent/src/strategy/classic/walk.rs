@@ -231,8 +231,8 @@ impl Inspect for ClassicSync {
         Some(recurrence(&nodes.collect_vec(), &messages.collect_vec()))
     }
 
-    fn notices(&self) -> Vec<String> {
-        self.rules.notices()
+    fn warnings(&self) -> Vec<String> {
+        self.rules.warnings()
     }
 }
 

@@ -128,7 +128,7 @@ impl Inspect for Coalition {
         message.retained.tell(&self.problem)
     }
 
-    fn notices(&self) -> Vec<String> {
+    fn warnings(&self) -> Vec<String> {
         let impossible = self
             .problem
             .bundles
@@ -143,7 +143,7 @@ impl Inspect for Coalition {
                 format!("{names} can never be stitched: their conditions contradict each other.")
             });
         impossible
-            .chain(self.clock.iter().map(DutchClock::notice))
+            .chain(self.clock.iter().map(DutchClock::warning))
             .collect()
     }
 }

@@ -155,7 +155,7 @@ fn lines_of_networkx_are_read_with_attributes_or_a_weight() {
                 None, 'pos': (1, 2)}\n\nB 3 2.5 # weighted\r\n  3\tA   {}\nA A\n";
     let read = parsed(text, Format::EdgeList).unwrap();
     assert_eq!(
-        read.notices,
+        read.warnings,
         ["the edge attribute `pos`, which is a list, was left out once"]
     );
     let container = read.builder.build();
@@ -210,12 +210,12 @@ fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
 }
 
 #[test]
-fn a_number_that_names_two_nodes_gets_a_notice() {
-    let notices = |text| parsed(text, Format::Csv).unwrap().notices.concat();
+fn a_number_that_names_two_nodes_gets_a_warning() {
+    let warnings = |text| parsed(text, Format::Csv).unwrap().warnings.concat();
     assert!(
-        notices("source,target\n1.0,2\n2.0,3\n").starts_with("`2` and `2.0` are different nodes")
+        warnings("source,target\n1.0,2\n2.0,3\n").starts_with("`2` and `2.0` are different nodes")
     );
-    assert_eq!(notices("source,target\n1.0,2.0\n"), "");
+    assert_eq!(warnings("source,target\n1.0,2.0\n"), "");
 }
 
 #[test]
@@ -226,13 +226,13 @@ fn a_compressed_file_has_the_format_of_what_is_in_it() {
 }
 
 #[test]
-fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
-    let notices = |text| parsed(text, Format::EdgeList).unwrap().notices.concat();
+fn a_list_with_tabs_gets_a_warning_if_a_blank_may_be_part_of_a_name() {
+    let warnings = |text| parsed(text, Format::EdgeList).unwrap().warnings.concat();
     assert!(
-        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n")
+        warnings("# two racks\ncore\tRack 1\ncore\tRack 2\n")
             .contains("`Rack 1` is read as several words")
     );
-    assert!(notices("core\tRack #1\n").contains("`Rack #1`"));
+    assert!(warnings("core\tRack #1\n").contains("`Rack #1`"));
     for plain in [
         "a\tb {'delay': 5}\n",
         "a\tb #uplink\n",
@@ -240,7 +240,7 @@ fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
         "a\tb 5\nb c 5\n",
         "# a\tb c\na\tb\n",
     ] {
-        assert_eq!(notices(plain), "", "{plain}");
+        assert_eq!(warnings(plain), "", "{plain}");
     }
 }
 
@@ -258,11 +258,11 @@ fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
 
 #[test]
 fn what_only_looks_like_a_list_of_edges_is_not_read_without_a_word() {
-    let notices = parsed("from,to,source,target\nA,B,osm,x\n", Format::Csv)
+    let warnings = parsed("from,to,source,target\nA,B,osm,x\n", Format::Csv)
         .unwrap()
-        .notices
+        .warnings
         .concat();
-    assert!(notices.contains("not `from` and `to`"), "{notices}");
+    assert!(warnings.contains("not `from` and `to`"), "{warnings}");
     for text in [
         "src dst\na b\n",
         "%%MatrixMarket matrix coordinate pattern general\n5 5 2\n1 2\n",

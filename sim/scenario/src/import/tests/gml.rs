@@ -28,7 +28,7 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
            1 target 1 key 0 ]\n]\n";
     let read = parsed(&text, Format::Gml).unwrap();
     assert_eq!(
-        read.notices,
+        read.warnings,
         ["the node attribute `pos`, which is a list, was left out once"]
     );
     let container = read.builder.build();
@@ -80,7 +80,7 @@ fn gml_of_the_zoo_and_of_igraph_and_yed_is_read() {
                ] ] label \"[\" ] ]";
     let read = parsed(yed, Format::Gml).unwrap();
     assert_eq!(
-        read.notices,
+        read.warnings,
         ["the node attribute `graphics`, which is a list, was left out once"]
     );
     assert_eq!(

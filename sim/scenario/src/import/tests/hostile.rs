@@ -70,15 +70,15 @@ fn judged(text: &str, format: Format) -> bool {
             imported.builder.build();
             true
         }
-        Err(findings) => {
-            assert!(!findings.is_empty());
+        Err(diagnostics) => {
+            assert!(!diagnostics.is_empty());
             let lines = text
                 .split(if text.contains('\n') { '\n' } else { '\r' })
                 .count();
             assert!(
-                findings
+                diagnostics
                     .iter()
-                    .all(|finding| finding.place.is_none_or(|place| place.line <= lines))
+                    .all(|diagnostic| diagnostic.place.is_none_or(|place| place.line <= lines))
             );
             false
         }
@@ -104,7 +104,7 @@ fn the_texts_that_are_mutated_are_graphs() {
 }
 
 #[test]
-fn deep_nesting_is_a_finding_without_overflow() {
+fn deep_nesting_is_a_diagnostic_without_overflow() {
     for text in ["[".repeat(1_000_000), "{\"a\":".repeat(300_000)] {
         assert!(reported(&text, Format::NodeLinkJson).contains("nesting depth"));
     }
@@ -136,7 +136,7 @@ fn deep_nesting_is_a_finding_without_overflow() {
 }
 
 #[test]
-fn a_name_that_is_too_long_is_a_finding_in_every_format() {
+fn a_name_that_is_too_long_is_a_diagnostic_in_every_format() {
     let long = "n".repeat(1_001);
     for (text, format) in [
         (

@@ -1,4 +1,4 @@
-//! Notices on pods that fare otherwise here than in their cluster.
+//! Warnings on pods that fare otherwise here than in their cluster.
 //!
 //! Each says what is found, and what becomes of it: "web is a CronJob: one run of it takes its
 //! room".
@@ -22,7 +22,7 @@ const POD_NAMES: [&str; 2] = [
     "apps.kubernetes.io/pod-index",
 ];
 
-/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise
+/// Warnings on pods that have a node in the cluster, or are about to get one, and fare otherwise
 /// here.
 pub(super) fn displaced(
     objects: &Objects,
@@ -148,7 +148,7 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
         .clone()
         .flat_map(|spec| &spec.containers)
         .flat_map(|container| &container.ports);
-    let notices = [
+    let warnings = [
         family
             .controller
             .is_some_and(|it| it.status.is_held_up && !family.pods.is_empty())
@@ -221,10 +221,10 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
                 )
             }),
     ];
-    notices.into_iter().flatten()
+    warnings.into_iter().flatten()
 }
 
-/// Notices on what is not as the objects say.
+/// Warnings on what is not as the objects say.
 pub(super) fn differences(
     family: &Family,
     [kind, _, name]: &Identity,
@@ -314,7 +314,7 @@ pub(super) fn differences(
         && outdated
             .iter()
             .any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
-    let notices = [
+    let warnings = [
         (is_sick && !outdated.is_empty()).then(|| {
             format!(
                 "no pod of the new revision of {name} is ready; in the cluster, its other pods \
@@ -430,9 +430,9 @@ pub(super) fn differences(
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
     ];
-    notices
+    warnings
         .into_iter()
         .flatten()
-        .map(|notice| format!("{}: {notice}", family.model().place))
+        .map(|warning| format!("{}: {warning}", family.model().place))
         .collect()
 }

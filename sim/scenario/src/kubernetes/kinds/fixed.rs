@@ -45,7 +45,7 @@ pub(super) fn add_missing<'o>(
     others: &HashMap<usize, Vec<&'o Pod>>,
     objects: &Objects,
     cluster: &mut Cluster,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) -> (Vec<usize>, Vec<Replica<'o>>) {
     let template = family.model();
     // A pod that was evicted or is being replaced is made again on its node.
@@ -156,7 +156,7 @@ pub(super) fn add_missing<'o>(
         }),
     ];
     let remarks = about_template(family, name).chain(remarks.into_iter().flatten());
-    notices.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
+    warnings.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
     let waiting = full.iter().map(|_| Replica {
         pod: template,
         state: State::Wanted,

@@ -24,7 +24,7 @@ pub(super) fn restart(
     families: &mut IndexMap<Identity, Family>,
     objects: &Objects,
     cluster: &Cluster,
-    notices: &mut Vec<String>,
+    warnings: &mut Vec<String>,
 ) {
     let [staying, replaced] = [false, true].map(|is_replaced| {
         let pods = families
@@ -57,7 +57,7 @@ pub(super) fn restart(
         if !family.moved.is_empty() {
             let place = &template.place;
             let pods = counted(family.moved.len() as u64, "pod");
-            notices.push(format!(
+            warnings.push(format!(
                 "{place}: the manifest restarts {name}, and {pods} cannot return to the same node"
             ));
         }

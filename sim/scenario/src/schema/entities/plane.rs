@@ -8,7 +8,7 @@ use crate::schema::prelude::*;
 /// The mean radius of the Earth, in metres.
 const EARTH_RADIUS: f64 = 6_371_008.8;
 
-/// A map that stretches distances by a larger share gets a notice.
+/// A map that stretches distances by a larger share gets a warning.
 const MAX_STRETCH: f64 = 0.02;
 
 /// How the attributes of nodes become places on a plane.
@@ -23,7 +23,7 @@ pub struct Plane {
 
 impl Plane {
     /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by
-    /// `latitude` and `longitude` in degrees. Adds a finding to `at` if no node has a place.
+    /// `latitude` and `longitude` in degrees. Adds a diagnostic to `at` if no node has a place.
     pub fn of(scale: f64, at: &At) -> Option<Self> {
         let container = at.container()?;
         let pairs = |[one, other]: [&str; 2]| {
@@ -94,7 +94,7 @@ impl Plane {
                 .collect();
             if stretch(low, high) > MAX_STRETCH {
                 let percent = MAX_STRETCH * 100.0;
-                at.findings.notice(format!(
+                at.context.warn(format!(
                     "the nodes are too far apart for the flat map on which entities move: some \
                      distances are wrong by more than {percent}%"
                 ));
@@ -123,7 +123,7 @@ impl Plane {
                 "`x` and `y`"
             };
             let node = container.name(node);
-            at.findings.notice(format!(
+            at.context.warn(format!(
                 "entities hear no nodes that lack a number for one of {names}, such as {node}"
             ));
         }

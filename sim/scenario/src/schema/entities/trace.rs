@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::sync::LazyLock;
 
-use huddle_problem::diagnostic::{Finding, TextPosition};
+use huddle_problem::diagnostic::{Diagnostic, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
 use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
@@ -89,10 +89,10 @@ impl Trace {
     /// The way of each entity in the file; one without a name has an empty one. Also the date at
     /// which they begin, if there is one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
-        let path = at.findings.file(&self.file);
+        let path = at.context.file(&self.file);
         let file = at.get("file")?;
         let text = source::read_text_up_to(&path, MAX_BYTES)
-            .map_err(|finding| file.report(finding))
+            .map_err(|diagnostic| file.report(diagnostic))
             .ok()?;
         let is_fcd = self
             .file
@@ -120,7 +120,7 @@ impl Trace {
         } else {
             stops.read_table(&text, &self.columns).map_err(located)
         };
-        read.map_err(|finding| file.report(finding)).ok()?;
+        read.map_err(|diagnostic| file.report(diagnostic)).ok()?;
         drop(text);
         let returning = stops
             .returning
@@ -170,7 +170,7 @@ impl Trace {
         .into_iter()
         .flatten()
         {
-            at.findings.notice(format!("{}: {remark}", file.path()));
+            at.context.warn(format!("{}: {remark}", file.path()));
         }
         Some((
             ways,
@@ -430,10 +430,10 @@ impl Stops<'_> {
         Ok(())
     }
 
-    fn read_fcd(&mut self, text: &str) -> Result<(), Finding> {
+    fn read_fcd(&mut self, text: &str) -> Result<(), Diagnostic> {
         let path = self.path;
         let mistake = |(line, column, message): (usize, usize, String)| {
-            Finding::new(path, Some(TextPosition { line, column }), message, None)
+            Diagnostic::new(path, Some(TextPosition { line, column }), message, None)
         };
         let document = roxmltree::Document::parse(text)
             .map_err(|error| mistake(source::xml_mistake(text, &error)))?;
@@ -466,7 +466,7 @@ impl Stops<'_> {
                         `longitude`";
             let message =
                 "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
-            return Err(Finding {
+            return Err(Diagnostic {
                 hint: Some(hint.to_owned()),
                 ..mistake((place.row as usize, place.col as usize, message))
             });
@@ -507,7 +507,7 @@ impl Stops<'_> {
         }
         if self.by_entity.is_empty() {
             let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
-            return Err(Finding {
+            return Err(Diagnostic {
                 hint,
                 ..mistake((1, 1, "no <timestep> has a vehicle".to_owned()))
             });

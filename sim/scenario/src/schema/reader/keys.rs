@@ -33,7 +33,7 @@ impl<'a> At<'a> {
         }
     }
 
-    /// The same, but none after a finding.
+    /// The same, but none after a diagnostic.
     pub fn each_entry(&self) -> impl Iterator<Item = At<'_>> {
         self.entries().into_iter().flatten()
     }
@@ -128,11 +128,11 @@ impl<'a> At<'a> {
         if is_required {
             return self.required(key, read);
         }
-        // What does not fit has a finding. Reading goes on with what would be there without it, so
-        // that other findings follow.
+        // What does not fit has a diagnostic. Reading goes on with what would be there without it, so
+        // that other diagnostics follow.
         self.optional(key, &read).or_else(|| match default {
             Some(default) => read(&At {
-                node: &self.findings.default_value(default),
+                node: &self.context.default_value(default),
                 form,
                 ..*self
             }),
@@ -291,7 +291,7 @@ impl<'a> At<'a> {
                 .entry(entry.key())
                 .or_insert((position, entry.on_key().mark));
             if earlier < position {
-                let hint = format!("the first is at {}", self.findings.place(mark));
+                let hint = format!("the first is at {}", self.context.place(mark));
                 entry
                     .on_key()
                     .refuse(format!("duplicate key {}", quoted(entry.key())), Some(hint));

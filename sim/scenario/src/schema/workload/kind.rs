@@ -113,11 +113,11 @@ pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
         .ok_or_else(|| "all kinds of jobs together have more than 5,000,000 tasks".to_owned())
 }
 
-/// Reads all kinds; those with findings are left out.
+/// Reads all kinds; those with diagnostics are left out.
 pub fn read_all(at: &At) -> Option<Vec<Kind>> {
     let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
     let mut tasks = 0;
-    // One finding is enough to say that there are too many tasks.
+    // One diagnostic is enough to say that there are too many tasks.
     let mut kinds: Vec<Kind> =
         at.read_entries(|entry| (tasks <= MAX_TASKS).then(|| read(entry, &names, &mut tasks))?)?;
     if kinds.len() == names.len() {

@@ -94,7 +94,7 @@ impl JobList {
 pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let at = workload.get("file")?;
     let columns = workload.get("columns");
-    let path = at.findings.file(name);
+    let path = at.context.file(name);
     let is_log = [".swf", ".swf.gz"]
         .iter()
         .any(|end| name.to_lowercase().ends_with(end));
@@ -106,7 +106,7 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
             source::decode(&path, bytes)
         }
     });
-    let text = text.map_err(|finding| at.report(finding)).ok()?;
+    let text = text.map_err(|diagnostic| at.report(diagnostic)).ok()?;
     if is_log {
         columns.inspect(|columns| columns.refuse("`columns` goes with a CSV table", None));
         return read_log(&at, &text, workload.get("arrivals").is_none());
@@ -309,7 +309,7 @@ fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -
             .map(|(_, job)| quoted(job))
             .chain(more)
             .join(", ");
-        at.findings.notice(format!(
+        at.context.warn(format!(
             "{}: jobs {reason} are left out: {} ({named})",
             at.path(),
             jobs.len()
@@ -512,30 +512,30 @@ impl Table<'_> {
         }
         if let Some(remark) = lacks_date(list.jobs.iter().map(|job| job.arrives).max().unwrap_or(0))
         {
-            self.at.findings.notice(format!(
+            self.at.context.warn(format!(
                 "{}: {remark}, such as line {earliest}",
                 self.at.path()
             ));
         }
         if !is_of_slurm && let Some(time) = short_time {
-            let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as \
+            let warning = "is read as minutes and seconds, as in Slurm; write hours and minutes as \
                           `08:30:00`";
             self.at
-                .findings
-                .notice(format!("{}: {time} {notice}", self.at.path()));
+                .context
+                .warn(format!("{}: {time} {warning}", self.at.path()));
         }
         if let Some(number) = thousands {
-            let notice = "is read with a decimal point; if that separates thousands, leave it out";
+            let warning = "is read with a decimal point; if that separates thousands, leave it out";
             self.at
-                .findings
-                .notice(format!("{}: {number} {notice}", self.at.path()));
+                .context
+                .warn(format!("{}: {number} {warning}", self.at.path()));
         }
         // This is no mistake if the time is worked out from a size, as for a transfer.
         if let Some(size) = size {
-            let notice = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
+            let warning = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
             self.at
-                .findings
-                .notice(format!("{}: {size} {notice}", self.at.path()));
+                .context
+                .warn(format!("{}: {size} {warning}", self.at.path()));
         }
         for (line, why) in &wrong {
             self.at
@@ -862,7 +862,7 @@ fn may_be_thousands(text: &str) -> bool {
     })
 }
 
-/// The position of a column, or a finding.
+/// The position of a column, or a diagnostic.
 fn find_column(at: &At, name: &str) -> Option<usize> {
     if let count @ 2.. = at.columns.iter().filter(|column| *column == name).count() {
         return at.fail(

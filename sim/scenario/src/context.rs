@@ -1,4 +1,4 @@
-//! Collects findings while a scenario is read, and finds hints for them, such as "did you mean
+//! Collects diagnostics while a scenario is read, and finds hints for them, such as "did you mean
 //! `latency`?".
 
 use std::cell::{Cell, RefCell};
@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use huddle_problem::diagnostic::{Finding, TextPosition, quoted};
+use huddle_problem::diagnostic::{Diagnostic, TextPosition, quoted};
 use itertools::Itertools;
 
 use super::generate::Limits;
@@ -31,12 +31,12 @@ pub struct Spot {
 
 /// What was found so far.
 #[derive(Debug, Default)]
-pub struct Findings<'t> {
-    /// Names of what is read, and whether each is a file in which findings have places.
+pub struct Context<'t> {
+    /// Names of what is read, and whether each is a file in which diagnostics have places.
     origins: Vec<(PathBuf, bool)>,
     text: &'t str,
-    list: RefCell<Vec<Finding>>,
-    notices: RefCell<Vec<String>>,
+    list: RefCell<Vec<Diagnostic>>,
+    warnings: RefCell<Vec<String>>,
     /// The files that the scenario names.
     pub files: RefCell<Vec<PathBuf>>,
     compared: Cell<usize>,
@@ -47,8 +47,8 @@ pub struct Findings<'t> {
     pub patterns: Patterns,
 }
 
-impl<'t> Findings<'t> {
-    /// No findings yet. Those to come are in the scenario `file` with this text, or in `overrides`,
+impl<'t> Context<'t> {
+    /// No diagnostics yet. Those to come are in the scenario `file` with this text, or in `overrides`,
     /// each named as the user wrote it.
     pub fn new(file: &Path, text: &'t str, overrides: impl IntoIterator<Item = String>) -> Self {
         let overrides = overrides
@@ -64,7 +64,7 @@ impl<'t> Findings<'t> {
         }
     }
 
-    /// No findings yet, in several files.
+    /// No diagnostics yet, in several files.
     pub fn of_files(files: impl IntoIterator<Item = PathBuf>) -> Self {
         Self {
             origins: files.into_iter().map(|file| (file, true)).collect(),
@@ -95,13 +95,13 @@ impl<'t> Findings<'t> {
         )
     }
 
-    /// Adds a finding at a spot.
+    /// Adds a diagnostic at a spot.
     pub fn refuse(&self, spot: &Spot, message: impl Into<String>, hint: Option<String>) {
         let (file, is_file) = &self.origins[spot.mark.origin as usize];
         let place = (*is_file && spot.mark.line > 0).then(|| spot.mark.place());
-        self.add(Finding {
+        self.add(Diagnostic {
             field: spot.field.clone(),
-            ..Finding::new(file, place, message.into(), hint)
+            ..Diagnostic::new(file, place, message.into(), hint)
         });
     }
 
@@ -119,14 +119,14 @@ impl<'t> Findings<'t> {
             .then(|| (quotes + before.chars().count()) as u32)
     }
 
-    /// Adds a finding made elsewhere, such as in a graph file.
-    pub fn add(&self, finding: Finding) {
-        self.list.borrow_mut().push(finding);
+    /// Adds a diagnostic made elsewhere, such as in a graph file.
+    pub fn add(&self, diagnostic: Diagnostic) {
+        self.list.borrow_mut().push(diagnostic);
     }
 
     /// Adds a sentence that the user should read although nothing is wrong.
-    pub fn notice(&self, sentence: String) {
-        self.notices.borrow_mut().push(sentence);
+    pub fn warn(&self, sentence: String) {
+        self.warnings.borrow_mut().push(sentence);
     }
 
     /// A place in words, for messages that refer to another place of the same text.
@@ -140,7 +140,7 @@ impl<'t> Findings<'t> {
         }
     }
 
-    /// How many findings there are so far.
+    /// How many diagnostics there are so far.
     pub fn count(&self) -> usize {
         self.list.borrow().len()
     }
@@ -150,11 +150,11 @@ impl<'t> Findings<'t> {
         self.count() == 0
     }
 
-    /// The findings, and each notice once.
-    pub fn finish(self) -> (Vec<Finding>, Vec<String>) {
+    /// The diagnostics, and each warning once.
+    pub fn finish(self) -> (Vec<Diagnostic>, Vec<String>) {
         (
             self.list.into_inner(),
-            self.notices.into_inner().into_iter().unique().collect(),
+            self.warnings.into_inner().into_iter().unique().collect(),
         )
     }
 
@@ -211,18 +211,18 @@ mod tests {
     use super::*;
 
     fn column_of(text: &str, value: &str, column: u32, offset: usize) -> usize {
-        let findings = Findings::new(Path::new("a.yaml"), text, []);
+        let context = Context::new(Path::new("a.yaml"), text, []);
         let mark = Mark {
             line: 1,
             column,
             byte: column - 1,
             ..Mark::default()
         };
-        (column + findings.columns_to(mark, value, offset).unwrap_or(0)) as usize
+        (column + context.columns_to(mark, value, offset).unwrap_or(0)) as usize
     }
 
     #[test]
-    fn a_finding_inside_a_string_points_at_the_character() {
+    fn a_diagnostic_inside_a_string_points_at_the_character() {
         assert_eq!(
             column_of("credits: base + ü * )", "base + ü * )", 10, 12),
             21
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_inside_an_escaped_or_folded_string_points_at_its_start() {
+    fn a_diagnostic_inside_an_escaped_or_folded_string_points_at_its_start() {
         assert_eq!(column_of("credits: \"base\\t+ )\"", "base\t+ )", 10, 7), 10);
         assert_eq!(column_of("credits: >", "base + )", 10, 7), 10);
         assert_eq!(column_of("credits: x", "x", 10, 99), 10);
@@ -239,11 +239,11 @@ mod tests {
 
     #[test]
     fn the_nearest_name_is_hinted_and_a_far_one_is_not() {
-        let findings = Findings::new(Path::new("a.yaml"), "", []);
+        let context = Context::new(Path::new("a.yaml"), "", []);
         let known = ["latency", "loss", "processing"];
-        let hint = |name| findings.hint(name, known.into_iter()).unwrap();
+        let hint = |name| context.hint(name, known.into_iter()).unwrap();
         assert!(hint("latnecy").starts_with("did you mean `latency`?"));
         assert!(hint("bandwidth").starts_with("these fit:"));
-        assert_eq!(findings.hint("x", std::iter::empty()), None);
+        assert_eq!(context.hint("x", std::iter::empty()), None);
     }
 }

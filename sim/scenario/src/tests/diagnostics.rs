@@ -12,7 +12,7 @@ fn each(texts: &[&str]) -> String {
 }
 
 #[test]
-fn syntax_errors_are_one_located_finding() {
+fn syntax_errors_are_one_located_diagnostic() {
     let texts = [
         "a: [1, 2",
         "a: b: c",
@@ -332,14 +332,14 @@ fn a_parameter_takes_one_node_or_a_list_of_different_ones() {
             "bidding: {{strategy: {{classic: {{several: {nodes}}}}}}}"
         ))
     };
-    for (nodes, finding) in [
+    for (nodes, diagnostic) in [
         ("[A, A]", "this lists `A` twice"),
         ("[]", "found 0 container nodes, expected 1 to 2"),
         ("[A, C]", "unknown container node `C`"),
     ] {
         let found = reported(&with_nodes(nodes));
         assert!(
-            found.contains("bidding.strategy.classic.several") && found.contains(finding),
+            found.contains("bidding.strategy.classic.several") && found.contains(diagnostic),
             "{found}"
         );
     }
