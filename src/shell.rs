@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use huddle_sim::diagnostic::drives_terminals;
+use huddle_sim::diagnostic::is_terminal_control;
 use huddle_sim::scenario::Overrides;
 use itertools::Itertools;
 
@@ -14,12 +14,12 @@ pub fn word(text: &str) -> String {
     if !text.is_empty() && text.chars().all(is_plain) {
         return text.to_owned();
     }
-    if !text.chars().any(drives_terminals) {
+    if !text.chars().any(is_terminal_control) {
         return format!("'{}'", text.replace('\'', "'\\''"));
     }
     let quoted = text.chars().map(|character| match character {
         '\'' | '\\' => format!("\\{character}"),
-        _ if drives_terminals(character) => hexadecimal(character.to_string().as_bytes()),
+        _ if is_terminal_control(character) => hexadecimal(character.to_string().as_bytes()),
         _ => character.to_string(),
     });
     format!("$'{}'", quoted.format(""))

@@ -40,7 +40,7 @@ pub fn plan(setting: &Setting, runtime: RuntimeKind, threads: u32) -> Result<Pla
             .parameters
             .insert("reach".to_owned(), Value::text("all"));
     }
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     plan.run.runtime = runtime;
     plan.run.threads = threads;
     let may_not_settle = ["classic", "cbba"].contains(&&*setting.strategy);

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use huddle_sim::Registry;
-use huddle_sim::diagnostic::{Diagnostic, Diagnostics, drives_terminals};
+use huddle_sim::diagnostic::{Diagnostic, Diagnostics, is_terminal_control};
 use huddle_sim::model::Instance;
 use huddle_sim::plan::Plan;
 use huddle_sim::scenario::generate::Limits;
@@ -96,7 +96,7 @@ pub fn shown(diagnostics: &Diagnostics, text: &str) {
 
 /// Checks that a text has no control characters for terminals, bidirectional ones included.
 pub fn harmless(text: &str) {
-    let is_harmful = |character: char| character != '\n' && drives_terminals(character);
+    let is_harmful = |character: char| character != '\n' && is_terminal_control(character);
     assert!(!text.contains(is_harmful), "{text:?}");
 }
 

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use huddle::{Caller, Failure, Registration};
 use huddle_sim::model::Value;
-use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes};
+use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds};
 use huddle_sim::plan::SECOND;
 use huddle_sim::record::GraphRecord;
 use huddle_sim::{Registry, solver};
@@ -244,7 +244,7 @@ fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> Strate
         summary,
         parameters,
         one_outcome: false,
-        takes: Takes::Request,
+        takes: WorkKinds::Request,
     }
 }
 

@@ -14,7 +14,7 @@ use huddle_sim::Registry;
 use huddle_sim::agent::{Decision, Footprint, Input, Inspect, Strategy, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, RequestId, Stitching};
-use huddle_sim::parameter::{StrategySpec, Takes};
+use huddle_sim::parameter::{StrategySpec, WorkKinds};
 use huddle_sim::plan::Nanos;
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{Overrides, load_text};
@@ -115,7 +115,7 @@ fn registry() -> Registry {
         summary: "the best known bid wins; compositions are ignored".to_owned(),
         parameters: Vec::new(),
         one_outcome: true,
-        takes: Takes::Request,
+        takes: WorkKinds::Request,
     };
     registry.register(spec, |instance, _| Loudest(Arc::clone(instance)));
     registry

@@ -70,7 +70,7 @@ fn problem() -> Instance {
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut plan = Plan::new("two-services", problem());
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     let registry = Registry::default();
     let optimum = exact::solve(&plan.instance, Limits::NONE);
     println!("{:<10} {} credits", "optimum", optimum.welfare());

@@ -53,12 +53,12 @@ use std::sync::Arc;
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Instance, Value};
 use huddle_problem::parameter::{
-    ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole,
+    ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds, whole,
 };
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::{Place, Shape};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Held, Job, Kind, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{FreeCapacity, HeldUnits, Job, Kind, Scorer, WhenFull, Workload};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -234,7 +234,7 @@ pub enum JobEvent {
 }
 
 /// Tasks of a job, and the units that each has.
-pub type Tasks = SmallVec<[(u16, Held); 1]>;
+pub type Tasks = SmallVec<[(u16, HeldUnits); 1]>;
 
 /// The outside world, as a node sees it.
 pub trait JobWorld<M = Message> {
@@ -400,7 +400,7 @@ pub struct Node {
     /// How many of the jobs that enter here have arrived.
     arrived: usize,
     /// What it has free.
-    room: Room,
+    room: FreeCapacity,
     /// The position of the present problem.
     problem: u32,
     /// Auctions that it takes part in.
@@ -554,7 +554,7 @@ impl ContractNet {
             .chain(AskAll::limits())
             .collect(),
             one_outcome: true,
-            takes: Takes::Both,
+            takes: WorkKinds::Both,
         }
     }
 
@@ -704,7 +704,7 @@ impl ContractNet {
             started: 0,
             arrived: 0,
             problem: 0,
-            room: self.workload.room(self.container(0), id),
+            room: self.workload.capacity(self.container(0), id),
             auctions: Auctions::new(neighbours),
             next_auction: u32::from(incarnation) << 20 & !AuctionId::LOTS,
             held: Shared::default(),

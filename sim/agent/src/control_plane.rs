@@ -31,7 +31,7 @@ use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, names,
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Demand, Held, Job, Kind, Room, Scorer, Workload};
+use huddle_problem::workload::{Demand, FreeCapacity, HeldUnits, Job, Kind, Scorer, Workload};
 use serde::{Deserialize, Serialize};
 
 use crate::arrivals::Arrivals;
@@ -169,7 +169,7 @@ pub struct Orders {
     version: u32,
     /// Whether the node must stop all other jobs.
     is_complete: bool,
-    start: Vec<(u32, Held)>,
+    start: Vec<(u32, HeldUnits)>,
     stop: Vec<u32>,
     /// The number of the last news that the leader has heard from this node.
     heard: u32,
@@ -214,9 +214,9 @@ pub struct Node {
     arrived: usize,
     problem: u32,
     /// What it has free.
-    room: Room,
+    room: FreeCapacity,
     /// The jobs that run here, what they hold, and since when.
-    running: BTreeMap<u32, (Held, Nanos)>,
+    running: BTreeMap<u32, (HeldUnits, Nanos)>,
     news: Vec<JobUpdate>,
     /// Since when it has waited for the leader to confirm any news.
     unanswered_since: Nanos,
@@ -441,7 +441,7 @@ impl ControlPlane {
             farewell: 0,
             arrived: 0,
             problem: 0,
-            room: self.workload.room(self.container(0), id),
+            room: self.workload.capacity(self.container(0), id),
             running: BTreeMap::new(),
             news: Vec::new(),
             unanswered_since: 0,
@@ -592,11 +592,11 @@ impl ControlPlane {
         &self.kind(job).demands[0]
     }
 
-    /// [`Room::refill`] with jobs and what they hold.
+    /// [`FreeCapacity::refill`] with jobs and what they hold.
     fn refill<'h>(
         &'h self,
-        room: &mut Room,
-        jobs: impl Iterator<Item = (u32, &'h Held)>,
+        room: &mut FreeCapacity,
+        jobs: impl Iterator<Item = (u32, &'h HeldUnits)>,
     ) -> Vec<u32> {
         room.refill(jobs.map(|(job, held)| {
             (
@@ -978,7 +978,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .filter(|job| is_complete && !is_meant(job));
         // The leader may have evicted a job while it did not hear this node, and then have given it
         // other units here.
-        let has_moved = |(job, held): &&(u32, Held)| {
+        let has_moved = |(job, held): &&(u32, HeldUnits)| {
             is_new
                 && self
                     .node
@@ -1020,7 +1020,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 .is_some_and(|place| place.node == id)
     }
 
-    fn begin(&mut self, job: u32, held: Held) {
+    fn begin(&mut self, job: u32, held: HeldUnits) {
         if !self.admits(job)
             || !self
                 .node
@@ -1044,7 +1044,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn stop(&mut self, job: u32) {
         if let Some((held, _)) = self.node.running.remove(&job) {
-            self.node.room.give_back(self.net.demand(job), &held);
+            self.node.room.release(self.net.demand(job), &held);
             self.world.tell(job, JobEvent::Returned(tasks(&held)));
         }
     }
@@ -1078,7 +1078,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let mut room = self
             .net
             .workload
-            .room(self.net.container(problem), self.node.id);
+            .capacity(self.net.container(problem), self.node.id);
         let (ended, running): (Vec<_>, Vec<_>) = self
             .node
             .running
@@ -1109,6 +1109,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 /// What the only task of a job holds.
-fn tasks(held: &Held) -> Tasks {
+fn tasks(held: &HeldUnits) -> Tasks {
     std::iter::once((0, held.clone())).collect()
 }

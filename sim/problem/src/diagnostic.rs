@@ -215,7 +215,7 @@ pub fn quoted(text: &str) -> String {
 
 /// The text with control characters escaped, so that it is safe to print on a terminal.
 pub fn escaped(text: &str) -> String {
-    replaced(text, drives_terminals, |character| {
+    replaced(text, is_terminal_control, |character| {
         character.escape_default().to_string()
     })
 }
@@ -235,7 +235,7 @@ fn replaced(text: &str, is_unsafe: fn(char) -> bool, escape: fn(char) -> String)
 /// Whether a character is not safe to print on a terminal: control characters, bidirectional
 /// control characters, and line and paragraph separators, which some programs treat as the end of a
 /// line.
-pub fn drives_terminals(character: char) -> bool {
+pub fn is_terminal_control(character: char) -> bool {
     character.is_control()
         || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
@@ -244,7 +244,7 @@ pub fn drives_terminals(character: char) -> bool {
 /// allows in strings, but terminals or YAML do not.
 pub fn escaped_json(json: &str) -> Cow<'_, str> {
     let is_unsafe = |character: char| {
-        (drives_terminals(character) && !matches!(character, '\n' | '\t' | '\u{1b}'))
+        (is_terminal_control(character) && !matches!(character, '\n' | '\t' | '\u{1b}'))
             || matches!(character, '\u{feff}' | '\u{fffe}' | '\u{ffff}')
     };
     if !json.contains(is_unsafe) {

@@ -81,12 +81,12 @@ pub struct StrategySpec {
     /// is quiescent.
     pub one_outcome: bool,
     /// What it can place.
-    pub takes: Takes,
+    pub takes: WorkKinds,
 }
 
 /// What a strategy can place.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Takes {
+pub enum WorkKinds {
     /// One request, which is stitched.
     Request,
     /// The jobs of a workload.
@@ -97,8 +97,8 @@ pub enum Takes {
 
 impl StrategySpec {
     /// Why it cannot stitch a request if these faults happen; `None` if it can.
-    pub fn refuses_for_request(&self, faults: &Faults) -> Option<String> {
-        let is_refused = self.takes == Takes::Both && !faults.is_empty();
+    pub fn unsupported_faults(&self, faults: &Faults) -> Option<String> {
+        let is_refused = self.takes == WorkKinds::Both && !faults.is_empty();
         is_refused.then(|| {
             format!(
                 "under `{}`, a request has no `events`: all nodes must answer",
@@ -116,7 +116,12 @@ impl StrategySpec {
 
     /// Whether it can place the jobs of a workload, or else one request.
     pub fn fits(&self, jobs: bool) -> bool {
-        self.takes != if jobs { Takes::Request } else { Takes::Jobs }
+        self.takes
+            != if jobs {
+                WorkKinds::Request
+            } else {
+                WorkKinds::Jobs
+            }
     }
 
     /// The default of a whole-number parameter.

@@ -7,9 +7,9 @@
 //! use huddle_problem::plan::{Distribution, Latency, MILLISECOND, Plan};
 //!
 //! let mut plan = Plan::new("slow", Instance::default());
-//! assert!(!plan.draws_from_seed()); // all runs are equal
-//! plan.network.latency = Latency::Drawn(Distribution::Uniform(5 * MILLISECOND, 50 * MILLISECOND));
-//! assert!(plan.draws_from_seed());
+//! assert!(!plan.depends_on_seed()); // all runs are equal
+//! plan.network.latency = Latency::Sampled(Distribution::Uniform(5 * MILLISECOND, 50 * MILLISECOND));
+//! assert!(plan.depends_on_seed());
 //! ```
 //!
 //! A plan says what can happen. What does happen is drawn from the seed of each run.
@@ -40,7 +40,7 @@ pub const SECOND: Nanos = 1_000_000_000;
 
 /// The time limit of jobs if their scenario has none: almost 300 years. After that, sums of times
 /// could overflow.
-pub const LONGEST_RUN: Nanos = Nanos::MAX / 2;
+pub const MAX_RUN_TIME: Nanos = Nanos::MAX / 2;
 
 /// A checked scenario.
 #[derive(Clone, Debug, Default)]
@@ -130,18 +130,18 @@ impl Plan {
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
-    pub fn runs_smoothly(&self) -> bool {
+    pub fn is_fault_free(&self) -> bool {
         self.network.impairment.is_absent() && self.faults.is_empty()
     }
 
     /// Whether runs with different seeds may differ. This includes all live runs, which depend on
     /// real time.
-    pub fn draws_from_seed(&self) -> bool {
+    pub fn depends_on_seed(&self) -> bool {
         let is_fixed = !matches!(self.bidding.start, Start::All(time) if !time.is_constant())
             && self.network.latency.is_constant()
             && self.network.processing.is_constant()
             && !self.network.impairment.is_unreliable()
-            && self.network.impairment.held_back().is_none()
+            && self.network.impairment.reordering_delay().is_none()
             && self
                 .network
                 .impairment
@@ -382,7 +382,7 @@ impl Network {
     }
 
     /// The longest time that a message takes on a directed link, if it has one.
-    pub fn most_latency(&self, link: LinkId) -> Option<Nanos> {
+    pub fn max_latency(&self, link: LinkId) -> Option<Nanos> {
         let differs = self
             .impairment
             .links
@@ -396,7 +396,7 @@ impl Network {
 #[derive(Clone, Debug)]
 pub enum Latency {
     /// Drawn for each message.
-    Drawn(Distribution),
+    Sampled(Distribution),
     /// Fixed for each directed link, by [`LinkId`]: from an edge attribute, or from the distance on
     /// a map.
     PerLink(Arc<[Nanos]>),
@@ -414,7 +414,7 @@ pub enum Latency {
 
 impl Default for Latency {
     fn default() -> Self {
-        Self::Drawn(Distribution::Constant(MILLISECOND))
+        Self::Sampled(Distribution::Constant(MILLISECOND))
     }
 }
 
@@ -422,7 +422,7 @@ impl Latency {
     /// The latency of a directed link.
     pub fn on(&self, link: LinkId) -> Distribution {
         match self {
-            Self::Drawn(distribution) => *distribution,
+            Self::Sampled(distribution) => *distribution,
             Self::PerLink(latencies) => Distribution::Constant(latencies[link as usize]),
             Self::Overlaid {
                 shortcuts,
@@ -436,7 +436,7 @@ impl Latency {
     /// Whether all messages on a link take the same time.
     pub fn is_constant(&self) -> bool {
         match self {
-            Self::Drawn(distribution) => distribution.is_constant(),
+            Self::Sampled(distribution) => distribution.is_constant(),
             Self::PerLink(_) => true,
             Self::Overlaid {
                 edges, shortcuts, ..

@@ -43,7 +43,7 @@ use crate::model::{
 };
 use crate::plan::{Distribution, Nanos};
 
-pub use crate::model::{Demand, Free, Held, Resource, Room, WHOLE};
+pub use crate::model::{Demand, Free, FreeCapacity, HeldUnits, Resource, WHOLE};
 pub use affinity::Affinities;
 pub use bids::Bids;
 pub use relation::Relation;
@@ -378,14 +378,14 @@ impl Workload {
     }
 
     /// All that a node has.
-    pub fn room(&self, container: &Container, node: ContainerId) -> Room {
+    pub fn capacity(&self, container: &Container, node: ContainerId) -> FreeCapacity {
         let is_own = |resource: &&Resource| {
             Self::SCORED
                 .iter()
                 .all(|[_, counted]| *resource.name != **counted)
         };
         let own = self.resources.iter().take_while(is_own).count();
-        let mut room = Room::of(&self.resources[..own], container, node);
+        let mut room = FreeCapacity::of(&self.resources[..own], container, node);
         for _ in own..self.resources.len() {
             room.push(Self::UNLIMITED);
         }

@@ -64,7 +64,7 @@ impl Properties {
     /// When the faults of the plan cannot be carried out.
     pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> io::Result<Self> {
         let container = &plan.instance.container;
-        let faults = (!plan.runs_smoothly())
+        let faults = (!plan.is_fault_free())
             .then(|| FaultTimeline::new(plan, seed))
             .transpose()?;
         let judged = faults.as_ref().map_or_else(

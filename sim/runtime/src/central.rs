@@ -45,7 +45,7 @@ use std::sync::Arc;
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
-use huddle_problem::parameter::{StrategySpec, Takes};
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::affinity::{Tally, Ties};
@@ -53,7 +53,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Place, Shape, best_of_all};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Bids, Job, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Bids, FreeCapacity, Job, Scorer, WhenFull, Workload};
 use itertools::Itertools;
 
 use rustc_hash::FxHashMap;
@@ -75,7 +75,7 @@ pub fn spec() -> StrategySpec {
             .to_owned(),
         parameters: ControlPlane::parameters(),
         one_outcome: false,
-        takes: Takes::Jobs,
+        takes: WorkKinds::Jobs,
     }
 }
 
@@ -143,8 +143,8 @@ struct Central {
     shapes: Arc<[Shape]>,
     job_tracker: JobTracker,
     /// What nodes have free now, and what they have when nothing runs.
-    rooms: Vec<Room>,
-    empty: Vec<Room>,
+    rooms: Vec<FreeCapacity>,
+    empty: Vec<FreeCapacity>,
     /// Jobs that run when the run starts, and where.
     settled: FxHashMap<u32, Place>,
     is_up: Vec<bool>,
@@ -660,7 +660,7 @@ impl Central {
                 Step::Down { .. } => self.is_up[node.index()] = false,
                 Step::ProblemChanged(problem) => {
                     self.adopt(problem);
-                    let mut room = self.workload.room(&self.instance.container, node);
+                    let mut room = self.workload.capacity(&self.instance.container, node);
                     self.empty[node.index()] = room.clone();
                     let mut own = room.clone();
                     own.truncate(self.job_tracker.load.allocated.len());
@@ -744,11 +744,11 @@ impl Central {
         }
     }
 
-    /// [`Room::refill`] with what these jobs hold on a node.
+    /// [`FreeCapacity::refill`] with what these jobs hold on a node.
     fn refill(
         &self,
         node: ContainerId,
-        room: &mut Room,
+        room: &mut FreeCapacity,
         jobs: impl Iterator<Item = usize>,
     ) -> Vec<usize> {
         room.refill(jobs.map(|job| {
@@ -861,7 +861,7 @@ impl Central {
         Place { node, held }
     }
 
-    fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {
+    fn search(&self, job: usize, kind: usize, rooms: &[FreeCapacity], is_up: &[bool]) -> Best {
         best_of_all(
             (job, kind, &self.shapes[kind]),
             &self.scorer,
@@ -909,7 +909,7 @@ impl Central {
 
     fn return_places(&mut self, kind: usize, places: &[Place]) {
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
-            self.rooms[place.node.index()].give_back(demand, &place.held);
+            self.rooms[place.node.index()].release(demand, &place.held);
             self.bids
                 .changed(place.node, &self.rooms[place.node.index()]);
         }

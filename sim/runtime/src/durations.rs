@@ -117,7 +117,7 @@ impl<'a> Durations<'a> {
             .filter_map(|link| link.latency)
             .chain([*processing]);
         latency.is_constant()
-            && impairment.held_back().is_none()
+            && impairment.reordering_delay().is_none()
             && others.all(|it| matches!(it, Distribution::Constant(_)))
     }
 
@@ -149,7 +149,7 @@ impl<'a> Durations<'a> {
 
 fn distributions(latency: &Latency) -> Vec<Distribution> {
     match latency {
-        Latency::Drawn(distribution) => vec![*distribution],
+        Latency::Sampled(distribution) => vec![*distribution],
         Latency::PerLink(all) => [all.iter().min(), all.iter().max()]
             .into_iter()
             .flatten()

@@ -2,7 +2,7 @@
 
 use huddle_agent::Footprint;
 use huddle_problem::outcome::Cycle;
-use huddle_problem::plan::{LONGEST_RUN, MILLISECOND, Nanos, Plan, SECOND};
+use huddle_problem::plan::{MAX_RUN_TIME, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_problem::wording::{counted, milliseconds};
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +56,7 @@ impl Ending {
 
 /// Says that a run has reached its time limit.
 pub fn time_is_up(plan: &Plan) -> String {
-    if plan.run.until.time == LONGEST_RUN {
+    if plan.run.until.time == MAX_RUN_TIME {
         return "The run stopped after almost 300 years, the longest time that can be simulated."
             .to_owned();
     }

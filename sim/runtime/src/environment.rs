@@ -42,7 +42,7 @@ impl Environment {
     /// # Errors
     /// As for [`FaultTimeline::new`].
     pub fn new(plan: Plan, seed: u64) -> io::Result<Self> {
-        let faults = (!plan.runs_smoothly())
+        let faults = (!plan.is_fault_free())
             .then(|| FaultTimeline::new(&plan, seed))
             .transpose()?;
         Ok(Self {

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use huddle_problem::framework::Framework;
 use huddle_problem::model::{Container, ContainerId, LinkId};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::workload::{Job, Room};
+use huddle_problem::workload::{FreeCapacity, Job};
 
 use self::hosts::WorkingHosts;
 use crate::faults::FaultTimeline;
@@ -178,7 +178,7 @@ impl Frameworks {
 
 /// How many hosts an empty node can give.
 fn hosts_on(framework: &Framework, container: &Container, node: ContainerId) -> u32 {
-    let mut room = Room::of(&framework.workload.resources, container, node);
+    let mut room = FreeCapacity::of(&framework.workload.resources, container, node);
     let mut hosts = 0;
     while room.fits(&framework.host) && hosts < MAX_HOSTS_ON_NODE {
         room.take(&framework.host, None);

@@ -10,7 +10,7 @@ use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, Load, Reservation, ReservationCounts, Stay,
 };
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::{Demand, Job, Room, Workload};
+use huddle_problem::workload::{Demand, FreeCapacity, Job, Workload};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
@@ -24,7 +24,7 @@ pub struct JobTracker {
     pub load: Load,
     time_series: TimeSeries<Load>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
-    rooms: Vec<Room>,
+    rooms: Vec<FreeCapacity>,
     awards: ReservationCounts,
     /// How often a job has started.
     starts: u32,
@@ -358,7 +358,7 @@ impl JobTracker {
         let Some((at, node, problem)) = faults.changes.pop_front() else {
             return;
         };
-        let room = Room::of(
+        let room = FreeCapacity::of(
             &self.workload.resources,
             &faults.problems[problem as usize].container,
             node,
@@ -442,7 +442,7 @@ impl JobTracker {
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
         for (task, held) in tasks {
-            self.rooms[node.index()].give_back(&demands[usize::from(*task)], held);
+            self.rooms[node.index()].release(&demands[usize::from(*task)], held);
         }
     }
 
@@ -687,7 +687,7 @@ impl JobTracker {
     }
 
     /// From a moment on, a node has this when nothing runs.
-    pub fn resized(&mut self, at: Nanos, node: ContainerId, room: Room) {
+    pub fn resized(&mut self, at: Nanos, node: ContainerId, room: FreeCapacity) {
         if room != self.rooms[node.index()] {
             let amounts = (0..self.workload.resources.len()).map(|resource| room.amount(resource));
             self.amounts.push((at, node, amounts.collect()));
@@ -767,9 +767,9 @@ fn waiting(job: &Job) -> JobRecord {
 }
 
 /// What nodes have when nothing runs.
-pub fn empty_rooms(workload: &Workload, container: &Container) -> Vec<Room> {
+pub fn empty_rooms(workload: &Workload, container: &Container) -> Vec<FreeCapacity> {
     container
         .nodes()
-        .map(|node| workload.room(container, node))
+        .map(|node| workload.capacity(container, node))
         .collect()
 }

@@ -87,7 +87,7 @@ pub(crate) fn run_and_tell(
     }
     let network = &mut environment.plan.network;
     if !network.injected {
-        network.latency = Latency::Drawn(Distribution::Constant(0));
+        network.latency = Latency::Sampled(Distribution::Constant(0));
     }
     let horizons = passed.map(|_| {
         plan.instance

@@ -9,7 +9,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
-use huddle_problem::workload::{Room, Scorer};
+use huddle_problem::workload::{FreeCapacity, Scorer};
 use itertools::Itertools;
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
@@ -188,7 +188,7 @@ pub fn refusal_at(
         .clone()
         .into_group_map_by(|reservation| reservation.node);
     let room = |node: ContainerId| {
-        let mut room = Room::of(&workload.resources, container, node);
+        let mut room = FreeCapacity::of(&workload.resources, container, node);
         let tasks = by_node
             .get(&node)
             .into_iter()

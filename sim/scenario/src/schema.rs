@@ -228,7 +228,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
     if needs_latencies {
         instance
             .container
-            .set_latencies(|link| plan.network.most_latency(link).unwrap_or(Nanos::MAX));
+            .set_latencies(|link| plan.network.max_latency(link).unwrap_or(Nanos::MAX));
     }
     if !has_jobs {
         instance.find_places();
@@ -260,7 +260,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     let credits = at.optional("credits", condition::read_credits);
     if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
         && let Some(spec) = at.strategies.iter().find(|spec| spec.name == *strategy)
-        && let Some(message) = spec.refuses_for_request(&faults)
+        && let Some(message) = spec.unsupported_faults(&faults)
     {
         events.on_key().refuse(message, "`coalition` can do this");
     }
@@ -362,7 +362,7 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         .get("run")
         .and_then(|run| run.get("until")?.get("time"))
         .map(|_| plan.run.until.time);
-    plan.run.until.time = limit.unwrap_or(huddle_problem::plan::LONGEST_RUN);
+    plan.run.until.time = limit.unwrap_or(huddle_problem::plan::MAX_RUN_TIME);
     let frameworks = at
         .optional("frameworks", |at| frameworks::read_all(at, limit))
         .unwrap_or_default();

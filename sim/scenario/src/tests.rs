@@ -8,7 +8,7 @@ use std::path::Path;
 
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::Value;
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, Takes};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_problem::plan::Plan;
 
 use super::{Overrides, load_text};
@@ -28,7 +28,7 @@ pub fn strategies() -> Vec<StrategySpec> {
         summary: String::new(),
         parameters,
         one_outcome: false,
-        takes: Takes::Request,
+        takes: WorkKinds::Request,
     };
     vec![
         strategy("coalition", vec![]),

@@ -7,7 +7,7 @@
 use std::fmt::Display;
 use std::path::Path;
 
-use huddle_problem::diagnostic::{Diagnostics, drives_terminals};
+use huddle_problem::diagnostic::{Diagnostics, is_terminal_control};
 use huddle_problem::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Edge,
     Enforce, Request, Test, Value,
@@ -55,7 +55,7 @@ fn quoted(text: &str) -> String {
             '\t' => shown.push_str("\\t"),
             // Characters that YAML does not print, takes for the end of a line, or that control the
             // direction of writing.
-            _ if drives_terminals(character) || character == '\u{feff}' => {
+            _ if is_terminal_control(character) || character == '\u{feff}' => {
                 shown.push_str(&format!("\\u{:04x}", u32::from(character)));
             }
             _ => shown.push(character),

@@ -85,7 +85,7 @@ impl<'a> Bidders<'a> {
             .collect();
         Self {
             instance,
-            limited: instance.has_room_limits(),
+            limited: instance.has_capacity_limits(),
             bids,
             compositions,
         }

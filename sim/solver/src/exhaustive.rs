@@ -172,7 +172,7 @@ impl<'a> BruteForce<'a> {
                 .map(|request| bids_on(instance, nodes, request))
                 .collect(),
             due: instance.request.ids().map(due_at).collect(),
-            limited: instance.has_room_limits(),
+            limited: instance.has_capacity_limits(),
             current: vec![None; instance.request.len()],
             best: None,
         }

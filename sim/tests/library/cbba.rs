@@ -22,7 +22,7 @@ fn plan(instance: &Instance, order: u64) -> Plan {
     let mut plan = Plan::new("random", instance.clone());
     plan.bidding.strategy = "cbba".to_owned();
     plan.network.latency = match order % 7 {
-        0 => Latency::Drawn(Distribution::Constant(5 * MILLISECOND)),
+        0 => Latency::Sampled(Distribution::Constant(5 * MILLISECOND)),
         _ => varied_latency(),
     };
     plan.bidding.gossip_interval = [0, MILLISECOND, 5 * MILLISECOND][order as usize % 3];

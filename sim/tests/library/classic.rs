@@ -31,7 +31,7 @@ fn plan(instance: &Instance, strategy: &str, order: u64) -> Plan {
     plan.bidding.gossip_interval = MILLISECOND;
     // With constant latencies a state can recur exactly; with varied ones it hardly can.
     plan.network.latency = match order {
-        0 => Latency::Drawn(Distribution::Constant(5 * MILLISECOND)),
+        0 => Latency::Sampled(Distribution::Constant(5 * MILLISECOND)),
         _ => varied_latency(),
     };
     plan.run.until = Limits {
@@ -276,7 +276,7 @@ fn no_node_holds_more_than_it_has_room_for_once_all_agree() {
             if outcome.verdict != Verdict::Converged {
                 continue;
             }
-            agreed += u64::from(instance.has_room_limits());
+            agreed += u64::from(instance.has_capacity_limits());
             for node in instance.container.nodes() {
                 let held = outcome
                     .stitching()

@@ -56,7 +56,7 @@ fn plan(servers: &[&str], jobs: u64) -> Plan {
         "at".to_owned(),
         Value::text(servers.join(&NEXT_NAME.to_string())),
     );
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 5 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 5 * MILLISECOND));
     plan.run.until.time = 20_000 * SECOND;
     plan
 }
@@ -421,7 +421,7 @@ fn the_next_leader_sends_no_job_to_one_that_has_left() {
 #[test]
 fn the_jobs_of_a_leader_that_leaves_move_within_seconds() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 3);
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 50 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 50 * MILLISECOND));
     happens(&mut plan, 30 * SECOND, Fault::Leave(ContainerId(0)), None);
     for seed in 0..30 {
         assert!(resumed(&run(&plan, seed)) < 35 * SECOND, "seed {seed}");
@@ -444,7 +444,7 @@ fn a_leader_goes_on_after_a_short_pause() {
 #[test]
 fn servers_elect_a_leader_although_they_are_far_apart() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 40);
-    plan.network.latency = Latency::Drawn(Distribution::Constant(1_100 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Constant(1_100 * MILLISECOND));
     happens(&mut plan, 20 * SECOND, Fault::Crash(ContainerId(0)), None);
     assert!(
         run(&plan, 1)
@@ -459,7 +459,7 @@ fn jobs_start_although_others_arrive_faster_than_servers_agree() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 200);
     plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 100])];
     plan.workload_mut().arrivals = Some(Distribution::Constant(20 * MILLISECOND));
-    plan.network.latency = Latency::Drawn(Distribution::Constant(100 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Constant(100 * MILLISECOND));
     let starts_soon = |it: &JobRecord| it.started.is_some_and(|at| at < it.job.arrives + SECOND);
     assert!(run(&plan, 1).jobs.iter().all(starts_soon));
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_sim::agent::{Decision, Description, Footprint, Input, Inspect, Strategy, World};
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
-use huddle_sim::parameter::{StrategySpec, Takes};
+use huddle_sim::parameter::{StrategySpec, WorkKinds};
 use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
 use huddle_sim::runtime::explore::{Finding, Settings};
 use huddle_sim::runtime::schedule::Replay;
@@ -84,7 +84,7 @@ fn registry() -> Registry {
         summary: String::new(),
         parameters: Vec::new(),
         one_outcome: false,
-        takes: Takes::Request,
+        takes: WorkKinds::Request,
     };
     registry.register(spec, |instance, _| Counting(Arc::clone(instance)));
     registry

@@ -88,7 +88,8 @@ fn the_live_runtime_finds_the_best_stitching_despite_losses_and_crashes() {
         let mut plan = Plan::new("live", instance);
         plan.run.runtime = RuntimeKind::Live;
         plan.network.injected = true;
-        plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 3 * MILLISECOND));
+        plan.network.latency =
+            Latency::Sampled(Distribution::Uniform(MILLISECOND, 3 * MILLISECOND));
         plan.network.impairment.loss = 0.2;
         plan.network.impairment.duplication = 0.2;
         let interval = Some(20 * MILLISECOND);

@@ -78,7 +78,7 @@ fn plan(container: Container, kinds: Vec<Kind>, jobs: u64, strategy: &str, reach
             .parameters
             .insert("reach".to_owned(), Value::Integer(reach));
     }
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 30 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 30 * MILLISECOND));
     plan.run.until.time = u64::MAX;
     plan
 }
@@ -193,7 +193,7 @@ fn nodes_that_forget_auctions_early_do_the_same_as_nodes_that_remember_them() {
             ..Workload::clone(workload)
         }
         .into();
-        early.network.latency = Latency::Drawn(latencies[dice.below(2)]);
+        early.network.latency = Latency::Sampled(latencies[dice.below(2)]);
         // Nodes cannot know that this limit delays nothing.
         let mut late = early.clone();
         late.network.impairment.bandwidth = Some(u64::MAX);
@@ -550,7 +550,8 @@ fn actors_in_real_time_keep_the_promises_too() {
         let workload = plan.workload_mut();
         workload.arrivals = Some(Distribution::Constant(5 * MILLISECOND));
         workload.lifetime = Some(Distribution::Uniform(0, 200 * MILLISECOND));
-        plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 3 * MILLISECOND));
+        plan.network.latency =
+            Latency::Sampled(Distribution::Uniform(MILLISECOND, 3 * MILLISECOND));
         plan.run.runtime = RuntimeKind::Live;
         plan.run.until.time = 20 * SECOND;
         let (outcome, broken) = broken(&plan, seed);

@@ -412,14 +412,14 @@ fn latency_delays_messages_only_if_it_is_injected() {
     };
     let mut plan = plan(path(2));
     // If latency were injected, the run would end at its time limit instead of falling silent.
-    plan.network.latency = Latency::Drawn(Distribution::Constant(60 * SECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Constant(60 * SECOND));
     let undelayed = rally(strategy, &plan, None)
         .unwrap()
         .request()
         .quiescent_at
         .unwrap();
     assert!(undelayed < 60 * SECOND, "{undelayed}");
-    plan.network.latency = Latency::Drawn(Distribution::Constant(10 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Constant(10 * MILLISECOND));
     plan.network.injected = true;
     let delayed = rally(strategy, &plan, None)
         .unwrap()
@@ -446,7 +446,7 @@ fn a_node_processes_one_message_at_a_time() {
         ..Instance::default()
     });
     let constant = Distribution::Constant;
-    let latency = Latency::Drawn(constant(MILLISECOND));
+    let latency = Latency::Sampled(constant(MILLISECOND));
     plan.network = Network {
         latency,
         processing: constant(10 * MILLISECOND),

@@ -516,7 +516,7 @@ fn elected(container: Container, hops: u8) -> Plan {
         leaders,
         rule(Signal::Distance, 0.0),
     );
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 5 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 5 * MILLISECOND));
     plan.faults.detector.interval = Some(100 * MILLISECOND);
     plan.faults.detector.lost_after = Some(500 * MILLISECOND);
     plan

@@ -87,7 +87,7 @@ fn plan(container: Container, kinds: Vec<Kind>, strategy: &str) -> Plan {
             .parameters
             .insert("reach".to_owned(), Value::text("all"));
     }
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     plan.run.until.time = u64::MAX;
     plan
 }

@@ -154,7 +154,7 @@ pub fn outcome_of_seed(plan: &Plan, seed: u64, observer: Option<&mut dyn Observe
 
 /// Latencies that vary so much that every seed gives another message order.
 pub fn varied_latency() -> Latency {
-    Latency::Drawn(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND))
+    Latency::Sampled(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND))
 }
 
 /// A new container with copies of some nodes and their attributes, in the same order and without

@@ -76,11 +76,11 @@ fn latencies() -> impl proptest::strategy::Strategy<Value = Latency> {
     prop_oneof![
         least
             .clone()
-            .prop_map(|least| Latency::Drawn(Distribution::Constant(least))),
+            .prop_map(|least| Latency::Sampled(Distribution::Constant(least))),
         least
             .clone()
-            .prop_map(|least| Latency::Drawn(Distribution::Uniform(least, 9 * least))),
-        least.prop_map(|least| Latency::Drawn(Distribution::Exponential {
+            .prop_map(|least| Latency::Sampled(Distribution::Uniform(least, 9 * least))),
+        least.prop_map(|least| Latency::Sampled(Distribution::Exponential {
             mean: 2 * MILLISECOND,
             least
         })),
@@ -277,7 +277,7 @@ proptest! {
 #[test]
 fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
     let mut plan = Plan::new("large", large(20_000));
-    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
+    plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     assert_eq!(obstacle(&plan), None);
     let divided = |threads, processes| {
         let windows = Windows::of(&plan);

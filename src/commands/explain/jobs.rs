@@ -15,7 +15,7 @@ use huddle_sim::runtime::faults::{FaultTimeline, NodeStep, Step};
 use huddle_sim::runtime::{Control, central};
 use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
 use huddle_sim::workload::refusal::{Nodes, Refusal};
-use huddle_sim::workload::{Job, Room, Rule, Scorer, WhenFull, Workload};
+use huddle_sim::workload::{FreeCapacity, Job, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
 
@@ -168,7 +168,7 @@ struct Moment<'a> {
     /// The nodes that were down.
     down: HashSet<ContainerId>,
     /// What each node had free.
-    rooms: Vec<Room>,
+    rooms: Vec<FreeCapacity>,
     /// The kind and the node of each task that ran.
     tasks: Vec<(u32, ContainerId)>,
 }
@@ -205,7 +205,7 @@ impl<'a> Moment<'a> {
         let container = &problem.container;
         let mut rooms = container
             .nodes()
-            .map(|node| workload.room(container, node))
+            .map(|node| workload.capacity(container, node))
             .collect_vec();
         let down = container
             .nodes()

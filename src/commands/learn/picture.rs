@@ -9,7 +9,7 @@ use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{
     Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words,
 };
-use huddle_sim::workload::{Learned, Room, Rule, Scorer, Source, WhenFull, Workload};
+use huddle_sim::workload::{FreeCapacity, Learned, Rule, Scorer, Source, WhenFull, Workload};
 
 use super::Round;
 use crate::exit::Failure;
@@ -90,7 +90,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         ..Workload::clone(workload)
     });
     let scorer = Scorer::new(&workload, &plan.instance, 0);
-    let all = Room::of(&workload.resources, container, node);
+    let all = FreeCapacity::of(&workload.resources, container, node);
     let levels = |resource: usize| {
         let most = amount(resource, node);
         let in_units = workload.resources[resource].in_units;

@@ -8,7 +8,7 @@ use huddle_problem::model::{
 };
 use huddle_problem::random::mix;
 use huddle_problem::workload::placement::Shape;
-use huddle_problem::workload::{Kind, Room};
+use huddle_problem::workload::{FreeCapacity, Kind};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -29,7 +29,7 @@ pub struct Bid {
     /// The way to the node; the next step is last.
     pub way: Route,
     /// What the node has free; only for jobs with several tasks, which may share a node.
-    pub room: Option<Arc<Room>>,
+    pub room: Option<Arc<FreeCapacity>>,
 }
 
 /// The bids that a node has in an auction. Most nodes are the last on their way, and have only

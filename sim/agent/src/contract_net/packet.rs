@@ -8,7 +8,7 @@
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::Held;
+use huddle_problem::workload::HeldUnits;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -92,7 +92,7 @@ pub enum Content {
     Reserve(Reserve),
     /// Gives room to the tasks, with the units that each got. Also tells the time, if the lease
     /// counts from one.
-    Reserved(SmallVec<[Held; 1]>, Option<Nanos>),
+    Reserved(SmallVec<[HeldUnits; 1]>, Option<Nanos>),
     /// Gives back all that the job has on the receiver.
     GiveBack,
     /// Confirms that the job has nothing on the sender any more.

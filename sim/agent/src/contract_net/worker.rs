@@ -14,7 +14,7 @@ use std::cmp::Reverse;
 use huddle_problem::model::{Composition, ContainerId, Credits, Enforce};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::preemption::{Tenants, Victims};
-use huddle_problem::workload::{Held, Room};
+use huddle_problem::workload::{FreeCapacity, HeldUnits};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -44,7 +44,7 @@ pub struct Worker {
     /// it bid with is gone.
     pub preempts: bool,
     /// The units that each task got.
-    pub held: SmallVec<[Held; 1]>,
+    pub held: SmallVec<[HeldUnits; 1]>,
     /// Since when it owes an answer.
     pub since: Option<Nanos>,
     /// The last time that it told, and when that was heard. Only jobs with permits need it.
@@ -167,7 +167,7 @@ impl ContractNet {
 struct Candidate<'n> {
     net: &'n ContractNet,
     node: &'n Node,
-    room: Room,
+    room: FreeCapacity,
     kind: usize,
 }
 
@@ -176,7 +176,7 @@ impl Tenants for Candidate<'_> {
         let demand = &self.net.kind(job).demands[0];
         for (_, held) in &self.node.tenancies[&job].tasks {
             if is_aside {
-                self.room.give_back(demand, held);
+                self.room.release(demand, held);
             } else {
                 self.room.take_held(demand, held);
             }
@@ -232,7 +232,7 @@ impl Step<'_> {
         job: u32,
         version: u32,
         reserve: &Reserve,
-    ) -> Option<SmallVec<[Held; 1]>> {
+    ) -> Option<SmallVec<[HeldUnits; 1]>> {
         let until = reserve
             .counts_from
             .unwrap_or(self.now)
@@ -403,7 +403,7 @@ impl Step<'_> {
         for (task, held) in &tenancy.tasks {
             self.node
                 .room
-                .give_back(&kind.demands[usize::from(*task)], held);
+                .release(&kind.demands[usize::from(*task)], held);
         }
         self.world.tell(job, JobEvent::Returned(tenancy.tasks));
     }
@@ -414,7 +414,7 @@ impl Step<'_> {
         let mut room = self
             .net
             .workload
-            .room(self.net.container(problem), self.node.id);
+            .capacity(self.net.container(problem), self.node.id);
         let too_many = room.refill(self.tenants().into_iter().map(|job| {
             let kind = self.net.kind(job);
             let tasks = self.node.tenancies[&job].tasks.iter();

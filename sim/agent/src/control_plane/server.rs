@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::workload::{Held, Room, WhenFull};
+use huddle_problem::workload::{FreeCapacity, HeldUnits, WhenFull};
 use serde::{Deserialize, Serialize};
 
 use super::tracked::Tracked;
@@ -53,7 +53,7 @@ pub type LostNodes = Arc<[(ContainerId, Nanos)]>;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Record {
     /// Where it should run; `None` if it waits.
-    place: Option<(ContainerId, Held)>,
+    place: Option<(ContainerId, HeldUnits)>,
     /// Whether it was placed before.
     has_run: bool,
     /// Whether it has ended, or was refused.
@@ -79,7 +79,7 @@ struct View {
     lost: Option<Nanos>,
     way: Route,
     /// What it has free when all orders are carried out.
-    room: Room,
+    room: FreeCapacity,
     /// The jobs that it should run, each with the version of that order.
     jobs: BTreeMap<u32, u32>,
     /// Jobs that it should stop, likewise.
@@ -333,7 +333,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             heard: (now > 0).then_some(now),
             lost: None,
             way: Route::new(),
-            room: net.workload.room(container, node),
+            room: net.workload.capacity(container, node),
             jobs: BTreeMap::new(),
             stops: Vec::new(),
             latest: Mark {

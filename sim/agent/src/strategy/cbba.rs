@@ -51,7 +51,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Demand, Instance, RequestId};
-use huddle_problem::parameter::{StrategySpec, Takes};
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::Bidding;
 use itertools::Itertools;
 
@@ -88,7 +88,7 @@ impl Cbba {
             summary,
             parameters: Vec::new(),
             one_outcome: true,
-            takes: Takes::Request,
+            takes: WorkKinds::Request,
         }
     }
 

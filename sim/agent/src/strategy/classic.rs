@@ -24,7 +24,7 @@ mod walk;
 use std::sync::Arc;
 
 use huddle_problem::model::Instance;
-use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, StrategySpec, Takes};
+use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_problem::plan::Bidding;
 
 use crate::clock::DutchClock;
@@ -107,6 +107,6 @@ fn spec(name: &str, summary: &str) -> StrategySpec {
         summary,
         parameters,
         one_outcome: false,
-        takes: Takes::Request,
+        takes: WorkKinds::Request,
     }
 }

@@ -44,7 +44,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Instance, Value};
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, Takes};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_problem::plan::{Auction, Bidding, Nanos};
 
 use crate::clock::DutchClock;
@@ -88,7 +88,7 @@ impl Coalition {
             name: "coalition".to_owned(),
             summary: summary.to_owned(),
             one_outcome: true,
-            takes: Takes::Request,
+            takes: WorkKinds::Request,
             parameters: vec![
                 integer("retention_cap", cap, 1, 1_000_000, 4096),
                 integer("ceiling_budget", ceiling, 1, i64::MAX, 100_000),

@@ -17,7 +17,7 @@ use huddle_problem::event::EventKind;
 use huddle_problem::model::{
     Container, ContainerId, Credits, Instance, LinkId, RequestId, Stitching, Value,
 };
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, Takes};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_problem::plan::{Bidding, Nanos};
 use huddle_problem::random::combine;
 use serde::{Deserialize, Serialize};
@@ -106,7 +106,7 @@ impl QRouting {
                     .or(DISCOUNT),
             ],
             one_outcome: true,
-            takes: Takes::Request,
+            takes: WorkKinds::Request,
         }
     }
 

@@ -70,7 +70,7 @@ fn excerpt(line: &str, position: usize) -> (Vec<char>, usize) {
 fn printable(character: char) -> char {
     match character {
         '\t' => ' ',
-        _ if super::drives_terminals(character) => '\u{fffd}',
+        _ if super::is_terminal_control(character) => '\u{fffd}',
         _ => character,
     }
 }

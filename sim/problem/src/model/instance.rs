@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::{
     AttributeCondition, Capacity, CompositionCondition, Condition, Container, ContainerId, Credits,
-    Demand, Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, TYPE_ATTRIBUTE,
-    Validator, WHOLE, amount,
+    Demand, Expression, FreeCapacity, Request, RequestId, RequestNode, Resource, Stitching,
+    TYPE_ATTRIBUTE, Validator, WHOLE, amount,
 };
 
 /// The name of the capacity rule in violations.
@@ -146,8 +146,8 @@ impl Instance {
     /// What a container node has room for: its amount of each resource, and then as many request
     /// nodes as its capacity and the promoted validators allow, like one more resource of which
     /// each request node takes 1.
-    pub fn room(&self, node: ContainerId) -> Room {
-        let mut room = Room::of(&self.resources, &self.container, node);
+    pub fn capacity(&self, node: ContainerId) -> FreeCapacity {
+        let mut room = FreeCapacity::of(&self.resources, &self.container, node);
         room.push(
             self.slots(node)
                 .map_or(u64::MAX, |slots| u64::from(slots) * WHOLE),
@@ -169,7 +169,7 @@ impl Instance {
             .into_iter()
             .map(|request| self.demand(request))
             .collect();
-        self.room(node).holds(demands.iter())
+        self.capacity(node).holds(demands.iter())
     }
 
     /// The number of request nodes that a container node may hold by its capacity and the promoted
@@ -188,13 +188,13 @@ impl Instance {
     fn promoted_room(&self, node: ContainerId) -> Option<u32> {
         let promoted = self.validators.iter().filter(|validator| validator.promote);
         promoted
-            .filter_map(|validator| validator.room(&self.container, node))
+            .filter_map(|validator| validator.slots(&self.container, node))
             .min()
     }
 
     /// Whether any container node may be unable to hold all request nodes: because of a promoted
     /// validator, a capacity below their number, or a resource of which it has too little.
-    pub fn has_room_limits(&self) -> bool {
+    pub fn has_capacity_limits(&self) -> bool {
         let capacity = self.capacity.as_ref();
         let is_wanted = |request: &RequestNode| request.demand.iter().any(|wanted| *wanted > 0);
         self.validators.iter().any(|validator| validator.promote)
@@ -304,7 +304,7 @@ impl Instance {
             .iter()
             .map(|request| self.demand(*request))
             .collect();
-        let room = self.room(node);
+        let room = self.capacity(node);
         let lacking = room
             .lacking(demands.iter())
             .filter(|position| *position < self.resources.len());

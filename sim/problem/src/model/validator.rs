@@ -41,7 +41,7 @@ impl Validator {
     }
 
     /// The number of request nodes that a container node may hold; `None` if it is not limited.
-    pub fn room(&self, container: &Container, node: ContainerId) -> Option<u32> {
+    pub fn slots(&self, container: &Container, node: ContainerId) -> Option<u32> {
         self.applies_to(container, node)
             .then(|| self.edges.saturating_sub(container.incoming(node)))
     }

@@ -62,7 +62,7 @@ impl Impairment {
     }
 
     /// The fewest bytes per second on any link; `None` if no bandwidth is limited.
-    pub fn least_bandwidth(&self) -> Option<u64> {
+    pub fn min_bandwidth(&self) -> Option<u64> {
         self.links
             .values()
             .filter_map(|differs| differs.bandwidth)
@@ -80,11 +80,11 @@ impl Impairment {
 
     /// Whether messages only have latency.
     pub fn is_absent(&self) -> bool {
-        !self.is_unreliable() && self.held_back().is_none() && self.least_bandwidth().is_none()
+        !self.is_unreliable() && self.reordering_delay().is_none() && self.min_bandwidth().is_none()
     }
 
     /// For how long messages are held back, if any are.
-    pub fn held_back(&self) -> Option<Distribution> {
+    pub fn reordering_delay(&self) -> Option<Distribution> {
         self.reordering
             .filter(|it| it.share > 0.0)
             .map(|it| it.delay)

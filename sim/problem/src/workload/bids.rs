@@ -9,7 +9,7 @@ use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
 use super::affinity::{Tally, Ties, View};
-use super::{Room, Scorer};
+use super::{FreeCapacity, Scorer};
 use crate::model::{ContainerId, Credits};
 use crate::random::below;
 
@@ -20,7 +20,7 @@ pub struct Bids {
     /// For each node, its class: see [`Scorer::classes`].
     classes: Vec<u32>,
     /// All states by their numbers: a class, and what is free.
-    numbers: IndexSet<(u32, Room), FxBuildHasher>,
+    numbers: IndexSet<(u32, FreeCapacity), FxBuildHasher>,
     /// For each node, the number of its state.
     states: Vec<u32>,
     /// By state, the nodes in it.
@@ -49,7 +49,7 @@ impl Bids {
     pub fn new<'r>(
         scorer: &Scorer,
         kinds: usize,
-        rooms: impl ExactSizeIterator<Item = &'r Room>,
+        rooms: impl ExactSizeIterator<Item = &'r FreeCapacity>,
     ) -> Self {
         let mut bids = Self {
             classes: scorer.classes(),
@@ -80,7 +80,7 @@ impl Bids {
     }
 
     /// Notes what a node has free now.
-    pub fn changed(&mut self, node: ContainerId, room: &Room) {
+    pub fn changed(&mut self, node: ContainerId, room: &FreeCapacity) {
         let state = self
             .numbers
             .insert_full((self.classes[node.index()], room.clone()))

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::placement::Place;
 use super::refusal::Refusal;
-use super::{Demand, Held, Job, Room, Workload};
+use super::{Demand, FreeCapacity, HeldUnits, Job, Workload};
 use crate::framework::FrameworkOutcome;
 use crate::mobility::MobilityOutcome;
 use crate::model::{Container, ContainerId};
@@ -100,7 +100,7 @@ pub struct Reservation {
     /// The node.
     pub node: ContainerId,
     /// The tasks, and the units that each had.
-    pub tasks: Vec<(u16, Held)>,
+    pub tasks: Vec<(u16, HeldUnits)>,
     /// When the node gave the room.
     pub from: Nanos,
     /// When it had it back, or went down.
@@ -205,7 +205,7 @@ pub struct JobsOutcome {
     /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
     pub time_series: Vec<Load>,
     /// What each node had free at the end.
-    pub rooms: Vec<Room>,
+    pub rooms: Vec<FreeCapacity>,
     /// The mean allocated amount over time, by resource, in millionths.
     pub mean_allocated: Vec<f64>,
     /// When the run ended.

@@ -17,7 +17,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::{Held, Kind, Room, Scorer};
+use super::{FreeCapacity, HeldUnits, Kind, Scorer};
 use crate::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId,
     Credits, Enforce, RequestId, Value, linked_order,
@@ -64,7 +64,7 @@ pub struct Place {
     /// The node.
     pub node: ContainerId,
     /// Its units.
-    pub held: Held,
+    pub held: HeldUnits,
 }
 
 /// The best placement of a job.
@@ -151,7 +151,7 @@ fn is_diff(condition: &CompositionCondition) -> bool {
 
 /// Whether one job of each of these kinds needs more of some resource than all rooms have together.
 /// A search takes much longer than this sum.
-pub fn is_too_much(kinds: &[&Kind], rooms: &[Room]) -> bool {
+pub fn is_too_much(kinds: &[&Kind], rooms: &[FreeCapacity]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
         let needed = kinds
             .iter()
@@ -171,7 +171,7 @@ pub fn best_of_all(
     (job, kind, shape): (usize, usize, &Shape),
     scorer: &Scorer,
     container: &Container,
-    rooms: &[Room],
+    rooms: &[FreeCapacity],
     is_up: &[bool],
 ) -> Best {
     if is_too_much(&[scorer.kind(kind)], rooms) {
@@ -215,7 +215,7 @@ pub fn best<'r>(
     scorer: &Scorer,
     container: &Container,
     candidates: &[&[Candidate]],
-    room: impl Fn(ContainerId) -> &'r Room,
+    room: impl Fn(ContainerId) -> &'r FreeCapacity,
 ) -> Best {
     if candidates.iter().any(|candidates| candidates.is_empty()) {
         return Best::default();
@@ -327,9 +327,9 @@ struct PlacementSearch<'a, F> {
     /// The most credits that items from each step on can have.
     most: Vec<Credits>,
     /// For each item placed so far, the position of its candidate and what its tasks hold.
-    chosen: Vec<(usize, Vec<Held>)>,
+    chosen: Vec<(usize, Vec<HeldUnits>)>,
     /// What is left on the nodes in use.
-    rooms: FxHashMap<ContainerId, Room>,
+    rooms: FxHashMap<ContainerId, FreeCapacity>,
     found: Option<(Credits, Vec<Place>)>,
     tries: usize,
 }
@@ -337,7 +337,7 @@ struct PlacementSearch<'a, F> {
 /// What conditions see of a node: its attributes, and which node it is, if that matters.
 type Looks<'a> = (SmallVec<[Option<&'a Value>; 2]>, Option<ContainerId>);
 
-impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
+impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
     /// Gives each of some equal items the best node that is left. Of their conditions, only `diff`
     /// counts.
     fn in_turn(&mut self) -> Option<Vec<Place>> {
@@ -520,11 +520,11 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         let node = self.candidates[item][position].node;
         let room = self.rooms.get_mut(&node).expect("it was taken from there");
         for (task, held) in self.items[item].iter().zip(&held) {
-            room.give_back(&self.kind.demands[usize::from(*task)], held);
+            room.release(&self.kind.demands[usize::from(*task)], held);
         }
     }
 
-    fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<Held>> {
+    fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<HeldUnits>> {
         let tasks = self.items[item];
         let room = self
             .rooms

@@ -13,7 +13,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::affinity::Tally;
 use super::placement::Shape;
-use super::{Kind, Relation, Room, Rule, Scorer, WHOLE, Workload};
+use super::{FreeCapacity, Kind, Relation, Rule, Scorer, WHOLE, Workload};
 use crate::model::{
     Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value,
 };
@@ -42,7 +42,7 @@ pub enum Check {
     /// Its type and its attributes.
     Attributes,
     /// What it has free.
-    Room,
+    FreeCapacity,
     /// Whether it can use the volumes of the job.
     Volumes,
     /// Where other jobs run, or should.
@@ -91,7 +91,7 @@ pub struct Nodes<'a> {
     /// The nodes as they were before any was drained.
     pub before: &'a Container,
     /// What each has free.
-    pub rooms: &'a [Room],
+    pub rooms: &'a [FreeCapacity],
     /// Whether each is up.
     pub is_up: &'a dyn Fn(ContainerId) -> bool,
 }
@@ -179,8 +179,8 @@ impl Refusal {
         };
         let nearness = |(position, miss): (usize, &Miss)| match miss.obstacle.check {
             // A node that cannot use the volumes is further away than one that only lacks room.
-            Check::Room | Check::Volumes if miss.lacks.is_empty() => {
-                (Reverse(Check::Room), u64::MAX, position)
+            Check::FreeCapacity | Check::Volumes if miss.lacks.is_empty() => {
+                (Reverse(Check::FreeCapacity), u64::MAX, position)
             }
             check => (Reverse(check), lack(miss), position),
         };
@@ -303,8 +303,16 @@ fn obstacle(
         };
         // The scheduler looks at room first, but more of it would be no help.
         return match unmet(true) {
-            Some(volumes) => miss(Check::Room, format!("{volumes} ({what})"), Vec::new()),
-            None => miss(Check::Room, what, lacking.iter().map(lacks).collect()),
+            Some(volumes) => miss(
+                Check::FreeCapacity,
+                format!("{volumes} ({what})"),
+                Vec::new(),
+            ),
+            None => miss(
+                Check::FreeCapacity,
+                what,
+                lacking.iter().map(lacks).collect(),
+            ),
         };
     }
     if let Some(what) = unmet(true) {

@@ -24,7 +24,7 @@
 //! the attribute. Where credits are those of Kubernetes, so are soft conditions
 //! ([`Affinities`](super::Affinities)).
 
-use super::{Job, Kind, Room, Scorer, Workload, placement};
+use super::{FreeCapacity, Job, Kind, Scorer, Workload, placement};
 use crate::model::{Composition, Container, ContainerId, Enforce};
 
 /// A condition between a job and others that run.
@@ -52,7 +52,7 @@ pub fn settled(
         .iter()
         .map(|kind| &kind.running[..])
         .collect();
-    let mut rooms: Vec<Option<Room>> = vec![None; container.len()];
+    let mut rooms: Vec<Option<FreeCapacity>> = vec![None; container.len()];
     let mut at_start: Vec<_> = jobs
         .iter()
         .enumerate()
@@ -67,7 +67,7 @@ pub fn settled(
             continue;
         };
         nodes[kind] = others;
-        let room = rooms[node.index()].get_or_insert_with(|| workload.room(container, *node));
+        let room = rooms[node.index()].get_or_insert_with(|| workload.capacity(container, *node));
         if room.fits(&workload.kinds[kind].demands[0]) {
             let held = scorer.take(kind, 0, *node, room);
             settled.push((job as u32, placement::Place { node: *node, held }));

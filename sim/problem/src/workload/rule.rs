@@ -22,7 +22,7 @@ use itertools::Itertools;
 use learned::Valuer;
 pub use learned::{Learned, Loss, Row};
 
-use super::{Affinities, Demand, Free, Held, Room, WHOLE, Workload};
+use super::{Affinities, Demand, Free, FreeCapacity, HeldUnits, WHOLE, Workload};
 use crate::model::{
     AttributeCondition, Condition, Container, ContainerId, Credits, Enforce, Expression, Instance,
     RequestId, Value, amount,
@@ -287,7 +287,7 @@ impl Scorer {
 
     /// Whether the only task of a job fits into this room, and a formula or a learned table would
     /// give a bid there.
-    pub fn has_place(&self, kind: usize, node: ContainerId, room: &Room) -> bool {
+    pub fn has_place(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> bool {
         if self.workload.rule.may_decline() {
             self.bid(0, kind, &[0], node, room).is_some()
         } else {
@@ -303,7 +303,7 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &Room,
+        room: &FreeCapacity,
     ) -> Option<Credits> {
         self.bid_again(job, kind, tasks, (node, &mut None), room)
     }
@@ -316,7 +316,7 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         (node, known): (ContainerId, &mut Option<f64>),
-        room: &Room,
+        room: &FreeCapacity,
     ) -> Option<Credits> {
         let demands = &self.workload.kinds[kind].demands;
         if !tasks
@@ -400,13 +400,13 @@ impl Scorer {
     }
 
     /// What a node's free room is worth, if credits come from a learned table.
-    pub fn worth(&self, node: ContainerId, room: &Room) -> Option<f64> {
+    pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> Option<f64> {
         Some(self.valuer.as_ref()?.worth(node, room))
     }
 
     /// The jobs for which a node would no longer have room if it took the only task of a job of
     /// this kind, with what that costs. Empty unless credits come from a learned table.
-    pub fn losses(&self, kind: usize, node: ContainerId, room: &Room) -> Vec<Loss> {
+    pub fn losses(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> Vec<Loss> {
         let mut after = room.clone();
         self.take(kind, 0, node, &mut after);
         self.valuer
@@ -423,8 +423,8 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &mut Room,
-    ) -> Option<Vec<Held>> {
+        room: &mut FreeCapacity,
+    ) -> Option<Vec<HeldUnits>> {
         let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
         // A single task needs no copy of the room.
         if let [task] = tasks {
@@ -437,7 +437,7 @@ impl Scorer {
             rest.fits(demand(task))
                 .then(|| self.take(kind, *task, node, &mut rest))
         };
-        let held: Option<Vec<Held>> = tasks.iter().map(take).collect();
+        let held: Option<Vec<HeldUnits>> = tasks.iter().map(take).collect();
         if held.is_some() {
             *room = rest;
             return held;
@@ -447,7 +447,13 @@ impl Scorer {
 
     /// Takes what a task needs from a node, from the unit that suits the rule best. There must be
     /// room.
-    pub fn take(&self, kind: usize, task: u16, node: ContainerId, room: &mut Room) -> Held {
+    pub fn take(
+        &self,
+        kind: usize,
+        task: u16,
+        node: ContainerId,
+        room: &mut FreeCapacity,
+    ) -> HeldUnits {
         let demand = &self.workload.kinds[kind].demands[usize::from(task)];
         let preferred = match (&self.fragments, &self.valuer) {
             (Some(fragments), _) => fragments.after(node, room, demand).1,
@@ -463,7 +469,7 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &Room,
+        room: &FreeCapacity,
     ) -> Option<f64> {
         let resources = &self.workload.resources;
         let value = |name: &str| match name.strip_prefix(FREE) {
@@ -601,10 +607,10 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Arc<[f64]>>>]) -> Vec<usize> {
 /// The most that a room can be worth after it has taken a task, and the unit from which the task
 /// then takes its part of the `divided` resource; of several, the fullest. There must be room.
 fn best_unit(
-    room: &Room,
+    room: &FreeCapacity,
     demand: &Demand,
     divided: Option<usize>,
-    worth: impl Fn(&Room) -> f64,
+    worth: impl Fn(&FreeCapacity) -> f64,
 ) -> (f64, Option<(usize, u16)>) {
     let worth = |unit: Option<(usize, u16)>| {
         let mut after = room.clone();
@@ -634,7 +640,7 @@ fn best_unit(
 }
 
 /// The rests of the units of a resource.
-fn units(room: &Room, resource: usize) -> &[u32] {
+fn units(room: &FreeCapacity, resource: usize) -> &[u32] {
     match room.free(resource) {
         Free::Units(units) => units,
         Free::Amount(_) => &[],

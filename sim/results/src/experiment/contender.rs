@@ -143,7 +143,7 @@ impl Contender {
         };
         if let Some(message) = spec
             .filter(|_| !has_jobs)
-            .and_then(|spec| spec.refuses_for_request(&plan.faults))
+            .and_then(|spec| spec.unsupported_faults(&plan.faults))
         {
             return refuse(message, None);
         }

@@ -69,7 +69,7 @@ impl Repetition {
         Self {
             study,
             known,
-            drawn: plan.draws_from_seed(),
+            drawn: plan.depends_on_seed(),
             runs: Vec::new(),
             outcomes: IndexMap::new(),
         }

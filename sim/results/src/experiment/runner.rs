@@ -535,7 +535,7 @@ impl<'a> Runner<'a> {
         // Random faults decide which problem a solver gets.
         let is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
         let drawn =
-            self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), is_random);
+            self.study.all_problems() > 1 || solver.map_or(plan.depends_on_seed(), is_random);
         Ok(Some(Run {
             run: number,
             drawn,

@@ -635,7 +635,7 @@ impl Checker<'_> {
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let delays = self.delays();
         let has_queues = self.plan.network.has_processing()
-            || self.plan.network.impairment.least_bandwidth().is_some();
+            || self.plan.network.impairment.min_bandwidth().is_some();
         let all = self
             .outcome
             .stays()

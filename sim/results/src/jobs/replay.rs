@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
-use huddle_problem::workload::{Demand, Kind, Room, Workload};
+use huddle_problem::workload::{Demand, FreeCapacity, Kind, Workload};
 use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultNotice, FaultTimeline, Step, news};
 use itertools::Itertools;
@@ -113,7 +113,7 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
 }
 
 fn amounts(workload: &Workload, container: &Container, node: ContainerId) -> Vec<f64> {
-    let room = Room::of(&workload.resources, container, node);
+    let room = FreeCapacity::of(&workload.resources, container, node);
     (0..workload.resources.len())
         .map(|resource| in_units(room.amount(resource)))
         .collect()

@@ -7,7 +7,7 @@ use huddle_problem::model::{Enforce, RequestId};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::refusal::{Check, Refusal};
-use huddle_problem::workload::{Demand, Kind, Room};
+use huddle_problem::workload::{Demand, FreeCapacity, Kind};
 use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Group, ORDERS, Variant, answer, worst};
@@ -45,7 +45,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     // No more than this fit if each node is filled by itself; the next one says what is missing.
     let resources = 0..cluster.workload().resources.len();
     let copies_of = |demand: &Demand| {
-        let on_node = |room: &Room| {
+        let on_node = |room: &FreeCapacity| {
             let fit = resources
                 .clone()
                 .filter_map(|resource| room.amount(resource).checked_div(demand[resource]));
@@ -142,7 +142,7 @@ fn scarce(refusal: &Refusal) -> String {
     match obstacle
         .what
         .strip_prefix("with ")
-        .filter(|_| obstacle.check == Check::Room)
+        .filter(|_| obstacle.check == Check::FreeCapacity)
     {
         Some(too_little) => format!("there is {too_little}"),
         None => format!("no node is left: {count} {}", obstacle.what),

@@ -79,7 +79,7 @@ pub fn fits_empty_nodes<'p>(
         let workload = workload.with_counts();
         let rooms = container
             .nodes()
-            .map(|node| workload.room(container, node))
+            .map(|node| workload.capacity(container, node))
             .collect_vec();
         (Scorer::new(&workload, &plan.instance, 0), rooms)
     });
@@ -99,7 +99,7 @@ pub fn fits_empty_nodes<'p>(
         let mut nodes = container.nodes().filter(|node| is_up[node.index()]);
         nodes.any(|node| {
             kind.base(container, node, RequestId(0)).is_some()
-                && workload.room(container, node).fits(demand)
+                && workload.capacity(container, node).fits(demand)
         })
     }
 }

@@ -188,7 +188,7 @@ impl Protocol {
 fn longest_latency(plan: &Plan) -> Option<Nanos> {
     let durations = Durations::new(0, &plan.network);
     let is_known = plan.run.runtime == RuntimeKind::Virtual
-        && plan.runs_smoothly()
+        && plan.is_fault_free()
         && !plan.network.has_processing();
     durations.latencies(u64::MAX).max().filter(|_| is_known)
 }

@@ -21,7 +21,7 @@ use std::collections::BTreeSet;
 use huddle_problem::model::{ContainerId, Enforce};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::{Place, is_too_much};
-use huddle_problem::workload::{Demand, Job, Room, WhenFull};
+use huddle_problem::workload::{Demand, FreeCapacity, Job, WhenFull};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Central;
@@ -31,7 +31,7 @@ use crate::faults::{NodeStep, Step};
 /// When the first waiting job will start, what nodes have free then, and which are up.
 struct Reservation {
     at: Nanos,
-    rooms: Vec<Room>,
+    rooms: Vec<FreeCapacity>,
     is_up: Vec<bool>,
 }
 
@@ -164,7 +164,7 @@ impl Central {
     }
 
     /// What is left of these rooms if a job of a kind has these places.
-    fn without(&self, rooms: &[Room], kind: usize, places: &[Place]) -> Vec<Room> {
+    fn without(&self, rooms: &[FreeCapacity], kind: usize, places: &[Place]) -> Vec<FreeCapacity> {
         let mut rest = rooms.to_vec();
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
             // If the node will have lost that room by then, the job will be gone, too.
@@ -192,7 +192,7 @@ impl Central {
         &self,
         job: usize,
         first: usize,
-        rooms: &[Room],
+        rooms: &[FreeCapacity],
         will_be_up: &[bool],
     ) -> Option<Vec<Place>> {
         let kind =
@@ -252,10 +252,10 @@ impl Central {
             let ended = &ends[..ends.partition_point(|(end, _)| *end <= at)];
             let gone = || ended.iter().map(|(_, job)| job).chain(&lower);
             for (place, demand) in gone().flat_map(|job| self.tasks(*job)) {
-                rooms[place.node.index()].give_back(demand, &place.held);
+                rooms[place.node.index()].release(demand, &place.held);
             }
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
-            let size = |room: &Room| {
+            let size = |room: &FreeCapacity| {
                 Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
             };
             let mut returned = FxHashMap::default();
@@ -269,7 +269,7 @@ impl Central {
                     !self.is_up[node.index()] && returned.get(node).is_none_or(|since| since == at);
                 let mut room = self
                     .workload
-                    .room(&self.problems[problem as usize].container, *node);
+                    .capacity(&self.problems[problem as usize].container, *node);
                 let jobs: BTreeSet<usize> = self.tenants[node.index()]
                     .iter()
                     .map(|job| *job as usize)
@@ -320,7 +320,7 @@ impl Central {
             let gains = self.tasks(job).map(|(Place { node, held }, demand)| {
                 let room = &mut rooms[node.index()];
                 let before = slots(*node, room);
-                room.give_back(demand, held);
+                room.release(demand, held);
                 slots(*node, room) - before
             });
             gains.sum()

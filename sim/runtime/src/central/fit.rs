@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Instance, RequestId};
 use huddle_problem::workload::placement::{Best, best_of_all};
-use huddle_problem::workload::{Room, Scorer};
+use huddle_problem::workload::{FreeCapacity, Scorer};
 use itertools::Itertools;
 
 use super::Central;
@@ -28,11 +28,17 @@ pub(super) enum Fit {
 impl Central {
     /// Whether nodes that have this free could run a job, also if they would rather keep their room
     /// for better ones.
-    pub(super) fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
+    pub(super) fn has_room(
+        &self,
+        job: usize,
+        kind: usize,
+        rooms: &[FreeCapacity],
+        is_up: &[bool],
+    ) -> bool {
         self.fit(job, kind, rooms, is_up) == Fit::Yes
     }
 
-    fn fit(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Fit {
+    fn fit(&self, job: usize, kind: usize, rooms: &[FreeCapacity], is_up: &[bool]) -> Fit {
         if let Some(slots) = self.slots(kind, is_up) {
             let mut missing = self.workload.kinds[kind].demands.len();
             let fits = self.instance.container.nodes().any(|node| {
@@ -59,7 +65,7 @@ impl Central {
         &self,
         number: usize,
         is_up: &[bool],
-    ) -> Option<impl Fn(ContainerId, &Room) -> usize> {
+    ) -> Option<impl Fn(ContainerId, &FreeCapacity) -> usize> {
         let kind = &self.workload.kinds[number];
         let tasks = kind.demands.len();
         let demand = &kind.demands[0];
@@ -69,7 +75,7 @@ impl Central {
         } else {
             tasks
         };
-        let slots = move |node: ContainerId, room: &Room| {
+        let slots = move |node: ContainerId, room: &FreeCapacity| {
             let is_open =
                 is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
             if is_open {
@@ -86,7 +92,7 @@ impl Central {
     pub(super) fn nodes_with_room(
         &self,
         kind: usize,
-        rooms: &[Room],
+        rooms: &[FreeCapacity],
         is_up: &[bool],
     ) -> impl Iterator<Item = ContainerId> {
         let demand = &self.workload.kinds[kind].demands[0];
@@ -154,13 +160,13 @@ impl Central {
     }
 
     /// For each node, the largest room that it has or will have. A drain can end, for example.
-    fn largest_rooms(&self) -> Cow<'_, [Room]> {
-        let size = |room: &Room| {
+    fn largest_rooms(&self) -> Cow<'_, [FreeCapacity]> {
+        let size = |room: &FreeCapacity| {
             Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
         };
         let mut rooms = Cow::Borrowed(&self.empty[..]);
         for (node, problem) in self.changes() {
-            let room = self.workload.room(&problem.container, node);
+            let room = self.workload.capacity(&problem.container, node);
             if size(&room) > size(&rooms[node.index()]) {
                 rooms.to_mut()[node.index()] = room;
             }
@@ -188,7 +194,10 @@ impl Central {
         if let [demand] = &kind.demands[..] {
             return changes.any(|(node, problem)| {
                 kind.base(&problem.container, node, RequestId(0)).is_some()
-                    && self.workload.room(&problem.container, node).fits(demand)
+                    && self
+                        .workload
+                        .capacity(&problem.container, node)
+                        .fits(demand)
             });
         }
         let opens =

@@ -133,7 +133,7 @@ impl Tenants for Candidate<'_> {
         let held = &record.places[0].held;
         let room = &mut central.rooms[node.index()];
         if is_aside {
-            room.give_back(demand, held);
+            room.release(demand, held);
         } else {
             room.take_held(demand, held);
         }

@@ -225,7 +225,7 @@ fn steps_at(
 fn takes_time(latency: &Latency) -> bool {
     match latency {
         Latency::PerLink(latencies) => latencies.iter().all(|latency| *latency > 0),
-        Latency::Drawn(distribution) => distribution.least() > 0,
+        Latency::Sampled(distribution) => distribution.least() > 0,
         Latency::Overlaid {
             edges, shortcuts, ..
         } => takes_time(edges) && shortcuts.least() > 0,

@@ -247,7 +247,7 @@ fn rounds(loss: f64, chance: f64) -> u64 {
 fn sending(plan: &Plan, bytes: u64) -> Nanos {
     plan.network
         .impairment
-        .least_bandwidth()
+        .min_bandwidth()
         .map_or(0, |least| sending_time(bytes, least))
 }
 
@@ -272,7 +272,7 @@ fn longest_way(plan: &Plan) -> Nanos {
         .unwrap_or(0);
     let held_back = network
         .impairment
-        .held_back()
+        .reordering_delay()
         .map_or(0, |delay| sample_distribution(&delay, RARE));
     latency
         .saturating_add(processing(plan))

@@ -7,7 +7,7 @@ use fixedbitset::FixedBitSet;
 use huddle_problem::framework::Framework;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::Room;
+use huddle_problem::workload::FreeCapacity;
 use itertools::Itertools;
 use parking_lot::Mutex;
 use rustc_hash::FxHashMap;
@@ -61,14 +61,14 @@ impl WorkingHosts {
             let Step::ProblemChanged(problem) = step else {
                 continue;
             };
-            let room = Room::of(
+            let room = FreeCapacity::of(
                 resources,
                 &faults.problems()[problem as usize].container,
                 node,
             );
             let before = rooms
                 .insert(node, room.clone())
-                .unwrap_or_else(|| Room::of(resources, &instance.container, node));
+                .unwrap_or_else(|| FreeCapacity::of(resources, &instance.container, node));
             let mut needed = (0..resources.len()).filter(|resource| framework.host[*resource] > 0);
             let has_less = needed.any(|resource| room.amount(resource) < before.amount(resource));
             let change = match (room.fits(&framework.host), has_less) {

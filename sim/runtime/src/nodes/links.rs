@@ -69,7 +69,7 @@ impl Links {
             .plan
             .network
             .impairment
-            .least_bandwidth()
+            .min_bandwidth()
             .is_some();
         Self {
             free_at: vec![0; if is_limited { links.len() } else { 0 }],

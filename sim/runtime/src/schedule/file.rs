@@ -319,7 +319,7 @@ mod tests {
         ] {
             let told = Replay::read(&text, &plan).unwrap_err().to_string();
             let is_harmful = |character: char| {
-                character != '\n' && huddle_problem::diagnostic::drives_terminals(character)
+                character != '\n' && huddle_problem::diagnostic::is_terminal_control(character)
             };
             assert!(!told.contains(is_harmful), "{told:?}");
         }

@@ -29,7 +29,7 @@ const SMALLEST_SHARD: usize = 1 << 10;
 pub fn obstacle(plan: &Plan) -> Option<&'static str> {
     if plan.instance.container.len() <= MAX_WATCHED_NODES {
         Some("the container is too small to share among threads")
-    } else if !plan.runs_smoothly() {
+    } else if !plan.is_fault_free() {
         Some("the scenario has faults")
     } else if plan.network.has_processing() {
         Some("nodes take time to process messages")

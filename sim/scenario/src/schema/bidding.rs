@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::parameter::{
-    MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes,
+    MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds,
 };
 use huddle_problem::plan::{Auction, Bidding, Start};
 
@@ -153,7 +153,7 @@ pub fn solvers() -> Vec<StrategySpec> {
             summary,
             parameters: solver.parameters,
             one_outcome: true,
-            takes: Takes::Request,
+            takes: WorkKinds::Request,
         }
     });
     specs.collect()

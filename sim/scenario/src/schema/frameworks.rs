@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use huddle_problem::framework::*;
 use huddle_problem::model::Demand;
-use huddle_problem::workload::{Kind, Resource, Room, Source, Until, Workload};
+use huddle_problem::workload::{FreeCapacity, Kind, Resource, Source, Until, Workload};
 
 use super::calendar::{Dated, put_on_one_clock};
 use super::prelude::*;
@@ -224,7 +224,7 @@ fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container
     }
     if !container
         .nodes()
-        .any(|node| Room::of(&workload.resources, container, node).fits(host))
+        .any(|node| FreeCapacity::of(&workload.resources, container, node).fits(host))
     {
         return at.refuse("no node has room for such a host", None);
     }

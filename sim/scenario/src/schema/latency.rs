@@ -77,7 +77,7 @@ pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     {
         return from_distance(&at, shortcuts);
     }
-    Distribution::read(at).map(Latency::Drawn)
+    Distribution::read(at).map(Latency::Sampled)
 }
 
 fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {

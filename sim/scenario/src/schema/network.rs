@@ -186,7 +186,7 @@ pub fn is_near(condition: &Condition) -> bool {
 pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> Option<()> {
     let container = at.container().filter(|_| conditions.iter().any(is_near))?;
     links(container)
-        .find(|link| !container.is_shortcut(*link) && network.most_latency(*link).is_none())?;
+        .find(|link| !container.is_shortcut(*link) && network.max_latency(*link).is_none())?;
     let message = "an edge of the request limits the latency, but here it has no largest value";
     at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
 }

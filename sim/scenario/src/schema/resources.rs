@@ -1,7 +1,7 @@
 //! What container nodes have room for: the section `resources`, the key `demand` of request nodes
 //! and jobs, and the key `capacity`.
 
-use huddle_problem::model::{Capacity, Demand, Resource, Room, WHOLE};
+use huddle_problem::model::{Capacity, Demand, FreeCapacity, Resource, WHOLE};
 use huddle_problem::plan::faults::Faults;
 
 use super::prelude::*;
@@ -82,7 +82,7 @@ pub fn read(at: &At) -> Option<Vec<Resource>> {
 type Fitting = (fn(f64) -> bool, String);
 
 fn amounts(in_units: bool) -> Fitting {
-    const UNITS: f64 = Room::MAX_UNITS as f64;
+    const UNITS: f64 = FreeCapacity::MAX_UNITS as f64;
     if in_units {
         (
             |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,

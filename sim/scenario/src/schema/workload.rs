@@ -283,7 +283,7 @@ pub fn warn_about_overfull_nodes(at: &At, workload: &Workload) {
         for node in &kind.running {
             let room = rooms
                 .entry(node)
-                .or_insert_with(|| workload.room(container, *node));
+                .or_insert_with(|| workload.capacity(container, *node));
             if !room.fits(&kind.demands[0]) {
                 let node = container.name(*node);
                 let kind = quoted(&kind.name);

@@ -136,7 +136,7 @@ fn every_distribution_is_read() {
         )))
         .unwrap();
         assert!(
-            matches!(plan.network.latency, Latency::Drawn(drawn) if drawn == expected),
+            matches!(plan.network.latency, Latency::Sampled(drawn) if drawn == expected),
             "{text}"
         );
         assert_eq!(plan.bidding.start, Start::All(expected), "{text}");

@@ -26,7 +26,7 @@ fn meets(instance: &Instance, demand: Demand, stitching: &Stitching) -> bool {
             }
         },
         Demand::Limit(position) => {
-            let room = |node| instance.validators[position].room(container, node);
+            let room = |node| instance.validators[position].slots(container, node);
             container.nodes().all(|node| {
                 held(node) == 0 || room(node).is_none_or(|most| held(node) <= most as usize)
             })
@@ -37,7 +37,7 @@ fn meets(instance: &Instance, demand: Demand, stitching: &Stitching) -> bool {
                 .map(|(request, _)| instance.demand(request))
                 .collect();
             !instance
-                .room(node)
+                .capacity(node)
                 .lacking(wanted.iter())
                 .any(|lacking| lacking == position)
         }),

@@ -57,7 +57,7 @@ pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
         .map(|condition| ItemCondition::new(instance, condition, &items))
         .collect_vec();
 
-    let limited = instance.has_room_limits();
+    let limited = instance.has_capacity_limits();
     let columns = items.iter().enumerate().map(|(item, members)| {
         let fitting = nodes
             .iter()
@@ -361,7 +361,7 @@ impl<'a> ItemCondition<'a> {
 fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
     let columns = terms.iter().map(|(column, _)| &program.columns[*column]);
     let on_node = |(node, items): (ContainerId, Vec<&Item>)| {
-        let room = instance.room(node);
+        let room = instance.capacity(node);
         let by_resource = room
             .lacking(items.iter().flat_map(|item| &item.demands))
             .map(|resource| {
@@ -401,7 +401,7 @@ fn limit_room(instance: &Instance, program: &mut Program) {
             .push(column);
     }
     for (node, columns) in by_node {
-        let room = instance.room(node);
+        let room = instance.capacity(node);
         let demands = columns
             .iter()
             .flat_map(|column| &program.items[program.columns[*column].item].demands);

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_problem::model::{ContainerId, Demand, RequestId, Room, Stitching};
+use huddle_problem::model::{ContainerId, Demand, FreeCapacity, RequestId, Stitching};
 
 /// Request nodes that must be on the same container node.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ pub struct Program {
     /// The rows.
     pub rows: Vec<Row>,
     /// What container nodes have that may be too small for all their columns.
-    pub rooms: BTreeMap<ContainerId, Room>,
+    pub rooms: BTreeMap<ContainerId, FreeCapacity>,
 }
 
 /// The column of each item; `None` if it is left out.

@@ -38,7 +38,7 @@ fn a_node_takes_as_many_as_its_attribute_says_and_any_number_without_it() {
         ),
         (Some(2), Some(0), None)
     );
-    assert!(instance.has_room_limits());
+    assert!(instance.has_capacity_limits());
 }
 
 #[test]
@@ -87,8 +87,8 @@ fn the_exhaustive_solver_respects_a_uniform_capacity() {
 
 #[test]
 fn a_capacity_for_the_whole_request_is_no_limit() {
-    assert!(instance(Capacity::Uniform(2)).has_room_limits());
-    assert!(!instance(Capacity::Uniform(3)).has_room_limits());
+    assert!(instance(Capacity::Uniform(2)).has_capacity_limits());
+    assert!(!instance(Capacity::Uniform(3)).has_capacity_limits());
 }
 
 #[test]

@@ -110,7 +110,7 @@ impl Case {
         let mut plan = Plan::new("random", self.instance());
         plan.bidding.strategy = strategy.to_owned();
         plan.network.latency =
-            Latency::Drawn(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND));
+            Latency::Sampled(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND));
         let instance = &plan.instance;
         let started = Instant::now();
         let solved = exact::solve(instance, Limits::time(exact_limit));
@@ -253,7 +253,7 @@ fn describe(instance: &Instance) -> String {
         .collect();
     let nodes = instance.container.len();
     let requests = instance.request.len();
-    let limited = if instance.has_room_limits() {
+    let limited = if instance.has_capacity_limits() {
         ", limited room"
     } else {
         ""

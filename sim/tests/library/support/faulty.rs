@@ -105,7 +105,7 @@ pub fn case(seed: u64) -> Case {
 
 fn impair(plan: &mut Plan, dice: &mut Dice) {
     let network = &mut plan.network;
-    network.latency = Latency::Drawn(dice.times(3 * GRID));
+    network.latency = Latency::Sampled(dice.times(3 * GRID));
     if dice.chance(0.2) {
         network.processing = Distribution::Constant(dice.time(GRID));
     }

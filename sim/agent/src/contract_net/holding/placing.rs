@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
-use huddle_problem::workload::Room;
+use huddle_problem::workload::FreeCapacity;
 use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::placement::{Candidate, best};
 use rustc_hash::FxHashSet;
@@ -99,7 +99,7 @@ impl ContractNet {
                 .find(|bid| bid.node == node)
                 .expect("only nodes that bid are candidates")
         };
-        let room = |node: ContainerId| -> &Room {
+        let room = |node: ContainerId| -> &FreeCapacity {
             of_node(node)
                 .room
                 .as_deref()

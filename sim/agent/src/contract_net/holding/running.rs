@@ -3,7 +3,7 @@
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::Held;
+use huddle_problem::workload::HeldUnits;
 use huddle_problem::workload::placement::Place;
 use smallvec::SmallVec;
 
@@ -207,7 +207,7 @@ impl Step<'_> {
         (from, back): (ContainerId, Route),
         job: u32,
         version: u32,
-        held: SmallVec<[Held; 1]>,
+        held: SmallVec<[HeldUnits; 1]>,
         time: Option<Nanos>,
     ) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::workload::affinity::{Tally, Ties};
-use huddle_problem::workload::{Bids, Held};
+use huddle_problem::workload::{Bids, HeldUnits};
 
 use super::{Server, View};
 use crate::control_plane::ControlPlane;
@@ -55,7 +55,11 @@ impl Cache {
 impl Server {
     /// Finds the best node for a job, and takes what it needs. The caller must order the job to
     /// start there.
-    pub(super) fn find(&mut self, net: &ControlPlane, job: u32) -> Option<(ContainerId, Held)> {
+    pub(super) fn find(
+        &mut self,
+        net: &ControlPlane,
+        job: u32,
+    ) -> Option<(ContainerId, HeldUnits)> {
         let kind = net.job(job).kind as usize;
         let views = &*self.views;
         let cache = self.cache.get_or_insert_with(|| Cache::new(net, views));
@@ -105,7 +109,7 @@ impl Server {
     /// will say that it has stopped.
     pub(super) fn count_room(&mut self, net: &ControlPlane, node: ContainerId) {
         let view = &mut self.views[node.index()];
-        view.room = net.workload.room(net.container(view.problem), node);
+        view.room = net.workload.capacity(net.container(view.problem), node);
         let jobs = view
             .jobs
             .keys()

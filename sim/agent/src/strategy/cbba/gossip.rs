@@ -60,7 +60,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use huddle_problem::event::{EventKind, MessageKind, Topic};
-use huddle_problem::model::{ContainerId, Credits, RequestId, Room, Stitching};
+use huddle_problem::model::{ContainerId, Credits, FreeCapacity, RequestId, Stitching};
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -90,7 +90,7 @@ pub struct CbbaAgent {
     node: ContainerId,
     /// All bids that the node can make, best first.
     scores: Vec<(RequestId, Credits)>,
-    room: Room,
+    room: FreeCapacity,
     bundle: Vec<RequestId>,
     beliefs: Beliefs,
     /// By bidder, its latest known time stamp: how many times it had sent. The node's own stamp is
@@ -114,7 +114,7 @@ impl Strategy for Cbba {
         CbbaAgent {
             node,
             scores: super::scores(&self.instance, node),
-            room: self.instance.room(node),
+            room: self.instance.capacity(node),
             bundle: Vec::new(),
             stamps: vec![0; self.bidders].into(),
             links: vec![

@@ -199,7 +199,7 @@ impl DraftBids<'_> {
     fn limit_to_room(&mut self) {
         let instance = &self.rules.instance;
         let node = self.node;
-        let room = instance.room(node);
+        let room = instance.capacity(node);
         let mut held = Vec::new();
         for (request, credits) in self
             .bids

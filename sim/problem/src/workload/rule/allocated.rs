@@ -4,7 +4,7 @@
 //! `NodeResourcesBalancedAllocation` up to 100 if both are used to the same extent. Rounded as in
 //! kubernetes/pkg/scheduler/framework/plugins/noderesources, version 1.34.
 
-use crate::workload::{Demand, Room, Rule, Workload};
+use crate::workload::{Demand, FreeCapacity, Rule, Workload};
 
 const MOST: u64 = 100;
 
@@ -42,7 +42,7 @@ impl Allocated {
     pub fn points<'d>(
         &self,
         amounts: &Demand,
-        after: &Room,
+        after: &FreeCapacity,
         demands: impl Iterator<Item = &'d Demand> + Clone,
     ) -> f64 {
         let mut sum = 0;

@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 
 use super::{best_unit, units};
 use crate::model::ContainerId;
-use crate::workload::{Demand, Room, WHOLE, Workload};
+use crate::workload::{Demand, FreeCapacity, WHOLE, Workload};
 
 /// The share of the workload whose kinds count.
 const POPULAR: f64 = 0.95;
@@ -88,7 +88,7 @@ impl Fragments {
     }
 
     /// The credits of a node for what turns a room into one with so many fragments.
-    pub fn credits(&self, node: ContainerId, before: &Room, after: f64) -> f64 {
+    pub fn credits(&self, node: ContainerId, before: &FreeCapacity, after: f64) -> f64 {
         let worth = |(resource, per_unit): (usize, &f64)| match *per_unit {
             0.0 => 0.0,
             per_unit => before.amount(resource) as f64 / per_unit,
@@ -102,7 +102,7 @@ impl Fragments {
     pub fn after(
         &self,
         node: ContainerId,
-        room: &Room,
+        room: &FreeCapacity,
         demand: &Demand,
     ) -> (f64, Option<(usize, u16)>) {
         let divided = (1..WHOLE)
@@ -113,7 +113,7 @@ impl Fragments {
     }
 
     /// The fragments of a node, in millionths of a unit.
-    pub fn of(&self, node: ContainerId, room: &Room) -> f64 {
+    pub fn of(&self, node: ContainerId, room: &FreeCapacity) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let mut idle = 0;
         let mut whole = 0;
@@ -210,7 +210,7 @@ mod tests {
 
     /// One node with 10 cores and two units; `weights` and demands of cores and units, both in
     /// millionths.
-    fn fragments(kinds: &[(f64, u64, u64)]) -> (Fragments, Room) {
+    fn fragments(kinds: &[(f64, u64, u64)]) -> (Fragments, FreeCapacity) {
         let mut builder = ContainerBuilder::default();
         let node = builder.node("A");
         builder.attribute(node, "cpu", 10);
@@ -231,7 +231,7 @@ mod tests {
         };
         let may_run = vec![vec![None]; workload.kinds.len()];
         let amounts = [[10 * WHOLE, 2 * WHOLE].into_iter().collect()];
-        let room = Room::of(&workload.resources, &container, node);
+        let room = FreeCapacity::of(&workload.resources, &container, node);
         (Fragments::new(&workload, &may_run, &amounts).unwrap(), room)
     }
 

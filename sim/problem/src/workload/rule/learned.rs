@@ -19,7 +19,7 @@ use smallvec::SmallVec;
 use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
-use crate::workload::{Demand, Free, Room, WHOLE, WhenFull, Workload};
+use crate::workload::{Demand, Free, FreeCapacity, WHOLE, WhenFull, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
 const MAX_JOBS: usize = 1_000;
@@ -204,7 +204,7 @@ impl Valuer {
     }
 
     /// What a node's free room is worth.
-    pub fn worth(&self, node: ContainerId, room: &Room) -> f64 {
+    pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let jobs = self.jobs(class, room);
         let of_kinds: f64 = class
@@ -227,7 +227,7 @@ impl Valuer {
     }
 
     /// How many jobs of each kind of a class fit, at most [`MAX_JOBS`].
-    fn jobs(&self, class: &Class, room: &Room) -> Counts {
+    fn jobs(&self, class: &Class, room: &FreeCapacity) -> Counts {
         let mut jobs = Counts::from_elem(MAX_JOBS as u32, class.worth.len());
         for (resource, (needs, of_kinds)) in self.needs.iter().zip(&class.needs).enumerate() {
             let fits = fits(needs, room.free(resource));
@@ -239,7 +239,12 @@ impl Valuer {
     }
 
     /// The jobs for which a node has no room any more, those first for which that was worth most.
-    pub fn losses(&self, node: ContainerId, before: &Room, after: &Room) -> Vec<Loss> {
+    pub fn losses(
+        &self,
+        node: ContainerId,
+        before: &FreeCapacity,
+        after: &FreeCapacity,
+    ) -> Vec<Loss> {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let before = self.jobs(class, before);
         let after = self.jobs(class, after);
@@ -268,7 +273,7 @@ impl Valuer {
     pub fn after(
         &self,
         node: ContainerId,
-        room: &Room,
+        room: &FreeCapacity,
         demand: &Demand,
     ) -> (f64, Option<(usize, u16)>) {
         let mut parts_of_units = demand.iter().enumerate().filter(|(resource, wanted)| {

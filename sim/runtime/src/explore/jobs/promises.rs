@@ -23,7 +23,7 @@ use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Components, Container, ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
+use huddle_problem::workload::{HeldUnits, Job, Kind, Resource, WHOLE, WhenFull, Workload};
 use smallvec::{SmallVec, smallvec};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -281,7 +281,7 @@ impl<'a> Promises<'a> {
             let mut with_job = self.clone();
             with_job.held.insert(
                 (job, *node),
-                tasks().map(|task| (task, Held::new())).collect(),
+                tasks().map(|task| (task, HeldUnits::new())).collect(),
             );
             tasks().all(|task| {
                 kind.request

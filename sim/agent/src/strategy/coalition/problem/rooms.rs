@@ -1,6 +1,6 @@
 //! How much each container node has room for.
 
-use huddle_problem::model::{ContainerId, Demand, Instance, RequestId, Room};
+use huddle_problem::model::{ContainerId, Demand, FreeCapacity, Instance, RequestId};
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -11,14 +11,14 @@ pub struct Rooms {
     /// By request node.
     demands: Vec<Demand>,
     /// The different rooms, each with whether it holds the whole request.
-    rooms: Vec<(Room, bool)>,
+    rooms: Vec<(FreeCapacity, bool)>,
     /// By container node, the position of its room.
     of_node: Vec<u32>,
 }
 
 impl Rooms {
     pub fn new(instance: &Instance) -> Self {
-        if !instance.has_room_limits() {
+        if !instance.has_capacity_limits() {
             return Self::default();
         }
         let demands = instance
@@ -27,12 +27,14 @@ impl Rooms {
             .map(|request| instance.demand(request))
             .collect_vec();
         let mut rooms = Vec::new();
-        let mut known = FxHashMap::<Room, u32>::default();
+        let mut known = FxHashMap::<FreeCapacity, u32>::default();
         let of_node = instance.container.nodes().map(|node| {
-            *known.entry(instance.room(node)).or_insert_with_key(|room| {
-                rooms.push((room.clone(), room.holds(demands.iter())));
-                rooms.len() as u32 - 1
-            })
+            *known
+                .entry(instance.capacity(node))
+                .or_insert_with_key(|room| {
+                    rooms.push((room.clone(), room.holds(demands.iter())));
+                    rooms.len() as u32 - 1
+                })
         });
         Self {
             of_node: of_node.collect(),
@@ -96,7 +98,7 @@ impl Rooms {
         }
     }
 
-    fn of(&self, node: ContainerId) -> Option<&(Room, bool)> {
+    fn of(&self, node: ContainerId) -> Option<&(FreeCapacity, bool)> {
         Some(&self.rooms[*self.of_node.get(node.index())? as usize])
     }
 }

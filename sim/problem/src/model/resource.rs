@@ -42,11 +42,11 @@ pub enum Free {
 
 /// What a node has free of each resource.
 #[derive(PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct Room(SmallVec<[Free; 2]>);
+pub struct FreeCapacity(SmallVec<[Free; 2]>);
 
 /// Backfilling copies all rooms for each event. Compared with the derived copy, this saves two
 /// fifths of its time on 3,000 nodes.
-impl Clone for Room {
+impl Clone for FreeCapacity {
     #[inline]
     fn clone(&self) -> Self {
         let amounts =
@@ -60,7 +60,7 @@ impl Clone for Room {
 }
 
 /// The units that a task got: positions of a resource and of one of its units.
-pub type Held = SmallVec<[(u8, u16); 1]>;
+pub type HeldUnits = SmallVec<[(u8, u16); 1]>;
 
 /// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0;
 /// scenarios are checked for them.
@@ -72,7 +72,7 @@ pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -
     (amount * WHOLE as f64).round() as u64
 }
 
-impl Room {
+impl FreeCapacity {
     /// The most units of a resource on one node.
     pub const MAX_UNITS: u64 = 1_024;
 
@@ -176,11 +176,11 @@ impl Room {
 
     /// Takes what several tasks need together, and says what each holds; `None` if there is too
     /// little for all of them, in whatever order they come.
-    pub fn take_together(&mut self, demands: &[&Demand]) -> Option<Vec<Held>> {
+    pub fn take_together(&mut self, demands: &[&Demand]) -> Option<Vec<HeldUnits>> {
         if !self.holds(demands.iter().copied()) {
             return None;
         }
-        let mut held = vec![Held::new(); demands.len()];
+        let mut held = vec![HeldUnits::new(); demands.len()];
         for (resource, free) in self.0.iter().enumerate() {
             let Free::Units(units) = free else { continue };
             let wanted: Vec<u64> = demands.iter().map(|demand| demand[resource]).collect();
@@ -196,8 +196,8 @@ impl Room {
 
     /// Takes what a task needs; the room must fit it. A part of a unit comes from the fullest one
     /// that fits, unless `preferred` names its resource and another unit.
-    pub fn take(&mut self, demand: &Demand, preferred: Option<(usize, u16)>) -> Held {
-        let mut held = Held::new();
+    pub fn take(&mut self, demand: &Demand, preferred: Option<(usize, u16)>) -> HeldUnits {
+        let mut held = HeldUnits::new();
         for (resource, (free, wanted)) in self.0.iter_mut().zip(demand).enumerate() {
             match free {
                 _ if *wanted == 0 => {}
@@ -233,7 +233,7 @@ impl Room {
 
     /// Takes what several tasks hold if there is enough for all of them, and returns whether there
     /// was.
-    pub fn keep<'d>(&mut self, tasks: impl Iterator<Item = (&'d Demand, &'d Held)>) -> bool {
+    pub fn keep<'d>(&mut self, tasks: impl Iterator<Item = (&'d Demand, &'d HeldUnits)>) -> bool {
         let mut rest = self.clone();
         for (demand, held) in tasks {
             let has_unit = |(resource, unit): &(u8, u16)| match &rest.0[usize::from(*resource)] {
@@ -260,7 +260,7 @@ impl Room {
     /// of the lowest priority, and of these the ones that arrived last.
     pub fn refill<'d, J, T>(&mut self, jobs: impl Iterator<Item = (J, i64, T)>) -> Vec<J>
     where
-        T: Iterator<Item = (&'d Demand, &'d Held)>,
+        T: Iterator<Item = (&'d Demand, &'d HeldUnits)>,
     {
         let by_priority = jobs.sorted_by_key(|(_, priority, _)| Reverse(*priority));
         by_priority
@@ -269,7 +269,7 @@ impl Room {
     }
 
     /// Takes what a task needs, from these units.
-    pub fn take_held(&mut self, demand: &Demand, held: &Held) {
+    pub fn take_held(&mut self, demand: &Demand, held: &HeldUnits) {
         for (free, wanted) in self.0.iter_mut().zip(demand) {
             if let Free::Amount(amount) = free {
                 *amount -= wanted;
@@ -283,7 +283,7 @@ impl Room {
     }
 
     /// Takes back what a task held.
-    pub fn give_back(&mut self, demand: &Demand, held: &Held) {
+    pub fn release(&mut self, demand: &Demand, held: &HeldUnits) {
         for (free, wanted) in self.0.iter_mut().zip(demand) {
             if let Free::Amount(amount) = free {
                 *amount += wanted;
@@ -312,8 +312,8 @@ mod tests {
 
     use super::*;
 
-    fn room(cpu: u64, units: &[u32]) -> Room {
-        Room(smallvec![
+    fn room(cpu: u64, units: &[u32]) -> FreeCapacity {
+        FreeCapacity(smallvec![
             Free::Amount(cpu),
             Free::Units(SmallVec::from_slice(units))
         ])
@@ -321,7 +321,8 @@ mod tests {
 
     #[test]
     fn a_copy_equals_its_room_for_any_number_of_resources() {
-        let plain = (0..4).map(|resources| Room((1..=resources).map(Free::Amount).collect()));
+        let plain =
+            (0..4).map(|resources| FreeCapacity((1..=resources).map(Free::Amount).collect()));
         for room in plain.chain([room(5, &[1, 2])]) {
             assert_eq!(room.clone(), room);
         }
@@ -348,7 +349,7 @@ mod tests {
         let held = room.take(&task, None);
         assert_eq!(held.as_slice(), [(1, 2)]);
         assert!(!room.fits(&task), "no cpu is left");
-        room.give_back(&task, &held);
+        room.release(&task, &held);
         assert_eq!(room, start);
     }
 
@@ -374,7 +375,7 @@ mod tests {
         let held = room.take(&two, None);
         assert_eq!(held.as_slice(), [(1, 0), (1, 2)]);
         assert_eq!(room.amount(1), 999_999);
-        room.give_back(&two, &held);
+        room.release(&two, &held);
         assert_eq!(room, start);
     }
 }
