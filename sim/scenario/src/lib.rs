@@ -55,7 +55,7 @@ use tree::SyntaxError;
 /// For reading other YAML files, such as studies, with the same kind of diagnostics.
 pub mod reading {
     pub use super::context::Context;
-    pub use super::schema::reader::At;
+    pub use super::schema::reader::Cursor;
     pub use super::tree::{Content, parse};
     pub use super::{located, unparsed};
 }

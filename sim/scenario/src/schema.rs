@@ -162,9 +162,9 @@ section! {
 /// Reads a scenario; `None` when there are diagnostics. The plan's `source` and `warnings` are left
 /// empty.
 pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Option<Plan> {
-    let at = At {
+    let at = Cursor {
         strategies,
-        ..At::root(root, context)
+        ..Cursor::root(root, context)
     };
     at.refuse_duplicate_keys();
     if root.get("vary").is_some() && root.get("container").is_none() {
@@ -181,14 +181,14 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
     let mapping = at.optional("mapping", request::read_mapping);
     let built = at.required("container", |at| container::read(at, run.seed));
     let built = built.map(|built| network::lay_shortcuts(&at, built));
-    let at = At {
+    let at = Cursor {
         mapping: mapping.as_ref(),
         ..at.among(built.as_ref())
     };
     let resources = at
         .get("resources")
         .map_or(Some(Vec::new()), |at| resources::read(&at));
-    let at = At {
+    let at = Cursor {
         resources: resources.as_deref(),
         ..at
     };
@@ -240,9 +240,9 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
 }
 
 /// Reads the sections about a request into a plan; its container stays empty.
-fn read_request(at: &At, plan: Plan) -> Option<Plan> {
+fn read_request(at: &Cursor, plan: Plan) -> Option<Plan> {
     let (problem, names) = read_conditioned(at);
-    let at = At {
+    let at = Cursor {
         requests: names.as_ref(),
         ..*at
     };
@@ -269,7 +269,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     let validators = at.optional("validate", validate::read).unwrap_or_default();
     let subject = Subject::Request(at.types().map(|_| validators.as_slice()));
     let last = names.as_ref().map(|names| names.at_the_end(&faults));
-    let expect = At {
+    let expect = Cursor {
         requests: last.as_ref(),
         ..at
     }
@@ -306,7 +306,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
 
 /// Reads the request with all its conditions, and the names of its nodes. Where it has diagnostics, it
 /// is empty and has no names.
-fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
+fn read_conditioned(at: &Cursor) -> (RequestChange, Option<request::RequestNames>) {
     let (mut problem, names) = match at.optional("request", request::read) {
         Some((problem, names)) => (problem, Some(names)),
         None => (
@@ -317,7 +317,7 @@ fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
             None,
         ),
     };
-    let at = At {
+    let at = Cursor {
         requests: names.as_ref(),
         ..*at
     };
@@ -340,13 +340,13 @@ pub fn read_problem(
     built: Option<&Built>,
     context: &Context,
 ) -> Option<(Request, Vec<Condition>)> {
-    let at = At {
+    let at = Cursor {
         form: FORM,
-        ..At::root(root, context).among(built)
+        ..Cursor::root(root, context).among(built)
     };
     at.refuse_duplicate_keys();
     let mapping = at.optional("mapping", request::read_mapping);
-    let (problem, names) = read_conditioned(&At {
+    let (problem, names) = read_conditioned(&Cursor {
         mapping: mapping.as_ref(),
         ..at
     });
@@ -355,7 +355,7 @@ pub fn read_problem(
 }
 
 /// Reads the sections about jobs and what moves into a plan.
-fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
+fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
     let limit = at
         .node
@@ -456,7 +456,7 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     })
 }
 
-fn read_version(at: &At) -> Option<i64> {
+fn read_version(at: &Cursor) -> Option<i64> {
     match at.node.content {
         Content::Integer(number) if number != VERSION => at.fail(
             format!("version {number} of the format is not known"),
@@ -467,7 +467,7 @@ fn read_version(at: &At) -> Option<i64> {
 }
 
 /// The name becomes a folder's: it must be safe as one on every system.
-fn read_name(at: &At) -> Option<String> {
+fn read_name(at: &Cursor) -> Option<String> {
     let name = at.name()?;
     let is_safe = |character: char| character.is_ascii_alphanumeric() || "._-".contains(character);
     if (1..=MAX_OF_NAME).contains(&name.len())

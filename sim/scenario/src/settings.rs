@@ -14,7 +14,7 @@ use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::Bidding;
 
 use super::context::{Context, Spot};
-use super::schema::reader::At;
+use super::schema::reader::Cursor;
 use super::schema::{FORM, bidding};
 use super::tree::{self, Content, Key, Mark, Node};
 
@@ -65,11 +65,11 @@ pub fn of_strategy(
     let (_, document) = entry("", vec![entry("bidding", keys)]);
     let nodes = Some(container.names());
     let strategies = std::slice::from_ref(spec);
-    let at = At {
+    let at = Cursor {
         form: FORM,
         nodes,
         strategies,
-        ..At::root(&document, &context)
+        ..Cursor::root(&document, &context)
     };
     at.refuse_duplicate_keys();
     let read = at
@@ -120,7 +120,7 @@ pub fn of_solver(
             vec![entry(solver, entries(settings, &context))],
         )],
     );
-    let at = At::root(&document, &context);
+    let at = Cursor::root(&document, &context);
     at.refuse_duplicate_keys();
     given.extend(
         at.optional("solvers", bidding::read_solvers)

@@ -18,7 +18,7 @@ use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics, escaped_json};
 use huddle_scenario::format::shape::{Form, Key, Section, by};
-use huddle_scenario::reading::{At, Content, Context, located, parse, unparsed};
+use huddle_scenario::reading::{Content, Context, Cursor, located, parse, unparsed};
 use huddle_scenario::{declare, source};
 
 use super::design::Design;
@@ -118,7 +118,7 @@ pub fn read_study(path: &Path) -> Result<Study, Diagnostics> {
 pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
     let root = parse(text, 0).map_err(|error| unparsed(path, text, error))?;
     let context = Context::new(path, text, []);
-    let study = read(&At::root(&root, &context), path);
+    let study = read(&Cursor::root(&root, &context), path);
     if let Some(Err(error)) = study.as_ref().map(Study::check) {
         let file = path.to_owned();
         let message = error.to_string();
@@ -137,20 +137,20 @@ pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
     }
 }
 
-fn read(at: &At, path: &Path) -> Option<Study> {
+fn read(at: &Cursor, path: &Path) -> Option<Study> {
     at.refuse_duplicate_keys();
     if at.has("container") || at.has("request") {
         let hint = "use --vary FIELD=VALUES to vary its fields, or give a study file";
         return at.fail("this is a scenario, not a study", hint);
     }
     let fields = at.fields(&STUDY)?;
-    fields.required("version", At::integer::<i64>);
+    fields.required("version", Cursor::integer::<i64>);
     let stem = path
         .file_stem()
         .map(|stem| stem.to_string_lossy().into_owned())
         .unwrap_or_default();
     let folder = path.parent().unwrap_or(Path::new(""));
-    let texts = |at: &At| {
+    let texts = |at: &Cursor| {
         if at.is_list() {
             at.list()?
                 .map(|entry| entry.text().map(str::to_owned))
@@ -160,17 +160,17 @@ fn read(at: &At, path: &Path) -> Option<Study> {
         }
     };
     let scenarios: Option<Vec<String>> = fields.required("scenario", texts);
-    let seed = fields.optional("seed", At::integer).unwrap_or(1);
+    let seed = fields.optional("seed", Cursor::integer).unwrap_or(1);
     let design = fields
         .get("design")
         .map_or(Some(Design::Grid), |at| read_design(&at, seed));
     let factors = fields.required("vary", |at| Some(read_factors(at)));
     Some(Study {
         name: fields
-            .optional("name", At::name)
+            .optional("name", Cursor::name)
             .map_or(stem, Cow::into_owned),
         description: fields
-            .optional("description", At::text)
+            .optional("description", Cursor::text)
             .unwrap_or_default()
             .to_owned(),
         scenarios: scenarios?
@@ -183,17 +183,17 @@ fn read(at: &At, path: &Path) -> Option<Study> {
         seed: None,
         factors: factors?,
         design: design?,
-        problems: fields.optional("problems", At::integer),
+        problems: fields.optional("problems", Cursor::integer),
         draw: fields
             .optional("draw", texts)
             .unwrap_or_else(|| vec![CONTAINER_SEED.to_owned()]),
-        seeds: fields.optional("seeds", At::integer).unwrap_or(1),
+        seeds: fields.optional("seeds", Cursor::integer).unwrap_or(1),
         metrics: Vec::new(),
         lacks_optimality: false,
     })
 }
 
-fn read_design(at: &At, seed: u64) -> Option<Design> {
+fn read_design(at: &Cursor, seed: u64) -> Option<Design> {
     if at.node.content == Content::Text("grid".to_owned()) {
         return Some(Design::Grid);
     }
@@ -205,7 +205,7 @@ fn read_design(at: &At, seed: u64) -> Option<Design> {
     })
 }
 
-fn read_set(at: &At) -> Vec<(String, String)> {
+fn read_set(at: &Cursor) -> Vec<(String, String)> {
     at.entries()
         .into_iter()
         .flatten()
@@ -213,7 +213,7 @@ fn read_set(at: &At) -> Vec<(String, String)> {
         .collect()
 }
 
-fn read_factors(at: &At) -> Vec<Factor> {
+fn read_factors(at: &Cursor) -> Vec<Factor> {
     let mut factors: Vec<Factor> = Vec::new();
     let mut values = 0;
     for entry in at.entries().into_iter().flatten() {
@@ -234,7 +234,7 @@ fn read_factors(at: &At) -> Vec<Factor> {
     factors
 }
 
-fn read_levels(at: &At) -> Option<Levels> {
+fn read_levels(at: &Cursor) -> Option<Levels> {
     let levels = match &at.node.content {
         Content::List(_) => Levels::list(at.list()?.map(|value| as_yaml(&value)).collect()),
         Content::Map(entries)
@@ -273,7 +273,7 @@ fn read_levels(at: &At) -> Option<Levels> {
 }
 
 /// As [`as_yaml`], but small numbers have no exponent.
-fn as_decimal(at: &At) -> String {
+fn as_decimal(at: &Cursor) -> String {
     match at.node.content {
         Content::Float(number) if number.fract() != 0.0 => number.to_string(),
         _ => as_yaml(at),
@@ -281,7 +281,7 @@ fn as_decimal(at: &At) -> String {
 }
 
 /// A value as one line of YAML: a plain text if that reads back as the same value, otherwise JSON.
-fn as_yaml(at: &At) -> String {
+fn as_yaml(at: &Cursor) -> String {
     let content = &at.node.content;
     match content {
         Content::Text(text) if parse(text, 0).is_ok_and(|read| read.content == *content) => {

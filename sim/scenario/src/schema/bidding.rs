@@ -52,7 +52,7 @@ const DUTCH: Reader<Auction> = reader! {
 };
 
 /// Reads the section for a request, or for the jobs of a workload.
-pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
+pub fn read(at: &Cursor, has_jobs: bool) -> Option<Bidding> {
     let bidding = Bidding::read(at)?;
     for other in at
         .each_entry()
@@ -90,7 +90,7 @@ pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
 }
 
 /// A string is a duration when it reads as one, and the name of a node otherwise.
-fn read_start(at: &At) -> Option<Start> {
+fn read_start(at: &Cursor) -> Option<Start> {
     let is_time = at.is_mapping() || duration::of(at.node).is_some();
     if is_time {
         Distribution::read(at).map(Start::All)
@@ -100,7 +100,7 @@ fn read_start(at: &At) -> Option<Start> {
 }
 
 /// A strategy's name, alone or with its parameters. It must be one for jobs, or one for requests.
-fn read_strategy(at: &At, takes_jobs: bool) -> Option<(String, Parameters)> {
+fn read_strategy(at: &Cursor, takes_jobs: bool) -> Option<(String, Parameters)> {
     if !at.is_mapping() {
         return Some((
             find_strategy(at.text()?, at, takes_jobs)?.name.clone(),
@@ -120,7 +120,7 @@ fn read_strategy(at: &At, takes_jobs: bool) -> Option<(String, Parameters)> {
     ))
 }
 
-fn find_strategy<'a>(name: &str, at: &At<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
+fn find_strategy<'a>(name: &str, at: &Cursor<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
     let message = match at.strategies.iter().find(|spec| spec.name == name) {
         Some(spec) if spec.fits(takes_jobs) => return Some(spec),
         Some(_) if takes_jobs => {
@@ -160,7 +160,7 @@ pub fn solvers() -> Vec<StrategySpec> {
 }
 
 /// Reads the section `solvers`: parameters by solver.
-pub fn read_solvers(at: &At) -> Option<BTreeMap<String, Parameters>> {
+pub fn read_solvers(at: &Cursor) -> Option<BTreeMap<String, Parameters>> {
     let solvers = solvers();
     at.read_entries(|entry| {
         let position = entry.on_key().find(
@@ -177,7 +177,7 @@ pub fn read_solvers(at: &At) -> Option<BTreeMap<String, Parameters>> {
 
 /// Reads the parameters of a strategy or a solver, which `what` says, by its own declaration of
 /// them.
-fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameters> {
+fn read_parameters(at: &Cursor, what: &str, spec: &StrategySpec) -> Option<Parameters> {
     let owner = format!("the {what} {}", quoted(&spec.name));
     at.read_entries(|entry| {
         let Some(parameter) = spec.parameter(entry.key()) else {
@@ -197,9 +197,9 @@ fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameter
     })
 }
 
-fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
+fn read_parameter(at: &Cursor, spec: &ParameterSpec) -> Option<Value> {
     use ParameterKind::*;
-    let read_node = |at: &At| {
+    let read_node = |at: &Cursor| {
         at.value()
             .map(|name| name.to_string())
             .filter(|name| at.node_named(name).is_some())

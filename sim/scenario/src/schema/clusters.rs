@@ -59,7 +59,7 @@ choice! {
 /// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end
 /// with the limit on the time of the run.
 pub fn read(
-    entities: &At,
+    entities: &Cursor,
     limit: Option<Nanos>,
     workload: Option<&mut Workload>,
 ) -> Option<Mobility> {
@@ -78,7 +78,7 @@ pub fn read(
     check_hysteresis(&at, &obedience);
     let preference = Preference {
         hops: at.field::<u32>("hops")? as u8,
-        attribute: at.optional("prefer", At::known_attribute),
+        attribute: at.optional("prefer", Cursor::known_attribute),
     };
     if let (Some(name), Some(prefer), Some(container)) =
         (&preference.attribute, at.get("prefer"), at.container())
@@ -121,7 +121,7 @@ pub fn read(
     })
 }
 
-fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {
+fn check_hysteresis(at: &Cursor, obedience: &Obedience) -> Option<()> {
     let at = at
         .get("hysteresis")
         .filter(|_| obedience.hysteresis != 0.0)?;
@@ -137,7 +137,7 @@ fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {
     }
 }
 
-fn read_leaders(at: &At) -> Option<Vec<ContainerId>> {
+fn read_leaders(at: &Cursor) -> Option<Vec<ContainerId>> {
     if at.is_list() {
         read_listed(at)
     } else {
@@ -151,7 +151,7 @@ fn unit(text: &str) -> &str {
 }
 
 /// A length in metres, or a number of dB, as far as the key takes them.
-fn quantity(at: &At) -> Option<f64> {
+fn quantity(at: &Cursor) -> Option<f64> {
     let text = at.text()?;
     let unit = unit(text);
     let number = text[..text.len() - unit.len()].trim().parse::<f64>().ok();

@@ -16,7 +16,7 @@ const NO: [&str; 3] = ["no", "off", "n"];
 
 /// Adds a warning where no node's value of the attribute is of a kind that the test compares with;
 /// `at` is the condition.
-pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<()> {
+pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &Cursor) -> Option<()> {
     let container = &at
         .built
         .filter(|built| !built.doubtful.contains(attribute))?
@@ -62,7 +62,7 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
 
 /// Adds a warning for each attribute that has a number in quotes or with a unit among numbers, and
 /// one if the labels of nodes are the names of others.
-pub fn warn_about_lookalikes(container: &Container, at: &At) {
+pub fn warn_about_lookalikes(container: &Container, at: &Cursor) {
     let is_quoted = |value: &Value| {
         value.as_text().is_some_and(|text| {
             text.parse().is_ok_and(f64::is_finite)

@@ -27,7 +27,7 @@ pub const OF_JOB: Form = Form::List(&keys::OF_JOB, 0);
 const MAX_PAIRS: usize = 50_000_000;
 
 /// Reads the section of a request.
-pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
+pub fn read_of_request(at: &Cursor) -> Option<Vec<Condition>> {
     let conditions = read_all(at)?;
     let pairs = conditions.iter().map(|condition| match condition {
         Condition::Composition(CompositionCondition {
@@ -49,7 +49,7 @@ pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
 }
 
 /// Reads the section; conditions that do not fit are left out.
-pub fn read_all(at: &At) -> Option<Vec<Condition>> {
+pub fn read_all(at: &Cursor) -> Option<Vec<Condition>> {
     let mut conditions = Vec::new();
     let mut related = 0;
     for item in at.items() {
@@ -72,7 +72,7 @@ pub fn read_all(at: &At) -> Option<Vec<Condition>> {
 }
 
 /// Reads an entry. One on a request node with copies gives a condition for each of them.
-fn read(at: &At) -> Option<Vec<Condition>> {
+fn read(at: &Cursor) -> Option<Vec<Condition>> {
     let at = at.choice(keys::OF_REQUEST.section())?.1.declared_fields()?;
     if at.form.key("node").is_some() {
         return read_on_nodes(&at, at.required("node", read_named)?);
@@ -89,14 +89,14 @@ fn read(at: &At) -> Option<Vec<Condition>> {
 }
 
 /// Reads a condition of a kind of job into it. `kinds` has the names of all kinds.
-pub fn read_of_job(at: &At, kinds: &IndexSet<&str>, kind: &mut Kind) -> Option<()> {
+pub fn read_of_job(at: &Cursor, kinds: &IndexSet<&str>, kind: &mut Kind) -> Option<()> {
     let at = at.choice(keys::OF_JOB.section())?.1.declared_fields()?;
     if at.form.key("jobs").is_none() {
         kind.conditions
             .extend(read_on_nodes(&at, vec![RequestId(0)])?);
         return Some(());
     }
-    let position = |name: &str, at: &At| {
+    let position = |name: &str, at: &Cursor| {
         kinds
             .get_index_of(name)
             .or_else(|| at.unknown("unknown kind of job", name, kinds.iter().copied()))
@@ -119,7 +119,7 @@ pub fn read_of_job(at: &At, kinds: &IndexSet<&str>, kind: &mut Kind) -> Option<(
 }
 
 /// The relation, without the request nodes. Where a `spread` of a request counts is found later.
-fn read_composition(at: &At) -> Option<Composition> {
+fn read_composition(at: &Cursor) -> Option<Composition> {
     let attribute = || {
         at.field_by("attribute", |at| at.known_attribute())
             .flatten()
@@ -135,7 +135,7 @@ fn read_composition(at: &At) -> Option<Composition> {
         },
         _ => {
             let mut values: Vec<Value> = Vec::new();
-            for item in at.get("values").iter().flat_map(At::items) {
+            for item in at.get("values").iter().flat_map(Cursor::items) {
                 match item.value() {
                     Some(value) if values.contains(&value) => {
                         item.refuse(
@@ -170,8 +170,10 @@ fn read_composition(at: &At) -> Option<Composition> {
 }
 
 /// Where a `spread` counts jobs.
-fn read_places(at: &At) -> Option<Places> {
-    let over = at.optional("over", At::known_attribute).zip(at.container());
+fn read_places(at: &Cursor) -> Option<Places> {
+    let over = at
+        .optional("over", Cursor::known_attribute)
+        .zip(at.container());
     let nodes = over
         .iter()
         .flat_map(|(attribute, container)| container.values(attribute))
@@ -185,7 +187,7 @@ fn read_places(at: &At) -> Option<Places> {
     })
 }
 
-fn read_members(at: &At) -> Option<Vec<RequestId>> {
+fn read_members(at: &Cursor) -> Option<Vec<RequestId>> {
     let kind = at.parent?.0.key();
     let mut nodes = Vec::new();
     let mut has_copies = false;
@@ -210,7 +212,7 @@ fn read_members(at: &At) -> Option<Vec<RequestId>> {
 }
 
 /// Reads `enforce` and `weight`. An ordered comparison has no weight: what it is worth is its term.
-fn read_enforce(at: &At) -> Enforce {
+fn read_enforce(at: &Cursor) -> Enforce {
     let given = at.form.key("weight").map(|_| at.get("weight"));
     let weight = given.map_or(0.0, |given| given.and_then(|at| at.number()).unwrap_or(1.0));
     if at.field("enforce") == Some("soft") {
@@ -223,7 +225,7 @@ fn read_enforce(at: &At) -> Enforce {
 }
 
 /// Reads a condition on the container nodes of some request nodes: one condition for each.
-fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
+fn read_on_nodes(at: &Cursor, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
     let test = read_test(at);
     let enforce = read_enforce(at);
     let attribute: String = at.field("attribute")?;
@@ -254,14 +256,14 @@ fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
     )
 }
 
-fn read_test(at: &At) -> Option<Test> {
+fn read_test(at: &Cursor) -> Option<Test> {
     let compare = |ordering| {
         Some(Test::Compare {
             ordering,
             threshold: at.field("value")?,
         })
     };
-    let compile = |at: &At| {
+    let compile = |at: &Cursor| {
         at.context
             .patterns
             .compile(at.text()?)
@@ -274,8 +276,8 @@ fn read_test(at: &At) -> Option<Test> {
         "eq" => at.field("value").map(Test::Eq),
         "neq" => at.field("value").map(Test::Neq),
         "regex" => at.required("value", compile).map(Test::Regex),
-        "in" => at.required("value", At::all).map(Test::In),
-        "not_in" => at.required("value", At::all).map(Test::NotIn),
+        "in" => at.required("value", Cursor::all).map(Test::In),
+        "not_in" => at.required("value", Cursor::all).map(Test::NotIn),
         "lt" => compare(Ordering::Lt),
         "lte" => compare(Ordering::Lte),
         "gte" => compare(Ordering::Gte),
@@ -284,7 +286,7 @@ fn read_test(at: &At) -> Option<Test> {
 }
 
 /// Reads the formula for credits; diagnostics point into it.
-pub fn read_credits(at: &At) -> Option<Expression> {
+pub fn read_credits(at: &Cursor) -> Option<Expression> {
     at.formula().inspect(|formula| {
         for name in formula.attributes() {
             at.warn_about_input(name);

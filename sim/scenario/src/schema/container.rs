@@ -112,7 +112,7 @@ choice! {
 /// Builds the graph; `None` when it cannot be built. Edges and values that do not fit are left out.
 ///
 /// Generators and distributions draw from the section's seed or else the run's.
-pub fn read(at: &At, run_seed: u64) -> Option<Built> {
+pub fn read(at: &Cursor, run_seed: u64) -> Option<Built> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
     let mut builder = read_graph(at, source, seed).and_then(|builder| {
@@ -130,7 +130,7 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
         .flat_map(|(_, node)| node.entries())
         .filter(|(_, value)| value.content.value().is_none());
     let mut doubtful: BTreeSet<String> = unfit.map(|(name, _)| name.text.clone()).collect();
-    for attribute in at.get("attributes").iter().flat_map(At::each_entry) {
+    for attribute in at.get("attributes").iter().flat_map(Cursor::each_entry) {
         if attribute
             .strictly(|at| lay(at, builder.as_mut(), seed))
             .is_none()
@@ -165,19 +165,19 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
     })
 }
 
-fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
+fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder> {
     if let Some(file) = &source.file {
         return import_file(&at.get("file")?, file, source.format, source.directed);
     }
     if let Some(mut builder) = source.nodes {
-        let at = At {
+        let at = Cursor {
             nodes: Some(builder.names()),
             ..*at
         };
         let edges = at
             .get("edges")
             .iter()
-            .flat_map(At::items)
+            .flat_map(Cursor::items)
             .filter_map(|item| read_edge(&item))
             .collect_vec();
         for edge in edges {
@@ -212,7 +212,7 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
     Some(builder)
 }
 
-fn read_pools(at: &At) -> Option<Vec<Pool>> {
+fn read_pools(at: &Cursor) -> Option<Vec<Pool>> {
     let pools: Vec<Pool> = at.read_entries(|pool| {
         let count = pool.declared_fields()?.field("count");
         let attributes = pool.attributes().collect();
@@ -233,7 +233,7 @@ fn read_pools(at: &At) -> Option<Vec<Pool>> {
 /// Diagnostics without a place in the graph file are reported where the scenario names it; the others
 /// where they are.
 fn import_file(
-    at: &At,
+    at: &Cursor,
     path: &str,
     format: Option<Format>,
     directed: bool,
@@ -252,7 +252,7 @@ fn import_file(
     Some(imported.builder)
 }
 
-fn read_nodes(at: &At) -> Option<ContainerBuilder> {
+fn read_nodes(at: &Cursor) -> Option<ContainerBuilder> {
     let mut builder = ContainerBuilder::default();
     for entry in at.entries()? {
         let node = builder.node(entry.key());
@@ -265,7 +265,7 @@ fn read_nodes(at: &At) -> Option<ContainerBuilder> {
     Some(builder)
 }
 
-fn read_edge(at: &At) -> Option<Edge> {
+fn read_edge(at: &Cursor) -> Option<Edge> {
     if at.is_list() {
         let (from, to) = at.both(ContainerId::read)?;
         return Some(Edge {
@@ -288,8 +288,8 @@ fn read_edge(at: &At) -> Option<Edge> {
 }
 
 /// Gives an attribute to the nodes. Without a builder its declaration is only checked.
-fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()> {
-    let overlay = Overlay::read(&At {
+fn lay(at: &Cursor, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()> {
+    let overlay = Overlay::read(&Cursor {
         nodes: builder.as_ref().map(|builder| builder.names()),
         ..*at
     })?;
@@ -304,7 +304,7 @@ fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()>
 }
 
 /// Weights by value. Keys are strings, unless they are written as numbers or booleans.
-fn read_choice(at: &At) -> Option<Overlay> {
+fn read_choice(at: &Cursor) -> Option<Overlay> {
     let weights = if at.is_mapping() {
         at.strictly(|at| at.read_entries(|entry| entry.key_value().zip(entry.number())))?
     } else {

@@ -62,7 +62,7 @@ section! {
 
 /// Reads the section; what does not fit is left out. A table of jobs with dates keeps its distance
 /// to traces with dates.
-pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
+pub fn read(at: &Cursor, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
     let mut groups = Vec::new();
     let mut count = 0;
     let mut points = 0;
@@ -138,7 +138,7 @@ type NamedWay = (String, Vec<WayPoint>);
 impl Movers {
     /// The ways of its entities; random ones are numbered from `first` on. Also the date at which a
     /// trace begins.
-    fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<(Vec<NamedWay>, Option<f64>)> {
+    fn ways(self, at: &Cursor, plane: &Plane, first: u64) -> Option<(Vec<NamedWay>, Option<f64>)> {
         if let Some(trace) = self.trace {
             return trace.ways(&at.get("trace")?, plane);
         }
@@ -166,7 +166,7 @@ impl Movers {
     }
 }
 
-fn read_way(at: &At) -> Option<Vec<WayPoint>> {
+fn read_way(at: &Cursor) -> Option<Vec<WayPoint>> {
     let mut way: Vec<WayPoint> = Vec::new();
     for point in at.list()? {
         let Some([time, x, y]) = point.list()?.collect_array() else {
@@ -185,7 +185,7 @@ fn read_way(at: &At) -> Option<Vec<WayPoint>> {
     Some(way)
 }
 
-fn read_speeds(at: &At) -> Option<[f64; 2]> {
+fn read_speeds(at: &Cursor) -> Option<[f64; 2]> {
     let (least, most) = at.both(f64::read)?;
     if least > most {
         at.fail("the first speed is the lowest", None)

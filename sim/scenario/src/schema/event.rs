@@ -155,7 +155,7 @@ struct Events {
 
 /// Reads the section; entries that do not fit are left out. `start` is the request at the start of
 /// the run.
-pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
+pub fn read(at: &Cursor, start: Option<RequestChange>) -> Option<Faults> {
     let names = at.requests.cloned();
     let has_rates = at.items().any(|entry| entry.has("rate"));
     let mut events = Events {
@@ -178,7 +178,7 @@ pub fn time_of(event: &Node) -> Nanos {
 }
 
 /// Refuses jobs that run from the start on a node that joins later.
-pub(super) fn check_running(at: &At, faults: &Faults, kinds: &[Kind]) {
+pub(super) fn check_running(at: &Cursor, faults: &Faults, kinds: &[Kind]) {
     let absent = faults.absent();
     for kind in kinds
         .iter()
@@ -194,7 +194,7 @@ pub(super) fn check_running(at: &At, faults: &Faults, kinds: &[Kind]) {
 }
 
 impl Events {
-    fn read(&mut self, entry: &At) -> Option<()> {
+    fn read(&mut self, entry: &Cursor) -> Option<()> {
         let event = Event::read(entry)?;
         // The keys from `crash` on say what happens.
         let at = Event::FORM
@@ -275,7 +275,7 @@ impl Events {
     }
 
     /// Warns if an event ends outages that no earlier one has begun.
-    fn warn_about_idle(&self, at: &At, faults: &[Fault]) {
+    fn warn_about_idle(&self, at: &Cursor, faults: &[Fault]) {
         let why = match at.key() {
             "restart" => "no earlier event stops these nodes; a reboot is a `crash` with `lasts`",
             "link_up" => "no earlier `link_down` cuts this link; a partition ends with `heal`",
@@ -333,7 +333,7 @@ impl Events {
     }
 
     /// The request after a change: nodes that it does not list are absent and fit nothing.
-    fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
+    fn read_request(&mut self, entry: &Cursor, at: &Cursor) -> Option<RequestChange> {
         let at = Some(at)
             .filter(|_| self.changed <= MAX_CHANGES)?
             .declared_fields()?;
@@ -343,7 +343,7 @@ impl Events {
         if let Some((known, listed)) = self.names.as_mut().zip(names) {
             known.copies = listed.copies;
         }
-        let conditions = At {
+        let conditions = Cursor {
             requests: self.names.as_ref(),
             ..at
         }
@@ -404,7 +404,7 @@ impl Events {
 }
 
 /// New values by attribute; `None` removes one.
-fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
+fn read_changes(at: &Cursor) -> Option<BTreeMap<String, Option<Value>>> {
     at.read_entries(|entry| {
         at.warn_about_new_attribute(entry.key());
         Some((
@@ -419,7 +419,7 @@ fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
 }
 
 /// Reads what happens at a rate, which stands at `at`.
-fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
+fn read_churn(event: &Event, entry: &Cursor, at: &Cursor) -> Option<Churn> {
     let (kind, nodes) = match at.key() {
         "crash" => (
             ChurnKind::Crash {

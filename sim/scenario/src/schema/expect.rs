@@ -189,7 +189,7 @@ pub enum Subject<'a> {
 }
 
 /// Reads the section; what does not fit is left out.
-pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
+pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
     let at = at.fields(section())?;
     let mut expect = Expectations::default();
     for at in section().names().filter_map(|key| at.get(key)) {
@@ -236,7 +236,7 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
 }
 
 /// Reads a verdict that such a run can have.
-fn read_verdict(at: &At, subject: Subject) -> Option<String> {
+fn read_verdict(at: &Cursor, subject: Subject) -> Option<String> {
     let verdict = Verdict::read(at)?;
     let (of, fits) = match (subject, verdict) {
         (Subject::Request(_), Verdict::Completed) => ("a request", "converged"),
@@ -252,13 +252,13 @@ fn read_verdict(at: &At, subject: Subject) -> Option<String> {
 }
 
 /// One value, or a list of values of which one fits.
-fn each<T>(at: &At, read: impl Fn(&At) -> Option<T>) -> Option<Vec<T>> {
+fn each<T>(at: &Cursor, read: impl Fn(&Cursor) -> Option<T>) -> Option<Vec<T>> {
     Some(at.one_or_more().iter().filter_map(read).collect())
 }
 
 /// Reads the metric with this key, or all whose keys begin so.
 fn read_metrics(
-    at: &At,
+    at: &Cursor,
     key: &str,
     subject: Subject,
     found: &mut Vec<(String, Expected)>,
@@ -308,13 +308,13 @@ fn read_metrics(
 }
 
 /// A truth, `null`, an exact number, or bounds.
-fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
+fn read_metric(at: &Cursor, metric: &Metric) -> Option<Expected> {
     let [at_least, at_most] = match metric.unit {
         Unit::Truth => return at.boolean().map(Expected::Is),
         _ if at.is_null() && metric.absent.is_some() => return Some(Expected::Absent),
         _ if at.is_mapping() => at
             .declared_fields()
-            .map(|at| ["at_least", "at_most"].map(|key| at.optional(key, At::number)))?,
+            .map(|at| ["at_least", "at_most"].map(|key| at.optional(key, Cursor::number)))?,
         _ => [Some(at.number()?); 2],
     };
     if let Some(bound) = at_least
@@ -336,7 +336,7 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
     }
 }
 
-fn read_stitching(at: &At) -> Option<ExpectedStitching> {
+fn read_stitching(at: &Cursor) -> Option<ExpectedStitching> {
     let mut stitches = ExpectedStitching::new();
     let mut unknown = 0;
     for entry in at.entries()? {
@@ -369,11 +369,11 @@ fn read_stitching(at: &At) -> Option<ExpectedStitching> {
     Some(stitches)
 }
 
-fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidators> {
+fn read_validators(at: &Cursor, validators: &[Validator]) -> Option<ExpectedValidators> {
     const NONE: &str = "the scenario has no validators";
     const HINT: &str = "add them under `validate`";
     let names = validators.iter().map(Validator::name).collect_vec();
-    let read = |entry: &At| {
+    let read = |entry: &Cursor| {
         let name = entry.key().to_owned();
         if !names.contains(&name) {
             let hint = at.context.hint(&name, names.iter().map(String::as_str));
@@ -393,7 +393,7 @@ fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidato
 }
 
 /// `all`, or `{at_least: 95%}`.
-fn read_quota(at: &At) -> Option<Quota> {
+fn read_quota(at: &Cursor) -> Option<Quota> {
     if !at.is_mapping() {
         return if at.node.text() == Some("all") {
             Some(Quota::All)

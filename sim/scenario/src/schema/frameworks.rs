@@ -98,15 +98,15 @@ section! {
     }
 }
 
-fn read_gains(at: &At) -> Option<[f64; 3]> {
+fn read_gains(at: &Cursor) -> Option<[f64; 3]> {
     let gains = at.list()?.filter_map(|gain| gain.number()).collect_array();
     gains.or_else(|| at.fail("there are three gains", "gains: [1.0, 0.2, 0.01]"))
 }
 
 /// Reads all frameworks, for a run with this limit on its time.
-pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
+pub fn read_all(at: &Cursor, limit: Option<Nanos>) -> Option<Vec<Framework>> {
     let container = at.container()?;
-    let read = |(number, at): (usize, At)| {
+    let read = |(number, at): (usize, Cursor)| {
         let Settings {
             workload,
             host,
@@ -151,7 +151,7 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
 }
 
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.
-fn read_workload(at: &At) -> Option<Workload> {
+fn read_workload(at: &Cursor) -> Option<Workload> {
     let workload = workload::read(at)?;
     unused::warn_about_arrivals(at, &workload);
     let listed = match &workload.source {
@@ -170,7 +170,7 @@ fn read_workload(at: &At) -> Option<Workload> {
             .on_key()
             .refuse("jobs of a framework always wait for hosts", None);
     }
-    let refuse_idle = |at: &At, keys: &[&str]| {
+    let refuse_idle = |at: &Cursor, keys: &[&str]| {
         for idle in keys.iter().filter_map(|key| at.get(key)) {
             idle.on_key().refuse(
                 "this has no effect on the jobs of a framework",
@@ -218,7 +218,7 @@ fn read_workload(at: &At) -> Option<Workload> {
 }
 
 /// Refuses a host for which no node has room, or which has nothing of a resource that jobs need.
-fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container) {
+fn check_host(at: &Cursor, host: &Demand, workload: &Workload, container: &Container) {
     if host.iter().all(|amount| *amount == 0) {
         return at.refuse("a host needs some of a resource", "host: {cpu: 1}");
     }

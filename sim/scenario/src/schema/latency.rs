@@ -68,7 +68,7 @@ section! {
 const NODE_ATTRIBUTE: Key = Form::Name("a node attribute").required();
 
 /// Reads the key. Shortcuts may have a latency of their own.
-pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
+pub fn read(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latency> {
     if at.has("attribute") {
         return from_attribute(at, shortcuts);
     }
@@ -80,7 +80,7 @@ pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     Distribution::read(at).map(Latency::Sampled)
 }
 
-fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
+fn from_attribute(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latency> {
     let ByAttribute {
         attribute,
         unit,
@@ -142,7 +142,7 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
 
 /// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason.
 /// One diagnostic names the first and counts the others.
-fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)]) -> Option<()> {
+fn refuse_unusable(at: &Cursor, unusable: &[(&str, [ContainerId; 2], impl Display)]) -> Option<()> {
     let (Some(container), [(kind, ends, why), others @ ..]) = (at.container(), unusable) else {
         return Some(());
     };
@@ -182,7 +182,7 @@ fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
     }
 }
 
-fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
+fn from_distance(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latency> {
     let Geographic {
         latitude,
         longitude,
@@ -245,7 +245,7 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
 /// One latency per link; `lacking` says what is wrong with a link that has none. Shortcuts with
 /// their own latency get its median.
 fn per_link(
-    at: &At,
+    at: &Cursor,
     shortcuts: Option<Distribution>,
     lacking: &str,
     latency: impl Fn(LinkId) -> Option<Nanos>,

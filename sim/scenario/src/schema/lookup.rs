@@ -41,7 +41,7 @@ impl From<Container> for Built {
     }
 }
 
-impl<'a> At<'a> {
+impl<'a> Cursor<'a> {
     /// The same value, where all inside it can refer to this container.
     pub(super) fn among(self, built: Option<&'a Built>) -> Self {
         Self {
@@ -181,7 +181,7 @@ impl<'a> At<'a> {
 pub const NO_ATTRIBUTE: &str = "no container node has the attribute";
 
 /// The nodes that a list names, or a single name; unknown ones are left out.
-pub fn read_listed(at: &At) -> Option<Vec<ContainerId>> {
+pub fn read_listed(at: &Cursor) -> Option<Vec<ContainerId>> {
     Some(
         at.one_or_more()
             .iter()
@@ -191,7 +191,7 @@ pub fn read_listed(at: &At) -> Option<Vec<ContainerId>> {
 }
 
 /// As [`read_nodes`], or none for `any` of all.
-pub fn read_any(at: &At) -> Option<Vec<ContainerId>> {
+pub fn read_any(at: &Cursor) -> Option<Vec<ContainerId>> {
     if at.node.text() == Some("any") {
         Some(Vec::new())
     } else {
@@ -200,7 +200,7 @@ pub fn read_any(at: &At) -> Option<Vec<ContainerId>> {
 }
 
 /// The nodes that a value names: one, a list, or all whose attributes have the given values.
-pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
+pub fn read_nodes(at: &Cursor) -> Option<Vec<ContainerId>> {
     if !at.is_mapping() {
         return read_listed(at);
     }

@@ -113,7 +113,7 @@ section! {
 
 /// Adds the shortcuts of a scenario to its container, drawn from their own seed or else from the
 /// container's.
-pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
+pub fn lay_shortcuts(scenario: &Cursor, built: Built) -> Built {
     let pairs = scenario.optional("network", |network| {
         let at = network.get("overlay")?;
         let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
@@ -140,7 +140,7 @@ pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
 
 /// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a
 /// neighbour is gone.
-pub fn read(at: &At) -> Option<(Network, Detector)> {
+pub fn read(at: &Cursor) -> Option<(Network, Detector)> {
     let impairment = (NETWORK.read)(at)?;
     let shortcuts = at
         .optional("overlay", Shortcuts::read)
@@ -183,7 +183,7 @@ pub fn is_near(condition: &Condition) -> bool {
 }
 
 /// Refuses latencies without a largest value, if a condition needs one.
-pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> Option<()> {
+pub fn check_latencies(at: &Cursor, network: &Network, conditions: &[Condition]) -> Option<()> {
     let container = at.container().filter(|_| conditions.iter().any(is_near))?;
     links(container)
         .find(|link| !container.is_shortcut(*link) && network.max_latency(*link).is_none())?;
@@ -198,7 +198,7 @@ pub fn parse_bandwidth(text: &str) -> Option<f64> {
     })
 }
 
-fn read_bandwidth(at: &At) -> Option<u64> {
+fn read_bandwidth(at: &Cursor) -> Option<u64> {
     let bytes = parse_bandwidth(at.text()?);
     bytes
         .filter(|bytes| (1.0..1e18).contains(bytes))
@@ -207,7 +207,7 @@ fn read_bandwidth(at: &At) -> Option<u64> {
 }
 
 /// Directed links that differ, by the position of the link.
-fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
+fn read_links(at: &Cursor) -> Option<BTreeMap<LinkId, LinkImpairment>> {
     let mut links = BTreeMap::new();
     for entry in at.list()? {
         let Some(differs) = (LINKS.read)(&entry) else {
@@ -236,7 +236,7 @@ fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
     Some(links)
 }
 
-fn read_detector(at: &At) -> Option<Detector> {
+fn read_detector(at: &Cursor) -> Option<Detector> {
     let detector = Detector::read(at)?;
     if detector
         .interval

@@ -1,6 +1,6 @@
 //! Typed reading of the document tree by its declaration.
 //!
-//! [`At`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from
+//! [`Cursor`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from
 //! the declaration; a value that does not fit becomes a diagnostic in the declaration's words, and the
 //! caller goes on without it:
 //!
@@ -28,14 +28,14 @@ use crate::tree::{self, Mark};
 /// What has diagnostics of its own is `None`. References to it are not checked, so that one mistake is
 /// reported once.
 #[derive(Clone, Copy)]
-pub struct At<'a> {
+pub struct Cursor<'a> {
     /// The value.
     pub node: &'a Node,
     /// Where diagnostics on it go.
     pub context: &'a Context<'a>,
     /// Where they point.
     pub(crate) mark: Mark,
-    pub(crate) parent: Option<(&'a At<'a>, Position<'a>)>,
+    pub(crate) parent: Option<(&'a Cursor<'a>, Position<'a>)>,
     /// What is declared to fit here.
     pub(crate) form: Form,
     /// A declared value that fits here, as YAML.
@@ -76,7 +76,7 @@ impl Hint for Option<String> {
     }
 }
 
-impl<'a> At<'a> {
+impl<'a> Cursor<'a> {
     /// The document itself.
     pub fn root(node: &'a Node, context: &'a Context<'a>) -> Self {
         Self {
@@ -97,14 +97,14 @@ impl<'a> At<'a> {
     }
 
     /// The value under a key, with what is declared for it.
-    fn entry<'b>(&'b self, (key, node): &'b (tree::Key, Node)) -> At<'b> {
+    fn entry<'b>(&'b self, (key, node): &'b (tree::Key, Node)) -> Cursor<'b> {
         let parent = Some((self, Position::Key(key)));
         let form = self.form.under(&key.text);
         let example = self
             .form
             .key(&key.text)
             .and_then(|key| key.examples.first().copied());
-        At {
+        Cursor {
             node,
             mark: node.mark,
             parent,
@@ -115,10 +115,10 @@ impl<'a> At<'a> {
     }
 
     /// An entry of a list, with what is declared for it.
-    fn item(&self, index: usize) -> At<'_> {
+    fn item(&self, index: usize) -> Cursor<'_> {
         let node = &self.node.items()[index];
         let parent = Some((self, Position::Index(index)));
-        At {
+        Cursor {
             node,
             mark: node.mark,
             parent,
@@ -132,7 +132,7 @@ impl<'a> At<'a> {
     pub fn path(&self) -> String {
         match self.parent {
             None => String::new(),
-            Some((At { parent: None, .. }, Position::Key(key))) => key.text.clone(),
+            Some((Cursor { parent: None, .. }, Position::Key(key))) => key.text.clone(),
             Some((parent, Position::Key(key))) => format!("{}.{}", parent.path(), key.text),
             Some((parent, Position::Index(index))) => format!("{}[{index}]", parent.path()),
         }
@@ -164,7 +164,7 @@ impl<'a> At<'a> {
         let Some(scalar) = &self.own_key()?.scalar else {
             return Some(Value::text(self.key()));
         };
-        At {
+        Cursor {
             node: &Node::new(scalar.clone()),
             ..self.on_key()
         }
@@ -178,12 +178,12 @@ impl<'a> At<'a> {
     }
 
     /// The document itself.
-    pub fn document(&self) -> At<'a> {
+    pub fn document(&self) -> Cursor<'a> {
         self.parent.map_or(*self, |(parent, _)| parent.document())
     }
 
     /// The value of another key beside this one.
-    pub fn sibling(&self, key: &str) -> Option<At<'a>> {
+    pub fn sibling(&self, key: &str) -> Option<Cursor<'a>> {
         self.parent?.0.get(key)
     }
 
@@ -230,7 +230,7 @@ impl<'a> At<'a> {
         )
     }
 
-    /// The position of a name among the known ones, or the diagnostic of [`At::unknown`].
+    /// The position of a name among the known ones, or the diagnostic of [`Cursor::unknown`].
     pub fn find<'n>(
         &self,
         message: &str,
@@ -450,7 +450,7 @@ impl<'a> At<'a> {
 
     /// The entries of a list, at least as many as are declared. Nothing is an empty list where it
     /// may stand.
-    pub fn list(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
+    pub fn list(&self) -> Option<impl ExactSizeIterator<Item = Cursor<'_>>> {
         let is_empty = self.is_null()
             && self
                 .form
@@ -465,12 +465,12 @@ impl<'a> At<'a> {
     }
 
     /// The same, but none after a diagnostic.
-    pub fn items(&self) -> impl Iterator<Item = At<'_>> {
+    pub fn items(&self) -> impl Iterator<Item = Cursor<'_>> {
         self.list().into_iter().flatten()
     }
 
     /// The entries of a list, or else the value itself.
-    pub fn one_or_more(&self) -> Vec<At<'_>> {
+    pub fn one_or_more(&self) -> Vec<Cursor<'_>> {
         if self.is_list() {
             self.items().collect()
         } else {
@@ -480,7 +480,10 @@ impl<'a> At<'a> {
 
     /// An attribute value, or a list of them; those that do not fit are left out.
     pub fn one_or_more_values(&self) -> Vec<Value> {
-        self.one_or_more().iter().filter_map(At::value).collect()
+        self.one_or_more()
+            .iter()
+            .filter_map(Cursor::value)
+            .collect()
     }
 
     /// The entries of a list, if all of them fit.
@@ -493,7 +496,7 @@ impl<'a> At<'a> {
     }
 
     /// The entries of a list of exactly two.
-    pub fn pair(&self) -> Option<[At<'_>; 2]> {
+    pub fn pair(&self) -> Option<[Cursor<'_>; 2]> {
         match self.node.items().len() {
             2 => Some([self.item(0), self.item(1)]),
             count if self.is_list() => {
@@ -504,7 +507,7 @@ impl<'a> At<'a> {
     }
 
     /// Both entries of a list of exactly two, if both fit.
-    pub fn both<T>(&self, read: impl Fn(&At) -> Option<T>) -> Option<(T, T)> {
+    pub fn both<T>(&self, read: impl Fn(&Cursor) -> Option<T>) -> Option<(T, T)> {
         let [first, second] = self.pair()?;
         read(&first).zip(read(&second))
     }

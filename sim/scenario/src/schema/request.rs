@@ -121,12 +121,12 @@ impl RequestNames {
 }
 
 /// The request nodes that a value names, or a diagnostic.
-pub fn read_named(at: &At) -> Option<Vec<RequestId>> {
+pub fn read_named(at: &Cursor) -> Option<Vec<RequestId>> {
     Some(resolve(&at.name()?, at))
 }
 
 /// The request nodes of that name; none after a diagnostic.
-pub fn resolve(name: &str, at: &At) -> Vec<RequestId> {
+pub fn resolve(name: &str, at: &Cursor) -> Vec<RequestId> {
     let Some(RequestNames { names, copies }) = at.requests else {
         return Vec::new();
     };
@@ -160,7 +160,7 @@ fn copies_of(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> 
 
 /// Reads `request` with the conditions that it contains, and the names of its nodes. It includes
 /// the nodes that `events` add later; nothing fits them until then.
-pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
+pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
     let together = at.declared_fields()?.field("together")?;
     let (mut nodes, RequestNames { mut names, copies }) =
         at.required("nodes", |at| read_nodes(at, NODE))?;
@@ -296,7 +296,7 @@ fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
 /// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits
 /// a node that has diagnostics; it keeps its position.
 pub fn read_nodes(
-    at: &At,
+    at: &Cursor,
     reader: Reader<RequestNode>,
 ) -> Option<(Vec<RequestNode>, RequestNames)> {
     let entries = at.entries()?;
@@ -320,7 +320,7 @@ pub fn read_nodes(
                 .map(|(kind, fits)| RequestNode { kind, fits, ..node })
         };
         let node = (reader.read)(&entry).and_then(typed).unwrap_or_default();
-        let replicas = entry.optional("replicas", At::integer);
+        let replicas = entry.optional("replicas", Cursor::integer);
         let key = entry.on_key();
         total += node.fits.len();
         if total > MAX_FITS {
@@ -362,12 +362,12 @@ pub fn read_nodes(
     Some((nodes, names))
 }
 
-fn read_scores(at: &At) -> Option<BTreeMap<ContainerId, f64>> {
+fn read_scores(at: &Cursor) -> Option<BTreeMap<ContainerId, f64>> {
     at.read_entries(|entry| entry.on_key().node_named(entry.key()).zip(entry.number()))
 }
 
 /// A request type, and the container types that fit it; a diagnostic if the mapping lacks it.
-fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
+fn read_type(at: &Cursor) -> Option<(Value, Vec<Value>)> {
     let kind = at.value()?;
     let fits = at.mapping.and_then(|mapping| {
         let text = kind.to_string();
@@ -382,13 +382,13 @@ fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
 
 /// Reads the `edges` at `at` into a request with these names, and returns the conditions that they
 /// contain.
-pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
-    let at = At {
+pub fn read_edges(at: &Cursor, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
+    let at = Cursor {
         requests: Some(names),
         ..*at
     };
     let mut conditions = Vec::new();
-    for item in at.get("edges").iter().flat_map(At::items) {
+    for item in at.get("edges").iter().flat_map(Cursor::items) {
         let of_pair = || {
             item.both(read_named).map(|(from, to)| RequestEdge {
                 from,
@@ -421,6 +421,6 @@ pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<C
 }
 
 /// Reads `mapping`.
-pub fn read_mapping(at: &At) -> Option<Mapping> {
+pub fn read_mapping(at: &Cursor) -> Option<Mapping> {
     at.read_entries(|entry| Some((entry.key_of_value(), entry.one_or_more_values())))
 }

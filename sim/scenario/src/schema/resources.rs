@@ -46,7 +46,7 @@ pub const MOST: f64 = 1e12;
 const MAX_UNFIT: usize = 50;
 
 /// Reads the section, and checks what nodes have.
-pub fn read(at: &At) -> Option<Vec<Resource>> {
+pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
     // Where a task holds a unit, one byte says of which resource.
     if let Some(extra) = at.each_entry().nth(usize::from(u8::MAX) + 1) {
         return extra
@@ -98,8 +98,8 @@ fn amounts(in_units: bool) -> Fitting {
 
 /// Checks the capacities that nodes have, and the capacities and amounts that the events of a
 /// scenario give them.
-pub fn check(scenario: &At, faults: &Faults) {
-    let check_changes = |at: &At, name: &str, (fits, expected): &Fitting| {
+pub fn check(scenario: &Cursor, faults: &Faults) {
+    let check_changes = |at: &Cursor, name: &str, (fits, expected): &Fitting| {
         if let Some(value) = faults
             .values_set(name)
             .find(|value| !value.number().is_some_and(fits))
@@ -118,7 +118,7 @@ pub fn check(scenario: &At, faults: &Faults) {
         .resources
         .unwrap_or_default()
         .iter()
-        .zip(resources.iter().flat_map(At::each_entry))
+        .zip(resources.iter().flat_map(Cursor::each_entry))
     {
         check_changes(&entry, &resource.name, &amounts(resource.in_units));
     }
@@ -144,7 +144,7 @@ pub fn described(value: &Value) -> String {
 
 /// Refuses an attribute that no node has, and values of it that do not fit: where they are written,
 /// or at `at`.
-pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
+pub(super) fn check_values(at: &Cursor, name: &str, (fits, expected): &Fitting) -> Option<()> {
     at.check_attribute(name);
     let container = at.container()?;
     let document = at.document();
@@ -173,7 +173,7 @@ pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> O
     Some(())
 }
 
-fn read_demand(at: &At) -> Option<Demand> {
+fn read_demand(at: &Cursor) -> Option<Demand> {
     let resources = at.resources?;
     let mut all = Demand::from_elem(0, resources.len());
     for entry in at.entries()? {
@@ -196,7 +196,7 @@ fn read_demand(at: &At) -> Option<Demand> {
 }
 
 /// The position of the resource that a key names, or a diagnostic.
-pub fn find_resource(at: &At) -> Option<usize> {
+pub fn find_resource(at: &Cursor) -> Option<usize> {
     let name = at.key();
     let resources = at.resources?;
     if resources.is_empty() {

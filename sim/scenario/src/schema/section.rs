@@ -30,11 +30,11 @@ pub trait Readable: Sized {
     const FORM: Form;
 
     /// The value, or a diagnostic.
-    fn read(at: &At) -> Option<Self>;
+    fn read(at: &Cursor) -> Option<Self>;
 
     /// What it is where a key without a default is left out: what an empty mapping would be.
-    fn absent(at: &At) -> Option<Self> {
-        Self::read(&At {
+    fn absent(at: &Cursor) -> Option<Self> {
+        Self::read(&Cursor {
             node: &Node::new(Content::Null),
             form: Form::Anything,
             ..*at
@@ -47,7 +47,7 @@ pub struct Reader<T> {
     /// The section.
     pub form: Form,
     /// The value, or a diagnostic.
-    pub read: fn(&At) -> Option<T>,
+    pub read: fn(&Cursor) -> Option<T>,
 }
 
 /// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under
@@ -75,7 +75,7 @@ macro_rules! reader {
         const FORM: Form = declare! {
             $(#[doc = $about])+ ($($head)+) { $($(#[doc = $key_about])* $($quoted)? $($key)? = $fits,)+ } $($rule;)*
         };
-        let read = |at: &At| {
+        let read = |at: &Cursor| {
             let fields = at.fields(FORM.section())?;
             $($(let $key =)? field!(fields $(, $key)? $(, $read)?);)+
             Some($($name)::+ { $($($key: $key?,)?)+ $(..$rest)? })
@@ -129,13 +129,13 @@ macro_rules! choice {
                 declare! { $(#[doc = $about])+ $head { $($(#[doc = $key_about])* $key = $fits,)+ } Single; },
             ]);
 
-            fn read(at: &At) -> Option<Self> {
+            fn read(at: &Cursor) -> Option<Self> {
                 $(if !at.is_mapping() {
-                    let read: fn(&At) -> Option<Self> = $read_short;
+                    let read: fn(&Cursor) -> Option<Self> = $read_short;
                     return read(at);
                 })?
                 let (key, at) = at.choice(Self::FORM.section())?;
-                let read: fn(&At) -> Option<Self> = match key {
+                let read: fn(&Cursor) -> Option<Self> = match key {
                     $($key => $read,)+
                     _ => unreachable!("`{key}` is declared above"),
                 };
@@ -170,8 +170,8 @@ macro_rules! readable {
         impl Readable for $type {
             const FORM: Form = $form;
 
-            fn read<'a>(at: &At<'a>) -> Option<Self> {
-                let read: fn(&At<'a>) -> Option<Self> = $read;
+            fn read<'a>(at: &Cursor<'a>) -> Option<Self> {
+                let read: fn(&Cursor<'a>) -> Option<Self> = $read;
                 read(at)
             }
         }
@@ -181,10 +181,10 @@ macro_rules! readable {
 pub(crate) use {choice, declare, field, readable, reader, section, shared_keys, words};
 
 readable! {
-    bool: Form::Boolean => At::boolean,
-    f64: Form::Number(f64::MIN, f64::MAX) => At::number,
-    u32: Form::Whole(0, u32::MAX as i128) => At::integer,
-    i64: Form::Whole(i64::MIN as i128, i64::MAX as i128) => At::integer,
+    bool: Form::Boolean => Cursor::boolean,
+    f64: Form::Number(f64::MIN, f64::MAX) => Cursor::number,
+    u32: Form::Whole(0, u32::MAX as i128) => Cursor::integer,
+    i64: Form::Whole(i64::MIN as i128, i64::MAX as i128) => Cursor::integer,
     // A whole number, or a duration in nanoseconds.
     u64: Form::Whole(0, u64::MAX as i128) => |at| if at.form.is_duration() { at.duration() } else { at.integer() },
     String: Form::Text => |at| match at.form {
@@ -193,19 +193,19 @@ readable! {
     },
     Arc<str>: Form::Text => |at| String::read(at).map(Arc::from),
     // The key says which words fit.
-    &'static str: Form::Text => At::word,
-    Value: Form::Value => At::value,
+    &'static str: Form::Text => Cursor::word,
+    Value: Form::Value => Cursor::value,
     ContainerId: Form::Name("a container node") => |at| at.node_named(&at.name()?),
 }
 
 impl<T: Readable> Readable for Option<T> {
     const FORM: Form = T::FORM;
 
-    fn read(at: &At) -> Option<Self> {
+    fn read(at: &Cursor) -> Option<Self> {
         T::read(at).map(Some)
     }
 
-    fn absent(_: &At) -> Option<Self> {
+    fn absent(_: &Cursor) -> Option<Self> {
         Some(None)
     }
 }

@@ -57,7 +57,7 @@ pub fn names() -> impl Iterator<Item = &'static str> + Clone {
 
 /// Generates the graph that `container.generate` asks for. `names` are those of its nodes; without
 /// any, it says itself how many nodes there are.
-pub fn generate(at: &At, names: Vec<String>, seed: u64) -> Option<ContainerBuilder> {
+pub fn generate(at: &Cursor, names: Vec<String>, seed: u64) -> Option<ContainerBuilder> {
     let Generate {
         topology,
         connected,

@@ -25,7 +25,7 @@ impl Types {
 
     /// The types whose text is the key of `at`, or a diagnostic. Types that events give to nodes
     /// count, too.
-    pub fn named(&self, at: &At) -> Option<Vec<Value>> {
+    pub fn named(&self, at: &Cursor) -> Option<Vec<Value>> {
         let key = at.key_of_value();
         let later = set_by_events(&at.document())
             .into_iter()
@@ -48,7 +48,7 @@ impl Types {
         Some(named)
     }
 
-    fn hint(&self, name: &str, at: &At) -> Option<String> {
+    fn hint(&self, name: &str, at: &Cursor) -> Option<String> {
         if !self.0.is_empty() {
             return at.context.hint(name, self.0.keys().map(String::as_str));
         }
@@ -72,7 +72,7 @@ impl Types {
     /// Refuses requested types that no container node can take, and container types that do not
     /// exist. A type that nobody requests is only a warning. Types that events give to nodes count,
     /// too.
-    pub fn check(&self, mapping: &At, request: &Request) {
+    pub fn check(&self, mapping: &Cursor, request: &Request) {
         let later = set_by_events(&mapping.document());
         let requested: HashSet<String> = request
             .nodes
@@ -136,10 +136,10 @@ impl Types {
 }
 
 /// The types that the events of a scenario give to nodes, at a time or at a rate.
-fn set_by_events(scenario: &At) -> Vec<Value> {
+fn set_by_events(scenario: &Cursor) -> Vec<Value> {
     let events = scenario.get("events");
     let mut types = Vec::new();
-    for event in events.iter().flat_map(At::one_or_more) {
+    for event in events.iter().flat_map(Cursor::one_or_more) {
         let Some(change) = event.get("attributes") else {
             continue;
         };
@@ -157,7 +157,7 @@ fn set_by_events(scenario: &At) -> Vec<Value> {
         };
         types.extend(
             set.iter()
-                .flat_map(At::one_or_more)
+                .flat_map(Cursor::one_or_more)
                 .filter_map(|at| at.node.content.value()),
         );
     }

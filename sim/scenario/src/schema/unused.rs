@@ -9,7 +9,7 @@ use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload}
 use super::prelude::*;
 
 /// Adds the warnings for a workload; `at` is the whole scenario.
-pub fn warning(at: &At, workload: &Workload) {
+pub fn warning(at: &Cursor, workload: &Workload) {
     let Workload {
         rule,
         kinds,
@@ -51,7 +51,7 @@ pub fn warning(at: &At, workload: &Workload) {
 
 /// Adds the warnings about which jobs arrive; `at` is the workload, which may be that of a
 /// framework.
-pub fn warn_about_arrivals(at: &At, workload: &Workload) {
+pub fn warn_about_arrivals(at: &Cursor, workload: &Workload) {
     let Workload { kinds, source, .. } = workload;
     let field = at.path();
     let mut weights = kinds
@@ -74,7 +74,12 @@ pub fn warn_about_arrivals(at: &At, workload: &Workload) {
 }
 
 /// Adds a warning if the formula for the credits of a request leaves out what other fields give.
-pub fn warn_about_base(at: &At, formula: &Expression, request: &Request, conditions: &[Condition]) {
+pub fn warn_about_base(
+    at: &Cursor,
+    formula: &Expression,
+    request: &Request,
+    conditions: &[Condition],
+) {
     let has_wish = conditions
         .iter()
         .filter_map(Condition::as_attribute)

@@ -53,7 +53,7 @@ const ANY: Validator = Validator {
 };
 
 /// Reads the section; entries that do not fit are left out.
-pub fn read(at: &At) -> Option<Vec<Validator>> {
+pub fn read(at: &Cursor) -> Option<Vec<Validator>> {
     let at = at.declared_fields()?;
     let mut validators = Vec::new();
     for limits in VALIDATE.section().names().filter_map(|key| at.get(key)) {

@@ -107,7 +107,7 @@ pub const LEARNED: Form = declare! {
 };
 
 /// Reads the section.
-pub fn read(at: &At) -> Option<Workload> {
+pub fn read(at: &Cursor) -> Option<Workload> {
     let mut workload = at.strictly(read_jobs)?;
     if let Some(until) = at.get("until") {
         workload.until = Until::read(&until)?;
@@ -123,24 +123,25 @@ pub fn read(at: &At) -> Option<Workload> {
 }
 
 /// Reads all of the section but its limits.
-fn read_jobs(at: &At) -> Option<Workload> {
+fn read_jobs(at: &Cursor) -> Option<Workload> {
     let mut workload = Workload {
         resources: at.resources?.to_vec(),
         ..(WORKLOAD.read)(at)?
     };
     workload.kinds = at.optional("jobs", kind::read_all).unwrap_or_default();
     let over = at.optional("guards", |at| {
-        at.declared_fields()?.required("over", At::known_attribute)
+        at.declared_fields()?
+            .required("over", Cursor::known_attribute)
     });
     workload.guarded_over = over.map(Arc::from);
-    let order = at.optional("order", At::word);
+    let order = at.optional("order", Cursor::word);
     let ordered = if order == Some("shuffled") {
         Source::Shuffled
     } else {
         Source::Listed
     };
     let mut has_times = order.is_some();
-    if let Some(file) = at.optional("file", At::text) {
+    if let Some(file) = at.optional("file", Cursor::text) {
         let list = table::read(at, file)?;
         workload.kinds = list.kinds;
         has_times = list.has_times;
@@ -183,7 +184,7 @@ fn read_jobs(at: &At) -> Option<Workload> {
 }
 
 /// The time between two jobs.
-fn read_arrivals(at: &At) -> Option<Distribution> {
+fn read_arrivals(at: &Cursor) -> Option<Distribution> {
     match at.choice(ARRIVALS.section())? {
         ("rate", at) => Some(Distribution::Exponential {
             mean: (SECOND as f64 / at.number()?).round() as u64,
@@ -194,7 +195,7 @@ fn read_arrivals(at: &At) -> Option<Distribution> {
 }
 
 /// A resource, and a share of what all nodes have of it.
-fn read_requested(at: &At) -> Option<(usize, u64)> {
+fn read_requested(at: &Cursor) -> Option<(usize, u64)> {
     let Ok(entry) = at.entries()?.exactly_one() else {
         return at.fail("the limit is on one resource", None);
     };
@@ -205,7 +206,7 @@ fn read_requested(at: &At) -> Option<(usize, u64)> {
 }
 
 /// Refuses a limit on what is requested that is never reached, or only by too many jobs.
-fn check_requested(until: &At, workload: &Workload) -> Option<()> {
+fn check_requested(until: &Cursor, workload: &Workload) -> Option<()> {
     let ((resource, share), requested) = workload.until.requested.zip(until.get("requested"))?;
     let entry = requested.each_entry().next()?;
     let wanted = workload.shares().into_iter().zip(&workload.kinds);
@@ -228,7 +229,7 @@ fn check_requested(until: &At, workload: &Workload) -> Option<()> {
 }
 
 /// Refuses a limit on the time alone in which too many jobs arrive.
-fn check_time(until: &At, workload: &Workload) -> Option<()> {
+fn check_time(until: &Cursor, workload: &Workload) -> Option<()> {
     let Until {
         time: Some(time),
         jobs: None,
@@ -263,7 +264,7 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
     }
 }
 
-fn check_count(at: &At, jobs: f64) -> Option<()> {
+fn check_count(at: &Cursor, jobs: f64) -> Option<()> {
     let most = Workload::MAX_JOBS;
     (jobs > most as f64).then(|| {
         at.refuse(
@@ -274,7 +275,7 @@ fn check_count(at: &At, jobs: f64) -> Option<()> {
 }
 
 /// Says so if a node is too small for the jobs that are said to run there.
-pub fn warn_about_overfull_nodes(at: &At, workload: &Workload) {
+pub fn warn_about_overfull_nodes(at: &Cursor, workload: &Workload) {
     let Some(container) = at.container() else {
         return;
     };
@@ -298,11 +299,11 @@ pub fn warn_about_overfull_nodes(at: &At, workload: &Workload) {
 }
 
 /// Reads `credits` for the jobs of a workload: the name of a rule, a formula, or a learned table.
-pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
+pub fn read_rule(at: &Cursor, workload: &Workload) -> Option<Rule> {
     if at.is_mapping() {
         let path = at
             .context
-            .file(at.declared_fields()?.required("learned", At::text)?);
+            .file(at.declared_fields()?.required("learned", Cursor::text)?);
         return match learned::read(&path, workload, at.container()?) {
             Ok((table, _)) => Some(Rule::Learned(Arc::new(table))),
             Err((message, hint)) => at

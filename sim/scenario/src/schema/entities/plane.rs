@@ -24,7 +24,7 @@ pub struct Plane {
 impl Plane {
     /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by
     /// `latitude` and `longitude` in degrees. Adds a diagnostic to `at` if no node has a place.
-    pub fn of(scale: f64, at: &At) -> Option<Self> {
+    pub fn of(scale: f64, at: &Cursor) -> Option<Self> {
         let container = at.container()?;
         let pairs = |[one, other]: [&str; 2]| {
             let pair = |node| {

@@ -88,7 +88,7 @@ const NOWHERE: f64 = -1_073_741_824.0;
 impl Trace {
     /// The way of each entity in the file; one without a name has an empty one. Also the date at
     /// which they begin, if there is one.
-    pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
+    pub fn ways(&self, at: &Cursor, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let path = at.context.file(&self.file);
         let file = at.get("file")?;
         let text = source::read_text_up_to(&path, MAX_BYTES)

@@ -8,10 +8,10 @@ use crate::schema::prelude::*;
 /// What parameters of strategies and solvers are; each says itself what fits.
 const PARAMETERS: Form = Form::Map(&by("parameters", Form::Value, 0));
 
-impl<'a> At<'a> {
+impl<'a> Cursor<'a> {
     /// The entries of a mapping whose keys are names of the user's own, at least as many as are
     /// declared; nothing counts as none.
-    pub fn entries(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
+    pub fn entries(&self) -> Option<impl ExactSizeIterator<Item = Cursor<'_>>> {
         let is_mapping = |form: &Form| {
             matches!(
                 form,
@@ -34,14 +34,14 @@ impl<'a> At<'a> {
     }
 
     /// The same, but none after a diagnostic.
-    pub fn each_entry(&self) -> impl Iterator<Item = At<'_>> {
+    pub fn each_entry(&self) -> impl Iterator<Item = Cursor<'_>> {
         self.entries().into_iter().flatten()
     }
 
     /// What is read from each entry of such a mapping; those that do not fit are left out.
     pub fn read_entries<T, C: FromIterator<T>>(
         &self,
-        mut read: impl FnMut(&At) -> Option<T>,
+        mut read: impl FnMut(&Cursor) -> Option<T>,
     ) -> Option<C> {
         Some(self.entries()?.filter_map(|entry| read(&entry)).collect())
     }
@@ -56,7 +56,7 @@ impl<'a> At<'a> {
 
     /// The value of a key, the first of that name; `None` without the key, or where this is not a
     /// mapping.
-    pub fn get(&self, key: &str) -> Option<At<'_>> {
+    pub fn get(&self, key: &str) -> Option<Cursor<'_>> {
         self.node
             .entries()
             .iter()
@@ -73,7 +73,7 @@ impl<'a> At<'a> {
     pub fn optional<'s, T>(
         &'s self,
         key: &str,
-        read: impl FnOnce(&At<'s>) -> Option<T>,
+        read: impl FnOnce(&Cursor<'s>) -> Option<T>,
     ) -> Option<T> {
         read(&self.get(key)?)
     }
@@ -82,7 +82,7 @@ impl<'a> At<'a> {
     pub fn required<'s, T>(
         &'s self,
         key: &str,
-        read: impl FnOnce(&At<'s>) -> Option<T>,
+        read: impl FnOnce(&Cursor<'s>) -> Option<T>,
     ) -> Option<T> {
         let hint = || match self.declared(key) {
             Key {
@@ -108,7 +108,7 @@ impl<'a> At<'a> {
     pub fn field_by<T: Default + From<U>, U>(
         &self,
         key: &str,
-        read: impl Fn(&At) -> Option<U>,
+        read: impl Fn(&Cursor) -> Option<U>,
     ) -> Option<T> {
         self.field_or(key, |at| read(at).map(T::from), |_| Some(T::default()))
     }
@@ -116,8 +116,8 @@ impl<'a> At<'a> {
     fn field_or<T>(
         &self,
         key: &str,
-        read: impl Fn(&At) -> Option<T>,
-        absent: fn(&At) -> Option<T>,
+        read: impl Fn(&Cursor) -> Option<T>,
+        absent: fn(&Cursor) -> Option<T>,
     ) -> Option<T> {
         let &Key {
             form,
@@ -131,7 +131,7 @@ impl<'a> At<'a> {
         // What does not fit has a diagnostic. Reading goes on with what would be there without it, so
         // that other diagnostics follow.
         self.optional(key, &read).or_else(|| match default {
-            Some(default) => read(&At {
+            Some(default) => read(&Cursor {
                 node: &self.context.default_value(default),
                 form,
                 ..*self
@@ -184,7 +184,7 @@ impl<'a> At<'a> {
 
     /// The single entry of a mapping that chooses one of several forms, such as
     /// `{uniform: [1ms, 2ms]}`.
-    pub fn choice(&self, section: &'static Section) -> Option<(&'static str, At<'_>)> {
+    pub fn choice(&self, section: &'static Section) -> Option<(&'static str, Cursor<'_>)> {
         let entry = match self.node.entries() {
             [entry] => self.entry(entry),
             _ if !self.is_mapping() => return self.unfit(),
@@ -202,7 +202,7 @@ impl<'a> At<'a> {
                 .find("unknown key", entry.key(), section.names())?];
         Some((
             key.name,
-            At {
+            Cursor {
                 form: key.form,
                 example: key.examples.first().copied(),
                 ..entry

@@ -114,7 +114,7 @@ pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
 }
 
 /// Reads all kinds; those with diagnostics are left out.
-pub fn read_all(at: &At) -> Option<Vec<Kind>> {
+pub fn read_all(at: &Cursor) -> Option<Vec<Kind>> {
     let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
     let mut tasks = 0;
     // One diagnostic is enough to say that there are too many tasks.
@@ -170,7 +170,7 @@ fn hold_both_ways(kinds: &mut [Kind]) {
     }
 }
 
-fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
+fn read(at: &Cursor, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
     let mut kind = Kind {
         name: at.key().into(),
         ..(KIND.read)(at)?
@@ -196,7 +196,7 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
     match at.optional("demand", Demand::read) {
         Some(demand) => read_single(at, demand, names, &mut kind),
         None => read_tasks(
-            &At {
+            &Cursor {
                 mapping: Some(&mapping),
                 ..*at
             },
@@ -222,7 +222,7 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
 }
 
 /// Makes the replicas of a kind the tasks of one job.
-fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
+fn join(at: &Cursor, position: u32, kind: &mut Kind) -> Option<()> {
     let tasks = (0..std::mem::replace(&mut kind.replicas, 1))
         .map(RequestId)
         .collect_vec();
@@ -277,7 +277,7 @@ pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
 }
 
 /// Reads the only task of a kind, and where it may run.
-fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind) {
+fn read_single(at: &Cursor, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind) {
     Kind {
         request: kind.request,
         demands: kind.demands,
@@ -318,7 +318,7 @@ pub fn fits(attribute: &str, values: Vec<Value>) -> Condition {
 }
 
 /// Reads the tasks of a kind, each with what it needs, and their conditions.
-fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
+fn read_tasks(at: &Cursor, kind: &mut Kind) -> Option<()> {
     let inner = at.get("request")?.declared_fields()?;
     let (mut nodes, names) = inner.required("nodes", |at| request::read_nodes(at, TASK))?;
     kind.demands = nodes
@@ -335,7 +335,7 @@ fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
     if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping")) {
         types.check(&mapping, &kind.request);
     }
-    let at = At {
+    let at = Cursor {
         requests: Some(&names),
         ..*at
     };

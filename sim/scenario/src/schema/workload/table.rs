@@ -91,7 +91,7 @@ impl JobList {
 }
 
 /// Reads the file that a workload names.
-pub fn read(workload: &At, name: &str) -> Option<JobList> {
+pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
     let at = workload.get("file")?;
     let columns = workload.get("columns");
     let path = at.context.file(name);
@@ -125,7 +125,7 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
         .iter()
         .map(|cell| cell.text.to_string())
         .collect_vec();
-    let columns = At {
+    let columns = Cursor {
         columns: &names,
         ..columns
     }
@@ -157,7 +157,7 @@ const LOG_FIELDS: usize = 18;
 
 /// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when
 /// jobs arrive.
-fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
+fn read_log(at: &Cursor, text: &str, needs_times: bool) -> Option<JobList> {
     let resources = at.resources?;
     let needs: Demand = resources
         .iter()
@@ -295,7 +295,12 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
 
 /// Orders the jobs of a log or table, and says which are left out. `left_out` has the reason and
 /// the name of each.
-fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -> Option<JobList> {
+fn finish(
+    at: &Cursor,
+    mut list: JobList,
+    what: &str,
+    left_out: &[(&str, String)],
+) -> Option<JobList> {
     const MAX_NAMED: usize = 5;
     for reason in left_out.iter().map(|(reason, _)| reason).unique() {
         let jobs = left_out
@@ -334,7 +339,7 @@ fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -
 
 /// A CSV table of jobs.
 struct Table<'a> {
-    at: At<'a>,
+    at: Cursor<'a>,
     names: &'a [String],
     resources: &'a [Resource],
     columns: Columns,
@@ -863,7 +868,7 @@ fn may_be_thousands(text: &str) -> bool {
 }
 
 /// The position of a column, or a diagnostic.
-fn find_column(at: &At, name: &str) -> Option<usize> {
+fn find_column(at: &Cursor, name: &str) -> Option<usize> {
     if let count @ 2.. = at.columns.iter().filter(|column| *column == name).count() {
         return at.fail(
             format!("the table has {count} columns named {}", quoted(name)),
@@ -878,7 +883,7 @@ fn find_column(at: &At, name: &str) -> Option<usize> {
 }
 
 /// A formula over columns.
-fn read_formula(at: &At) -> Option<Expression> {
+fn read_formula(at: &Cursor) -> Option<Expression> {
     let formula = at.formula()?;
     if formula.uses_base() {
         return at.fail(
@@ -893,12 +898,12 @@ fn read_formula(at: &At) -> Option<Expression> {
 }
 
 /// Resources by position, each with the formula of its amount.
-fn read_demands(at: &At) -> Option<Vec<(usize, Expression)>> {
+fn read_demands(at: &Cursor) -> Option<Vec<(usize, Expression)>> {
     at.read_entries(|entry| find_resource(entry).zip(read_formula(entry)))
 }
 
 /// Attributes, each with the position of its column.
-fn read_restrictions(at: &At) -> Option<Vec<(String, usize)>> {
+fn read_restrictions(at: &Cursor) -> Option<Vec<(String, usize)>> {
     at.read_entries(|entry| {
         entry.check_attribute(entry.key());
         Some((entry.key().to_owned(), find_column(entry, entry.text()?)?))
