@@ -26,15 +26,15 @@ use super::refusal::text;
 /// What a page of this server may do. The pages contain these rules too, except the one on frames,
 /// which only works in a header.
 pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src \
-                          'unsafe-inline'; img-src data:; connect-src 'self'; base-uri 'none'; \
-                          form-action 'none'; frame-ancestors 'none'";
+                          'unsafe-inline' data:; img-src data:; connect-src 'self'; base-uri \
+                          'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// What a report from a folder may do, which may come from anywhere. Its scripts run without an
 /// origin, so they cannot send requests to this server; they may only save files, such as a chart.
 pub const FOREIGN_POLICY: &str = "sandbox allow-scripts allow-downloads; default-src 'none'; \
-                                  style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src \
-                                  data:; base-uri 'none'; form-action 'none'; frame-ancestors \
-                                  'none'";
+                                  style-src 'unsafe-inline'; script-src 'unsafe-inline' data:; \
+                                  img-src data:; base-uri 'none'; form-action 'none'; \
+                                  frame-ancestors 'none'";
 
 /// Headers of every answer that does not set its own.
 const HEADERS: [(HeaderName, &str); 5] = [

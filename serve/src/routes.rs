@@ -20,7 +20,7 @@ use huddle_sim::plan::RuntimeKind;
 use huddle_sim::profile::perf::GZIP;
 use huddle_sim::record::{Measured, Recording, Summary};
 use huddle_sim::report::page::comparison::{self, CompareError, MAX_RUNS};
-use huddle_sim::report::page::{self, Live, Sheet, served};
+use huddle_sim::report::page::{self, Live, Module, Sheet, served};
 use huddle_sim::results::{RunWriter, auctions, summarise};
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides, source};
@@ -44,7 +44,16 @@ const MAX_REPORT_BYTES: u64 = 256 << 20;
 
 /// What all pages of the server have.
 const STYLE: &str = include_str!("page/style.css");
-const CONNECTION: &str = include_str!("page/connection.js");
+const MODULES: &[Module] = &[
+    Module {
+        name: "huddle/connection.js",
+        source: include_str!("page/connection.js"),
+    },
+    Module {
+        name: "huddle/live.js",
+        source: include_str!("page/live.js"),
+    },
+];
 
 type Answer = Result<HttpResponse, Refusal>;
 
@@ -200,18 +209,18 @@ async fn list(shared: Data<Shared>) -> Answer {
             "traces": shared.traces.list(),
             "scenarios": scenarios.iter().flatten().map(|file| file.to_string_lossy()).collect_vec(),
             "has_scenarios": !shared.scenarios.is_empty(),
-            "wrong": scenarios.as_ref().err().map(ToString::to_string),
+            "error": scenarios.as_ref().err().map(ToString::to_string),
             "strategies": Registry::default().specs().into_iter().map(|spec| spec.name).collect_vec(),
         }))
     });
     let body = include_str!("page/list.html");
-    let scripts = &[CONNECTION, include_str!("page/list.js")];
     Ok(html(served(
         &Sheet {
             title: "Huddle runs",
             body,
             style: STYLE,
-            scripts,
+            script: include_str!("page/list.js"),
+            modules: MODULES,
         },
         &data.await?,
     )))
@@ -224,17 +233,23 @@ async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
             title: "Huddle",
             body: include_str!("page/unknown.html"),
             style: STYLE,
-            scripts: &[],
+            script: "",
+            modules: &[],
         };
         return Ok(html(served(&sheet, &json!({}))));
     };
     let body = include_str!("page/live.html");
-    let scripts = &[CONNECTION, include_str!("page/live.js")];
+    let script = if run.begun.summary.has_jobs() {
+        include_str!("page/live-jobs.js")
+    } else {
+        include_str!("page/live-request.js")
+    };
     let data = json!({"about": run.about, "isLive": true, "version": 0});
     let live = Live {
         body,
         style: STYLE,
-        scripts,
+        script,
+        modules: MODULES,
         data,
     };
     blocking(shared, move |_| Ok(page::live(&run.begun, &live)))

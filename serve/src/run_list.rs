@@ -47,7 +47,7 @@ pub struct Listed {
     /// The repetition, comparison or sweep.
     pub study: Option<Study>,
     /// Why the summary cannot be read.
-    wrong: Option<String>,
+    error: Option<String>,
     /// The time and the size of the summary when it was read.
     #[serde(skip)]
     stamp: Option<(SystemTime, u64)>,
@@ -105,7 +105,7 @@ impl RunList {
                         continue;
                     };
                     // A file of that name may be somebody else's.
-                    if listed.wrong.is_none() {
+                    if listed.error.is_none() {
                         walk.skip_current_dir();
                     }
                     found.insert(entry.into_path(), listed);
@@ -114,12 +114,12 @@ impl RunList {
                 Err(error) => {
                     let folder = error.path().unwrap_or(&self.folder);
                     let id = id(&self.folder, folder);
-                    let wrong = Some(format!("cannot search it: {error}"));
+                    let error = Some(format!("cannot search it: {error}"));
                     found.insert(
                         folder.to_owned(),
                         Listed {
                             id,
-                            wrong,
+                            error,
                             ..Listed::default()
                         },
                     );
@@ -155,7 +155,7 @@ impl RunList {
             stamp,
             ..Listed::default()
         };
-        listed.wrong = if is_run {
+        listed.error = if is_run {
             Summary::read(folder)
                 .map(|run| listed.run = Some(describe(&run)))
                 .err()
@@ -217,6 +217,6 @@ pub fn describe(summary: &Summary) -> Json {
         .iter()
         .filter(|expectation| expectation.ok)
         .count();
-    run["expectations"] = json!([met, summary.expectations.len()]);
+    run["expectations"] = json!({"met": met, "all": summary.expectations.len()});
     run
 }

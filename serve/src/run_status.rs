@@ -51,19 +51,37 @@ pub struct RunStatus {
     pub scene: Option<Arc<Scene>>,
     /// The latest state; `None` before the run begins, and for runs of jobs.
     pub now: Option<Now>,
-    /// Time, agreement, welfare, messages sent and in flight, and request nodes stitched, in time
-    /// order.
-    trail: Vec<(u64, f64, f64, u64, u64, usize)>,
+    /// The thinned time series so far.
+    trail: Vec<Point>,
     /// Grows when earlier points of the trail change, so that all have to be sent again.
     trail_version: u32,
-    /// The last request nodes that passed to another holder, or to none: time, position, holder
-    /// before and after.
-    reassignments: Vec<(u64, usize, Option<String>, Option<String>)>,
+    /// The latest ones; `reassignments_total` counts all.
+    reassignments: Vec<Reassignment>,
     reassignments_total: u64,
     /// The result, and where it is recorded.
     ended: Option<Json>,
     /// Why it failed.
     pub failure: Option<String>,
+}
+
+/// A sample of the time series of a request.
+#[derive(Clone, Debug, Default, Serialize)]
+struct Point {
+    at: u64,
+    agreement: f64,
+    welfare: f64,
+    messages: u64,
+    in_flight: u64,
+    stitched: usize,
+}
+
+/// A request node, given by its index, passes to another holder or to none.
+#[derive(Clone, Debug, Default, Serialize)]
+struct Reassignment {
+    at: u64,
+    request: usize,
+    from: Option<String>,
+    to: Option<String>,
 }
 
 /// The latest state of the run of a request.
@@ -117,15 +135,13 @@ impl RunStatus {
             Phase::Running
         };
         let points = trail.points().iter();
-        let points = points.map(|it| {
-            (
-                micros(it.at),
-                it.agreement,
-                it.welfare.to_f64(),
-                it.sent,
-                it.in_flight,
-                it.stitched,
-            )
+        let points = points.map(|it| Point {
+            at: micros(it.at),
+            agreement: it.agreement,
+            welfare: it.welfare.to_f64(),
+            messages: it.sent,
+            in_flight: it.in_flight,
+            stitched: it.stitched,
         });
         self.trail = points.collect();
         self.trail_version = trail.thinned();
@@ -160,17 +176,16 @@ impl RunStatus {
     ) {
         self.reassign(reassignments, &request.problem);
         let points = request.time_series.samples.iter();
-        let points = points.map(|it| {
-            (
-                micros(it.at),
-                it.agreement,
-                it.welfare.to_f64(),
-                it.messages,
-                it.in_flight,
-                it.stitched,
-            )
+        let points = points.map(|it| Point {
+            at: micros(it.at),
+            agreement: it.agreement,
+            welfare: it.welfare.to_f64(),
+            messages: it.messages,
+            in_flight: it.in_flight,
+            stitched: it.stitched,
         });
-        (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
+        self.trail = points.collect();
+        self.trail_version += 1;
         let last = request.time_series.samples.last();
         let best = request.headline_component();
         let in_flight = last
@@ -192,13 +207,11 @@ impl RunStatus {
 
     fn reassign(&mut self, all: &Reassignments, problem: &Instance) {
         let name = |node| name(problem, node);
-        let last = all.last().map(|it| {
-            (
-                micros(it.at),
-                it.request.index(),
-                name(it.from),
-                name(it.to),
-            )
+        let last = all.last().map(|it| Reassignment {
+            at: micros(it.at),
+            request: it.request.index(),
+            from: name(it.from),
+            to: name(it.to),
         });
         self.reassignments = last.collect();
         self.reassignments_total = all.total();
@@ -281,10 +294,18 @@ mod tests {
     fn status(version: u32, points: u64, total: u64, kept: u64) -> RunStatus {
         RunStatus {
             trail_version: version,
-            trail: (0..points).map(|at| (at, 0.5, 0.0, at, 0, 0)).collect(),
+            trail: (0..points)
+                .map(|at| Point {
+                    at,
+                    ..Point::default()
+                })
+                .collect(),
             reassignments_total: total,
             reassignments: (total - kept..total)
-                .map(|at| (at, 0, None, Some("A".to_owned())))
+                .map(|at| Reassignment {
+                    at,
+                    ..Reassignment::default()
+                })
                 .collect(),
             ..RunStatus::default()
         }

@@ -75,21 +75,20 @@ impl Scene {
         let levels: Vec<String> = (0..self.stage.resources.len()).map(levels).collect();
         let tile = |node: ContainerId| node.index() / self.stage.each;
         let moved = |it: &Move| {
-            (
-                it.job,
-                micros(it.lost),
-                it.settled.map(micros),
-                tile(it.from),
-                it.to.map(tile),
-            )
+            json!({
+                "job": it.job,
+                "lost": micros(it.lost),
+                // When it ran again, or was given up.
+                "settled": it.settled.map(micros),
+                "from": tile(it.from),
+                "to": it.to.map(tile),
+            })
         };
         let mut picture = json!({
             "at": micros(seen.at),
             "time_series": self.time_series(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
-            // Job, when it lost its node, when it ran again or was given up, where it was, where it
-            // is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
         for (state, jobs) in self.jobs() {

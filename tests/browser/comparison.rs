@@ -43,7 +43,7 @@ fn a_comparison_shows_differences_in_settings_and_figures() {
     };
     assert_eq!(row("network.loss")[1..], ["0.05", "0.05", "≠ 0"]);
     assert_eq!(row("run.seed")[1..], ["not set", "≠ 9", "not set"]);
-    let figures = tab.rows("#figures");
+    let figures = tab.rows("#metrics");
     let messages = figures
         .iter()
         .find(|row| row[0] == "messages")

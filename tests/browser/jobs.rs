@@ -294,7 +294,7 @@ fn entities_move_and_change_their_leader_with_the_slider() {
     for (share, leader, hand_offs) in [(0.2, "w", "0"), (0.9, "e", "1")] {
         go(&mut tab, share);
         let told = tab.text("#inspector");
-        assert!(told.contains(&format!("obeys\n{leader}")), "{told}");
+        assert!(told.contains(&format!("attached to\n{leader}")), "{told}");
         assert_eq!(numbers(&mut tab)[0].0, hand_offs);
     }
     is_accessible(&mut tab);
@@ -314,7 +314,7 @@ fn entities_obey_a_leader_that_has_no_place() {
     go(&mut tab, 0.5);
     assert_eq!(numbers(&mut tab)[1].0, "1 of 1");
     tab.choose("#look", "car");
-    assert!(tab.text("#inspector").contains("obeys\ncloud"));
+    assert!(tab.text("#inspector").contains("attached to\ncloud"));
     tab.complains_of_nothing();
 }
 
@@ -552,7 +552,7 @@ fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
             &format!("when_full: wait, until: {{jobs: {jobs}}}"),
             "",
         );
-        browser.open(&run.page()).text("#figures").contains('≥')
+        browser.open(&run.page()).text("#metrics").contains('≥')
     };
     assert!(has_bound(9) && !has_bound(3));
 }

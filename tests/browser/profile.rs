@@ -33,7 +33,7 @@ fn bars(tab: &mut Tab) -> String {
 
 /// What is said of the framed bar.
 fn told(tab: &mut Tab) -> String {
-    tab.text("#profile .told")
+    tab.text("#profile .status")
 }
 
 #[test]

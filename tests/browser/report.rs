@@ -241,7 +241,7 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
     };
     for (scenario, is_asked) in [(SIXTY, true), (HOSTILE, false)] {
         let mut tab = browser.open(&Run::of(scenario, "").page());
-        let told = tab.text("#figures");
+        let told = tab.text("#metrics");
         assert_eq!(told.contains("of the optimum\n100%"), is_asked, "{told}");
     }
 }
@@ -703,9 +703,9 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
     tab.complains_of_nothing();
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
-    let member = "(({named, places}) => named.find(([name, place]) => places[place].nodes > 1 && \
+    let member = "(({named, places}) => named.find(({name, place}) => places[place].nodes > 1 && \
                   places[place].name !== \
-                  name)[0])(JSON.parse(document.getElementById('run').textContent).graph)";
+                  name).name)(JSON.parse(document.getElementById('run').textContent).graph)";
     let member = tab
         .value(member)
         .as_str()

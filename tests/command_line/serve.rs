@@ -88,8 +88,8 @@ fn all_runs_are_listed_newest_first_and_broken_ones_with_a_reason() {
     let run = &runs[0]["run"];
     let told = ["scenario", "seed", "strategy", "verdict"].map(|key| run[key].as_str().unwrap());
     assert_eq!(told, ["two-groups", "7", "coalition", "converged"]);
-    assert_eq!(run["expectations"], json!([5, 5]));
-    let wrong = runs[3]["wrong"].as_str().unwrap();
+    assert_eq!(run["expectations"], json!({"met": 5, "all": 5}));
+    let wrong = runs[3]["error"].as_str().unwrap();
     assert!(
         runs[3]["run"].is_null() && wrong.contains("summary.json") && wrong.contains("EOF"),
         "{wrong}"
@@ -332,12 +332,12 @@ fn steps_advance_time_and_a_late_browser_receives_the_whole_history() {
         (&json!("paused"), at.last().copied())
     );
     assert_eq!(late.points, followed.points);
-    let way: Vec<u64> = late
+    let times: Vec<u64> = late
         .points
         .iter()
-        .map(|point| point[0].as_u64().unwrap())
+        .map(|point| point["at"].as_u64().unwrap())
         .collect();
-    assert_eq!(way, at);
+    assert_eq!(times, at);
 }
 
 #[test]

@@ -2,14 +2,14 @@
 //! frameworks, or let entities move; and a page that compares several runs ([`comparison`]).
 //!
 //! ```text
-//! Recording ──▶ what every page has: summary, colours, deliveries by time and stack (profile)
-//!          ├──▶ of a request: graph, time series, traffic (request) ──▶ request.js, replay.js, curves.js ──╮
-//!          └──▶ of jobs: nodes, where each job ran, ways (jobs) ──▶ jobs.js, tiles.js, plane.js ──┴──▶ frame.js ──▶ one file
+//! Recording ──▶ every run: summary, metrics, colours, profile
+//!          ├──▶ a request: graph, time series, traffic ──▶ request-page.js ──┬──▶ frame.js
+//!          └──▶ jobs: nodes, stays, trajectories ────────▶ jobs-page.js ─────╯
 //! ```
 //!
-//! `frame.js` draws what all pages share: the head with its numbers, the map, the details beside
-//! it, and the band that is the slider. `VIEWER`, an object of the scripts for each kind of run,
-//! says what stands in them.
+//! `frame.js` draws what the pages of all runs share: the header with its numbers, the map, the
+//! inspector beside it, and the band that is the slider. A *viewer*, described in `run.js`, fills
+//! them for one kind of run. The scripts are ES modules; a new one is listed in `modules.rs`.
 //!
 //! Names come from scenarios and may contain any characters. They are in the page as JSON with `<`,
 //! `>` and `&` escaped, so they cannot end the script element. Scripts only insert them as text. A
@@ -22,14 +22,17 @@ use serde_json::{Value, json};
 
 use crate::style;
 
+pub use modules::Module;
+
 pub mod answer;
 pub mod comparison;
 pub mod profile;
 
+mod cluster_heads;
 mod graph;
 mod groups;
 mod jobs;
-mod leaders;
+mod modules;
 mod request;
 mod traffic;
 
@@ -41,32 +44,6 @@ pub const FILE_NAME: &str = "report.html";
 
 const BODY: &str = include_str!("page/page.html");
 const STYLE: &str = include_str!("page/style.css");
-/// The scripts of all pages. They share a scope, and each may use those before it.
-const SHARED_SCRIPTS: [&str; 5] = [
-    include_str!("page/basics.js"),
-    include_str!("page/canvas.js"),
-    include_str!("page/tables.js"),
-    include_str!("page/charts.js"),
-    include_str!("page/print.js"),
-];
-/// The scripts of the page of a request.
-const OF_REQUESTS: [&str; 8] = [
-    include_str!("page/data.js"),
-    include_str!("page/summary.js"),
-    include_str!("page/places.js"),
-    include_str!("page/replay.js"),
-    include_str!("page/legend.js"),
-    include_str!("page/inspector.js"),
-    include_str!("page/curves.js"),
-    include_str!("page/request.js"),
-];
-/// The scripts of the page of jobs, frameworks and entities.
-const OF_JOBS: [&str; 4] = [
-    include_str!("page/auction.js"),
-    include_str!("page/tiles.js"),
-    include_str!("page/jobs.js"),
-    include_str!("page/plane.js"),
-];
 
 /// Number of colours for unordered kinds.
 const COLORS: usize = 300;
@@ -74,7 +51,7 @@ const COLORS: usize = 300;
 /// The data for the scripts. Times are in microseconds since the start of the run.
 #[derive(Serialize)]
 struct Data<'r, T> {
-    /// `summary.json`. Measured figures are zero, so that the same run gives the same page.
+    /// `summary.json`. Measured metrics are zero, so that the same run gives the same page.
     summary: Summary,
     /// The seed as text, as JavaScript numbers are not exact enough.
     seed: String,
@@ -85,7 +62,7 @@ struct Data<'r, T> {
     /// Colours of unordered kinds.
     palette: Vec<String>,
     /// All metrics of the run.
-    figures: Vec<Value>,
+    metrics: Vec<Value>,
     /// Where messages went; `None` if no delivery was recorded.
     profile: Option<profile::Views>,
     #[serde(flatten)]
@@ -164,25 +141,30 @@ pub struct Live<'a, T> {
     pub body: &'a str,
     /// Additional style rules.
     pub style: &'a str,
-    /// Scripts that run last.
-    pub scripts: &'a [&'a str],
-    /// Additional data for them.
+    /// The script that starts the page, in place of that of a report.
+    pub script: &'a str,
+    /// Modules that it can import, besides those of reports.
+    pub modules: &'a [Module],
+    /// Additional data for the scripts.
     pub data: T,
 }
 
 /// The page of a run as an HTML document. The same recording gives the same bytes, even if times
 /// and memory differ.
 pub fn html(recording: &Recording) -> String {
-    of_run(
-        recording,
-        &Live {
-            body: "",
-            style: "",
-            scripts: &[],
-            data: serde_json::Map::new(),
-        },
-        "",
-    )
+    let script = if recording.summary.has_jobs() {
+        include_str!("page/jobs-page.js")
+    } else {
+        include_str!("page/request-page.js")
+    };
+    let report = Live {
+        body: "",
+        style: "",
+        script,
+        modules: &[],
+        data: serde_json::Map::new(),
+    };
+    of_run(recording, &report, "")
 }
 
 /// The same page for a run in progress, of which the recording has what is known so far.
@@ -206,34 +188,20 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
             traffic::last_event(recording)
         }),
         palette: (0..COLORS).map(style::kind).map(style::css).collect(),
-        figures: metrics(summary),
+        metrics: metrics(summary),
         profile: profile::Views::of_run(recording),
         request: (!has_jobs).then(|| request::data(recording)),
         jobs: has_jobs.then(|| jobs::Data::of(recording)),
         more: &live.data,
     };
-    let time = include_str!("page/time.js");
-    let frame = include_str!("page/frame.js");
-    let viewer = if has_jobs {
-        &OF_JOBS[..]
-    } else {
-        &OF_REQUESTS[..]
-    };
-    let scripts = [
-        &[time],
-        viewer,
-        &[profile::SCRIPT, frame],
-        live.scripts,
-        &["begin();"],
-    ]
-    .concat();
-    let body = BODY.replace("{{live}}", live.body);
+    let body = BODY.replace("<!-- live -->", live.body);
     composed(
         &Sheet {
             title: "Huddle",
             body: &body,
             style: live.style,
-            scripts: &scripts,
+            script: live.script,
+            modules: live.modules,
         },
         &data,
         connect,
@@ -243,14 +211,17 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
 /// The parts of a page that differ between pages.
 #[derive(Clone, Copy, Debug)]
 pub struct Sheet<'a> {
-    /// Its title.
+    /// The title, as HTML.
     pub title: &'a str,
-    /// Its body, before data and scripts.
+    /// The content of `<body>`, before data and scripts.
     pub body: &'a str,
     /// Additional style rules.
     pub style: &'a str,
-    /// Additional scripts.
-    pub scripts: &'a [&'a str],
+    /// The script that starts the page: an ES module, which can import `huddle/basics.js` and
+    /// the other built-in ones.
+    pub script: &'a str,
+    /// Additional modules that it can import.
+    pub modules: &'a [Module],
 }
 
 /// The rule of a page that may send requests to its own server.
@@ -269,13 +240,18 @@ fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
         .replace('<', "\\u003c")
         .replace('>', "\\u003e")
         .replace('&', "\\u0026");
-    let style = [STYLE, sheet.style].concat();
-    let script = [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n");
-    let head = format!(
-        include_str!("page/head.html"),
+    let import_map = modules::import_map(sheet.script, sheet.modules);
+    let scripts = [
+        format!(r#"<script type="application/json" id="run">{json}</script>"#),
+        format!(r#"<script type="importmap">{import_map}</script>"#),
+        format!(r#"<script type="module">{}</script>"#, sheet.script),
+    ];
+    format!(
+        concat!("<!DOCTYPE html>\n", include_str!("page/document.html")),
         connect = connect,
         title = sheet.title,
-        style = style
-    );
-    head + sheet.body + &format!(include_str!("page/foot.html"), data = json, script = script)
+        style = format!("<style>\n{STYLE}{}</style>", sheet.style),
+        body = sheet.body,
+        scripts = scripts.join("\n"),
+    )
 }

@@ -11,7 +11,8 @@ const SHEET: Sheet<'_> = Sheet {
     title: "Huddle answer",
     body: include_str!("answer.html"),
     style: include_str!("answer.css"),
-    scripts: &[include_str!("answer.js")],
+    script: include_str!("answer.js"),
+    modules: &[],
 };
 
 /// The number of colours from empty to full.

@@ -1,130 +1,356 @@
-// Compares several runs: tables with a column for each run, and charts with a curve for each.
+// Compares several runs: tables with a column for each run, and charts with a
+// curve for each.
 
-const DATA = JSON.parse(byId("run").textContent);
+import {
+  COLORS,
+  build,
+  byId,
+  element,
+  on,
+  readColors,
+  readData,
+} from "huddle/basics.js";
+import { paintLines, prepareCanvas } from "huddle/canvas.js";
+import {
+  AXIS,
+  CHARTS,
+  addChart,
+  addLine,
+  addYAxis,
+  beginCharts,
+  drawCharts,
+  zoomBy,
+} from "huddle/charts.js";
+import {
+  counted,
+  formatMetric,
+  formatNumber,
+  formatPercent,
+} from "huddle/format.js";
+import { followPrinting } from "huddle/print.js";
+import { mark, scrollFrame, table } from "huddle/tables.js";
+
+const DATA = readData();
 const RUNS = DATA.runs;
-/** Six dash patterns, each thin and thick, make twelve lines that are distinguishable without colours. */
+
+/**
+ * Six dash patterns, each thin and thick, make twelve lines that are
+ * distinguishable without colours.
+ */
 const DASHES = [[], [9, 4], [2, 3], [12, 3, 2, 3], [5, 2, 5, 8], [16, 6]];
 const LETTERS = RUNS.map((_, position) => String.fromCharCode(65 + position));
+
 /** Runs of jobs have no stitching. */
 const HAS_JOBS = DATA.has_jobs;
+
 /** Whether the curves of each run are shown. */
 const SHOWN = RUNS.map(() => true);
 
 /** The stroke of a run's curves, which is unique. */
 function strokeOf(position) {
   const kind = position % DASHES.length;
-  return { color: COLORS[`line${kind + 1}`], dash: DASHES[kind], wide: position < DASHES.length ? 2 : 3.5 };
+  return {
+    color: COLORS[`line${kind + 1}`],
+    dash: DASHES[kind],
+    wide: position < DASHES.length ? 2 : 3.5,
+  };
 }
 
 /** A sample of a run's stroke, for tables and check boxes. */
-const sampleOf = (position) => built("canvas", { class: "sample", "aria-hidden": true, "data-run": position });
+const sampleOf = (position) =>
+  build("canvas", {
+    class: "sample",
+    "aria-hidden": true,
+    "data-run": position,
+  });
 
 function paintSamples() {
   for (const canvas of document.querySelectorAll("canvas.sample")) {
-    const { context, width, height } = prepared(canvas), { color, dash, wide } = strokeOf(Number(canvas.dataset.run));
-    paintLines(context, [[[1, height / 2], [width - 1, height / 2]]], color, wide, dash);
+    const { context, width, height } = prepareCanvas(canvas);
+    const { color, dash, wide } = strokeOf(Number(canvas.dataset.run));
+    paintLines(
+      context,
+      [
+        [
+          [1, height / 2],
+          [width - 1, height / 2],
+        ],
+      ],
+      color,
+      wide,
+      dash,
+    );
   }
 }
 
 /** A table with a column for each run, in a scrolling frame. */
 function sideBySide(title, what, rows, more, isNumeric) {
-  const headings = [what].concat(LETTERS.map((letter) => (isNumeric ? `#${letter}` : letter)));
-  return framed(title, table(headings, rows, rows.length + more), isNumeric ? "whole" : "");
+  const headings = [what].concat(
+    LETTERS.map((letter) => (isNumeric ? `#${letter}` : letter)),
+  );
+  return scrollFrame(
+    title,
+    table(headings, rows, rows.length + more),
+    isNumeric ? "whole" : "",
+  );
 }
 
 function showRuns() {
   byId("title").textContent = `Comparison of ${counted(RUNS.length, "run")}`;
-  document.title = `${RUNS.map((run) => run.name).join(", ").slice(0, 100)} · Huddle comparison`;
-  const letter = (position) => built("td", { class: "mark" }, `${LETTERS[position]} `, sampleOf(position));
-  const rows = RUNS.map(({ name, scenario, strategy, runtime }, position) => [letter(position), name, scenario, strategy, runtime]);
-  byId("runs").append(framed("Runs", table(["~letter and line", "run", "scenario", "strategy", "runtime"], rows), "whole"));
+  document.title = `${RUNS.map((run) => run.name)
+    .join(", ")
+    .slice(0, 100)} · Huddle comparison`;
+  const letter = (position) =>
+    build("td", { class: "mark" }, `${LETTERS[position]} `, sampleOf(position));
+  const rows = RUNS.map(({ name, scenario, strategy, runtime }, position) => [
+    letter(position),
+    name,
+    scenario,
+    strategy,
+    runtime,
+  ]);
+  byId("runs").append(
+    scrollFrame(
+      "Runs",
+      table(
+        ["~letter and line", "run", "scenario", "strategy", "runtime"],
+        rows,
+      ),
+      "whole",
+    ),
+  );
 }
 
 /** The first two runs, each on its own page, with one time for both. */
 function showPanes() {
-  const end = Math.max(...RUNS.slice(0, DATA.panes.length).map((run) => run.end));
-  const frames = DATA.panes.map((srcdoc, position) => built("iframe", { title: `${LETTERS[position]}: ${RUNS[position].name}`, name: "pane", srcdoc }));
-  /** When each page would begin by itself. Both begin at the later of these times, so that neither shows a run that is half done. */
+  const end = Math.max(
+    ...RUNS.slice(0, DATA.panes.length).map((run) => run.end),
+  );
+  const frames = DATA.panes.map((srcdoc, position) =>
+    build("iframe", {
+      title: `${LETTERS[position]}: ${RUNS[position].name}`,
+      name: "pane",
+      srcdoc,
+    }),
+  );
+  /**
+   * When each page would begin by itself. Both begin at the later of these
+   * times, so that neither shows a run that is half done.
+   */
   const begins = [];
-  let most = 1;
+  let peak = 1;
   window.addEventListener("message", ({ source, data }) => {
     const from = frames.findIndex((frame) => frame.contentWindow === source);
-    if (from < 0) return;
-    if (data.begins !== undefined) {
-      [begins[from], most] = [data.begins, Math.max(most, data.peak)];
-      if (frames.every((_, other) => begins[other] !== undefined)) frames.forEach((frame) => frame.contentWindow.postMessage({ end, time: Math.max(...begins), most, name: frame.title }, "*"));
+    if (from < 0) {
+      return;
     }
-    if (data.height) frames[from].style.height = `${data.height + 4}px`;
-    if (data.time !== undefined) frames.forEach((frame, other) => other !== from && frame.contentWindow.postMessage({ time: data.time }, "*"));
+    if (data.begins !== undefined) {
+      begins[from] = data.begins;
+      peak = Math.max(peak, data.peak);
+      if (frames.every((_, other) => begins[other] !== undefined)) {
+        frames.forEach((frame) =>
+          frame.contentWindow.postMessage(
+            { end, time: Math.max(...begins), peak, name: frame.title },
+            "*",
+          ),
+        );
+      }
+    }
+    if (data.height) {
+      frames[from].style.height = `${data.height + 4}px`;
+    }
+    if (data.time !== undefined) {
+      frames.forEach(
+        (frame, other) =>
+          other !== from &&
+          frame.contentWindow.postMessage({ time: data.time }, "*"),
+      );
+    }
   });
-  // A page could not tell its new height in time, so on paper it keeps its layout, and is scaled to fit one sheet.
-  window.addEventListener("beforeprint", () => frames.forEach(({ style, offsetWidth: width, offsetHeight: height }) => {
-    const scale = Math.min(1, 690 / width, 700 / height);
-    Object.assign(style, { width: `${width}px`, transform: `scale(${scale})`, marginBottom: `${(scale - 1) * height}px` });
-  }));
-  window.addEventListener("afterprint", () => frames.forEach(({ style }) => Object.assign(style, { width: "", transform: "", marginBottom: "" })));
+  // A page could not tell its new height in time, so on paper it keeps its
+  // layout, and is scaled to fit one sheet.
+  window.addEventListener("beforeprint", () =>
+    frames.forEach(({ style, offsetWidth: width, offsetHeight: height }) => {
+      const scale = Math.min(1, 690 / width, 700 / height);
+      Object.assign(style, {
+        width: `${width}px`,
+        transform: `scale(${scale})`,
+        marginBottom: `${(scale - 1) * height}px`,
+      });
+    }),
+  );
+  window.addEventListener("afterprint", () =>
+    frames.forEach(({ style }) =>
+      Object.assign(style, { width: "", transform: "", marginBottom: "" }),
+    ),
+  );
   byId("panes").append(...frames);
 }
 
-/** A cell; if it differs from the first run's, a sign says so as well as the colour. */
+/**
+ * A cell; if it differs from the first run's, a sign says so as well as the
+ * colour.
+ */
 function differing(text, isOther, className = "") {
-  return isOther ? element("td", `≠ ${text}`, `other ${className}`) : element("td", text, className);
+  return isOther
+    ? element("td", `≠ ${text}`, `other ${className}`)
+    : element("td", text, className);
 }
 
 function showSettings() {
   const settings = byId("settings");
-  if (DATA.settings === null) settings.append(element("p", "The scenario of at least one run is missing, so settings cannot be compared.", "muted"));
-  else if (DATA.settings.rows.length === 0) settings.append(element("p", "The runs have the same scenario and seed. Files that it names are not compared.", "muted"));
-  else {
-    const rows = DATA.settings.rows.map(([field, values]) => [field, ...values.map((value, position) => differing(value === null ? "not set" : value, position > 0 && value !== values[0]))]);
-    settings.append(sideBySide("Settings that differ", "field", rows, DATA.settings.more));
+  if (DATA.settings === null) {
+    settings.append(
+      element(
+        "p",
+        "The scenario of at least one run is missing, so settings cannot be compared.",
+        "muted",
+      ),
+    );
+  } else if (DATA.settings.rows.length === 0) {
+    settings.append(
+      element(
+        "p",
+        "The runs have the same scenario and seed. Files that it names are not compared.",
+        "muted",
+      ),
+    );
+  } else {
+    const rows = DATA.settings.rows.map(({ name: field, values }) => [
+      field,
+      ...values.map((value, position) =>
+        differing(
+          value === null ? "not set" : value,
+          position > 0 && value !== values[0],
+        ),
+      ),
+    ]);
+    settings.append(
+      sideBySide("Settings that differ", "field", rows, DATA.settings.more),
+    );
   }
 }
 
 /** The relative difference to the first run; empty if there is none. */
 function changeText(value, first) {
-  if (typeof value !== "number" || typeof first !== "number" || value === first) return "";
-  if (first === 0) return "";
+  if (
+    typeof value !== "number" ||
+    typeof first !== "number" ||
+    value === first
+  ) {
+    return "";
+  }
+  if (first === 0) {
+    return "";
+  }
   const change = (value - first) / Math.abs(first);
-  if (Math.abs(change) < 0.0005) return " (less than 0.1%)";
-  if (Math.abs(change) >= 9.995) return ` (× ${trimmed(value / first, 1)})`;
-  const share = Math.abs(change) * 100, rounded = Number(share.toFixed(share < 10 || (share > 99 && share < 101) ? 1 : 0));
-  const percentage = share < 100 ? Math.min(rounded, 99.9) : share > 100 ? Math.max(rounded, 100.1) : rounded;
-  return ` (${change > 0 ? "+" : "−"}${trimmed(percentage)}%)`;
+  if (Math.abs(change) < 0.0005) {
+    return " (less than 0.1%)";
+  }
+  if (Math.abs(change) >= 9.995) {
+    return ` (× ${formatNumber(value / first, 1)})`;
+  }
+  const share = Math.abs(change) * 100;
+  const rounded = Number(
+    share.toFixed(share < 10 || (share > 99 && share < 101) ? 1 : 0),
+  );
+  const percentage =
+    share < 100
+      ? Math.min(rounded, 99.9)
+      : share > 100
+        ? Math.max(rounded, 100.1)
+        : rounded;
+  return ` (${change > 0 ? "+" : "−"}${formatNumber(percentage)}%)`;
 }
 
-function showFigures() {
-  const row = (name, values, tell, isAmount) => [name, ...values.map((value, position) => differing(`${tell(value, position)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
-  const metrics = new Map(RUNS.flatMap(({ figures }) => figures.map((metric) => [metric.key, metric])));
-  const hasValue = ([key]) => RUNS.some(({ figures }) => figures.some((metric) => metric.key === key && metric.value !== null));
-  const rows = [...metrics].filter(hasValue).map(([key, { name, unit }]) => {
-    const figures = RUNS.map((run) => run.figures.find((metric) => metric.key === key) ?? { value: null });
-    return row(name, figures.map(({ value }) => value), (_, position) => figureText(figures[position]), unit !== "% of runs" && !figures.some(({ is_open: isOpen }) => isOpen));
+function showMetrics() {
+  const row = (name, values, describe, isAmount) => [
+    name,
+    ...values.map((value, position) =>
+      differing(
+        `${describe(value, position)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`,
+        position > 0 && value !== values[0],
+        "number",
+      ),
+    ),
+  ];
+  const byKey = new Map(
+    RUNS.flatMap(({ metrics }) =>
+      metrics.map((metric) => [metric.key, metric]),
+    ),
+  );
+  const hasValue = ([key]) =>
+    RUNS.some(({ metrics }) =>
+      metrics.some((metric) => metric.key === key && metric.value !== null),
+    );
+  const rows = [...byKey].filter(hasValue).map(([key, { name, unit }]) => {
+    const metrics = RUNS.map(
+      (run) =>
+        run.metrics.find((metric) => metric.key === key) ?? { value: null },
+    );
+    return row(
+      name,
+      metrics.map(({ value }) => value),
+      (_, position) => formatMetric(metrics[position]),
+      unit !== "% of runs" && !metrics.some(({ is_open: isOpen }) => isOpen),
+    );
   });
-  rows.unshift(row("verdict", RUNS.map(({ verdict }) => verdict), String));
-  byId("figures-note").textContent = "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
-  if ([...metrics.keys()].some((key) => key.startsWith("frameworks."))) byId("figures-note").append(" Figures about jobs count hosts, unless they name a framework.");
-  byId("figures").append(sideBySide("Figures", "figure", rows, 0, true));
+  rows.unshift(
+    row(
+      "verdict",
+      RUNS.map(({ verdict }) => verdict),
+      String,
+    ),
+  );
+  byId("metrics-note").textContent =
+    "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
+  if ([...byKey.keys()].some((key) => key.startsWith("frameworks."))) {
+    byId("metrics-note").append(
+      " Metrics about jobs count hosts, unless they name a framework.",
+    );
+  }
+  byId("metrics").append(sideBySide("Metrics", "metric", rows, 0, true));
 }
 
 function holderText(holder) {
-  return holder === false ? "not requested" : holder === null ? "✗ not stitched" : holder;
+  return holder === false
+    ? "not requested"
+    : holder === null
+      ? "✗ not stitched"
+      : holder;
 }
 
 function showStitching() {
-  byId("stitching-title").parentElement.hidden = byId("conditions-title").parentElement.hidden = HAS_JOBS;
-  if (HAS_JOBS) return;
-  const { rows, more } = DATA.stitching, differs = ([, holders]) => holders.some((holder) => holder !== holders[0]);
-  const different = rows.filter(differs), agreed = rows.length - different.length;
-  const left = more > 0 ? ` ${trimmed(more)} more are not listed.` : "";
-  byId("stitching-note").textContent = different.length === 0
-    ? `All runs have the same stitching of ${counted(rows.length + more, "request node")}.`
-    : `${trimmed(different.length)} of ${counted(rows.length + more, "request node")} ${different.length === 1 ? "is" : "are"} stitched differently.${left}`;
+  byId("stitching-title").parentElement.hidden = byId(
+    "conditions-title",
+  ).parentElement.hidden = HAS_JOBS;
+  if (HAS_JOBS) {
+    return;
+  }
+  const { rows, more } = DATA.stitching;
+  const differs = ({ values: holders }) =>
+    holders.some((holder) => holder !== holders[0]);
+  const different = rows.filter(differs);
+  const agreed = rows.length - different.length;
+  const left = more > 0 ? ` ${formatNumber(more)} more are not listed.` : "";
+  byId("stitching-note").textContent =
+    different.length === 0
+      ? `All runs have the same stitching of ${counted(rows.length + more, "request node")}.`
+      : `${formatNumber(different.length)} of ${counted(rows.length + more, "request node")} ${different.length === 1 ? "is" : "are"} stitched differently.${left}`;
   byId("all-label").hidden = agreed === 0;
   const fill = () => {
     const shown = byId("all").checked ? rows : different;
-    const cells = shown.map(([request, holders]) => [request, ...holders.map((holder, position) => differing(holderText(holder), position > 0 && holder !== holders[0]))]);
-    byId("stitching").replaceChildren(...(cells.length ? [sideBySide("Stitching", "request node", cells, 0)] : []));
+    const cells = shown.map(({ name: request, values: holders }) => [
+      request,
+      ...holders.map((holder, position) =>
+        differing(holderText(holder), position > 0 && holder !== holders[0]),
+      ),
+    ]);
+    byId("stitching").replaceChildren(
+      ...(cells.length
+        ? [sideBySide("Stitching", "request node", cells, 0)]
+        : []),
+    );
   };
   byId("all").addEventListener("change", fill);
   fill();
@@ -132,17 +358,45 @@ function showStitching() {
 
 function showConditions() {
   const { rows, more } = DATA.conditions;
-  if (rows.length === 0) return byId("conditions").append(element("p", "All conditions have the same result in all runs.", "muted"));
-  const cells = rows.map(([name, values]) => [name, ...values.map((value) => (value === "absent" ? element("td", "not set", "muted") : mark(value)))]);
-  byId("conditions").append(sideBySide("Conditions with different results", "condition", cells, more));
+  if (rows.length === 0) {
+    return byId("conditions").append(
+      element("p", "All conditions have the same result in all runs.", "muted"),
+    );
+  }
+  const cells = rows.map(({ name, values }) => [
+    name,
+    ...values.map((value) =>
+      value === "absent" ? element("td", "not set", "muted") : mark(value),
+    ),
+  ]);
+  byId("conditions").append(
+    sideBySide("Conditions with different results", "condition", cells, more),
+  );
 }
 
 /** Adds a chart with a line for each run that has samples and is selected. */
-function addCurves([name, meaning], height, key, isShare, tell, shapeOf) {
-  const values = RUNS.flatMap(({ time_series }) => time_series?.[key] ?? []);
+function addCurves([name, meaning], height, key, isShare, describe, shapeOf) {
+  const values = RUNS.flatMap(({ time_series: series }) => series?.[key] ?? []);
   addChart(name, meaning, height, (plot) => {
-    axisUpwards(plot, Math.min(0, ...values), isShare ? 1 : Math.max(key === "welfare" ? 0 : 1, ...values), isShare ? percent : trimmed);
-    RUNS.forEach(({ time_series, end }, position) => time_series && SHOWN[position] && addLine(plot, time_series.at, time_series[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shapeOf?.(time_series) }));
+    addYAxis(
+      plot,
+      Math.min(0, ...values),
+      isShare ? 1 : Math.max(key === "welfare" ? 0 : 1, ...values),
+      isShare ? formatPercent : formatNumber,
+    );
+    RUNS.forEach(
+      ({ time_series: series, end }, position) =>
+        series &&
+        SHOWN[position] &&
+        addLine(
+          plot,
+          series.at,
+          series[key],
+          strokeOf(position),
+          (value) => `${LETTERS[position]}: ${describe(value)}`,
+          { end, ...shapeOf?.(series) },
+        ),
+    );
   });
 }
 
@@ -150,24 +404,62 @@ function showCurves() {
   const recorded = RUNS.filter((run) => run.time_series);
   byId("curves").hidden = HAS_JOBS;
   if (recorded.length < RUNS.length && !HAS_JOBS) {
-    const missing = LETTERS.filter((_, position) => !RUNS[position].time_series).join(", ");
-    byId("charts").before(element("p", `There are no samples over time of ${missing} (--record metrics records them).`, "muted"));
+    const missing = LETTERS.filter(
+      (_, position) => !RUNS[position].time_series,
+    ).join(", ");
+    byId("charts").before(
+      element(
+        "p",
+        `There are no samples over time of ${missing} (--record metrics records them).`,
+        "muted",
+      ),
+    );
   }
   byId("shown").hidden = recorded.length === 0;
-  if (recorded.length === 0) return;
+  if (recorded.length === 0) {
+    return;
+  }
   AXIS.end = Math.max(...recorded.map((run) => run.end));
   const { captions } = DATA;
-  addCurves(captions.agreement, 170, "agreement", true, percent);
-  addCurves(captions.welfare, 150, "welfare", false, trimmed);
-  addCurves(["Messages", "sent so far; straight lines connect samples"], 150, "messages", false, trimmed, () => ({ isStraight: true }));
-  addCurves(captions.in_flight, 130, "in_flight", false, trimmed, (time_series) => ({ looksBack: true, isStems: !time_series.watches_all_in_flight }));
+  addCurves(captions.agreement, 170, "agreement", true, formatPercent);
+  addCurves(captions.welfare, 150, "welfare", false, formatNumber);
+  addCurves(
+    ["Messages", "sent so far; straight lines connect samples"],
+    150,
+    "messages",
+    false,
+    formatNumber,
+    () => ({ isStraight: true }),
+  );
+  addCurves(
+    captions.in_flight,
+    130,
+    "in_flight",
+    false,
+    formatNumber,
+    (series) => ({ looksBack: true, isStems: !series.watches_all_in_flight }),
+  );
   RUNS.forEach((run, position) => {
-    if (!run.time_series) return;
-    const box = on(built("input", { type: "checkbox", checked: "" }), "change", () => {
-      SHOWN[position] = box.checked;
-      drawCharts();
-    });
-    byId("shown").append(built("label", {}, box, sampleOf(position), element("span", `${LETTERS[position]} · ${run.name}`)));
+    if (!run.time_series) {
+      return;
+    }
+    const box = on(
+      build("input", { type: "checkbox", checked: "" }),
+      "change",
+      () => {
+        SHOWN[position] = box.checked;
+        drawCharts();
+      },
+    );
+    byId("shown").append(
+      build(
+        "label",
+        {},
+        box,
+        sampleOf(position),
+        element("span", `${LETTERS[position]} · ${run.name}`),
+      ),
+    );
   });
 }
 
@@ -176,7 +468,7 @@ function begin() {
   showRuns();
   showPanes();
   showSettings();
-  showFigures();
+  showMetrics();
   showStitching();
   showConditions();
   showCurves();
@@ -186,12 +478,23 @@ function begin() {
     paintSamples();
     drawCharts();
   };
-  window.matchMedia("(prefers-color-scheme: dark)").addEventListener("change", everything);
+  window
+    .matchMedia("(prefers-color-scheme: dark)")
+    .addEventListener("change", everything);
   window.addEventListener("resize", everything);
   followPrinting(everything);
   document.addEventListener("keydown", (event) => {
     const key = event.key.toLowerCase();
-    if (event.ctrlKey || event.metaKey || event.altKey || event.target.tagName === "INPUT" || !"zx".includes(key) || CHARTS.length === 0) return;
+    if (
+      event.ctrlKey ||
+      event.metaKey ||
+      event.altKey ||
+      event.target.tagName === "INPUT" ||
+      !"zx".includes(key) ||
+      CHARTS.length === 0
+    ) {
+      return;
+    }
     zoomBy(key === "z" ? 0.5 : 2);
   });
   everything();

@@ -9,6 +9,7 @@ use huddle_record::{ReadError, Recording};
 use huddle_results::RunWriter;
 use huddle_scenario::{Differing, differing, source};
 use itertools::Itertools;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Sheet, composed, end, metrics, request};
@@ -27,7 +28,6 @@ const PANES: usize = 2;
 const MAX_ROWS: usize = 500;
 
 const BODY: &str = include_str!("comparison.html");
-const SCRIPTS: [&str; 1] = [include_str!("comparison.js")];
 
 /// A run to be compared.
 #[derive(Clone, Debug)]
@@ -68,9 +68,12 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
         .collect()
     });
     let mut conditions = side_by_side(conditions.collect(), &json!("absent"));
-    conditions.retain(|(_, values)| !values.iter().all_equal());
+    conditions.retain(|row| !row.values.iter().all_equal());
     let settings = settings.map(|Differing { fields, more }| {
-        json!({"rows": fields.iter().map(|field| (&field.field, &field.values)).collect_vec(), "more": more})
+        let rows = fields
+            .iter()
+            .map(|field| json!({"name": field.field, "values": field.values}));
+        json!({"rows": rows.collect_vec(), "more": more})
     });
     let with_time_series = recordings()
         .filter(|run| run.time_series.is_some())
@@ -89,7 +92,8 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
             title: "Huddle comparison",
             body: BODY,
             style: "",
-            scripts: &SCRIPTS,
+            script: include_str!("comparison.js"),
+            modules: &[],
         },
         &data,
         "",
@@ -105,14 +109,18 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
         "verdict": format!("{}{}", summary.verdict, if summary.partial { ", interrupted" } else { "" }),
-        "figures": metrics(summary),
+        "metrics": metrics(summary),
         "end": end(recording).max(1),
         "time_series": request::time_series(recording),
     })
 }
 
-/// A name, and a value for each run.
-type Row = (String, Vec<Value>);
+/// A row of a table with a column for each run.
+#[derive(Serialize)]
+struct Row {
+    name: String,
+    values: Vec<Value>,
+}
 
 /// One row for each name in any run, in order of appearance.
 fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> {
@@ -131,14 +139,17 @@ fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> 
     };
     names
         .iter()
-        .map(|name| (name.clone(), values(name)))
+        .map(|name| Row {
+            name: name.clone(),
+            values: values(name),
+        })
         .collect()
 }
 
 /// A table with the number of rows left out; those that differ are kept.
 fn bounded(mut rows: Vec<Row>) -> Value {
     let more = rows.len().saturating_sub(MAX_ROWS);
-    rows.sort_by_key(|(_, values)| more > 0 && values.iter().all_equal());
+    rows.sort_by_key(|row| more > 0 && row.values.iter().all_equal());
     json!({"rows": rows[..rows.len() - more], "more": more})
 }
 

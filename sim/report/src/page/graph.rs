@@ -7,7 +7,7 @@ use huddle_problem::model;
 use huddle_record::{GraphNode, GraphRecord, Summary};
 use indexmap::IndexMap;
 use itertools::Itertools;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use super::groups;
@@ -32,12 +32,31 @@ pub(super) struct Graph<'r> {
     picture: Value,
     /// Container nodes that the page names, each with its place. Other data refers to them by
     /// position.
-    #[serde(with = "indexmap::map::serde_seq")]
+    #[serde(serialize_with = "serialize_named")]
     named: IndexMap<&'r str, u32>,
     #[serde(skip)]
     place_of: Vec<u32>,
     #[serde(skip)]
     positions: BTreeMap<&'r str, usize>,
+}
+
+fn serialize_named<S: Serializer>(
+    named: &IndexMap<&str, u32>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(
+        named
+            .iter()
+            .map(|(name, place)| json!({"name": name, "place": place})),
+    )
+}
+
+/// An attribute of a place. Its value is text as in conditions, since JavaScript numbers are not
+/// exact enough.
+#[derive(Serialize)]
+struct Attribute {
+    name: String,
+    value: String,
 }
 
 impl<'r> Graph<'r> {
@@ -92,19 +111,33 @@ impl<'r> Graph<'r> {
                     "attributes": of_group.unwrap_or_else(|| attributes(node)),
                 })
             });
+        // A line between groups stands for many links, of which some may work.
+        let cuts = graph
+            .cut_links()
+            .filter(|_| !is_grouped)
+            .map(|(ends, from, until)| json!({"ends": ends, "from": from, "until": until}));
+        let kinds = types
+            .own
+            .iter()
+            .map(|(name, nodes)| json!({"name": name, "nodes": nodes}));
+        let requests = graph
+            .request
+            .iter()
+            .map(|node| json!({"name": node.name, "kind": node.kind}));
+        let shortcuts =
+            (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MAX_EDGES).collect_vec());
         let picture = json!({
             "grouped": is_grouped,
             "places": places.collect_vec(),
             "size": [rounded(layout.width), rounded(layout.height)],
             "edges": thinned(&edges, MAX_EDGES).collect_vec(),
             "edges_total": edges.len(),
-            "shortcuts": (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MAX_EDGES).collect_vec()),
-            // A line between groups stands for many links, of which some may work.
-            "cuts": graph.cut_links().filter(|_| !is_grouped).collect_vec(),
+            "shortcuts": shortcuts,
+            "cuts": cuts.collect_vec(),
             "cuts_note": cuts_note(graph),
-            "requests": graph.request.iter().map(|node| json!({"name": node.name, "kind": node.kind})).collect_vec(),
+            "requests": requests.collect_vec(),
             "request_edges": graph.request_edges,
-            "kinds": types.own,
+            "kinds": kinds.collect_vec(),
             "other_kinds": types.others,
         });
         let mut shown = Self {
@@ -138,16 +171,17 @@ impl<'r> Graph<'r> {
     }
 }
 
-/// The attributes of a node without its type, `rank` first. They are text as in conditions, since
-/// JavaScript numbers are not exact enough.
-fn attributes(node: &GraphNode) -> Vec<(String, String)> {
-    let rank = node
-        .rank
-        .map(|rank| ("rank".to_owned(), value_text(&rank.into())));
+/// The attributes of a node without its type, `rank` first.
+fn attributes(node: &GraphNode) -> Vec<Attribute> {
+    let attribute = |name: &str, value: &Value| Attribute {
+        name: name.to_owned(),
+        value: value_text(value),
+    };
+    let rank = node.rank.map(|rank| attribute("rank", &rank.into()));
     let others = node
         .attributes
         .iter()
-        .map(|(name, value)| (name.clone(), value_text(value)));
+        .map(|(name, value)| attribute(name, value));
     rank.into_iter().chain(others).collect()
 }
 
@@ -166,13 +200,10 @@ fn value_text(value: &Value) -> String {
 
 /// The attributes of groups: the mean of each one whose values are all numbers, and the most common
 /// value of the others.
-fn joined_attributes(
-    nodes: &[GraphNode],
-    place_of: &[u32],
-) -> BTreeMap<u32, Vec<(String, String)>> {
+fn joined_attributes(nodes: &[GraphNode], place_of: &[u32]) -> BTreeMap<u32, Vec<Attribute>> {
     let mut columns: BTreeMap<String, BTreeMap<u32, Vec<String>>> = BTreeMap::new();
     for (node, place) in nodes.iter().zip(place_of) {
-        for (name, value) in attributes(node) {
+        for Attribute { name, value } in attributes(node) {
             columns
                 .entry(name)
                 .or_default()
@@ -191,7 +222,10 @@ fn joined_attributes(
         for (place, values) in groups {
             joined.entry(place).or_default().push(if is_number {
                 let mean = values.iter().filter_map(number).sum::<f64>() / values.len() as f64;
-                (format!("mean {name}"), value_text(&rounded(mean).into()))
+                Attribute {
+                    name: format!("mean {name}"),
+                    value: value_text(&rounded(mean).into()),
+                }
             } else {
                 let (_, most_common) = values
                     .into_iter()
@@ -199,7 +233,10 @@ fn joined_attributes(
                     .dedup_with_count()
                     .max()
                     .unwrap_or_default();
-                (format!("most common {name}"), most_common)
+                Attribute {
+                    name: format!("most common {name}"),
+                    value: most_common,
+                }
             });
         }
     }

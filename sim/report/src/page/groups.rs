@@ -13,11 +13,11 @@ use itertools::Itertools;
 use crate::adjacency::Adjacency;
 
 /// Number of groups, unless the container has more connected components.
-const WANTED: usize = 300;
+const TARGET_GROUPS: usize = 300;
 /// Maximum number of groups around holders.
 const MAX_HELD: usize = 200;
 /// Maximum number of groups; the rest of the nodes share one more.
-const MOST: usize = 600;
+const MAX_GROUPS: usize = 600;
 
 /// The group of each node, and the central node of each group.
 pub(super) fn divide(
@@ -26,14 +26,14 @@ pub(super) fn divide(
     seed: u64,
 ) -> (Vec<u32>, Vec<usize>) {
     let nodes = graph.container.len();
-    let random = (0..4 * WANTED as u64)
+    let random = (0..4 * TARGET_GROUPS as u64)
         .map(|attempt| (draw(seed, Purpose::Layout, u64::MAX, attempt) % nodes as u64) as usize);
     let starts = holders
         .into_iter()
         .take(MAX_HELD)
         .chain(random)
         .unique()
-        .take(WANTED)
+        .take(TARGET_GROUPS)
         .collect_vec();
     let adjacency = Adjacency::of(nodes, &graph.container_edges);
     let mut reached = vec![false; nodes];
@@ -43,7 +43,7 @@ pub(super) fn divide(
     let mut groups = vec![0; nodes];
     let mut centres = Vec::new();
     for (node, from) in found {
-        if node == from && centres.len() <= MOST {
+        if node == from && centres.len() <= MAX_GROUPS {
             centres.push(node);
         }
         groups[node] = if node == from {

@@ -13,7 +13,7 @@ use itertools::Itertools;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{leaders, micros};
+use super::{cluster_heads, micros};
 
 /// The most points of the curve of times to place.
 const MAX_WAITS: usize = 500;
@@ -23,23 +23,39 @@ const MAX_WAITS: usize = 500;
 pub(super) struct Data<'r> {
     replay: &'r Replay,
     frameworks: IndexMap<&'r String, Value>,
-    moved: Option<Moved<'r>>,
+    mobility: Option<Mobility<'r>>,
     #[serde(flatten)]
     rest: Value,
 }
 
-/// Entities, and whom they obeyed.
+/// Entities that move, and the cluster heads to which they were attached.
 #[derive(Serialize)]
-struct Moved<'r> {
+struct Mobility<'r> {
     nodes: &'r [Spot],
     links: &'r [(usize, usize)],
-    ways: &'r [Way],
+    entities: &'r [Way],
     drawn_every: usize,
-    leaders: &'r [(u64, u32, Option<u32>)],
-    /// Positions of an entity and of its leader, from when, and until when.
-    terms: Vec<(usize, usize, u64, u64)>,
-    /// The colour of each node as a leader.
+    head_changes: Vec<HeadChange>,
+    attachments: Vec<Attachment>,
+    /// The colour of each node as a cluster head.
     colors: Vec<String>,
+}
+
+/// From this time on, a node has another cluster head, or none. Nodes are given by index.
+#[derive(Serialize)]
+struct HeadChange {
+    at: u64,
+    node: u32,
+    head: Option<u32>,
+}
+
+/// An interval in which an entity was attached to a cluster head, both given by index.
+#[derive(Serialize)]
+struct Attachment {
+    entity: usize,
+    head: usize,
+    from: u64,
+    to: u64,
 }
 
 impl<'r> Data<'r> {
@@ -101,7 +117,7 @@ impl<'r> Data<'r> {
         Self {
             replay: &jobs.replay,
             frameworks,
-            moved: jobs.mobility.as_ref().map(Moved::of),
+            mobility: jobs.mobility.as_ref().map(Mobility::of),
             rest,
         }
     }
@@ -138,7 +154,11 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
         "refused": jobs.replay.refused,
         "requested": by_resource(|load| &load.requested),
         "allocated": by_resource(|load| &load.allocated),
-        "means": {"allocated": by_resource(|load| &load.means), "running": mean(resources), "waiting": mean(resources + 1)},
+        "means": {
+            "allocated": by_resource(|load| &load.means),
+            "running": mean(resources),
+            "waiting": mean(resources + 1),
+        },
     })
 }
 
@@ -162,18 +182,19 @@ fn queue(time_series: &[MomentRecord]) -> Value {
     })
 }
 
-/// Times from arrival to start, each with the share of jobs that had started by then.
-fn waits(sorted_ms: &[f64]) -> Vec<(u64, f64)> {
+/// The cumulative distribution of the time from arrival to start.
+fn waits(sorted_ms: &[f64]) -> Value {
     let all = sorted_ms.len();
     let ranks = (0..all)
         .step_by(all.div_ceil(MAX_WAITS).max(1))
         .chain(all.checked_sub(1));
-    ranks
+    let (time, share): (Vec<u64>, Vec<f64>) = ranks
         .map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64))
-        .collect()
+        .unzip();
+    json!({"time": time, "share": share})
 }
 
-impl<'r> Moved<'r> {
+impl<'r> Mobility<'r> {
     fn of(moved: &'r MobilityRecording) -> Self {
         let MapRecord {
             nodes,
@@ -185,21 +206,25 @@ impl<'r> Moved<'r> {
         let entities: HashMap<&str, usize> = ways.iter().map(|way| &*way.name).zip(0..).collect();
         let positions: HashMap<&str, usize> =
             nodes.iter().map(|node| &*node.name).zip(0..).collect();
-        let terms = moved.terms.iter().filter_map(|term| {
-            let entity = entities.get(&*term.entity)?;
-            let leader = positions.get(&*term.leader)?;
-            Some((*entity, *leader, micros(term.from_ms), micros(term.to_ms)))
+        let attachments = moved.terms.iter().filter_map(|term| {
+            Some(Attachment {
+                entity: *entities.get(&*term.entity)?,
+                head: *positions.get(&*term.leader)?,
+                from: micros(term.from_ms),
+                to: micros(term.to_ms),
+            })
         });
-        let drawn_every = moved.map.drawn_every;
-        let colors = leaders::colors(moved);
+        let head_changes = leaders
+            .iter()
+            .map(|&(at, node, head)| HeadChange { at, node, head });
         Self {
             nodes,
             links,
-            ways,
-            drawn_every,
-            leaders,
-            terms: terms.collect(),
-            colors,
+            entities: ways,
+            drawn_every: moved.map.drawn_every,
+            head_changes: head_changes.collect(),
+            attachments: attachments.collect(),
+            colors: cluster_heads::colors(moved),
         }
     }
 }

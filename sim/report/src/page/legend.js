@@ -1,57 +1,173 @@
 // The legend of the replay.
 
+import { COLORS, build, byId, element } from "huddle/basics.js";
+import {
+  fillBox,
+  paintCross,
+  paintDisc,
+  paintLines,
+  paintRing,
+  prepareCanvas,
+  strokeBox,
+  strokePath,
+  useFont,
+  writeText,
+} from "huddle/canvas.js";
+import {
+  BIDS,
+  DISRUPTIONS,
+  DIVERGENT,
+  GRAPH,
+  HEADLINE_TEXT,
+  MESSAGES,
+} from "huddle/data.js";
+import { counted, formatNumber } from "huddle/format.js";
+import { MAX_LABELLED, PLACES, UPS } from "huddle/places.js";
+import {
+  CUT_DASH,
+  DIVERGENT_DASH,
+  NO_COLOR,
+  PAINT,
+  SHORTCUT_DASH,
+  STITCH_DASH,
+  fillShape,
+} from "huddle/replay.js";
+import { RUN, SUMMARY } from "huddle/run.js";
+
 /** Maximum number of kinds of an attribute that are listed. */
-const MOST_KINDS = 20;
+const MAX_KINDS = 20;
 
 /** The middle of a key. */
 const KEY = [11, 9];
 
-function showLegend() {
+export function showLegend() {
   const legend = byId("legend");
   legend.replaceChildren();
   const item = (text, paint, wide = 22) => {
-    const canvas = built("canvas", { "aria-hidden": true, style: `width: ${wide}px; height: 18px` });
-    legend.append(built("li", {}, canvas, element("span", text)));
-    paint(prepared(canvas).context);
+    const canvas = build("canvas", {
+      "aria-hidden": true,
+      style: `width: ${wide}px; height: 18px`,
+    });
+    legend.append(build("li", {}, canvas, element("span", text)));
+    paint(prepareCanvas(canvas).context);
   };
-  const shape = (kind, inside, outline = COLORS.ink, radius = 6) => (context) => {
-    fillShape(context, kind, KEY, radius, inside);
-    strokePath(context, outline, 1);
-  };
-  const ring = (text, radius, color, wide) => item(text, (context) => paintRing(context, KEY, radius, color, wide));
-  const line = (text, lineCap, ...pen) => item(text, (context) => paintLines(Object.assign(context, { lineCap }), [[[3, 9], [34, 9]]], ...pen), 36);
-  GRAPH.kinds.forEach(([kind, count], position) => item(`${kind || "no type"}: ${counted(count, "node")}`, shape(position, COLORS.panel)));
-  if (GRAPH.other_kinds > 0) item(counted(GRAPH.other_kinds, "rarer type"), shape(RUN.shapes.length - 1, COLORS.paper));
-  if (PAINT.range) {
-    const when = DISTURBANCES.some(({ what }) => what === "problem") ? ` at the ${RUN.isLive ? "start" : "end"} of the run` : "";
-    const bracket = when + (PLACES.length <= LABELLED && !GRAPH.grouped ? ", in brackets by the name" : "");
-    item(`${PAINT.name} ${trimmed(PAINT.range[0], 2)} to ${trimmed(PAINT.range[1], 2)}${bracket}`, (context) => {
-      RUN.scale.forEach((color, step) => fillBox(context, [2 + step * 2, 4, 2.5, 11], color));
-      strokeBox(context, [1.5, 3.5, 68, 12], COLORS.ink, 1);
-    }, 72);
+  const shape =
+    (kind, inside, outline = COLORS.ink, radius = 6) =>
+    (context) => {
+      fillShape(context, kind, KEY, radius, inside);
+      strokePath(context, outline, 1);
+    };
+  const ring = (text, radius, color, wide) =>
+    item(text, (context) => paintRing(context, KEY, radius, color, wide));
+  const line = (text, lineCap, ...pen) =>
+    item(
+      text,
+      (context) =>
+        paintLines(
+          Object.assign(context, { lineCap }),
+          [
+            [
+              [3, 9],
+              [34, 9],
+            ],
+          ],
+          ...pen,
+        ),
+      36,
+    );
+  GRAPH.kinds.forEach(({ name: kind, nodes: count }, position) =>
+    item(
+      `${kind || "no type"}: ${counted(count, "node")}`,
+      shape(position, COLORS.panel),
+    ),
+  );
+  if (GRAPH.other_kinds > 0) {
+    item(
+      counted(GRAPH.other_kinds, "rarer type"),
+      shape(RUN.shapes.length - 1, COLORS.paper),
+    );
   }
-  PAINT.kinds.slice(0, MOST_KINDS).forEach(([value, count], kind) => {
-    item(`${PAINT.name} ${value}: ${trimmed(count)}`, (context) => fillBox(context, [4, 3, 13, 13], RUN.palette[kind] ?? NO_COLOR));
+  if (PAINT.range) {
+    const when = DISRUPTIONS.some(({ what }) => what === "problem")
+      ? ` at the ${RUN.isLive ? "start" : "end"} of the run`
+      : "";
+    const bracket =
+      when +
+      (PLACES.length <= MAX_LABELLED && !GRAPH.grouped
+        ? ", in brackets by the name"
+        : "");
+    item(
+      `${PAINT.name} ${formatNumber(PAINT.range[0], 2)} to ${formatNumber(PAINT.range[1], 2)}${bracket}`,
+      (context) => {
+        RUN.scale.forEach((color, step) =>
+          fillBox(context, [2 + step * 2, 4, 2.5, 11], color),
+        );
+        strokeBox(context, [1.5, 3.5, 68, 12], COLORS.ink, 1);
+      },
+      72,
+    );
+  }
+  PAINT.kinds.slice(0, MAX_KINDS).forEach(([value, count], kind) => {
+    item(`${PAINT.name} ${value}: ${formatNumber(count)}`, (context) =>
+      fillBox(context, [4, 3, 13, 13], RUN.palette[kind] ?? NO_COLOR),
+    );
   });
-  if (PAINT.kinds.length > MOST_KINDS) legend.append(element("li", `and ${counted(PAINT.kinds.length - MOST_KINDS, "more value")} of ${PAINT.name}`));
-  if (GRAPH.shortcuts) line("overlay shortcut", "butt", COLORS.edge, 1, SHORTCUT_DASH);
-  if (GRAPH.cuts.length > 0) line("link is down", "butt", COLORS.ink, 1.5, CUT_DASH);
+  if (PAINT.kinds.length > MAX_KINDS) {
+    legend.append(
+      element(
+        "li",
+        `and ${counted(PAINT.kinds.length - MAX_KINDS, "more value")} of ${PAINT.name}`,
+      ),
+    );
+  }
+  if (GRAPH.shortcuts) {
+    line("overlay shortcut", "butt", COLORS.edge, 1, SHORTCUT_DASH);
+  }
+  if (GRAPH.cuts.length > 0) {
+    line("link is down", "butt", COLORS.ink, 1.5, CUT_DASH);
+  }
   ring("holds a request node", 6.5, COLORS.stitch, 3);
-  line("stitch, in the view of most nodes", "round", COLORS.stitch, 2.6, STITCH_DASH);
-  if (DIVERGENT.length > 0) line(`final stitch, ${HEADLINE_TEXT}`, "butt", COLORS.stitch, 1.4, DIVERGENT_DASH);
-  if (GRAPH.grouped) item("number of nodes", (context) => {
-    shape(0, COLORS.panel, COLORS.ink, 8)(context);
-    useFont(context, 600, 11, "center");
-    writeText(context, "12", 11, 9.5, COLORS.ink);
-  });
-  if (UPS.some(({ up }) => up.includes(0))) item("stopped", (context) => {
-    paintRing(context, KEY, 6, COLORS.ink, 1);
-    paintCross(context, KEY, 5);
-  });
-  if (!MESSAGES) return;
+  line(
+    "stitch, in the view of most nodes",
+    "round",
+    COLORS.stitch,
+    2.6,
+    STITCH_DASH,
+  );
+  if (DIVERGENT.length > 0) {
+    line(
+      `final stitch, ${HEADLINE_TEXT}`,
+      "butt",
+      COLORS.stitch,
+      1.4,
+      DIVERGENT_DASH,
+    );
+  }
+  if (GRAPH.grouped) {
+    item("number of nodes", (context) => {
+      shape(0, COLORS.panel, COLORS.ink, 8)(context);
+      useFont(context, 600, 11, "center");
+      writeText(context, "12", 11, 9.5, COLORS.ink);
+    });
+  }
+  if (UPS.some(({ up }) => up.includes(0))) {
+    item("stopped", (context) => {
+      paintRing(context, KEY, 6, COLORS.ink, 1);
+      paintCross(context, KEY, 5);
+    });
+  }
+  if (!MESSAGES) {
+    return;
+  }
   item("message", (context) => paintDisc(context, KEY, 3.5, COLORS.dot));
-  if (SUMMARY.messages_lost > 0) item("lost message", (context) => paintCross(context, KEY, 4));
+  if (SUMMARY.messages_lost > 0) {
+    item("lost message", (context) => paintCross(context, KEY, 4));
+  }
   ring("new bid", 7, COLORS.blue, 2);
-  if (BIDS && BIDS.credits.includes(null)) ring("withdrawn bid", 7, COLORS.bad, 2);
-  if (!GRAPH.grouped) ring("not started", 6, COLORS.frame, 1);
+  if (BIDS && BIDS.credits.includes(null)) {
+    ring("withdrawn bid", 7, COLORS.bad, 2);
+  }
+  if (!GRAPH.grouped) {
+    ring("not started", 6, COLORS.frame, 1);
+  }
 }

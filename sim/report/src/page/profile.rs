@@ -19,8 +19,6 @@ use super::{Sheet, composed};
 use crate::wording::counted;
 
 const BODY: &str = include_str!("profile.html");
-/// The script of both views.
-pub(super) const SCRIPT: &str = include_str!("profile.js");
 
 const MICROSECOND: Nanos = 1_000;
 
@@ -102,13 +100,13 @@ struct View {
 /// # Panics
 /// When there are no profiles, or more than two.
 pub fn html(profiles: &[Shown<'_>]) -> String {
-    let scripts = &[SCRIPT, "beginProfilePage();"];
     composed(
         &Sheet {
             title: "Huddle profile",
             body: BODY,
             style: "",
-            scripts,
+            script: include_str!("profile-page.js"),
+            modules: &[],
         },
         &Views::of(profiles),
         "",

@@ -1,90 +1,238 @@
-// Paints the replay at one moment: request nodes as boxes above, the container graph below.
+// Paints the replay at one moment: request nodes as boxes above, the container
+// graph below.
+
+import {
+  COLORS,
+  REDUCED_MOTION,
+  countUpTo,
+  element,
+  pixelRatio,
+  readableOn,
+} from "huddle/basics.js";
+import {
+  fillBox,
+  fillPath,
+  paintCross,
+  paintLines,
+  paintRing,
+  prepareCanvas,
+  strokePath,
+  traceLine,
+  useFont,
+  withOpacity,
+  writeText,
+} from "huddle/canvas.js";
+import { AXIS } from "huddle/charts.js";
+import {
+  BIDS,
+  GRAPH,
+  HOLDERS,
+  MESSAGES,
+  REQUESTS,
+  divergentAt,
+  headlineHolder,
+  holderAt,
+  holderName,
+  placeOf,
+} from "huddle/data.js";
+import { formatNumber } from "huddle/format.js";
+import {
+  CHIPS,
+  CHIP_HEIGHT,
+  FRAME,
+  MAX_DOTS,
+  MAX_LABELLED,
+  MAX_LATENCY,
+  NEVER_ENDED,
+  PLACES,
+  ZOOM,
+  arrange,
+  radiusOf,
+  screenPosition,
+  statusAt,
+} from "huddle/places.js";
+import { RUN, SELECTION } from "huddle/run.js";
+import { shorten } from "huddle/shorten.js";
 
 /** Starts a path with the shape of a type of nodes. */
 function traceShape(context, kind, [x, y], radius) {
   const corners = RUN.shapes[kind];
   context.beginPath();
-  if (corners.length === 0) context.arc(x, y, radius, 0, 2 * Math.PI);
-  else traceLine(context, corners.map(([across, down]) => [x + across * radius, y + down * radius]));
+  if (corners.length === 0) {
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+  } else {
+    traceLine(
+      context,
+      corners.map(([across, down]) => [x + across * radius, y + down * radius]),
+    );
+  }
   context.closePath();
 }
 
-function fillShape(context, kind, at, radius, color) {
+export function fillShape(context, kind, at, radius, color) {
   traceShape(context, kind, at, radius);
   fillPath(context, color);
 }
 
 /** The box of a request node, if it has one. */
 const chipOf = (request) => CHIPS.find((chip) => chip.request === request);
-/** Where lines leave a box. */
-const footOf = (chip) => [chip.x, chip.y + CHIP / 2];
 
-const NO_COLOR = "#c4c4c4";
-/** What the colours of nodes show: an attribute, its value at each place, the range of numbers or the kinds, and the colours. */
-let PAINT = { name: null, values: [], range: null, kinds: [], colors: [] };
+/** Where lines leave a box. */
+const footOf = (chip) => [chip.x, chip.y + CHIP_HEIGHT / 2];
+
+export const NO_COLOR = "#c4c4c4";
+
+/**
+ * What the colours of nodes show: an attribute, its value at each place, the
+ * range of numbers or the kinds, and the colours.
+ */
+export let PAINT = {
+  name: null,
+  values: [],
+  range: null,
+  kinds: [],
+  colors: [],
+};
 
 /** The attributes that can colour the nodes. */
-const PAINTABLE = [...new Set(PLACES.flatMap(({ attributes }) => attributes.map(([name]) => name)))];
+export const PAINTABLE = [
+  ...new Set(
+    PLACES.flatMap(({ attributes }) => attributes.map(({ name }) => name)),
+  ),
+];
 
-/** Colours nodes by an attribute: on a scale if all values are numbers, else by kind, the most frequent first. */
-function paintBy(name) {
-  const values = PLACES.map(({ attributes }) => (attributes.find(([other]) => other === name) ?? [null, null])[1]), known = values.filter((value) => value !== null);
-  const numbers = known.map(Number), isScale = known.every((value) => value.trim() !== "") && numbers.every(Number.isFinite);
+/**
+ * Colours nodes by an attribute: on a scale if all values are numbers, else by
+ * kind, the most frequent first.
+ */
+export function paintBy(name) {
+  const values = PLACES.map(
+    ({ attributes }) =>
+      attributes.find((attribute) => attribute.name === name)?.value ?? null,
+  );
+  const known = values.filter((value) => value !== null);
+  const numbers = known.map(Number);
+  const isScale =
+    known.every((value) => value.trim() !== "") &&
+    numbers.every(Number.isFinite);
   if (isScale) {
-    const [low, high] = numbers.reduce(([low, high], number) => [Math.min(low, number), Math.max(high, number)], [Infinity, -Infinity]);
-    const share = (value) => (high > low ? (Number(value) - low) / (high - low) : 0.5);
-    const colors = values.map((value) => (value === null ? NO_COLOR : RUN.scale[Math.round(share(value) * (RUN.scale.length - 1))]));
-    PAINT = { name, values, range: known.length ? [low, high] : null, kinds: [], colors };
+    const [low, high] = numbers.reduce(
+      ([low, high], number) => [Math.min(low, number), Math.max(high, number)],
+      [Infinity, -Infinity],
+    );
+    const share = (value) =>
+      high > low ? (Number(value) - low) / (high - low) : 0.5;
+    const colors = values.map((value) =>
+      value === null
+        ? NO_COLOR
+        : RUN.scale[Math.round(share(value) * (RUN.scale.length - 1))],
+    );
+    PAINT = {
+      name,
+      values,
+      range: known.length ? [low, high] : null,
+      kinds: [],
+      colors,
+    };
     return;
   }
   const counts = new Map();
-  for (const value of known) counts.set(value, (counts.get(value) ?? 0) + 1);
-  const kinds = [...counts].sort((a, b) => b[1] - a[1]), places = new Map(kinds.map(([value], place) => [value, place]));
-  PAINT = { name, values, range: null, kinds, colors: values.map((value) => RUN.palette[places.get(value)] ?? NO_COLOR) };
+  for (const value of known) {
+    counts.set(value, (counts.get(value) ?? 0) + 1);
+  }
+  const kinds = [...counts].sort((a, b) => b[1] - a[1]);
+  const places = new Map(kinds.map(([value], place) => [value, place]));
+  PAINT = {
+    name,
+    values,
+    range: null,
+    kinds,
+    colors: values.map((value) => RUN.palette[places.get(value)] ?? NO_COLOR),
+  };
 }
 
 /** Dashed lines for shortcuts, which are not edges. */
-const SHORTCUT_DASH = [3, 4];
-const CUT_DASH = [4, 4];
-const STITCH_DASH = [0.5, 5.5];
+export const SHORTCUT_DASH = [3, 4];
+export const CUT_DASH = [4, 4];
+export const STITCH_DASH = [0.5, 5.5];
 
-const edgeWidth = () => (PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6);
+const edgeWidth = () =>
+  PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6;
 
-/** Edges only change with size, zoom and colours, so they are painted once and copied. */
+let EDGE_LAYER = null;
+
+/**
+ * Edges only change with size, zoom and colours, so they are painted once and
+ * copied.
+ */
 function edgeLayer() {
-  const key = [FRAME.width, FRAME.height, ZOOM.zoom, ZOOM.x, ZOOM.y, COLORS.edge, sharpness()].join(" ");
-  if (EDGE_LAYER && EDGE_LAYER.key === key) return EDGE_LAYER.canvas;
-  const canvas = element("canvas"), { context } = prepared(canvas, FRAME.width, FRAME.height);
+  const key = [ZOOM.zoom, ZOOM.x, ZOOM.y, COLORS.edge, pixelRatio()].join(" ");
+  if (EDGE_LAYER?.frame === FRAME && EDGE_LAYER.key === key) {
+    return EDGE_LAYER.canvas;
+  }
+  const canvas = element("canvas");
+  const { context } = prepareCanvas(canvas, FRAME.width, FRAME.height);
   // Many lines together are as dark as few.
-  context.globalAlpha = Math.min(1, Math.max(0.15, (900 * ZOOM.zoom) / GRAPH.edges.length));
-  paintLines(context, GRAPH.edges.map((ends) => ends.map(seen)), COLORS.edge, edgeWidth());
-  paintLines(context, (GRAPH.shortcuts ?? []).map((ends) => ends.map(seen)), COLORS.edge, edgeWidth(), SHORTCUT_DASH);
-  EDGE_LAYER = { key, canvas };
+  context.globalAlpha = Math.min(
+    1,
+    Math.max(0.15, (900 * ZOOM.zoom) / GRAPH.edges.length),
+  );
+  paintLines(
+    context,
+    GRAPH.edges.map((ends) => ends.map(screenPosition)),
+    COLORS.edge,
+    edgeWidth(),
+  );
+  paintLines(
+    context,
+    (GRAPH.shortcuts ?? []).map((ends) => ends.map(screenPosition)),
+    COLORS.edge,
+    edgeWidth(),
+    SHORTCUT_DASH,
+  );
+  EDGE_LAYER = { frame: FRAME, key, canvas };
   return canvas;
 }
 
-/** Paints one moment. Bids and reassignments stay visible for `window` microseconds. */
-function paintGraph(canvas, time, span) {
-  if (canvas.clientWidth === 0) return;
-  if (!FRAME || FRAME.width !== canvas.clientWidth) arrange(canvas);
-  const { context, width, height } = prepared(canvas);
+/**
+ * Paints one moment. Bids and reassignments stay visible for `span`
+ * microseconds.
+ */
+export function paintGraph(canvas, time, span) {
+  if (canvas.clientWidth === 0) {
+    return;
+  }
+  if (!FRAME || FRAME.width !== canvas.clientWidth) {
+    arrange(canvas);
+  }
+  const { context, width, height } = prepareCanvas(canvas);
   const holders = REQUESTS.map((_, request) => holderAt(request, time));
-  const held = new Set(holders.filter((holder) => holder !== null).map(placeOf));
-  const divergent = divergentAt(time).flatMap((request) => (headlineHolder(request) === null ? [] : [[request, placeOf(headlineHolder(request))]]));
+  const held = new Set(
+    holders.filter((holder) => holder !== null).map(placeOf),
+  );
+  const divergent = divergentAt(time).flatMap((request) =>
+    headlineHolder(request) === null
+      ? []
+      : [[request, placeOf(headlineHolder(request))]],
+  );
   const named = new Set([...held, ...divergent.map(([, place]) => place)]);
   context.save();
   context.beginPath();
   context.rect(0, FRAME.top - 14, width, height - FRAME.top + 14);
   context.clip();
   context.drawImage(edgeLayer(), 0, 0, width, height);
-  const cut = GRAPH.cuts.filter(([, from, to]) => from <= time && (to ?? Infinity) > time).map(([ends]) => ends.map(seen));
+  const cut = GRAPH.cuts
+    .filter(({ from, until }) => from <= time && (until ?? Infinity) > time)
+    .map(({ ends }) => ends.map(screenPosition));
   paintLines(context, cut, COLORS.paper, edgeWidth() + 1);
   paintLines(context, cut, COLORS.ink, edgeWidth(), CUT_DASH);
   // Nodes are above messages, which would bury dense clusters.
   paintMessages(context, time);
   paintNodes(context, time, held);
   paintRims(context, divergent, held);
-  if (GRAPH.grouped) paintCounts(context);
+  if (GRAPH.grouped) {
+    paintCounts(context);
+  }
   context.restore();
   paintBids(context, time, span);
   paintDivergent(context, divergent);
@@ -96,9 +244,12 @@ function paintGraph(canvas, time, span) {
 function paintNodes(context, time, held) {
   const thin = PLACES.length > 200 ? 0.6 : 1.2;
   for (let place = 0; place < PLACES.length; place++) {
-    const at = seen(place), radius = radiusOf(place) * (held.has(place) && !GRAPH.grouped ? 1.3 : 1), status = statusAt(place, time);
+    const at = screenPosition(place);
+    const radius =
+      radiusOf(place) * (held.has(place) && !GRAPH.grouped ? 1.3 : 1);
+    const status = statusAt(place, time);
     const { kind } = PLACES[place];
-    if (place === VIEW.node) {
+    if (place === SELECTION.node) {
       traceShape(context, kind, at, radius + 8);
       strokePath(context, COLORS.ink, 2);
     }
@@ -106,9 +257,17 @@ function paintNodes(context, time, held) {
       fillShape(context, kind, at, radius + 4, COLORS.stitch);
       fillShape(context, kind, at, radius + 1.5, COLORS.paper);
     }
-    fillShape(context, kind, at, radius, status === "up" ? PAINT.colors[place] : COLORS.paper);
+    fillShape(
+      context,
+      kind,
+      at,
+      radius,
+      status === "up" ? PAINT.colors[place] : COLORS.paper,
+    );
     strokePath(context, status === "up" ? COLORS.ink : COLORS.frame, thin);
-    if (status === "down") paintCross(context, at, radius * 0.8 + 1);
+    if (status === "down") {
+      paintCross(context, at, radius * 0.8 + 1);
+    }
   }
 }
 
@@ -116,177 +275,373 @@ function paintNodes(context, time, held) {
 function paintCounts(context) {
   useFont(context, 600, 11, "center");
   PLACES.forEach(({ nodes }, place) => {
-    const text = trimmed(nodes), [x, y] = seen(place), color = PAINT.colors[place];
-    if (radiusOf(place) * 1.8 >= context.measureText(text).width) writeText(context, text, x, y + 0.5, readableOn(color), color);
+    const text = formatNumber(nodes);
+    const [x, y] = screenPosition(place);
+    const color = PAINT.colors[place];
+    if (radiusOf(place) * 1.8 >= context.measureText(text).width) {
+      writeText(context, text, x, y + 0.5, readableOn(color), color);
+    }
   });
 }
 
-/** Calls a function for every message in flight at a time, with its position and its progress from 0 to 1. */
+/**
+ * Calls a function for every message in flight at a time, with its position and
+ * its progress from 0 to 1.
+ */
 function eachFlight(time, call) {
-  if (!MESSAGES) return;
-  const to = upTo(MESSAGES.at, time);
-  for (let index = upTo(MESSAGES.at, time - LONGEST - 1); index < to; index++) {
-    const took = MESSAGES.took[index];
-    if (took === null) continue;
-    const lasts = took < 0 ? -1 - took : took, gone = time - MESSAGES.at[index];
-    if (gone < lasts) call(index, gone / lasts);
+  if (!MESSAGES) {
+    return;
   }
-  for (const index of NEVER_ENDED) if (MESSAGES.at[index] <= time) call(index, Math.min(0.95, (time - MESSAGES.at[index]) / (AXIS.end - MESSAGES.at[index] + 1)));
+  const to = countUpTo(MESSAGES.at, time);
+  for (
+    let index = countUpTo(MESSAGES.at, time - MAX_LATENCY - 1);
+    index < to;
+    index++
+  ) {
+    const took = MESSAGES.took[index];
+    if (took === null) {
+      continue;
+    }
+    const lasts = took < 0 ? -1 - took : took;
+    const gone = time - MESSAGES.at[index];
+    if (gone < lasts) {
+      call(index, gone / lasts);
+    }
+  }
+  for (const index of NEVER_ENDED) {
+    if (MESSAGES.at[index] <= time) {
+      call(
+        index,
+        Math.min(
+          0.95,
+          (time - MESSAGES.at[index]) / (AXIS.end - MESSAGES.at[index] + 1),
+        ),
+      );
+    }
+  }
 }
 
 function paintMessages(context, time) {
-  const size = PLACES.length <= 60 ? 3.2 : PLACES.length <= 300 && !GRAPH.grouped ? 2.2 : 1.3;
+  const size =
+    PLACES.length <= 60
+      ? 3.2
+      : PLACES.length <= 300 && !GRAPH.grouped
+        ? 2.2
+        : 1.3;
   let painted = 0;
   const lost = [];
   context.beginPath();
   eachFlight(time, (index, share) => {
-    if (painted++ > MOST_DOTS) return;
-    const [ax, ay] = seen(MESSAGES.from[index]), [bx, by] = seen(MESSAGES.to[index]);
-    const x = ax + (bx - ax) * share, y = ay + (by - ay) * share;
-    if (MESSAGES.took[index] !== null && MESSAGES.took[index] < 0) lost.push([x, y]);
-    else {
+    if (painted++ > MAX_DOTS) {
+      return;
+    }
+    const [ax, ay] = screenPosition(MESSAGES.from[index]);
+    const [bx, by] = screenPosition(MESSAGES.to[index]);
+    const x = ax + (bx - ax) * share;
+    const y = ay + (by - ay) * share;
+    if (MESSAGES.took[index] !== null && MESSAGES.took[index] < 0) {
+      lost.push([x, y]);
+    } else {
       context.moveTo(x + size, y);
       context.arc(x, y, size, 0, 2 * Math.PI);
     }
   });
   fillPath(context, COLORS.dot);
-  if (PLACES.length <= 300 && !GRAPH.grouped) strokePath(context, COLORS.paper, 1);
-  for (const at of lost) paintCross(context, at, size + 0.5);
-}
-
-/** Paints recent bids: a growing ring and a line to the request node, which fade. */
-function paintBids(context, time, span) {
-  if (!BIDS) return;
-  const first = upTo(BIDS.at, time - span), to = upTo(BIDS.at, time);
-  for (let index = Math.max(first, to - 1500); index < to; index++) {
-    const age = (time - BIDS.at[index]) / span, place = placeOf(BIDS.who[index]), chip = chipOf(BIDS.request[index]);
-    const color = BIDS.credits[index] === null ? COLORS.bad : COLORS.blue, opacity = 1 - age * 0.85;
-    faded(context, opacity, () => paintRing(context, seen(place), radiusOf(place) + 4 + (CALM.matches ? 4 : age * 12), color, 2));
-    if (chip && PLACES.length <= 200) faded(context, opacity * 0.6, () => paintLines(context, [[footOf(chip), inSight(place)]], color, 1));
+  if (PLACES.length <= 300 && !GRAPH.grouped) {
+    strokePath(context, COLORS.paper, 1);
+  }
+  for (const at of lost) {
+    paintCross(context, at, size + 0.5);
   }
 }
 
-/** Dashed lines for reported stitches that differ from the view of most nodes. */
-const DIVERGENT_DASH = [6, 4];
+/**
+ * Paints recent bids: a growing ring and a line to the request node, which
+ * fade.
+ */
+function paintBids(context, time, span) {
+  if (!BIDS) {
+    return;
+  }
+  const first = countUpTo(BIDS.at, time - span);
+  const to = countUpTo(BIDS.at, time);
+  for (let index = Math.max(first, to - 1500); index < to; index++) {
+    const age = (time - BIDS.at[index]) / span;
+    const place = placeOf(BIDS.who[index]);
+    const chip = chipOf(BIDS.request[index]);
+    const color = BIDS.credits[index] === null ? COLORS.bad : COLORS.blue;
+    const opacity = 1 - age * 0.85;
+    withOpacity(context, opacity, () =>
+      paintRing(
+        context,
+        screenPosition(place),
+        radiusOf(place) + 4 + (REDUCED_MOTION.matches ? 4 : age * 12),
+        color,
+        2,
+      ),
+    );
+    if (chip && PLACES.length <= 200) {
+      withOpacity(context, opacity * 0.6, () =>
+        paintLines(context, [[footOf(chip), inSight(place)]], color, 1),
+      );
+    }
+  }
+}
+
+/**
+ * Dashed lines for reported stitches that differ from the view of most nodes.
+ */
+export const DIVERGENT_DASH = [6, 4];
 
 /** Rings around nodes that are holders only in the reported stitching. */
 function paintRims(context, divergent, held) {
   for (const place of new Set(divergent.map(([, place]) => place))) {
-    if (held.has(place)) continue;
-    traceShape(context, PLACES[place].kind, seen(place), radiusOf(place) + 5);
+    if (held.has(place)) {
+      continue;
+    }
+    traceShape(
+      context,
+      PLACES[place].kind,
+      screenPosition(place),
+      radiusOf(place) + 5,
+    );
     strokePath(context, COLORS.stitch, 1.8, DIVERGENT_DASH);
   }
 }
 
 /** Paints reported stitches that differ from the view of most nodes. */
 function paintDivergent(context, divergent) {
-  const drawn = divergent.map(([request, place]) => [chipOf(request), place]).filter(([chip]) => chip);
-  paintLines(context, drawn.map(([chip, place]) => [footOf(chip), edgeOf(place, chip)]), COLORS.stitch, 1.4, DIVERGENT_DASH);
+  const drawn = divergent
+    .map(([request, place]) => [chipOf(request), place])
+    .filter(([chip]) => chip);
+  paintLines(
+    context,
+    drawn.map(([chip, place]) => [footOf(chip), edgeOf(place, chip)]),
+    COLORS.stitch,
+    1.4,
+    DIVERGENT_DASH,
+  );
 }
 
-/** The position of a place on the screen, or the nearest point on the edge of the picture. */
+/**
+ * The position of a place on the screen, or the nearest point on the edge of
+ * the picture.
+ */
 function inSight(place) {
-  const [x, y] = seen(place);
-  return [Math.min(Math.max(x, 0), FRAME.width), Math.min(Math.max(y, FRAME.top - 14), FRAME.height)];
+  const [x, y] = screenPosition(place);
+  return [
+    Math.min(Math.max(x, 0), FRAME.width),
+    Math.min(Math.max(y, FRAME.top - 14), FRAME.height),
+  ];
 }
 
 /** The point where a line from a box meets the mark of a place. */
 function edgeOf(place, chip) {
-  const [x, y] = inSight(place), [dx, dy] = [chip.x - x, chip.y + CHIP / 2 - y], distance = Math.hypot(dx, dy), away = Math.min(radiusOf(place) * 1.3 + 5, distance);
-  return distance === 0 ? [x, y] : [x + (dx / distance) * away, y + (dy / distance) * away];
+  const [x, y] = inSight(place);
+  const dx = chip.x - x;
+  const dy = chip.y + CHIP_HEIGHT / 2 - y;
+  const distance = Math.hypot(dx, dy);
+  const away = Math.min(radiusOf(place) * 1.3 + 5, distance);
+  return distance === 0
+    ? [x, y]
+    : [x + (dx / distance) * away, y + (dy / distance) * away];
 }
 
-/** How far from a straight line the control point of a stitch may be, in pixels, the nearest first. */
+/**
+ * How far from a straight line the control point of a stitch may be, in pixels,
+ * the nearest first.
+ */
 const DETOURS = [0, 40, -40, 80, -80, 130, -130];
 
-/** The control point of a stitch that passes no node except its holder, as far as one is found: else it would seem to end there. */
+/**
+ * The control point of a stitch that passes no node except its holder, as far
+ * as one is found: else it would seem to end there.
+ */
 function detour(from, to, holder) {
-  const [dx, dy] = [to[0] - from[0], to[1] - from[1]], length = Math.hypot(dx, dy) || 1;
-  const others = PLACES.length > LABELLED ? [] : [...PLACES.keys()].filter((place) => place !== holder).map((place) => {
-    const [x, y] = seen(place), [right, down] = [x - from[0], y - from[1]];
-    return { along: (right * dx + down * dy) / length ** 2, aside: (down * dx - right * dy) / length, radius: radiusOf(place) + 5 };
-  });
-  // At a share t of its way, the curve is 2t(1 - t) of the control point's distance away from the line.
-  const isFree = (distance) => !others.some(({ along, aside, radius }) => along > 0 && along < 1 && Math.abs(aside - 2 * along * (1 - along) * distance) < radius);
+  const dx = to[0] - from[0];
+  const dy = to[1] - from[1];
+  const length = Math.hypot(dx, dy) || 1;
+  const others =
+    PLACES.length > MAX_LABELLED
+      ? []
+      : [...PLACES.keys()]
+          .filter((place) => place !== holder)
+          .map((place) => {
+            const [x, y] = screenPosition(place);
+            const right = x - from[0];
+            const down = y - from[1];
+            return {
+              along: (right * dx + down * dy) / length ** 2,
+              aside: (down * dx - right * dy) / length,
+              radius: radiusOf(place) + 5,
+            };
+          });
+  // At a share t of its length, the curve is 2t(1 - t) of the control point's
+  // distance away from the line.
+  const isFree = (distance) =>
+    !others.some(
+      ({ along, aside, radius }) =>
+        along > 0 &&
+        along < 1 &&
+        Math.abs(aside - 2 * along * (1 - along) * distance) < radius,
+    );
   const distance = DETOURS.find(isFree) ?? 0;
-  return [(from[0] + to[0]) / 2 - (dy / length) * distance, (from[1] + to[1]) / 2 + (dx / length) * distance];
+  return [
+    (from[0] + to[0]) / 2 - (dy / length) * distance,
+    (from[1] + to[1]) / 2 + (dx / length) * distance,
+  ];
 }
 
 function paintStitches(context, time, span, holders) {
   context.lineCap = "round";
   for (const chip of CHIPS) {
     const holder = holders[chip.request];
-    if (holder === null) continue;
-    const [x, y] = edgeOf(placeOf(holder), chip), held = HOLDERS[chip.request];
-    const since = time - held.at[upTo(held.at, time) - 1];
-    const fresh = (RUN.time_series && since < span) || chip.request === VIEW.request;
+    if (holder === null) {
+      continue;
+    }
+    const [x, y] = edgeOf(placeOf(holder), chip);
+    const held = HOLDERS[chip.request];
+    const since = time - held.at[countUpTo(held.at, time) - 1];
+    const fresh =
+      (RUN.time_series && since < span) || chip.request === SELECTION.request;
     context.beginPath();
     context.moveTo(...footOf(chip));
-    context.quadraticCurveTo(...detour(footOf(chip), [x, y], placeOf(holder)), x, y);
-    if (fresh) faded(context, 0.3, () => strokePath(context, COLORS.stitch, 7));
+    context.quadraticCurveTo(
+      ...detour(footOf(chip), [x, y], placeOf(holder)),
+      x,
+      y,
+    );
+    if (fresh) {
+      withOpacity(context, 0.3, () => strokePath(context, COLORS.stitch, 7));
+    }
     strokePath(context, COLORS.stitch, 2.6, STITCH_DASH);
   }
   context.lineCap = "butt";
 }
 
-function labelOf(place) {
-  const { name, nodes } = PLACES[place], value = PAINT.values[place];
-  if (GRAPH.grouped) return nodes === 1 ? name : `around ${name}`;
-  return PLACES.length <= LABELLED && PAINT.range && value !== null ? `${name} (${trimmed(Number(value), 2)})` : name;
+export function labelOf(place) {
+  const { name, nodes } = PLACES[place];
+  const value = PAINT.values[place];
+  if (GRAPH.grouped) {
+    return nodes === 1 ? name : `around ${name}`;
+  }
+  return PLACES.length <= MAX_LABELLED && PAINT.range && value !== null
+    ? `${name} (${formatNumber(Number(value), 2)})`
+    : name;
 }
 
 /** The visible places; none if there are too many to label. */
 function nameable() {
-  if (PLACES.length <= LABELLED) return [...PLACES.keys()];
-  if (GRAPH.grouped || ZOOM.zoom === 1) return [];
+  if (PLACES.length <= MAX_LABELLED) {
+    return [...PLACES.keys()];
+  }
+  if (GRAPH.grouped || ZOOM.zoom === 1) {
+    return [];
+  }
   const inside = [...PLACES.keys()].filter((place) => {
-    const [x, y] = seen(place);
+    const [x, y] = screenPosition(place);
     return x > 0 && x < FRAME.width && y > FRAME.top && y < FRAME.height;
   });
-  return inside.length <= 2 * LABELLED ? inside : [];
+  return inside.length <= 2 * MAX_LABELLED ? inside : [];
 }
 
-/** Writes the names of the selected node and of holders, and of other nodes if there is room. */
+/**
+ * Writes the names of the selected node and of holders, and of other nodes if
+ * they fit.
+ */
 function paintLabels(context, holders) {
   const named = nameable();
-  const order = [VIEW.node, ZOOM.hover, ...holders, ...named].filter((place) => place !== null);
-  const done = new Set(), labels = named.map((place) => (GRAPH.grouped ? labelOf(place) : PLACES[place].name));
+  const order = [SELECTION.node, ZOOM.hover, ...holders, ...named].filter(
+    (place) => place !== null,
+  );
+  const done = new Set();
+  const labels = named.map((place) =>
+    GRAPH.grouped ? labelOf(place) : PLACES[place].name,
+  );
   const taken = named.map((place) => {
-    const [x, y] = seen(place), radius = radiusOf(place) + 1;
+    const [x, y] = screenPosition(place);
+    const radius = radiusOf(place) + 1;
     return [x - radius, y - radius, x + radius, y + radius];
   });
   let count = 0;
   for (const place of order) {
-    if (done.has(place) || count > 150) continue;
-    done.add(place);
-    const important = place === VIEW.node || place === ZOOM.hover || holders.has(place);
-    useFont(context, important ? 600 : 400, 12, "center");
-    const [x, y] = seen(place), away = radiusOf(place) * (holders.has(place) ? 1.3 : 1) + 14;
-    if (y < FRAME.top - 14) continue;
-    // Names are only shortened where the whole name finds no room.
-    let text = "", wide = 0, free;
-    for (const room of [FRAME.width / 3, important ? 170 : 110]) {
-      // The value behind a name would make it look unlike the others.
-      const label = labelOf(place), name = GRAPH.grouped ? label : PLACES[place].name, value = label.slice(name.length);
-      text = shortened(context, name, room - context.measureText(value).width, labels);
-      if (text) text += value;
-      wide = context.measureText(text).width / 2 + 3;
-      const spots = [[0, away], [0, -away], [wide + away - 6, 0], [-wide - away + 6, 0], [wide, away], [-wide, away], [wide, -away], [-wide, -away]];
-      free = spots.map(([dx, dy]) => box(x + dx, y + dy, wide)).find((area) => area && !taken.some((other) => overlap(area, other)));
-      if (free || text === "") break;
+    if (done.has(place) || count > 150) {
+      continue;
     }
-    if (text === "") continue;
-    const area = free || (important ? box(x, y + away, wide) || box(x, y - away, wide) : null);
-    if (!area) continue;
+    done.add(place);
+    const important =
+      place === SELECTION.node || place === ZOOM.hover || holders.has(place);
+    useFont(context, important ? 600 : 400, 12, "center");
+    const [x, y] = screenPosition(place);
+    const away = radiusOf(place) * (holders.has(place) ? 1.3 : 1) + 14;
+    if (y < FRAME.top - 14) {
+      continue;
+    }
+    // Names are only shortened where the whole name does not fit.
+    let text = "";
+    let wide = 0;
+    let free;
+    for (const space of [FRAME.width / 3, important ? 170 : 110]) {
+      // The value behind a name would make it look unlike the others.
+      const label = labelOf(place);
+      const name = GRAPH.grouped ? label : PLACES[place].name;
+      const value = label.slice(name.length);
+      text = shorten(
+        context,
+        name,
+        space - context.measureText(value).width,
+        labels,
+      );
+      if (text) {
+        text += value;
+      }
+      wide = context.measureText(text).width / 2 + 3;
+      const spots = [
+        [0, away],
+        [0, -away],
+        [wide + away - 6, 0],
+        [-wide - away + 6, 0],
+        [wide, away],
+        [-wide, away],
+        [wide, -away],
+        [-wide, -away],
+      ];
+      free = spots
+        .map(([dx, dy]) => box(x + dx, y + dy, wide))
+        .find((area) => area && !taken.some((other) => overlap(area, other)));
+      if (free || text === "") {
+        break;
+      }
+    }
+    if (text === "") {
+      continue;
+    }
+    const area =
+      free ||
+      (important ? box(x, y + away, wide) || box(x, y - away, wide) : null);
+    if (!area) {
+      continue;
+    }
     taken.push(area);
     count++;
     const [left, top, right, bottom] = area;
-    faded(context, 0.82, () => fillBox(context, [left, top, right - left, bottom - top], COLORS.paper));
-    writeText(context, text, (left + right) / 2, (top + bottom) / 2 + 0.5, important ? COLORS.ink : COLORS.muted);
+    withOpacity(context, 0.82, () =>
+      fillBox(context, [left, top, right - left, bottom - top], COLORS.paper),
+    );
+    writeText(
+      context,
+      text,
+      (left + right) / 2,
+      (top + bottom) / 2 + 0.5,
+      important ? COLORS.ink : COLORS.muted,
+    );
   }
 }
 
-/** The area of a label around a point, shifted sideways into the picture; null if it does not fit. */
+/**
+ * The area of a label around a point, shifted sideways into the picture; null
+ * if it does not fit.
+ */
 function box(x, y, wide) {
   const centre = Math.min(Math.max(x, wide + 2), FRAME.width - wide - 2);
   const area = [centre - wide, y - 8, centre + wide, y + 8];
@@ -294,43 +649,89 @@ function box(x, y, wide) {
 }
 
 function overlap(one, other) {
-  return one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3];
+  return (
+    one[0] < other[2] &&
+    other[0] < one[2] &&
+    one[1] < other[3] &&
+    other[1] < one[3]
+  );
 }
 
 function paintChips(context, time) {
   const at = new Map(CHIPS.map((chip) => [chip.request, chip]));
   context.beginPath();
   for (const [from, to] of GRAPH.request_edges) {
-    const a = at.get(from), b = at.get(to);
-    if (!a || !b) continue;
-    context.moveTo(a.x, a.y - (a.y === b.y ? CHIP / 2 : 0));
-    if (a.y === b.y) context.quadraticCurveTo((a.x + b.x) / 2, a.y - CHIP / 2 - 10, b.x, b.y - CHIP / 2);
-    else context.lineTo(b.x, b.y);
+    const a = at.get(from);
+    const b = at.get(to);
+    if (!a || !b) {
+      continue;
+    }
+    context.moveTo(a.x, a.y - (a.y === b.y ? CHIP_HEIGHT / 2 : 0));
+    if (a.y === b.y) {
+      context.quadraticCurveTo(
+        (a.x + b.x) / 2,
+        a.y - CHIP_HEIGHT / 2 - 10,
+        b.x,
+        b.y - CHIP_HEIGHT / 2,
+      );
+    } else {
+      context.lineTo(b.x, b.y);
+    }
   }
   strokePath(context, COLORS.frame, 1.2);
   useFont(context, 600, 12.5, "center");
   for (const chip of CHIPS) {
-    const held = holderName(chip.request, time) !== null, text = shortened(context, REQUESTS[chip.request].name, chip.room - 14, REQUESTS.map(({ name }) => name));
-    chip.wide = Math.max(CHIP, context.measureText(text).width + 16);
+    const held = holderName(chip.request, time) !== null;
+    const text = shorten(
+      context,
+      REQUESTS[chip.request].name,
+      chip.maxWidth - 14,
+      REQUESTS.map(({ name }) => name),
+    );
+    chip.wide = Math.max(CHIP_HEIGHT, context.measureText(text).width + 16);
     context.beginPath();
-    const box = [chip.x - chip.wide / 2, chip.y - CHIP / 2, chip.wide, CHIP];
-    if (context.roundRect) context.roundRect(...box, 6); else context.rect(...box);
+    const box = [
+      chip.x - chip.wide / 2,
+      chip.y - CHIP_HEIGHT / 2,
+      chip.wide,
+      CHIP_HEIGHT,
+    ];
+    if (context.roundRect) {
+      context.roundRect(...box, 6);
+    } else {
+      context.rect(...box);
+    }
     fillPath(context, COLORS.panel);
-    const [color, wide] = chip.request === VIEW.request ? [COLORS.ink, 3.5] : held ? [COLORS.stitch, 2] : [COLORS.frame, 1.3];
+    const [color, wide] =
+      chip.request === SELECTION.request
+        ? [COLORS.ink, 3.5]
+        : held
+          ? [COLORS.stitch, 2]
+          : [COLORS.frame, 1.3];
     strokePath(context, color, wide, held ? [] : [4, 3]);
     writeText(context, text, chip.x, chip.y + 0.5, COLORS.ink);
   }
 }
 
 /** The node at a point of the picture: {request}, {node} or null. */
-function hit(x, y) {
+export function hit(x, y) {
   for (const chip of CHIPS) {
-    if (Math.abs(x - chip.x) <= (chip.wide || CHIP) / 2 + 2 && Math.abs(y - chip.y) <= CHIP / 2 + 3) return { request: chip.request };
+    if (
+      Math.abs(x - chip.x) <= (chip.wide || CHIP_HEIGHT) / 2 + 2 &&
+      Math.abs(y - chip.y) <= CHIP_HEIGHT / 2 + 3
+    ) {
+      return { request: chip.request };
+    }
   }
-  let best = null, least = Infinity;
+  let best = null;
+  let min = Infinity;
   PLACES.forEach((_, place) => {
-    const [px, py] = seen(place), distance = Math.hypot(px - x, py - y);
-    if (distance < Math.max(9, radiusOf(place) + 4) && distance < least) [best, least] = [{ node: place }, distance];
+    const [px, py] = screenPosition(place);
+    const distance = Math.hypot(px - x, py - y);
+    if (distance < Math.max(9, radiusOf(place) + 4) && distance < min) {
+      best = { node: place };
+      min = distance;
+    }
   });
   return best;
 }

@@ -52,9 +52,9 @@ fn the_stitching_is_in_request_order() {
         .into_iter()
         .collect();
     recording.summary.request_mut().unstitched = vec!["z".to_owned()];
-    let told = &data_of(&html(&recording))["stitching"];
+    let shown = &data_of(&html(&recording))["stitching"];
     assert_eq!(
-        *told,
+        *shown,
         serde_json::json!([["z", null], ["10", holders[0]], ["9", holders[1]]])
     );
 }
@@ -66,7 +66,7 @@ fn attributes_are_exact_text_and_include_rank() {
     node.rank = Some(2.5);
     let json = r#"{"big": 9007199254740993, "flag": true, "huge": 1e300, "name": "7", "tiny": 1e-7, "10": 0.0}"#;
     node.attributes = serde_json::from_str(json).unwrap();
-    let told = &data_of(&html(&recording))["graph"]["places"][0]["attributes"];
+    let shown = &data_of(&html(&recording))["graph"]["places"][0]["attributes"];
     let expected = [
         ["rank", "2.5"],
         ["10", "0"],
@@ -76,11 +76,12 @@ fn attributes_are_exact_text_and_include_rank() {
         ["name", "7"],
         ["tiny", "0.0000001"],
     ];
-    assert_eq!(*told, serde_json::json!(expected));
+    let expected = expected.map(|[name, value]| json!({"name": name, "value": value}));
+    assert_eq!(*shown, json!(expected));
 }
 
 #[test]
-fn measured_figures_do_not_change_the_page() {
+fn measured_metrics_do_not_change_the_page() {
     let mut recording = example::recording(12, example::grid(3), 2);
     let page = html(&recording);
     recording.summary.measured.wall_seconds = 7.0;
@@ -184,9 +185,9 @@ fn a_comparison_lists_the_holders_of_each_run_and_missing_request_nodes() {
     let holder = |request: &str| runs[0].recording.summary.request().stitching[request].clone();
     let data = data_of(&comparison::html(&runs, None));
     let expected = serde_json::json!([
-        ["r0", [holder("r0"), null]],
-        ["r1", [holder("r1"), holder("r1")]],
-        ["extra", [false, "n4"]],
+        {"name": "r0", "values": [holder("r0"), null]},
+        {"name": "r1", "values": [holder("r1"), holder("r1")]},
+        {"name": "extra", "values": [false, "n4"]},
     ]);
     assert_eq!(data["stitching"]["rows"], expected);
     assert!(data["settings"].is_null());
@@ -223,7 +224,7 @@ fn a_comparison_lists_only_conditions_on_which_runs_disagree() {
     let data = data_of(&comparison::html(&runs, None));
     assert_eq!(
         data["conditions"]["rows"],
-        serde_json::json!([["differs: r0", [true, null, "absent"]]])
+        serde_json::json!([{"name": "differs: r0", "values": [true, null, "absent"]}])
     );
 }
 
@@ -242,7 +243,7 @@ fn a_comparison_of_many_request_nodes_keeps_those_that_differ() {
     ));
     assert_eq!(
         data["stitching"]["rows"][0],
-        serde_json::json!(["r699", ["n1", "n2"]])
+        serde_json::json!({"name": "r699", "values": ["n1", "n2"]})
     );
     assert_eq!(data["stitching"]["more"], 200);
 }

@@ -1,5 +1,5 @@
-//! Colours of the leaders that entities obey. There are more leaders than colours that all can tell
-//! apart, so far ones can share one.
+//! Colours of cluster heads. There are more of them than colours that can be told apart, so
+//! distant ones may share one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,36 +8,36 @@ use itertools::Itertools;
 
 use crate::style;
 
-/// The colour of each node as a leader. Leaders get different colours if entities go from one to
-/// the other, or if their clusters are linked. Those that are obeyed for the longest time come
-/// first.
+/// The colour of each node as a cluster head, by greedy graph colouring. Two heads conflict if there
+/// is a handover between them, or if their clusters are linked. Those with the longest total
+/// attachment time choose first.
 pub(super) fn colors(MobilityRecording { terms, map }: &MobilityRecording) -> Vec<String> {
-    let mut led: Vec<BTreeSet<&str>> = vec![BTreeSet::new(); map.nodes.len()];
-    for (_, node, leader) in &map.leaders {
-        led[*node as usize].extend(leader.map(|leader| &*map.nodes[leader as usize].name));
+    let mut heads_of: Vec<BTreeSet<&str>> = vec![BTreeSet::new(); map.nodes.len()];
+    for (_, node, head) in &map.leaders {
+        heads_of[*node as usize].extend(head.map(|head| &*map.nodes[head as usize].name));
     }
-    let mut obeyed: BTreeMap<&str, f64> =
-        led.iter().flatten().map(|leader| (*leader, 0.0)).collect();
+    let mut attached_ms: BTreeMap<&str, f64> =
+        heads_of.iter().flatten().map(|head| (*head, 0.0)).collect();
     for term in terms {
-        *obeyed.entry(&term.leader).or_default() += term.to_ms - term.from_ms;
+        *attached_ms.entry(&term.leader).or_default() += term.to_ms - term.from_ms;
     }
-    let changes = terms
+    let handovers = terms
         .iter()
         .tuple_windows()
         .filter(|(term, next)| term.entity == next.entity);
-    let mut near: BTreeSet<(&str, &str)> = changes
+    let mut near: BTreeSet<(&str, &str)> = handovers
         .map(|(term, next)| (&*term.leader, &*next.leader))
         .collect();
     for (from, to) in &map.links {
         near.extend(
-            led[*from]
+            heads_of[*from]
                 .iter()
                 .copied()
-                .cartesian_product(led[*to].iter().copied()),
+                .cartesian_product(heads_of[*to].iter().copied()),
         );
     }
     let mut chosen: BTreeMap<&str, usize> = BTreeMap::new();
-    for (leader, _) in obeyed
+    for (head, _) in attached_ms
         .into_iter()
         .sorted_by(|one, other| other.1.total_cmp(&one.1))
     {
@@ -47,11 +47,11 @@ pub(super) fn colors(MobilityRecording { terms, map }: &MobilityRecording) -> Ve
                 .filter(|(_, other)| *other == color)
                 .map(|(other, _)| *other);
             let is_near =
-                |other: &&str| near.contains(&(leader, other)) || near.contains(&(other, leader));
+                |other: &&str| near.contains(&(head, other)) || near.contains(&(other, head));
             (same.clone().filter(is_near).count(), same.count())
         };
         chosen.insert(
-            leader,
+            head,
             (0..style::KINDS.len())
                 .min_by_key(clashes)
                 .unwrap_or_default(),

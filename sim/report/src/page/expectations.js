@@ -1,0 +1,108 @@
+// The expectations and invariants of a run, each with its result.
+
+import { element } from "huddle/basics.js";
+import { formatInUnit } from "huddle/format.js";
+import { RUN, SUMMARY } from "huddle/run.js";
+import { keyInWords, mark, titledTable } from "huddle/tables.js";
+
+const metricOf = (key) => RUN.metrics.find((metric) => metric.key === key);
+
+/** An expected or found value as text. A list has alternatives. */
+function inWords(name, value) {
+  if (Array.isArray(value)) {
+    return value.map((choice) => inWords(name, choice)).join(" or ");
+  }
+  if (value === null) {
+    return "none";
+  }
+  if (typeof value === "boolean") {
+    return name === "validators"
+      ? value
+        ? "all pass"
+        : "some fail"
+      : value
+        ? "yes"
+        : "no";
+  }
+  if (typeof value === "number") {
+    return formatInUnit(value, metricOf(name)?.unit);
+  }
+  if (typeof value !== "object") {
+    return value;
+  }
+  if (name === "stitching") {
+    const named = RUN.stitching
+      .map(([request]) => request)
+      .filter((request) => Object.hasOwn(value, request));
+    return named
+      .map((request) =>
+        value[request] === null
+          ? `${request} not stitched`
+          : `${request} → ${value[request]}`,
+      )
+      .join(", ");
+  }
+  if (name === "validators") {
+    return Object.entries(value)
+      .map(
+        ([one, passes]) =>
+          `${one} ${passes === null ? "is missing" : passes ? "passes" : "fails"}`,
+      )
+      .join(", ");
+  }
+  if (value.at_least !== undefined && value.at_least === value.at_most) {
+    return inWords(name, value.at_least);
+  }
+  const bound = (words, key) =>
+    value[key] === undefined ? [] : [`${words} ${inWords(name, value[key])}`];
+  return (
+    bound("at least", "at_least")
+      .concat(bound("at most", "at_most"))
+      .join(", ") || "any"
+  );
+}
+
+/** The properties whose names promise too much. */
+const PROPERTIES = {
+  never_twice: "no second copy stays",
+  none_is_lost: "no job is lost unless most nodes that knew it are",
+};
+
+/**
+ * Expectations, and properties that must hold in every run, each with what was
+ * found.
+ */
+export function showExpectations(judged) {
+  const { expectations, properties } = SUMMARY;
+  const broken = properties.filter((one) => !one.ok);
+  if (expectations.length) {
+    judged.append(
+      ...titledTable(
+        "Expectations",
+        ["~judged", "expected", "found"],
+        expectations.map((one) => [
+          mark(one.ok),
+          `${metricOf(one.name)?.name ?? keyInWords(one.name)}: ${inWords(one.name, one.expected)}`,
+          inWords(one.name, one.found),
+        ]),
+      ),
+    );
+  }
+  if (broken.length) {
+    judged.append(
+      ...titledTable(
+        "Violated properties",
+        ["~judged", "property", "because"],
+        broken.map((one) => [mark(false), keyInWords(one.name), one.message]),
+      ),
+    );
+  } else if (properties.length) {
+    judged.append(
+      element(
+        "p",
+        `✓ The properties of every run were checked and hold: ${properties.map((one) => PROPERTIES[one.name] ?? keyInWords(one.name)).join(", ")}.`,
+        "muted small",
+      ),
+    );
+  }
+}

@@ -1,0 +1,52 @@
+// The run that a page shows, and the state that its parts share. Times are in
+// microseconds.
+
+import { readData } from "huddle/basics.js";
+import { AXIS } from "huddle/charts.js";
+
+export const RUN = readData();
+export const SUMMARY = RUN.summary;
+
+// Other modules read the end of the axis while they load.
+AXIS.end = Math.max(RUN.end, 1);
+AXIS.to = AXIS.end;
+AXIS.isInstant = RUN.end === 0;
+
+/** What the reader has selected, by index. */
+export const SELECTION = { node: null, request: null, job: null, entity: null };
+export const NO_SELECTION = { ...SELECTION };
+
+/**
+ * In a comparison, a page shows only its map and its band, and shares time and
+ * the scale of the band with the page of the other run.
+ */
+export const PANE = {
+  isActive: window.name === "pane",
+  sharedTime: null,
+  peak: 1,
+};
+
+/**
+ * What differs between kinds of runs. `begin` in frame.js fills it.
+ *
+ * - `subtitle`, `verdict()`: the parts of the two lines below the title.
+ * - `numbers(time)`: up to three headline numbers, each as its text and its
+ *   label.
+ * - `paint(canvas, time, span)`: paints the map; changes stay visible for
+ *   `span`.
+ * - `describe(time)`: the map in words, for screen readers.
+ * - `hit(x, y)`, `tooltip(target)`: what is at a point of the map, and its
+ *   tooltip.
+ * - `band(frame)`, `outages`: paints the band, in which each {at, until,
+ *   what} is shaded.
+ * - `inspect(time)`: the elements of the inspector.
+ * - `choices()`: what can be selected, as groups {label, letter, names}.
+ * - `link(kind, name)`: selects what a link names, and returns a message if
+ *   it cannot.
+ * - `moments()`, `changes()`: the times for small and large steps; `change`
+ *   names the latter.
+ * - `begin()`: fills the rest of the page, once.
+ * - Optional: `legend()`, `repaint()`, `onSelect()`, `peak()`,
+ *   `highlighted()`.
+ */
+export const VIEWER = {};
