@@ -65,6 +65,10 @@ schema:
 optimality size="":
     cargo test --release --workspace --test library -- --ignored --nocapture --test-threads 1 --skip one_case_apart optimality::{{size}}
 
+# Look for a run of `classic` without faults that ends in disagreement
+classic problems="10000":
+    HUDDLE_PROBLEMS={{problems}} cargo test --workspace --test library -- --nocapture no_run_ends_in_disagreement
+
 # Compare runs with random faults with brute force: just faults 100000. HUDDLE_FIRST_SCHEDULE selects a part
 faults schedules="10000":
     HUDDLE_SCHEDULES={{schedules}} cargo test --workspace --test library -- --nocapture once_faults_stop

@@ -1,5 +1,6 @@
 # Shows: a group wins together although one of its members is outbid.
 #
+# This is the example of the post "Agent based bidding for merging graphs", which introduced graph_stitcher's bidding.
 # X and Y must go to nodes on the same side (`share`). A bid is 1 + rank:
 #     left     A bids 5 on X    B bids 2 on Y    together  7
 #     right    C bids 4 on X    D bids 6 on Y    together 10
@@ -7,6 +8,8 @@
 #
 # Look at: the bids in report.html. A's bid on X is the highest and does not win.
 # Try: delete the `share` line. X goes to A and Y to D for 11 credits, so the condition costs 1 credit.
+# With `--strategy classic`, the post's own rule, the bids in report.html show its boosts of 50%: at 15 ms, A raises
+# its bid to 7.5, B to 3, C to 6 and D to 9. Then B withdraws, since the right side is worth more, and A returns to 5.
 version: 1
 name: for-the-greater-good
 description: C and D win X and Y together although A bids more for X than C

@@ -10,10 +10,14 @@ use huddle_sim::event::{Event, EventKind, Observer};
 use huddle_sim::model::{ContainerId, Instance, Stitching, Value};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Fault, FaultEvent};
-use huddle_sim::plan::{Distribution, Latency, Limits, MILLISECOND, Nanos, Plan, SECOND, Start};
+use huddle_sim::plan::{
+    Auction, Distribution, Latency, Limits, MILLISECOND, Nanos, Plan, SECOND, Start,
+};
 use huddle_sim::solver::exhaustive;
 
-use crate::support::{copy_nodes, from_environment, outcome_of_seed, varied_latency};
+use crate::support::{
+    Dice, copy_nodes, from_environment, outcome_of_seed, plan_with, shipped_file, varied_latency,
+};
 
 const ORDERS: u64 = 5;
 
@@ -106,6 +110,84 @@ fn classic_agrees_in_most_runs_but_can_oscillate_and_miss_the_optimum() {
         rates.same_under_all_orders < rates.instances,
         "no outcome depended on the message order: {rates:?}"
     );
+}
+
+/// A small problem with a random topology, network, auction and start, and without faults.
+fn random_plan(seed: u64) -> Plan {
+    let mut dice = Dice { seed, thrown: 0 };
+    let mix = Mix {
+        nodes: 2..=7,
+        requests: 2..=3,
+        // From trees to almost complete graphs.
+        edge_density: [0.0, 0.0, 0.2, 0.8][dice.below(4)],
+        disconnected: 0.1,
+        compositions: 1..=2,
+        capacity: 0.2,
+        scores: 0.5,
+        ..Mix::small()
+    };
+    let mut plan = Plan::new("random", instances::random(seed, &mix));
+    let container = &plan.instance.container;
+
+    let wide = Distribution::Uniform(MILLISECOND, 50 * MILLISECOND);
+    plan.network.latency = match dice.below(4) {
+        // A fixed latency keeps a link FIFO.
+        0 => Latency::Sampled(Distribution::Constant(5 * MILLISECOND)),
+        1 => {
+            let links = 0..container.directed_links();
+            let latencies = links.map(|_| (1 + dice.below(50) as Nanos) * MILLISECOND);
+            Latency::PerLink(latencies.collect())
+        }
+        _ => Latency::Sampled(wide),
+    };
+    plan.bidding.strategy = "classic".to_owned();
+    plan.bidding.gossip_interval = [0, 1, 5, 20][dice.below(4)] * MILLISECOND;
+    if dice.below(4) == 0 {
+        plan.bidding.auction = Auction::Dutch {
+            duration: 100 * MILLISECOND,
+            start: None,
+        };
+    }
+    plan.bidding.start = match dice.below(3) {
+        0 => Start::default(),
+        1 => Start::All(wide),
+        _ => Start::Nodes(vec![ContainerId::at(dice.below(container.len()))]),
+    };
+    plan.run.until.messages = 2_000;
+    plan
+}
+
+/// `just classic` tries 10,000 problems.
+#[test]
+fn without_faults_no_run_ends_in_disagreement() {
+    let problems = from_environment("HUDDLE_PROBLEMS", 500);
+    let mut converged = 0;
+    let mut disagreed = Vec::new();
+    for seed in 0..problems {
+        match outcome_of_seed(&random_plan(seed), seed, None).verdict {
+            Verdict::Converged => converged += 1,
+            Verdict::Disagreement => disagreed.push(seed),
+            _ => {}
+        }
+    }
+    println!("{converged} of {problems} runs converged");
+    assert!(disagreed.is_empty(), "seeds {disagreed:?}");
+    assert!(converged * 2 > problems, "only {converged} runs converged");
+}
+
+#[test]
+fn the_published_example_ends_with_the_better_group_whatever_the_latencies() {
+    let settings = [
+        ("bidding.strategy", "classic"),
+        ("network.latency", "{uniform: [1ms, 50ms]}"),
+    ];
+    let plan = plan_with(&shipped_file("for-the-greater-good"), &settings);
+    let best = exhaustive::best(&plan.instance);
+    for seed in 0..1_000 {
+        let outcome = outcome_of_seed(&plan, seed, None);
+        assert_eq!(outcome.verdict, Verdict::Converged, "seed {seed}");
+        assert_eq!(outcome.stitching(), best.stitching(), "seed {seed}");
+    }
 }
 
 #[test]

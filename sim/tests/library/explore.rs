@@ -151,6 +151,36 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
     assert!(refuted >= 1, "no instance had a counterexample");
 }
 
+/// A outbids C on X, and withdraws once it knows that the right side is worth more. B can thus lose
+/// the claim of C and get it back, and so return to claims that it has sent to A before.
+#[test]
+fn under_classic_neighbours_are_proven_never_to_fall_silent_with_different_claims() {
+    let text = "version: 1
+name: retraction
+container:
+  nodes: {A: {type: host, side: left}, B: {type: relay}, C: {type: host, side: right}}
+  edges: [[A, B], [B, C]]
+request:
+  nodes:
+    X: {type: task, scores: {A: 5, C: 4}}
+    Y: {type: task, scores: {A: 1, C: 6}}
+mapping: {task: host}
+conditions: [{share: {nodes: [X, Y], attribute: side}}]
+bidding: {strategy: classic}
+";
+    let plan = plan_of_text("retraction", text);
+    for order in [LinkOrder::Fifo, LinkOrder::Any] {
+        let settings = Settings {
+            order,
+            schedules: 0,
+            ..Settings::default()
+        };
+        let checked = check(&plan, &settings);
+        assert_eq!(checked.finding, Finding::Converges, "{order:?}");
+        assert!(checked.explored.whole, "{order:?}");
+    }
+}
+
 /// By part, the stitching that a replay ends with.
 fn ends(outcome: &Outcome) -> Vec<Stitching> {
     outcome

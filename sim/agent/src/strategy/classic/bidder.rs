@@ -3,7 +3,6 @@
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::BiddingRules;
@@ -46,17 +45,21 @@ impl Bidder {
 
     /// Learns the bids and claims of a neighbour's message, if there is one. Then computes its bids
     /// again, and claims what they win.
+    ///
+    /// Returns whether a claim was *retracted*: deleted, or replaced by a weaker one.
     pub fn act<M>(
         &mut self,
         rules: &BiddingRules,
         heard: Option<(usize, &ClassicMessage)>,
         now: Nanos,
         world: &mut impl World<M>,
-    ) {
-        let before = self.knowledge.holders().collect_vec();
+    ) -> bool {
+        let before = self.knowledge.claims.clone();
         if let Some((neighbour, message)) = heard {
-            let of_others = message.bids.iter().filter(|bid| bid.node != self.node);
-            for bid in of_others {
+            // A claim is a bid too. If this message overtook the one with that bid, ignoring the
+            // claim would lose it for good, since its sender considers it delivered.
+            let bids = message.bids.iter().chain(message.claims.iter().flatten());
+            for bid in bids.filter(|bid| bid.node != self.node) {
                 self.knowledge.learn(*bid, Some(neighbour));
             }
             for claim in message.claims.iter().flatten() {
@@ -64,16 +67,16 @@ impl Bidder {
             }
         }
         self.bid_and_claim(rules, now, world);
-        for ((request, before), claim) in rules
-            .instance
-            .request
-            .ids()
-            .zip(before)
-            .zip(&self.knowledge.claims)
-        {
+
+        let mut retracted = false;
+        for request in rules.instance.request.ids() {
+            let before = before[request.index()];
+            let claim = self.knowledge.claims[request.index()];
+            retracted |= claim.map(|claim| claim.strength()) < before.map(|claim| claim.strength());
+
             let holder = claim.map(|claim| claim.node);
             let credits = claim.and_then(|claim| claim.credits);
-            if holder != before {
+            if holder != before.map(|claim| claim.node) {
                 world.note(EventKind::Assigned {
                     request,
                     holder,
@@ -81,6 +84,7 @@ impl Bidder {
                 });
             }
         }
+        retracted
     }
 
     fn bid_and_claim<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {

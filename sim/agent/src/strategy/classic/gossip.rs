@@ -1,5 +1,19 @@
 //! `classic` as an asynchronous agent. New bids are flooded; claims are exchanged until both ends
 //! of a link agree.
+//!
+//! # Why silent neighbours agree
+//!
+//! A [`Link`] stays silent about a state that it has sent or received before. That is sound only
+//! while states grow, and claims do not: when a bid is lowered or withdrawn, its claim is
+//! *retracted*, and the node may later return to claims that it held before. So a node that
+//! retracts a claim sends its claims to every neighbour, whatever the link remembers.
+//!
+//! Suppose that all nodes are silent, and that A has a stronger claim than its neighbour B. Bids are
+//! flooded, so both know the same bids. B's claim has only risen since its last retraction, so the
+//! last message from B had a weaker claim too, and A can only be silent because it has sent its own.
+//! Had that arrived after the retraction, B would have adopted it. So it arrived before, and B's
+//! message after the retraction acknowledged it while reporting other claims. That makes A send
+//! again, which contradicts its silence.
 
 use std::sync::Arc;
 
@@ -30,6 +44,8 @@ pub struct ClassicAgent {
     /// By neighbour.
     pub(super) exchanges: Vec<Exchange>,
     pub(super) flush_pending: bool,
+    /// Whether a claim was retracted since the last flush, so that every neighbour must be told.
+    pub(super) retracted: bool,
 }
 
 /// What a node and one neighbour have told each other.
@@ -65,17 +81,11 @@ impl ClassicAgent {
     pub(super) fn restless_links(&self) -> impl Iterator<Item = usize> {
         let knowledge = &self.bidder.knowledge;
         let fingerprint = fingerprint_of(&knowledge.claims);
-        self.exchanges.iter().enumerate().positions(
-            move |(
-                neighbour,
-                Exchange {
-                    link, told_bids, ..
-                },
-            )| {
-                link.is_restless(fingerprint)
-                    || knowledge.news_for(neighbour, *told_bids).next().is_some()
-            },
-        )
+        (0..self.exchanges.len()).filter(move |&neighbour| {
+            let exchange = &self.exchanges[neighbour];
+            let mut news = knowledge.news_for(neighbour, exchange.told_bids);
+            self.retracted || exchange.link.is_restless(fingerprint) || news.next().is_some()
+        })
     }
 
     fn flush(&mut self, world: &mut impl World<ClassicMessage>) {
@@ -98,6 +108,7 @@ impl ClassicAgent {
                 },
             );
         }
+        self.retracted = false;
     }
 }
 
@@ -121,6 +132,7 @@ impl Strategy for Classic {
             bidder,
             exchanges,
             flush_pending: false,
+            retracted: false,
         }
     }
 
@@ -137,9 +149,8 @@ impl Strategy for Classic {
         match input {
             Input::Start | Input::Disturbed(_) => {}
             Input::Message { neighbour, message } => {
-                agent
-                    .bidder
-                    .act(&self.rules, Some((neighbour, &message)), now, world);
+                let heard = Some((neighbour, &message));
+                agent.retracted |= agent.bidder.act(&self.rules, heard, now, world);
                 let exchange = &mut agent.exchanges[neighbour];
                 if exchange.link.is_news(message.stamp) {
                     exchange.heard_claims = message.claims;
@@ -151,7 +162,7 @@ impl Strategy for Classic {
             }
             Input::Timer(CLOCK) => {
                 agent.bidder.clock.run_out(now);
-                agent.bidder.act(&self.rules, None, now, world);
+                agent.retracted |= agent.bidder.act(&self.rules, None, now, world);
             }
             Input::Timer(_) => agent.flush(world),
         }

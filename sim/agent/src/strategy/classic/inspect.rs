@@ -31,7 +31,11 @@ impl Inspect for Classic {
         let nodes = agents.iter().map(|it| {
             (
                 &it.bidder.knowledge,
-                (it.flush_pending, it.restless_links().collect_vec()),
+                (
+                    it.flush_pending,
+                    it.retracted,
+                    it.restless_links().collect_vec(),
+                ),
             )
         });
         let messages = messages
@@ -43,7 +47,7 @@ impl Inspect for Classic {
     /// This does not work with a Dutch clock, because a node's bids then depend on the time.
     fn describe(&self, node: ContainerId, agent: &ClassicAgent, state: &mut Description) -> bool {
         let knowledge = &agent.bidder.knowledge;
-        state.words([agent.bidder.started, agent.flush_pending]);
+        state.words([agent.bidder.started, agent.flush_pending, agent.retracted]);
         describe_bids(knowledge.bids(), state);
         describe_bids(knowledge.claims.iter().flatten().copied(), state);
         for (position, neighbour) in self
