@@ -194,7 +194,7 @@ pub fn describe(summary: &Summary) -> Json {
             "welfare": request.welfare,
         }),
         PlacedSummary::Jobs(jobs) => json!({
-            "sound": summary.keeps_properties(),
+            "sound": summary.has_no_violations(),
             "arrived": jobs.counts.arrived,
             "refused": jobs.counts.refused,
             "lost": jobs.counts.lost,

@@ -7,7 +7,7 @@ use huddle_sim::model::ContainerId;
 use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsSnapshot, Move};
 use huddle_sim::workload::WHOLE;
-use huddle_sim::workload::outcome::Load;
+use huddle_sim::workload::outcome::LoadSample;
 use serde_json::{Value as Json, json};
 
 use super::micros;
@@ -105,9 +105,9 @@ impl Scene {
             outages,
             ..
         } = &self.seen;
-        let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(time_series.iter().map(of));
+        let column = |of: &dyn Fn(&LoadSample) -> u64| Vec::from_iter(time_series.iter().map(of));
         let totals = self.totals();
-        let shares = |of: fn(&Load, usize) -> f64| {
+        let shares = |of: fn(&LoadSample, usize) -> f64| {
             let used =
                 |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
             let column =

@@ -19,10 +19,10 @@ use crate::model::{ContainerId, Instance};
 use crate::outcome::{Outcome, Placed};
 use crate::plan::{Plan, RecordLevel};
 use crate::record::file::write_file;
-use crate::record::{Change, Disturbance, EventFormat, Measured, Recording, RunFolder, Summary};
+use crate::record::{Change, Disruption, EventFormat, Measured, Recording, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
-use crate::results::property::Properties;
+use crate::results::invariant::Invariants;
 use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::Control;
 use crate::runtime::schedule::{Replay, StepKind};
@@ -62,7 +62,7 @@ pub struct FinishedRun {
     pub outcome: Outcome,
     measured: Measured,
     /// The crashes and restarts of a schedule.
-    disturbances: Vec<Disturbance>,
+    disturbances: Vec<Disruption>,
     judge: Arc<Judge>,
     /// Whether to draw charts and write the page; `huddle report` can do that later.
     pub charts: bool,
@@ -164,7 +164,7 @@ impl<'a> Recorder<'a> {
 }
 
 /// When nodes crash and restart in the replay of a schedule, which takes one step per millisecond.
-fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
+fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disruption> {
     let changes = schedule.steps.iter().zip(0..).filter_map(|(step, at)| {
         let what = match step.kind {
             StepKind::Crash => Change::Crashes,
@@ -172,7 +172,7 @@ fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
             _ => return None,
         };
         let node = Some(plan.instance.container.name(step.node).to_owned());
-        Some(Disturbance {
+        Some(Disruption {
             at_ms: f64::from(at),
             what,
             node,
@@ -219,7 +219,7 @@ impl FinishedRun {
             charts,
         } = self;
         let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
-        summary.disturbances.extend(disturbances);
+        summary.disruptions.extend(disturbances);
         let summary = writer.finish(plan, &outcome, summary)?;
         if summary.partial {
             folder.mark_interrupted();
@@ -265,11 +265,11 @@ fn properties_of_request(
     registry: &Registry,
     plan: &Plan,
     seed: u64,
-) -> io::Result<Option<Properties>> {
+) -> io::Result<Option<Invariants>> {
     let spec = registry
         .spec(&plan.bidding.strategy)
         .filter(|_| plan.jobs().is_none());
-    spec.map(|spec| Properties::new(plan, seed, spec))
+    spec.map(|spec| Invariants::new(plan, seed, spec))
         .transpose()
 }
 
@@ -298,7 +298,7 @@ pub fn run_unrecorded(
         control,
     )?;
     let mut summary = summarise_by(judge, plan, seed, &outcome, Measured::default());
-    summary.properties.extend(
+    summary.invariants.extend(
         properties
             .iter()
             .flat_map(|properties| properties.verdicts(&outcome)),

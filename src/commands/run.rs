@@ -258,7 +258,7 @@ impl Session<'_> {
                 } = saved;
                 runs += 1;
                 met += u64::from(summary.meets_expectations());
-                is_sound &= summary.keeps_properties();
+                is_sound &= summary.has_no_violations();
                 progress.count(&label, runs, count);
                 if count > 1 {
                     repetition.add(&summary);

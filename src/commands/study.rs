@@ -297,7 +297,8 @@ fn distribution(variant: &VariantSummary) -> String {
                 let text = |value| metric.unit.text(value);
                 let range = format!("{} to {}", text(spread.least), text(spread.most));
                 let spread = [text(spread.median), text(spread.ninth_decile), range];
-                let spread = spread.map(|cell| only_if(!matches!(metric.unit, Unit::Truth), cell));
+                let spread =
+                    spread.map(|cell| only_if(!matches!(metric.unit, Unit::Boolean), cell));
                 Some(
                     chain(
                         [printable(&metric.label(key)), mean(variant, (key, metric))],

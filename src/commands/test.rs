@@ -247,7 +247,7 @@ impl Run<'_> {
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
         let is_wrong = summary
             .as_ref()
-            .is_ok_and(|summary| !summary.partial && !summary.is_as_it_should());
+            .is_ok_and(|summary| !summary.partial && !summary.passes());
         has_failed.fetch_or(
             is_wrong && plan.expect.runs == Quota::All,
             Ordering::Relaxed,

@@ -57,7 +57,7 @@ use huddle_problem::parameter::{
 };
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::{Place, Shape};
-use huddle_problem::workload::relation::settled;
+use huddle_problem::workload::relation::initial_placements;
 use huddle_problem::workload::{FreeCapacity, HeldUnits, Job, Kind, Scorer, WhenFull, Workload};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
@@ -156,8 +156,8 @@ impl Message {
         let (kind, job) = match self {
             Self::Announce { auction, .. } => (MessageKind::Announce, Some(auction.job)),
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
-            Self::Wait(_) => (MessageKind::Receipt, None),
-            Self::Hello(_) => (MessageKind::Hello, None),
+            Self::Wait(_) => (MessageKind::Acknowledgement, None),
+            Self::Hello(_) => (MessageKind::Heartbeat, None),
             Self::Packet(packet) | Self::Copy { packet, .. } | Self::Search { packet, .. } => {
                 (packet.content.kind(), Some(packet.job))
             }
@@ -602,7 +602,7 @@ impl ContractNet {
         };
         let mut net = Self {
             known_at_start: FxHashMap::default(),
-            settled: settled(
+            settled: initial_placements(
                 workload,
                 &jobs,
                 &problems[0].instance.container,

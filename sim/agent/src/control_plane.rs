@@ -30,7 +30,7 @@ use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, names, whole};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::relation::settled;
+use huddle_problem::workload::relation::initial_placements;
 use huddle_problem::workload::{Demand, FreeCapacity, HeldUnits, Job, Kind, Scorer, Workload};
 use serde::{Deserialize, Serialize};
 
@@ -399,7 +399,7 @@ impl ControlPlane {
         let problems: Vec<_> = problems.iter().map(problem).collect();
         let (first, scorer) = &problems[0];
         Self {
-            settled: settled(&workload, &jobs, &first.container, scorer).collect(),
+            settled: initial_placements(&workload, &jobs, &first.container, scorer).collect(),
             servers: Self::servers(parameters, &first.container),
             times: Times::of(parameters),
             workload,
@@ -619,7 +619,7 @@ impl Message {
             |jobs: &mut dyn Iterator<Item = u32>| jobs.next().filter(|_| jobs.next().is_none());
         match self {
             Self::Beacon { .. } => Topic {
-                kind: MessageKind::Hello,
+                kind: MessageKind::Heartbeat,
                 about: None,
             },
             Self::Up {
@@ -627,7 +627,7 @@ impl Message {
                 ..
             } => Topic {
                 kind: if report.news.is_empty() {
-                    MessageKind::Hello
+                    MessageKind::Heartbeat
                 } else {
                     MessageKind::Report
                 },

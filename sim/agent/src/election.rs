@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
-use huddle_problem::mobility::Preference;
+use huddle_problem::mobility::ElectionPolicy;
 use huddle_problem::model::{Container, ContainerId, Credits, RequestId, Stitching};
 use huddle_problem::plan::Nanos;
 use itertools::{EitherOrBoth, Itertools};
@@ -142,7 +142,7 @@ impl Election {
     pub const ROLE: RequestId = RequestId(0);
 
     /// The first election among these nodes, in which nothing fails.
-    pub fn new(container: &Container, preference: &Preference) -> Self {
+    pub fn new(container: &Container, preference: &ElectionPolicy) -> Self {
         let weight = |node| {
             container
                 .attribute(node, preference.attribute.as_deref()?)?

@@ -13,7 +13,7 @@
 mod leg;
 mod relay;
 
-use huddle_problem::mobility::{Clusters, Entity, Obedience, Point, Term, WayPoint};
+use huddle_problem::mobility::{Attachment, Clusters, Entity, HandoverPolicy, Point, Waypoint};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
@@ -58,12 +58,12 @@ pub struct Listener {
     /// The mean distance between neighbouring nodes, about, in metres.
     spacing: f64,
     lead: Lead,
-    rule: Obedience,
+    rule: HandoverPolicy,
 }
 
 impl Listener {
     /// Entities that hear nodes at these places.
-    pub fn new(places: &[Option<Point>], rule: &Obedience) -> Self {
+    pub fn new(places: &[Option<Point>], rule: &HandoverPolicy) -> Self {
         let placed = places.iter().enumerate().filter_map(|(node, place)| {
             let Point { x, y } = (*place)?;
             Some(Mast::new([x, y], ContainerId::at(node)))
@@ -86,7 +86,7 @@ impl Listener {
     }
 
     /// Whom an entity obeys. `clusters` begin at 0.
-    pub fn obey(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Term> {
+    pub fn obey(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Attachment> {
         let better = Better::new();
         let terms = Vec::new();
         let mut traveller = Traveller {
@@ -110,7 +110,7 @@ impl Listener {
                 let until = clusters
                     .get(next)
                     .map_or(to.at, |clusters| clusters.from.min(to.at));
-                let reached = traveller.go([from, to], now, until, &clusters[next - 1].leader_of);
+                let reached = traveller.go([from, to], now, until, &clusters[next - 1].head_of);
                 steps_now = if reached > now { 0 } else { steps_now + 1 };
                 // Who crosses many borders within a nanosecond goes on to the next one.
                 now = reached.max(now + u64::from(steps_now > MAX_STEPS_AT_ONCE));
@@ -192,14 +192,14 @@ struct Traveller<'a> {
     last: Option<ContainerId>,
     better: Better,
     rests_until: f64,
-    terms: Vec<Term>,
+    terms: Vec<Attachment>,
 }
 
 impl Traveller<'_> {
     /// Goes on from `now` to `until` at most, until something happens. Returns the time.
     fn go(
         &mut self,
-        way: [WayPoint; 2],
+        way: [Waypoint; 2],
         now: Nanos,
         until: Nanos,
         leader_of: &[Option<ContainerId>],
@@ -374,8 +374,8 @@ impl Traveller<'_> {
         {
             self.rests_until = seconds(now.saturating_add(self.all.rule.rest));
         }
-        self.terms.push(Term {
-            leader: member.leader,
+        self.terms.push(Attachment {
+            head: member.leader,
             from: now,
             to: now,
         });

@@ -165,7 +165,7 @@ impl<S: Inspect> Inspect for Resilient<S> {
         match &packet.body {
             Some((_, message)) => self.strategy(packet.tag.problem).topic(message),
             None => Topic {
-                kind: MessageKind::Receipt,
+                kind: MessageKind::Acknowledgement,
                 about: None,
             },
         }

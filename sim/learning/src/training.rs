@@ -152,7 +152,7 @@ impl Training {
         let Some(last) = outcome.time_series.last() else {
             return 0.0;
         };
-        let most = outcome.most_amounts(workload, &self.plan.instance.container);
+        let most = outcome.peak_amounts(workload, &self.plan.instance.container);
         let total = most
             .iter()
             .map(|amounts| amounts[self.scarcest])

@@ -26,15 +26,15 @@ use crate::plan::Nanos;
 /// Something that happened at a node.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Event {
-    /// The time.
+    /// Nanoseconds since the start of the run.
     pub at: Nanos,
-    /// The node.
+    /// Where it happened. For a message, see [`EventKind::other_end`].
     pub node: ContainerId,
-    /// What happened.
+    /// What happened, with its details.
     pub kind: EventKind,
 }
 
-/// What happened.
+/// The kinds of events, each with its details.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum EventKind {
     /// The node started, on its own or because of a message.
@@ -80,11 +80,11 @@ pub enum EventKind {
         bytes: u32,
         /// Length of the causal chain of messages that ends with this one.
         hops: u32,
-        /// What it says.
+        /// Its kind and subject.
         topic: Topic,
     },
     /// A message from the node was duplicated in transit.
-    Doubled {
+    Duplicated {
         /// The receiver.
         to: ContainerId,
         /// Size on the wire, in bytes.
@@ -97,18 +97,18 @@ pub enum EventKind {
         /// Size on the wire, in bytes.
         bytes: u32,
     },
-    /// Something became of a job that entered or ran at the node.
+    /// A job that arrived or ran at the node changed its state.
     Job {
-        /// Its position.
+        /// Its index in the order of arrival.
         job: u32,
-        /// What became of it.
+        /// The state transition.
         change: JobChange,
     },
     /// The node crashed or left.
     Stopped,
     /// The node started again.
     Restarted {
-        /// How often it has started again without memory.
+        /// The number of restarts in which it lost its state.
         incarnation: u16,
     },
     /// The node's shared state changed.
@@ -119,34 +119,33 @@ pub enum EventKind {
 }
 
 named! {
-    /// What became of a job.
+    /// A state transition of a job.
     #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
     pub enum JobChange {
         /// It arrived.
         Arrived = "job_arrived",
         /// It started to run.
         Started = "job_started",
-        /// It had to stop, and looks for another place.
+        /// It lost its node or was preempted, and must be placed again.
         Interrupted = "job_interrupted",
-        /// It ran as long as it should.
+        /// It ran to completion.
         Finished = "job_finished",
         /// It was refused; `jobs.csv` says why.
         Refused = "job_refused",
     }
 }
 
-/// What a message says, in short.
+/// The kind and the subject of a message, without its payload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Topic {
-    /// Its kind.
+    /// Its role in the protocol.
     pub kind: MessageKind,
-    /// The position of the request node or of the job that it is about; `None` if it is about
-    /// several, or none.
+    /// The index of the request node or the job that it concerns; `None` for several, or none.
     pub about: Option<u32>,
 }
 
 named! {
-    /// The kind of a message. Protocols share what means the same.
+    /// The role of a message. Protocols share a kind where they mean the same.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
     pub enum MessageKind {
         /// Not known: the strategy does not say.
@@ -156,31 +155,31 @@ named! {
         Bids = "bids",
         /// Who claims which request node, without new bids.
         Claims = "claims",
-        /// Only confirms what arrived, or asks whether the neighbour is there.
-        Receipt = "receipt",
+        /// An acknowledgement or a liveness probe, without payload.
+        Acknowledgement = "receipt",
         /// Asks for bids on a job, or on the request.
         Announce = "announce",
         /// Answers an announcement with bids.
         Answer = "answer",
-        /// Asks for room for a job, or renews the lease.
+        /// Requests a reservation for a job, or renews its lease.
         Reserve = "reserve",
-        /// Gives room to a job.
+        /// Grants a reservation.
         Reserved = "reserved",
-        /// Gives no room to a job.
+        /// Denies a reservation.
         Refused = "refused",
-        /// Gives back the room of a job.
-        GiveBack = "give_back",
-        /// Confirms that the room of a job is free again.
-        Returned = "returned",
-        /// Tells a neighbour which jobs the sender looks after.
-        Hello = "hello",
-        /// Asks whether a job may run, or permits it.
-        Permit = "permit",
+        /// Releases the reservation of a job.
+        Release = "give_back",
+        /// Confirms a release.
+        Released = "returned",
+        /// Tells a neighbour that the sender is alive, and which jobs it manages.
+        Heartbeat = "hello",
+        /// Requests or grants the quorum lease that an at-most-once job needs to run.
+        QuorumLease = "permit",
         /// Tells a scheduler what became of jobs at a node.
         Report = "report",
         /// Tells a node which jobs to run.
         Orders = "orders",
-        /// Keeps the list of jobs the same on several servers.
+        /// Replicates the job list between the servers of a control plane.
         Replicate = "replicate",
     }
 }
@@ -195,7 +194,7 @@ impl EventKind {
             Self::Assigned { .. } => "assigned",
             Self::Sent { .. } => "sent",
             Self::Delivered { .. } => "delivered",
-            Self::Doubled { .. } => "doubled",
+            Self::Duplicated { .. } => "doubled",
             Self::Lost { .. } => "lost",
             Self::Job { change, .. } => change.name(),
             Self::Stopped => "stopped",
@@ -207,7 +206,9 @@ impl EventKind {
     /// The other node involved in a message; `None` for other events.
     pub fn other_end(&self) -> Option<ContainerId> {
         match self {
-            Self::Sent { to, .. } | Self::Doubled { to, .. } | Self::Lost { to, .. } => Some(*to),
+            Self::Sent { to, .. } | Self::Duplicated { to, .. } | Self::Lost { to, .. } => {
+                Some(*to)
+            }
             Self::Delivered { from, .. } => Some(*from),
             _ => None,
         }

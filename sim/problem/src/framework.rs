@@ -1,14 +1,14 @@
-//! Frameworks: each has a queue of jobs, takes hosts from what nodes offer, runs its jobs on them,
-//! and gives them back.
+//! Two-level scheduling, as in Mesos: each framework has a job queue, acquires hosts from the
+//! offers of nodes, runs its jobs on them, and releases them.
 //!
 //! ```text
-//! workload ──▶ queue ──▶ Controller::hosts ──▶ hosts are taken, or given back
+//! workload ──▶ queue ──▶ Controller::hosts ──▶ hosts are acquired or released
 //!                ▲                                      │
 //!                ╰──── jobs run on idle hosts ◀─────────╯
 //! ```
 //!
 //! A *host* is a part of a container node. To the cluster it is a job that runs until the framework
-//! gives it back, so it finds its node as every other job does. How many hosts to hold is up to a
+//! releases it, so it is placed like any other job. How many hosts to hold is up to a
 //! [`Controller`].
 
 mod controller;
@@ -21,31 +21,32 @@ use crate::plan::{Distribution, Nanos};
 use crate::random::{Purpose, draw};
 use crate::workload::{Job, Workload};
 
-pub use controller::{Backlog, Controller, Fixed, Greedy, Pid, Proportional, Queue, Ratio, Windup};
-pub use outcome::{FrameworkOutcome, Moment, QueuedJob, RatioSeries, Stint};
+pub use controller::{
+    AntiWindup, Backlog, Controller, Fixed, Greedy, Pid, Proportional, Queue, Ratio,
+};
+pub use outcome::{FrameworkOutcome, FrameworkSample, QueuedExecution, QueuedJob, RatioStatistics};
 
-/// A framework.
+/// A job queue, with the controller that scales its hosts.
 #[derive(Clone, Debug)]
 pub struct Framework {
-    /// Its name.
+    /// Its key under `frameworks`, in the scenario and in the summary.
     pub name: Arc<str>,
-    /// Its jobs. They come first, and are served first. Each needs as many hosts as its demand
-    /// fills.
+    /// Its jobs, which are served first come, first served.
     pub workload: Arc<Workload>,
-    /// The node at which its queue is.
+    /// The node that keeps its queue.
     pub entry: ContainerId,
-    /// What it takes from an offer: an amount of each resource.
+    /// The size of one host: an amount of each resource, in millionths.
     pub host: Demand,
-    /// A host that no job needs is given back after this time.
+    /// The idle timeout, after which an unused host is released.
     pub idle: Nanos,
-    /// The time from taking a host until jobs can run on it.
+    /// The delay from acquiring a host until jobs can run on it.
     pub startup: Distribution,
-    /// Says how many hosts to hold.
+    /// Decides how many hosts to hold.
     pub controller: Arc<dyn Controller>,
 }
 
 impl Framework {
-    /// How many hosts a job of a kind needs: as many as its demand fills.
+    /// How many hosts a job of a kind needs to cover its demand on every resource; at least 1.
     pub fn hosts_for(&self, kind: usize) -> u32 {
         let kind = &self.workload.kinds[kind];
         let hosts = self.host.iter().enumerate().map(|(resource, amount)| {

@@ -9,14 +9,14 @@
 //! - [`plan`]: a problem with every setting of a run.
 //! - [`event`]: what a run reports while it is going on.
 //! - [`outcome`]: the result of a run.
-//! - [`workload`]: jobs that come and go, in place of one request.
-//! - [`metric`]: the numbers that a run ends with.
-//! - [`mobility`]: entities that move, and the leaders that they obey.
-//! - [`framework`]: queues of jobs that take hosts from the cluster.
+//! - [`workload`]: streams of jobs, in place of one request.
+//! - [`metric`]: the metrics of a run.
+//! - [`mobility`]: mobile entities, and the cluster heads that they attach to.
+//! - [`framework`]: two-level scheduling: job queues that acquire hosts from the cluster.
 //! - [`parameter`]: settings of strategies and solvers.
 //! - [`diagnostic`]: mistakes in a user's file, with their place.
 //! - [`random`]: random streams, all split from one seed.
-//! - [`wording`]: numbers for people.
+//! - [`wording`]: human-readable numbers and units.
 #![forbid(unsafe_code)]
 
 #[macro_use]

@@ -1,4 +1,4 @@
-//! Metrics: the numbers that a run ends with, declared once.
+//! The metrics of a run, declared once.
 //!
 //! `expect`, comparisons, sweeps, repeated runs, tables, charts, the reference pages and `/metrics`
 //! of `huddle serve` all read [`METRICS`]. The key of a metric is its path in `summary.json`, so a
@@ -24,17 +24,17 @@ use serde_json::{Value, json};
 
 use crate::wording;
 
-/// A number that a run ends with.
+/// The declaration of a metric.
 #[derive(Clone, Copy, Debug)]
 pub struct Metric {
     /// Its path in `summary.json` and under `expect`. A `*` stands for the name of a resource or a
     /// framework.
     pub key: &'static str,
-    /// Its name for people.
+    /// Its label in tables and charts.
     pub name: &'static str,
-    /// Its unit.
+    /// Decides how values are formatted, and their usual bounds.
     pub unit: Unit,
-    /// Which way is better.
+    /// Whether higher or lower values are better.
     pub better: Better,
     /// The runs that have it.
     pub section: Section,
@@ -47,8 +47,9 @@ pub struct Metric {
     /// The name of what is missing to 100%, which charts show of some shares: small gaps are then
     /// easy to see.
     pub gap: Option<&'static str>,
-    /// Whether it says nothing of an invalid stitching, which may be worth more than any valid one.
-    pub is_of_valid: bool,
+    /// Whether it is meaningless for an invalid stitching, which may be worth more than any valid
+    /// one.
+    pub needs_valid_stitching: bool,
     /// The least and the greatest value that it can have.
     bounds: (f64, f64),
     /// How it is computed, if it is no field of `summary.json` itself.
@@ -59,7 +60,7 @@ pub struct Metric {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
     /// Yes or no; of several runs, the share of those with yes.
-    Truth,
+    Boolean,
     /// A share, usually from 0 to 1.
     Share,
     /// A number of things.
@@ -80,7 +81,7 @@ impl Unit {
     /// A value in words: `98.5%`, `311 ms`.
     pub fn text(self, value: f64) -> String {
         match self {
-            Self::Truth | Self::Share => wording::percent(value),
+            Self::Boolean | Self::Share => wording::percent(value),
             Self::Count | Self::Number if value >= 1e3 => wording::count(value.round() as u64),
             Self::Count => wording::figure(value, 1),
             Self::Number => wording::figure(value, 2),
@@ -91,10 +92,10 @@ impl Unit {
         }
     }
 
-    /// What stands behind the name of a metric on an axis; shares and truths are drawn in percent.
-    pub fn sign(self) -> &'static str {
+    /// The unit on an axis; shares and Booleans are drawn in percent.
+    pub fn symbol(self) -> &'static str {
         match self {
-            Self::Truth => "% of runs",
+            Self::Boolean => "% of runs",
             Self::Share => "%",
             Self::Count | Self::Number => "",
             Self::Milliseconds => "ms",
@@ -106,11 +107,11 @@ impl Unit {
 
     /// Whether it is drawn in percent.
     pub fn is_share(self) -> bool {
-        matches!(self, Self::Truth | Self::Share)
+        matches!(self, Self::Boolean | Self::Share)
     }
 }
 
-/// Which way is better.
+/// Whether higher or lower values of a metric are better.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Better {
     /// More is better.
@@ -141,123 +142,611 @@ pub enum Section {
 pub type Metrics = IndexMap<String, Option<f64>>;
 
 use Better::{Less, More, Neither};
-use Unit::{Bytes, Count, Credits, Milliseconds, Number, Seconds, Share, Truth};
+use Unit::{Boolean, Bytes, Count, Credits, Milliseconds, Number, Seconds, Share};
 
 type Text = &'static str;
 
-/// Metrics whose keys have the same beginning: that beginning, which is empty at the top of
-/// `summary.json`, the runs that have them, what they have in common, and the metrics.
-struct Group(Text, Section, Text, &'static [Metric]);
+/// Metrics whose keys share a prefix.
+struct Group {
+    /// Empty for metrics at the top level of `summary.json`.
+    prefix: Text,
+    section: Section,
+    /// What the metrics have in common, for the reference pages.
+    about: Text,
+    metrics: &'static [Metric],
+}
 
-/// All metrics, in the order in which they are expected, shown and written: key, name, unit, which
-/// way is better, meaning.
-#[rustfmt::skip]
+/// All metrics, in the order in which they are expected, shown and written.
 static GROUPS: &[Group] = &[
-    Group("", Section::Request, "", &[
-        main("converged", "converged", Truth, More, "whether all nodes settled on the same stitching").computed(converged),
-        main("complete", "complete", Truth, More, "whether every request node is stitched"),
-        main("valid", "valid", Truth, More, "whether every hard condition holds"),
-        main("optimal", "optimal", Truth, More, "whether no valid stitching is better").or_none("the optimum is not known"),
-        metric("welfare", "welfare", Credits, More, "the sum of the credits").if_valid(),
-        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum, it is not above 0, or it stitches more request nodes").if_valid().with_gap("gap to the optimum"),
-        main("messages", "messages", Count, Less, "messages sent").of_every_run(),
-        metric("reassignments", "reassignments", Count, Less, "reassignments after the first full placement").or_none("there was none"),
-        main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),
-        metric("agreement", "agreement", Share, More, "the share of nodes that agree on the final stitching of their component"),
-        metric("stitched", "stitched", Count, More, "how many request nodes are stitched").computed(stitched),
-        metric("messages_per_edge", "messages per link", Number, Less, "messages by links between nodes").or_none("there are no links"),
-        metric("hops", "hops", Count, Less, "the longest causal chain of messages; with faults, it includes acknowledgements and probes"),
-        metric("retained_max", "bids held by a node", Count, Less, "the most bids that a node holds at the end; before that, it may have held more"),
-    ]),
-    Group("frameworks", Section::Frameworks, "the metrics of each framework, by name", &[]),
-    Group("frameworks.*.jobs", Section::Frameworks, "how many of its jobs ended in each state", &[
-        metric("arrived", "jobs", Count, Neither, "all of its jobs"),
-        metric("running", "running jobs", Count, Neither, "still running at the end"),
-        main("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
-        main("finished", "finished jobs", Count, More, "ran as long as they should"),
-        metric("refused", "refused jobs", Count, Less, "never ran"),
-        metric("lost", "lost jobs", Count, Less, "lost their node, and found no other"),
-    ]),
-    Group("frameworks.*.wait_s", Section::Frameworks, "seconds from arrival to start, or so far", &[
-        main("mean", "mean wait", Seconds, Less, "the mean").or_none("there are no jobs"),
-        metric("median", "median wait", Seconds, Less, "half of all jobs wait at most this long").or_none("there are no jobs"),
-        metric("p99", "wait of 99%", Seconds, Less, "99% of all jobs wait at most this long").or_none("there are no jobs"),
-    ]),
-    Group("frameworks.*.hosts", Section::Frameworks, "its hosts", &[
-        main("mean", "hosts", Number, Less, "how many it holds on average"),
-        metric("taken", "hosts taken", Count, Neither, "how many it takes"),
-        metric("returned", "hosts given back", Count, Neither, "how many it gives back"),
-        main("taken_per_day", "hosts taken per day", Number, Less, "how many it takes per day"),
-        metric("returned_per_day", "hosts given back per day", Number, Neither, "how many it gives back per day"),
-        metric("hours", "hours of hosts", Number, Less, "the time for which it holds hosts, in hours; the sum of all"),
-    ]),
-    Group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
-        metric("mean", "ratio", Number, Neither, "the mean over time").or_none("no job ever waited"),
-        main("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it").at_least(0.0),
-        main("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10% of the target").or_none("it did not"),
-        metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then").at_least(f64::NEG_INFINITY),
-    ]),
-    Group("jobs", Section::Jobs, "how many jobs ended in each state", &[
-        metric("arrived", "jobs", Count, Neither, "all jobs"),
-        metric("running", "running jobs", Count, Neither, "still running at the end"),
-        main("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
-        metric("finished", "finished jobs", Count, Neither, "ran as long as they should"),
-        metric("refused", "refused jobs", Count, Less, "never ran"),
-        metric("lost", "lost jobs", Count, Less, "lost their node, and found no other"),
-    ]),
-    Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
-        metric("no_room", "jobs without room", Count, Less, "no node had room, or none has the attributes that they ask for"),
-        metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room` or let them wait"),
-        metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or the nodes or servers that knew them went down before they had started"),
-    ]),
-    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count. One that still waits counts with its wait so far, but for `expect` it waits for ever if the run is completed", &[
-        main("median", "median time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
-        main("p99", "time to place 99%", Milliseconds, Less, "of 99% of the jobs").or_none(NO_JOB),
-        metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
-    ]),
-    Group("kbit_per_s", Section::Jobs, "means up to the last message or the end of the run, in kilobits per second", &[
-        main("per_node", "kbit/s per node", Number, Less, "what a node sends").or_none(SILENT),
-        main("busiest_link", "kbit/s on the busiest link", Number, Less, "what is sent on the link with the most, in one direction").or_none(SILENT),
-    ]),
-    Group("awards", Section::Jobs, "reservations that jobs asked nodes for", &[
-        metric("made", "reservations", Count, Neither, "granted"),
-        metric("refused", "refused reservations", Count, Less, "refused, since the room had been given to another job"),
-    ]),
-    Group("disturbed", Section::Jobs, "what `events` and priorities did to jobs; an outage lasts until a job runs again", &[
-        metric("interrupted", "interruptions", Count, Less, "how often a job lost its node"),
-        metric("preempted", "preemptions", Count, Less, "how often that was to make room for a job of a higher priority"),
-        metric("resumed", "resumed jobs", Count, Neither, "how often a job ran again after it had lost its node"),
-        main("lost", "jobs lost for good", Count, Less, "how many interrupted jobs found no other node"),
-        main("waiting", "interrupted jobs that wait", Count, Less, "how many interrupted jobs still waited at the end"),
-        main("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages that ended were at most so long").or_none("there was none"),
-        main("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage; one that has not ended counts with its length so far, and meets no expectation").or_none("there was none"),
-        metric("doubled", "jobs that ran twice", Count, Less, "how many jobs ran on two nodes at once"),
-        main("doubled_ms", "time of running twice", Milliseconds, Less, "for how long they did, all together"),
-        metric("repeated", "jobs done again", Count, Less, "how many jobs ran again although they had finished, since nobody else had heard of it"),
-        metric("messages", "messages in outages", Count, Less, "messages about these jobs during their outages"),
-    ]),
-    Group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
-        metric("*", "requested", Share, Neither, "of this resource").at_least(0.0),
-    ]),
-    Group("allocated", Section::Jobs, "the share of each resource that jobs hold: in the end if no job that ran has a run time, and otherwise the mean over time. A run that refuses long jobs ends earlier, which can raise that mean. A job that runs twice counts once", &[
-        main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
-    ]),
-    Group("", Section::Jobs, "", &[
-        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran, if kinds differ in `worth`").with_gap("not earned"),
-        main("refused_share", "refused", Share, Less, "refused jobs as a share of all").computed(refused_share),
-        main("messages_per_job", "messages per job", Number, Less, "all messages by all jobs"),
-        main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),
-        metric("ended_at_ms", "time of the last event", Milliseconds, Neither, "milliseconds until the run ended").of_every_run(),
-    ]),
-    Group("", Section::Clusters, "", &[
-        metric("hand_offs", "hand-offs", Count, Less, "how often entities changed their leader"),
-        main("hand_offs_per_km", "hand-offs per km", Number, Less, "the same by kilometre").or_none("nothing moved"),
-        main("undone", "undone hand-offs", Share, Less, "the share of hand-offs that are undone within 300 s").or_none("there was none"),
-        main("dead_leader_ms", "time under a dead leader", Milliseconds, Less, "milliseconds under a dead leader, all together"),
-        metric("two_leaders_ms", "time under two leaders", Milliseconds, Less, "milliseconds under one of two leaders of a cluster"),
-        main("no_leader_ms", "time without a leader", Milliseconds, Less, "milliseconds without a leader"),
-        main("election_messages", "messages of elections", Count, Less, "messages with which nodes elected and watched their leaders"),
-    ]),
+    Group {
+        prefix: "",
+        section: Section::Request,
+        about: "",
+        metrics: &[
+            main(
+                "converged",
+                "converged",
+                Boolean,
+                More,
+                "whether all nodes settled on the same stitching",
+            )
+            .computed(converged),
+            main(
+                "complete",
+                "complete",
+                Boolean,
+                More,
+                "whether every request node is stitched",
+            ),
+            main(
+                "valid",
+                "valid",
+                Boolean,
+                More,
+                "whether every hard condition holds",
+            ),
+            main(
+                "optimal",
+                "optimal",
+                Boolean,
+                More,
+                "whether no valid stitching is better",
+            )
+            .or_none("the optimum is not known"),
+            metric(
+                "welfare",
+                "welfare",
+                Credits,
+                More,
+                "the sum of the credits",
+            )
+            .if_valid(),
+            main(
+                "optimality",
+                "of the optimum",
+                Share,
+                More,
+                "welfare as a share of the proven optimum",
+            )
+            .or_none("there is no optimum, it is not above 0, or it stitches more request nodes")
+            .if_valid()
+            .with_gap("gap to the optimum"),
+            main("messages", "messages", Count, Less, "messages sent").of_every_run(),
+            metric(
+                "reassignments",
+                "reassignments",
+                Count,
+                Less,
+                "reassignments after the first full placement",
+            )
+            .or_none("there was none"),
+            main(
+                "converged_at_ms",
+                "time to converge",
+                Milliseconds,
+                Less,
+                "milliseconds until the run converged",
+            )
+            .or_none("it did not"),
+            metric(
+                "agreement",
+                "agreement",
+                Share,
+                More,
+                "the share of nodes that agree on the final stitching of their component",
+            ),
+            metric(
+                "stitched",
+                "stitched",
+                Count,
+                More,
+                "how many request nodes are stitched",
+            )
+            .computed(stitched),
+            metric(
+                "messages_per_edge",
+                "messages per link",
+                Number,
+                Less,
+                "messages by links between nodes",
+            )
+            .or_none("there are no links"),
+            metric(
+                "hops",
+                "hops",
+                Count,
+                Less,
+                "the longest causal chain of messages; with faults, it includes acknowledgements \
+                 and probes",
+            ),
+            metric(
+                "retained_max",
+                "bids held by a node",
+                Count,
+                Less,
+                "the most bids that a node holds at the end; before that, it may have held more",
+            ),
+        ],
+    },
+    Group {
+        prefix: "frameworks",
+        section: Section::Frameworks,
+        about: "the metrics of each framework, by name",
+        metrics: &[],
+    },
+    Group {
+        prefix: "frameworks.*.jobs",
+        section: Section::Frameworks,
+        about: "how many of its jobs ended in each state",
+        metrics: &[
+            metric("arrived", "jobs", Count, Neither, "all of its jobs"),
+            metric(
+                "running",
+                "running jobs",
+                Count,
+                Neither,
+                "still running at the end",
+            ),
+            main(
+                "waiting",
+                "waiting jobs",
+                Count,
+                Less,
+                "still waiting at the end",
+            ),
+            main(
+                "finished",
+                "finished jobs",
+                Count,
+                More,
+                "ran as long as they should",
+            ),
+            metric("refused", "refused jobs", Count, Less, "never ran"),
+            metric(
+                "lost",
+                "lost jobs",
+                Count,
+                Less,
+                "lost their node, and found no other",
+            ),
+        ],
+    },
+    Group {
+        prefix: "frameworks.*.wait_s",
+        section: Section::Frameworks,
+        about: "seconds from arrival to start, or so far",
+        metrics: &[
+            main("mean", "mean wait", Seconds, Less, "the mean").or_none("there are no jobs"),
+            metric(
+                "median",
+                "median wait",
+                Seconds,
+                Less,
+                "half of all jobs wait at most this long",
+            )
+            .or_none("there are no jobs"),
+            metric(
+                "p99",
+                "wait of 99%",
+                Seconds,
+                Less,
+                "99% of all jobs wait at most this long",
+            )
+            .or_none("there are no jobs"),
+        ],
+    },
+    Group {
+        prefix: "frameworks.*.hosts",
+        section: Section::Frameworks,
+        about: "its hosts",
+        metrics: &[
+            main(
+                "mean",
+                "hosts",
+                Number,
+                Less,
+                "how many it holds on average",
+            ),
+            metric("taken", "hosts taken", Count, Neither, "how many it takes"),
+            metric(
+                "returned",
+                "hosts given back",
+                Count,
+                Neither,
+                "how many it gives back",
+            ),
+            main(
+                "taken_per_day",
+                "hosts taken per day",
+                Number,
+                Less,
+                "how many it takes per day",
+            ),
+            metric(
+                "returned_per_day",
+                "hosts given back per day",
+                Number,
+                Neither,
+                "how many it gives back per day",
+            ),
+            metric(
+                "hours",
+                "hours of hosts",
+                Number,
+                Less,
+                "the time for which it holds hosts, in hours; the sum of all",
+            ),
+        ],
+    },
+    Group {
+        prefix: "frameworks.*.ratio",
+        section: Section::Frameworks,
+        about: "the ratio that its controller looks at, while jobs wait",
+        metrics: &[
+            metric("mean", "ratio", Number, Neither, "the mean over time")
+                .or_none("no job ever waited"),
+            main(
+                "overshoot",
+                "overshoot",
+                Share,
+                Less,
+                "how far it goes beyond the target, as a share of the target",
+            )
+            .or_none("it never reached it")
+            .at_least(0.0),
+            main(
+                "settling_s",
+                "settling time",
+                Seconds,
+                Less,
+                "seconds until it stays within 10% of the target",
+            )
+            .or_none("it did not"),
+            metric(
+                "steady_error",
+                "steady error",
+                Number,
+                Neither,
+                "the target minus the mean in the last quarter of the run",
+            )
+            .or_none("no job waited then")
+            .at_least(f64::NEG_INFINITY),
+        ],
+    },
+    Group {
+        prefix: "jobs",
+        section: Section::Jobs,
+        about: "how many jobs ended in each state",
+        metrics: &[
+            metric("arrived", "jobs", Count, Neither, "all jobs"),
+            metric(
+                "running",
+                "running jobs",
+                Count,
+                Neither,
+                "still running at the end",
+            ),
+            main(
+                "waiting",
+                "waiting jobs",
+                Count,
+                Less,
+                "still waiting at the end",
+            ),
+            metric(
+                "finished",
+                "finished jobs",
+                Count,
+                Neither,
+                "ran as long as they should",
+            ),
+            metric("refused", "refused jobs", Count, Less, "never ran"),
+            metric(
+                "lost",
+                "lost jobs",
+                Count,
+                Less,
+                "lost their node, and found no other",
+            ),
+        ],
+    },
+    Group {
+        prefix: "refused",
+        section: Section::Jobs,
+        about: "how many jobs were refused for each reason",
+        metrics: &[
+            metric(
+                "no_room",
+                "jobs without room",
+                Count,
+                Less,
+                "no node had room, or none has the attributes that they ask for",
+            ),
+            metric(
+                "too_large",
+                "jobs too large",
+                Count,
+                Less,
+                "they would not fit on the nodes that they may run on even if nothing else ran; \
+                 only `central` without `at` knows this, and others count them in `no_room` or \
+                 let them wait",
+            ),
+            metric(
+                "entry_down",
+                "jobs whose entry was down",
+                Count,
+                Less,
+                "the node at which they arrived was down, or the nodes or servers that knew them \
+                 went down before they had started",
+            ),
+        ],
+    },
+    Group {
+        prefix: "time_to_place_ms",
+        section: Section::Jobs,
+        about: "milliseconds from arrival to start; refused jobs and those that are `running` at \
+                the start do not count. One that still waits counts with its wait so far, but for \
+                `expect` it waits for ever if the run is completed",
+        metrics: &[
+            main(
+                "median",
+                "median time to place",
+                Milliseconds,
+                Less,
+                "of half of the jobs",
+            )
+            .or_none(NO_JOB),
+            main(
+                "p99",
+                "time to place 99%",
+                Milliseconds,
+                Less,
+                "of 99% of the jobs",
+            )
+            .or_none(NO_JOB),
+            metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
+        ],
+    },
+    Group {
+        prefix: "kbit_per_s",
+        section: Section::Jobs,
+        about: "means up to the last message or the end of the run, in kilobits per second",
+        metrics: &[
+            main(
+                "per_node",
+                "kbit/s per node",
+                Number,
+                Less,
+                "what a node sends",
+            )
+            .or_none(SILENT),
+            main(
+                "busiest_link",
+                "kbit/s on the busiest link",
+                Number,
+                Less,
+                "what is sent on the link with the most, in one direction",
+            )
+            .or_none(SILENT),
+        ],
+    },
+    Group {
+        prefix: "awards",
+        section: Section::Jobs,
+        about: "reservations that jobs asked nodes for",
+        metrics: &[
+            metric("made", "reservations", Count, Neither, "granted"),
+            metric(
+                "refused",
+                "refused reservations",
+                Count,
+                Less,
+                "refused, since the room had been given to another job",
+            ),
+        ],
+    },
+    Group {
+        prefix: "disturbed",
+        section: Section::Jobs,
+        about: "what `events` and priorities did to jobs; an outage lasts until a job runs again",
+        metrics: &[
+            metric(
+                "interrupted",
+                "interruptions",
+                Count,
+                Less,
+                "how often a job lost its node",
+            ),
+            metric(
+                "preempted",
+                "preemptions",
+                Count,
+                Less,
+                "how often that was to make room for a job of a higher priority",
+            ),
+            metric(
+                "resumed",
+                "resumed jobs",
+                Count,
+                Neither,
+                "how often a job ran again after it had lost its node",
+            ),
+            main(
+                "lost",
+                "jobs lost for good",
+                Count,
+                Less,
+                "how many interrupted jobs found no other node",
+            ),
+            main(
+                "waiting",
+                "interrupted jobs that wait",
+                Count,
+                Less,
+                "how many interrupted jobs still waited at the end",
+            ),
+            main(
+                "median_outage_ms",
+                "median outage",
+                Milliseconds,
+                Less,
+                "half of the outages that ended were at most so long",
+            )
+            .or_none("there was none"),
+            main(
+                "longest_outage_ms",
+                "longest outage",
+                Milliseconds,
+                Less,
+                "the longest outage; one that has not ended counts with its length so far, and \
+                 meets no expectation",
+            )
+            .or_none("there was none"),
+            metric(
+                "doubled",
+                "jobs that ran twice",
+                Count,
+                Less,
+                "how many jobs ran on two nodes at once",
+            ),
+            main(
+                "doubled_ms",
+                "time of running twice",
+                Milliseconds,
+                Less,
+                "for how long they did, all together",
+            ),
+            metric(
+                "repeated",
+                "jobs done again",
+                Count,
+                Less,
+                "how many jobs ran again although they had finished, since nobody else had heard \
+                 of it",
+            ),
+            metric(
+                "messages",
+                "messages in outages",
+                Count,
+                Less,
+                "messages about these jobs during their outages",
+            ),
+        ],
+    },
+    Group {
+        prefix: "requested",
+        section: Section::Jobs,
+        about: "what all jobs asked for of each resource, as a share of what all nodes have",
+        metrics: &[metric("*", "requested", Share, Neither, "of this resource").at_least(0.0)],
+    },
+    Group {
+        prefix: "allocated",
+        section: Section::Jobs,
+        about: "the share of each resource that jobs hold: in the end if no job that ran has a \
+                run time, and otherwise the mean over time. A run that refuses long jobs ends \
+                earlier, which can raise that mean. A job that runs twice counts once",
+        metrics: &[
+            main("*", "allocated", Share, More, "of this resource").with_gap("not allocated")
+        ],
+    },
+    Group {
+        prefix: "",
+        section: Section::Jobs,
+        about: "",
+        metrics: &[
+            main(
+                "earned",
+                "earned",
+                Share,
+                More,
+                "the share of the worth of all jobs that those had which ran, if kinds differ in \
+                 `worth`",
+            )
+            .with_gap("not earned"),
+            main(
+                "refused_share",
+                "refused",
+                Share,
+                Less,
+                "refused jobs as a share of all",
+            )
+            .computed(refused_share),
+            main(
+                "messages_per_job",
+                "messages per job",
+                Number,
+                Less,
+                "all messages by all jobs",
+            ),
+            main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),
+            metric(
+                "ended_at_ms",
+                "time of the last event",
+                Milliseconds,
+                Neither,
+                "milliseconds until the run ended",
+            )
+            .of_every_run(),
+        ],
+    },
+    Group {
+        prefix: "",
+        section: Section::Clusters,
+        about: "",
+        metrics: &[
+            metric(
+                "hand_offs",
+                "hand-offs",
+                Count,
+                Less,
+                "how often entities changed their leader",
+            ),
+            main(
+                "hand_offs_per_km",
+                "hand-offs per km",
+                Number,
+                Less,
+                "the same by kilometre",
+            )
+            .or_none("nothing moved"),
+            main(
+                "undone",
+                "undone hand-offs",
+                Share,
+                Less,
+                "the share of hand-offs that are undone within 300 s",
+            )
+            .or_none("there was none"),
+            main(
+                "dead_leader_ms",
+                "time under a dead leader",
+                Milliseconds,
+                Less,
+                "milliseconds under a dead leader, all together",
+            ),
+            metric(
+                "two_leaders_ms",
+                "time under two leaders",
+                Milliseconds,
+                Less,
+                "milliseconds under one of two leaders of a cluster",
+            ),
+            main(
+                "no_leader_ms",
+                "time without a leader",
+                Milliseconds,
+                Less,
+                "milliseconds without a leader",
+            ),
+            main(
+                "election_messages",
+                "messages of elections",
+                Count,
+                Less,
+                "messages with which nodes elected and watched their leaders",
+            ),
+        ],
+    },
 ];
 
 const NO_JOB: &str = "no job had to be placed, all were refused, or too many wait for ever";
@@ -283,9 +772,14 @@ fn refused_share(summary: &Value) -> Option<Value> {
 
 /// All metrics, in the order in which they are expected, shown and written.
 pub static METRICS: LazyLock<Vec<Metric>> = LazyLock::new(|| {
-    let in_group = |&Group(beginning, section, _, metrics): &Group| {
+    let in_group = |&Group {
+                        prefix,
+                        section,
+                        metrics,
+                        ..
+                    }: &Group| {
         metrics.iter().map(move |metric| {
-            let key = format!("{beginning}.{}", metric.key)
+            let key = format!("{prefix}.{}", metric.key)
                 .leak()
                 .trim_start_matches('.');
             let section = if metric.section == Section::Run {
@@ -307,17 +801,11 @@ pub static METRICS: LazyLock<Vec<Metric>> = LazyLock::new(|| {
 pub fn about_group(key: &str) -> &'static str {
     GROUPS
         .iter()
-        .find(|Group(beginning, ..)| *beginning == key)
-        .map_or("", |Group(_, _, about, _)| about)
+        .find(|group| group.prefix == key)
+        .map_or("", |group| group.about)
 }
 
 const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
-    let section = Section::Request;
-    let is_main = false;
-    let is_of_valid = false;
-    let absent = None;
-    let gap = None;
-    let computed = None;
     let bounds = match unit {
         Share => (0.0, 1.0),
         Credits => (f64::NEG_INFINITY, f64::INFINITY),
@@ -328,14 +816,14 @@ const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) 
         name,
         unit,
         better,
-        section,
+        section: Section::Request,
         about,
-        is_main,
-        absent,
-        gap,
-        is_of_valid,
+        is_main: false,
+        absent: None,
+        gap: None,
+        needs_valid_stitching: false,
         bounds,
-        computed,
+        computed: None,
     }
 }
 
@@ -375,7 +863,7 @@ impl Metric {
     /// It says nothing of an invalid stitching.
     const fn if_valid(self) -> Self {
         Self {
-            is_of_valid: true,
+            needs_valid_stitching: true,
             ..self
         }
     }
@@ -396,8 +884,8 @@ impl Metric {
         }
     }
 
-    /// The greatest value that it can have.
-    pub fn most(&self) -> f64 {
+    /// The greatest possible value; infinite for most metrics.
+    pub fn upper_bound(&self) -> f64 {
         self.bounds.1
     }
 
@@ -416,7 +904,7 @@ impl Metric {
         )
     }
 
-    /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have
+    /// The path of a metric in the summary: `frameworks`, `batch`, `wait_s`, `mean`. Names may have
     /// dots. `None` if the key is that of another metric.
     pub fn path(&self, key: &str) -> Option<Vec<String>> {
         let Some((before, after)) = self.key.split_once('*') else {
@@ -487,7 +975,7 @@ pub fn read(summary: &Value) -> Metrics {
             None => follow(
                 summary,
                 String::new(),
-                &Vec::from_iter(key.split('.')),
+                &key.split('.').collect::<Vec<_>>(),
                 &mut metrics,
             ),
             Some(Some(value)) => follow(&value, (*key).to_owned(), &[], &mut metrics),

@@ -1,15 +1,15 @@
-//! Entities that move among container nodes, and the clusters whose leaders they obey.
-//!
-//! An [`Entity`] follows a way from point to point; all ways are known before a run. Container
-//! nodes that stand somewhere can be heard. Each node belongs to the cluster of one leader, and an
-//! entity obeys the leader of one cluster.
+//! Mobile entities, and the cluster heads that they attach to. An [`Entity`] follows a trajectory
+//! of waypoints, which is known before the run. Container nodes with a position are in radio range
+//! of nearby entities. Each node belongs to the cluster of one cluster head (`leaders` in
+//! scenarios), and an entity is attached to one cluster head at a time. A change of cluster head is
+//! a [`Handover`].
 
 use std::sync::Arc;
 
 use crate::model::{ContainerId, Request, RequestNode, Value};
 use crate::plan::{Nanos, SECOND};
 
-/// A place on the plane, in metres.
+/// A position in the plane, in metres.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
     /// Metres to the east.
@@ -25,37 +25,37 @@ impl Point {
     }
 }
 
-/// Where an entity is at a time. Between two points it goes straight on at a constant speed.
+/// A point of a trajectory. Between two waypoints, an entity moves straight at a constant speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct WayPoint {
-    /// The time.
+pub struct Waypoint {
+    /// Nanoseconds since the start of the run.
     pub at: Nanos,
-    /// The place.
+    /// Where the entity is at that time.
     pub place: Point,
 }
 
-/// Something that moves, such as a car. It is there from its first to its last point.
+/// Something that moves, such as a car. It is present from its first to its last waypoint.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entity {
-    /// Its name.
+    /// Its name in summaries and tables.
     pub name: Arc<str>,
-    /// What it is.
+    /// Its type, such as `car`.
     pub kind: Arc<str>,
-    /// Where it goes, in order of time; not empty.
-    pub way: Vec<WayPoint>,
-    /// If two points are further apart in time, it is away in between.
+    /// Its waypoints in time order; not empty.
+    pub trajectory: Vec<Waypoint>,
+    /// If two waypoints are further apart in time than this, it is absent in between.
     pub longest_leg: Nanos,
 }
 
 impl Entity {
     /// Where it is, or was last.
     pub fn place(&self, at: Nanos) -> Point {
-        let next = self.way.partition_point(|point| point.at <= at);
+        let next = self.trajectory.partition_point(|point| point.at <= at);
         let (Some(from), Some(to)) = (
-            next.checked_sub(1).map(|last| self.way[last]),
-            self.way.get(next),
+            next.checked_sub(1).map(|last| self.trajectory[last]),
+            self.trajectory.get(next),
         ) else {
-            return self.way[next.min(self.way.len() - 1)].place;
+            return self.trajectory[next.min(self.trajectory.len() - 1)].place;
         };
         let share = (at - from.at) as f64 / (to.at - from.at) as f64;
         let between = |from: f64, to: f64| from + share * (to - from);
@@ -65,50 +65,53 @@ impl Entity {
         }
     }
 
-    /// Lets its way end at a time, if it is longer.
+    /// Truncates its trajectory at a time.
     pub fn stop(&mut self, at: Nanos) {
         let place = self.place(at);
-        let passed = self.way.partition_point(|point| point.at < at);
-        if passed < self.way.len() && passed > 0 {
-            // What is left of a time in which it is away must not become a leg.
-            let is_there = self.is_there(at - 1);
-            self.way.truncate(passed);
-            self.way.extend(is_there.then_some(WayPoint { at, place }));
+        let passed = self.trajectory.partition_point(|point| point.at < at);
+        if passed < self.trajectory.len() && passed > 0 {
+            // The remainder of an absence must not turn into a leg.
+            let is_present = self.is_present(at - 1);
+            self.trajectory.truncate(passed);
+            self.trajectory
+                .extend(is_present.then_some(Waypoint { at, place }));
         }
     }
 
-    /// The legs of its way, without those that take so long that it was away.
-    pub fn legs(&self) -> impl Iterator<Item = [WayPoint; 2]> {
-        let legs = self.way.windows(2).map(|leg| [leg[0], leg[1]]);
+    /// The legs of its trajectory, without the gaps in which it is absent.
+    pub fn legs(&self) -> impl Iterator<Item = [Waypoint; 2]> {
+        let legs = self.trajectory.windows(2).map(|leg| [leg[0], leg[1]]);
         legs.filter(|[from, to]| to.at - from.at <= self.longest_leg)
     }
 
-    /// Whether it is on its way.
-    pub fn is_there(&self, at: Nanos) -> bool {
-        let next = self.way.partition_point(|point| point.at <= at);
+    /// Whether it is on a leg of its trajectory at this time.
+    pub fn is_present(&self, at: Nanos) -> bool {
+        let next = self.trajectory.partition_point(|point| point.at <= at);
         let leg = next
             .checked_sub(1)
-            .map(|last| self.way[last])
-            .zip(self.way.get(next));
+            .map(|last| self.trajectory[last])
+            .zip(self.trajectory.get(next));
         leg.is_some_and(|(from, to)| to.at - from.at <= self.longest_leg)
     }
 
     /// Whether it was away some time between two moments.
     fn was_away(&self, from: Nanos, to: Nanos) -> bool {
-        let first = self.way.partition_point(|point| point.at < from);
-        let points = self.way[first..].iter().take_while(|point| point.at <= to);
+        let first = self.trajectory.partition_point(|point| point.at < from);
+        let points = self.trajectory[first..]
+            .iter()
+            .take_while(|point| point.at <= to);
         points
             .clone()
             .zip(points.skip(1))
             .any(|(from, to)| to.at - from.at > self.longest_leg)
     }
 
-    /// How long it is on its way.
-    pub fn takes(&self) -> Nanos {
+    /// The total duration of its legs.
+    pub fn travel_time(&self) -> Nanos {
         self.legs().map(|[from, to]| to.at - from.at).sum()
     }
 
-    /// How far it goes, in metres.
+    /// The total length of its legs.
     pub fn metres(&self) -> f64 {
         self.legs()
             .map(|[from, to]| from.place.distance(to.place))
@@ -116,73 +119,72 @@ impl Entity {
     }
 }
 
-/// By what an entity compares container nodes. All of them send with the same power.
+/// The measure by which an entity ranks container nodes. All nodes transmit with the same power.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Signal {
     /// By distance. The hysteresis is in metres.
     Distance,
-    /// By the loss on the way, which grows with the distance to the power of this exponent. The
-    /// hysteresis is in dB.
+    /// By log-distance path loss with this exponent. The hysteresis is in dB.
     PathLoss(f64),
 }
 
-/// Who leads.
+/// How cluster heads are chosen.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Leaders {
-    /// These nodes.
+pub enum ClusterHeads {
+    /// The scenario names them.
     Given(Vec<ContainerId>),
-    /// Whom the nodes elect. See [`Preference`].
-    Elected(Preference),
+    /// The nodes elect them.
+    Elected(ElectionPolicy),
 }
 
-/// How leaders are elected.
+/// How cluster heads are elected.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Preference {
-    /// How many hops from its leader a node can be.
+pub struct ElectionPolicy {
+    /// The cluster radius: the maximum number of hops from a node to its cluster head.
     pub hops: u8,
     /// An attribute; nodes with more of it are preferred. Equal ones are preferred in the order of
     /// the container.
     pub attribute: Option<String>,
 }
 
-/// How entities choose the leader that they obey.
+/// How entities choose the cluster head to attach to.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Obedience {
-    /// By what they compare nodes. Their affinity to a cluster is that to the best node of it.
+pub struct HandoverPolicy {
+    /// How they rank nodes. A cluster is as good as its best node.
     pub signal: Signal,
-    /// How far they hear nodes, in metres.
+    /// The radio range between an entity and a node, in metres.
     pub range: f64,
-    /// How far entities hear each other, in metres. One that hears no cluster obeys the leader of
-    /// an entity in that range.
+    /// The radio range between entities, in metres. An entity without a node in range attaches to
+    /// the cluster head of an entity within this range.
     pub relay: Option<f64>,
     /// By how much another cluster must be better, in metres or dB.
     pub hysteresis: f64,
     /// For how long it must be better.
     pub time_to_trigger: Nanos,
-    /// After changing leaders, an entity keeps the new one at least so long, unless it is lost.
+    /// After a handover, an entity stays attached for at least this long, unless it loses its
+    /// cluster head.
     pub rest: Nanos,
 }
 
 /// Entities, and the clusters among which they move.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Mobility {
-    /// The entities.
+    /// In the order of the scenario, which outcomes keep.
     pub entities: Vec<Entity>,
-    /// Where each container node stands; nodes without a place are not heard.
+    /// The position of each container node. A node without one is in range of no entity.
     pub places: Vec<Option<Point>>,
-    /// Who leads.
-    pub leaders: Leaders,
-    /// How entities choose.
-    pub obedience: Obedience,
-    /// Whether running jobs move to the new leader with their entity.
+    /// How cluster heads are chosen.
+    pub heads: ClusterHeads,
+    /// When entities change their cluster head.
+    pub handover: HandoverPolicy,
+    /// Whether the running jobs of an entity migrate with it at a handover.
     pub jobs_follow: bool,
-    /// Whether ways would go on after the limit on the time of the run.
-    pub is_cut: bool,
+    /// Whether trajectories were truncated at the time limit of the run.
+    pub is_truncated: bool,
 }
 
 impl Mobility {
-    /// What nodes elect each other for, as a request with one node. The plan's instance has this
-    /// request.
+    /// The role of cluster head, as a request with one node. The plan's instance has this request.
     pub fn role() -> Request {
         let name = "leader".into();
         let kind = Value::text("leader");
@@ -201,90 +203,90 @@ impl Mobility {
     pub fn ends(&self) -> Nanos {
         self.entities
             .iter()
-            .filter_map(|entity| entity.way.last())
+            .filter_map(|entity| entity.trajectory.last())
             .map(|point| point.at)
             .max()
             .unwrap_or(0)
     }
 }
 
-/// For how long a node is the leader of an entity.
+/// An interval in which an entity is attached to one cluster head.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Term {
-    /// The leader.
-    pub leader: ContainerId,
-    /// When the entity begins to obey it.
+pub struct Attachment {
+    /// The node that it is attached to.
+    pub head: ContainerId,
+    /// When the entity attaches.
     pub from: Nanos,
-    /// When it no longer does.
+    /// When it detaches.
     pub to: Nanos,
 }
 
-/// An entity changed its leader.
+/// An entity changes its cluster head.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct HandOff {
-    /// The position of the entity.
+pub struct Handover {
+    /// An index into [`Mobility::entities`].
     pub entity: usize,
-    /// Whom it obeyed before.
+    /// The previous cluster head.
     pub from: ContainerId,
-    /// Whom it obeys now.
+    /// The new cluster head.
     pub to: ContainerId,
-    /// When it changed.
+    /// When it attached to the new one.
     pub at: Nanos,
-    /// Where it was.
+    /// Where the entity was at that time.
     pub place: Point,
 }
 
-/// Which leader each node has from a moment on.
+/// The cluster membership of all nodes, until it changes again.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Clusters {
-    /// The moment.
+    /// When it takes effect.
     pub from: Nanos,
-    /// The leader of each node; `None` if it has none, or cannot be heard.
-    pub leader_of: Arc<[Option<ContainerId>]>,
+    /// The cluster head of each node; `None` if it has none, or is unreachable.
+    pub head_of: Arc<[Option<ContainerId>]>,
 }
 
 /// What became of entities and clusters in a run.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct MobilityOutcome {
-    /// Whom each entity obeyed, in order of time. In between it obeyed nobody.
-    pub terms: Vec<Vec<Term>>,
+    /// The attachments of each entity, in time order. In the gaps it was detached.
+    pub attachments: Vec<Vec<Attachment>>,
     /// The clusters over time, as the nodes see them.
     pub clusters: Vec<Clusters>,
-    /// For how long entities obeyed a leader that was down.
-    pub under_dead_leader: Nanos,
-    /// For how long entities obeyed one of two leaders that should have been one: linked, and too
-    /// near to each other.
-    pub under_two_leaders: Nanos,
-    /// Jobs of entities that had no leader until the end.
+    /// The total time for which entities were attached to a cluster head that was down.
+    pub under_dead_head: Nanos,
+    /// The total time for which entities were attached to one of two cluster heads that should have
+    /// merged: they were connected, and within the cluster radius.
+    pub under_two_heads: Nanos,
+    /// Jobs that were never submitted, since their entity had no cluster head until the end.
     pub jobs_kept: usize,
     /// Messages of the election.
     pub messages: u64,
 }
 
 impl MobilityOutcome {
-    /// A hand-off counts as undone if the entity goes back to its former leader within this time.
-    pub const UNDONE_WITHIN: Nanos = 300 * SECOND;
+    /// A handover is a ping-pong handover if the entity returns to its previous cluster head within
+    /// this time.
+    pub const PING_PONG_WINDOW: Nanos = 300 * SECOND;
 
-    /// All hand-offs, by entity and time.
-    pub fn hand_offs(&self, entities: &[Entity]) -> Vec<HandOff> {
-        let of_entity = |(number, (terms, entity)): (usize, (&Vec<Term>, &Entity))| {
-            let pairs = terms.windows(2).filter(|pair| {
-                pair[0].leader != pair[1].leader && !entity.was_away(pair[0].to, pair[1].from)
-            });
-            let hand_offs = pairs.map(|pair| HandOff {
-                entity: number,
-                from: pair[0].leader,
-                to: pair[1].leader,
-                at: pair[1].from,
-                place: entity.place(pair[1].from),
-            });
-            hand_offs.collect::<Vec<_>>()
-        };
-        self.terms
-            .iter()
-            .zip(entities)
-            .enumerate()
-            .flat_map(of_entity)
-            .collect()
+    /// All handovers, by entity and time.
+    pub fn handovers(&self, entities: &[Entity]) -> Vec<Handover> {
+        let mut handovers = Vec::new();
+        for (number, (attachments, entity)) in self.attachments.iter().zip(entities).enumerate() {
+            for pair in attachments.windows(2) {
+                let before = pair[0];
+                let after = pair[1];
+                // After an absence, an entity attaches anew. That is no handover.
+                if before.head != after.head && !entity.was_away(before.to, after.from) {
+                    handovers.push(Handover {
+                        entity: number,
+                        from: before.head,
+                        to: after.head,
+                        at: after.from,
+                        place: entity.place(after.from),
+                    });
+                }
+            }
+        }
+        handovers
     }
 }

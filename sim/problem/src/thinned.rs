@@ -1,20 +1,20 @@
-//! A list of bounded length with an even selection of all items.
+//! Downsampling of a stream of unknown length into bounded memory.
 
 /// Keeps every item until the list is full, then every second one, then every fourth, and so on.
 #[derive(Clone, Debug)]
 pub struct Thinned<T> {
-    most: usize,
-    every: u64,
+    capacity: usize,
+    stride: u64,
     total: u64,
     items: Vec<T>,
 }
 
 impl<T> Thinned<T> {
-    /// An empty list of at most `most` items.
-    pub fn new(most: usize) -> Self {
+    /// An empty list of at most `capacity` items.
+    pub fn new(capacity: usize) -> Self {
         Self {
-            most: most.max(1),
-            every: 1,
+            capacity: capacity.max(1),
+            stride: 1,
             total: 0,
             items: Vec::new(),
         }
@@ -27,11 +27,12 @@ impl<T> Thinned<T> {
 
     /// Like [`push`](Self::push), but the item is only made if it is kept.
     pub fn push_with(&mut self, item: impl FnOnce() -> T) -> bool {
-        if self.total.is_multiple_of(self.every) && self.items.len() == self.most {
+        if self.total.is_multiple_of(self.stride) && self.items.len() == self.capacity {
+            // Dropping every second item leaves exactly those at multiples of the doubled stride.
             self.items = self.items.drain(..).step_by(2).collect();
-            self.every *= 2;
+            self.stride *= 2;
         }
-        let is_kept = self.total.is_multiple_of(self.every);
+        let is_kept = self.total.is_multiple_of(self.stride);
         self.items.extend(is_kept.then(item));
         self.total += 1;
         is_kept
@@ -57,8 +58,8 @@ impl<T> Thinned<T> {
         self.total
     }
 
-    /// How often items were removed. While this does not change, items are only added.
+    /// How often the list was halved. While this does not change, items are only appended.
     pub fn thinned(&self) -> u32 {
-        self.every.ilog2()
+        self.stride.ilog2()
     }
 }

@@ -1,8 +1,8 @@
-//! Jobs that come and go: what they need, when they arrive, and how long they run.
+//! Streams of jobs: their demands, arrival times and run times.
 //!
 //! A [`Job`] is a request that arrives at a container node, its *entry*, runs for a while or for
 //! ever, and leaves. What it needs is said by its [`Kind`]: one task or several, each with a demand
-//! on the [`Resource`]s of a node. A [`Workload`] provides jobs. It draws all of them before
+//! on the [`Resource`]s of a node. A [`Workload`] provides jobs. It generates all of them before
 //! anything is placed, so that every strategy gets the same jobs in the same order:
 //!
 //! ```
@@ -27,7 +27,7 @@
 
 pub mod affinity;
 mod bids;
-mod drawing;
+mod generate;
 pub mod outcome;
 pub mod placement;
 pub mod preemption;
@@ -45,51 +45,52 @@ use crate::plan::{Distribution, Nanos};
 
 pub use crate::model::{Demand, Free, FreeCapacity, HeldUnits, Resource, WHOLE};
 pub use affinity::Affinities;
-pub use bids::Bids;
+pub use bids::BidCache;
 pub use relation::Relation;
 pub use rule::{FREE, Learned, Loss, Row, Rule, Scorer};
 
-/// Jobs that need the same.
+/// A class of jobs with the same tasks, demands and conditions.
 #[derive(Clone, Debug)]
 pub struct Kind {
-    /// Its name.
+    /// Its name in scenarios and tables.
     pub name: Arc<str>,
-    /// How often it is drawn, relative to other kinds. One of weight 0 comes once, when the run
-    /// starts.
+    /// Its sampling weight, relative to other kinds. A kind of weight 0 arrives once, at the start
+    /// of the run.
     pub weight: f64,
-    /// What it is worth that one of its jobs runs.
+    /// The value of running one of its jobs.
     pub worth: f64,
     /// The tasks. A task without types that fit (`fits`) may run on a node of any type.
     pub request: Request,
-    /// What nodes must meet. A job is placed whole or not at all.
+    /// Constraints on the nodes of its tasks. A job is placed whole or not at all (gang
+    /// scheduling).
     pub conditions: Vec<Condition>,
     /// What each task needs, by position in the request.
     pub demands: Vec<Demand>,
     /// How long its jobs run; `None` for as long as the workload says.
     pub lifetime: Option<Distribution>,
-    /// How many jobs arrive at once each time that the kind is drawn. At least 1.
+    /// How many jobs arrive together each time the kind is sampled; at least 1.
     pub replicas: u32,
     /// Nodes that run one of its first jobs each when the run starts.
     pub running: Vec<ContainerId>,
     /// What must hold between its jobs and others that run. Only for jobs of one task.
     pub relations: Vec<Relation>,
-    /// Why none of its jobs can be placed, if so.
+    /// Why none of its jobs can be placed, if that is known in advance.
     pub held: Option<Arc<str>>,
-    /// Jobs of a higher priority are placed first, and may take the room of others.
+    /// Jobs of a higher priority are placed first, and may preempt others.
     pub priority: i64,
-    /// Whether they may take the room of others.
+    /// Whether its jobs may preempt those of a lower priority.
     pub preempts: bool,
-    /// So many of its jobs should keep running when others need their room.
+    /// Its disruption budget: how many of its jobs should keep running when others preempt them.
     pub available: u32,
     /// What a job counts as in scores, if that is not what it needs.
     pub counts_as: Option<Demand>,
-    /// Whether none of its jobs may ever run twice at the same time, not even while the network is
-    /// cut. It may then stand still.
+    /// Whether a job must never run twice at the same time, not even during a partition. It gives
+    /// up availability for that.
     pub at_most_once: bool,
 }
 
 impl Kind {
-    /// For each hard condition that keeps its jobs near others, the positions of their kinds.
+    /// For each hard affinity, the indices of the kinds that it refers to.
     pub fn needs_nearby(&self) -> impl Iterator<Item = &[u32]> {
         let is_near = |Relation {
                            composition,
@@ -175,12 +176,12 @@ impl Kind {
 /// Where jobs come from.
 #[derive(Clone, Debug, Default)]
 pub enum Source {
-    /// Kinds are drawn by weight.
+    /// Kinds are sampled by weight.
     #[default]
     Kinds,
     /// A list, in its order. It ends with its last job.
     Listed(Vec<Listed>),
-    /// A list in random order. Once all its jobs have been drawn, it begins again in a new order.
+    /// A list in random order. Once it is exhausted, it is shuffled again.
     Shuffled(Vec<Listed>),
 }
 
@@ -197,7 +198,7 @@ pub struct Listed {
     pub estimate: Option<Nanos>,
 }
 
-/// When the last job has arrived; the first limit that is reached counts.
+/// When arrivals stop: at the first of these limits that is reached.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Until {
     /// The position of a resource, and a share of what all nodes have of it, in millionths. The job
@@ -210,17 +211,16 @@ pub struct Until {
 }
 
 named! {
-    /// What happens to a job for which there is no room.
+    /// What happens to a job for which there is no free capacity.
     #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
     pub enum WhenFull {
         /// It is refused.
         #[default]
         Refuse = "refuse",
-        /// It waits. One scheduler serves them first come, first served: the first job that does
-        /// not fit holds up the rest. Without a scheduler, each job waits where it arrived, and is
-        /// tried again and again.
+        /// It waits. A central scheduler serves its queue first come, first served, with
+        /// head-of-line blocking. Without one, each job waits at its entry and is retried.
         Wait = "wait",
-        /// It waits, and jobs behind it may start before it as long as it starts no later (EASY).
+        /// It waits, and later jobs may start first if they do not delay it (EASY backfilling).
         Backfill = "backfill",
     }
 }
@@ -239,46 +239,45 @@ pub struct Workload {
     pub ids: Arc<[Box<str>]>,
     /// When the first job of a table arrived, in seconds since 1970, if the table has dates.
     pub date: Option<f64>,
-    /// The time between two arrivals; `None` if the list says when jobs arrive.
+    /// The distribution of inter-arrival times; `None` if the list has arrival times.
     pub arrivals: Option<Distribution>,
     /// How long jobs run, if nothing else says so; `None` for ever.
     pub lifetime: Option<Distribution>,
-    /// When the last job has arrived.
+    /// When arrivals stop.
     pub until: Until,
-    /// What happens to a job for which there is no room.
+    /// What happens to a job for which there is no free capacity.
     pub when_full: WhenFull,
     /// Whether jobs that fit start before earlier ones that wait. Without a scheduler they always
     /// do.
     pub overtaking: bool,
-    /// The attribute in which the nodes that know a job must differ, so that it survives the loss
-    /// of a whole zone. See [`Workload::guarded_over`].
+    /// The attribute that defines failure domains. The nodes that replicate a job's record must
+    /// differ in it, so that the job survives the loss of a zone. See [`Workload::guarded_over`].
     pub guarded_over: Option<Arc<str>>,
-    /// What jobs are drawn from, in place of the seed of the run.
+    /// The seed for generating jobs, in place of the seed of the run.
     pub seed: Option<u64>,
-    /// What a job is worth to a node.
+    /// The scoring rule by which nodes bid.
     pub rule: Rule,
-    /// The jobs, if they have been drawn before, by time of arrival.
-    pub drawn: Option<Arc<[Job]>>,
-    /// Whether `central` draws one of equally good nodes for a job of one task, as the scheduler of
-    /// Kubernetes does. If not, it takes the first.
-    pub draws_ties: bool,
-    /// Under `central`, only jobs that arrive before this time take the room of others; `None` for
-    /// all.
+    /// The jobs by time of arrival, if they have been generated in advance.
+    pub generated: Option<Arc<[Job]>>,
+    /// Whether `central` chooses at random among equally good nodes for a job of one task, as the
+    /// Kubernetes scheduler does. Otherwise it takes the first.
+    pub breaks_ties_randomly: bool,
+    /// Under `central`, only jobs that arrive before this time preempt others; `None` for all.
     pub preempts_before: Option<Nanos>,
 }
 
-/// A job.
+/// One job of a workload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Job {
     /// When it arrives.
     pub arrives: Nanos,
     /// How long it runs; `None` for ever.
     pub runs: Option<Nanos>,
-    /// How long its user expects it to run; `None` if only the truth is known.
+    /// The user's estimate of its run time, for backfilling; `None` if there is none.
     pub estimate: Option<Nanos>,
     /// The node at which it arrives.
     pub entry: ContainerId,
-    /// The position of its kind.
+    /// An index into [`Workload::kinds`].
     pub kind: u32,
 }
 
@@ -288,7 +287,7 @@ impl Job {
 }
 
 impl Workload {
-    /// The most jobs of a run.
+    /// The maximum number of jobs in a run.
     pub const MAX_JOBS: u64 = 50_000_000;
 
     /// The resources that the scores of Kubernetes look at, each with the name of what jobs count
@@ -339,7 +338,7 @@ impl Workload {
         Arc::new(workload)
     }
 
-    /// Whether jobs may have to leave for more important ones.
+    /// Whether kinds differ in priority, so that jobs may be preempted.
     pub fn has_priorities(&self) -> bool {
         self.kinds
             .iter()
@@ -350,7 +349,7 @@ impl Workload {
     /// last and limit nothing; [`Workload::room`] has them.
     #[must_use]
     pub fn with_counts(self: &Arc<Self>) -> Arc<Self> {
-        let is_scored = self.rule.is_of_kubernetes();
+        let is_scored = self.rule.is_kubernetes();
         if !is_scored || self.kinds.iter().all(|kind| kind.counts_as.is_none()) {
             return Arc::clone(self);
         }
@@ -408,9 +407,9 @@ impl Workload {
 
     /// The jobs of a run, by time of arrival.
     pub fn jobs(&self, container: &Container, run_seed: u64) -> Vec<Job> {
-        match &self.drawn {
+        match &self.generated {
             Some(jobs) => jobs.to_vec(),
-            None => drawing::draw(self, container, self.seed.unwrap_or(run_seed)),
+            None => generate::jobs(self, container, self.seed.unwrap_or(run_seed)),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Lets another thread work through a long stream of rows, in their order.
+//! Consumes a long stream of rows on another thread, in order.
 //!
 //! ```text
 //! push, push, … ──▶ batches ──▶ take(state, row), on the other thread ──▶ finish returns the state
@@ -38,7 +38,9 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
         let (sender, batches) = sync_channel::<Vec<R>>(MAX_BATCHES);
         let thread = thread::Builder::new().spawn(move || {
             for batch in batches {
-                batch.iter().try_for_each(|row| take(&mut state, row))?;
+                for row in &batch {
+                    take(&mut state, row)?;
+                }
             }
             Ok(state)
         })?;
@@ -90,7 +92,7 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
         let thread = self
             .thread
             .take()
-            .ok_or_else(|| io::Error::other("it has failed before"))?;
+            .ok_or_else(|| io::Error::other("the writer thread has already failed"))?;
         thread
             .join()
             .unwrap_or_else(|panic| std::panic::resume_unwind(panic))

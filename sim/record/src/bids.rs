@@ -1,9 +1,9 @@
 //! Reads the bids back from the events of a run, up to as many as charts can show.
 //!
 //! Rows are read once, in file order, with at most about four times [`BidRecord::MAX_BIDS`] in
-//! memory. If there are too many, request nodes take turns: each keeps every bidder's highest bid
-//! first, then a random sample of the rest. So the sample covers the whole run, and no bidder
-//! crowds out another. A withdrawal is kept with the bid that it ends.
+//! memory. If there are too many, request nodes are served round-robin: each keeps every bidder's
+//! highest bid first, then a random sample of the rest. So the sample covers the whole run, and no
+//! bidder crowds out another. A withdrawal is kept with the bid that it ends.
 
 use std::cmp::Reverse;
 
@@ -118,10 +118,10 @@ impl BidSelection {
         self.total += 1;
         // Drop rows that `finish` would drop too: later rows can only push them further back.
         if self.sample.len() >= 2 * self.most {
-            self.sample = first_in_turn(self.by_chance(), self.most).collect();
+            self.sample = round_robin(self.shuffled(), self.most).collect();
         }
         if self.highest.len() >= 2 * self.most {
-            let kept = first_in_turn(self.by_height().map(|(bid, _)| bid), self.most);
+            let kept = round_robin(self.by_credits().map(|(bid, _)| bid), self.most);
             let kept: FxHashSet<u64> = kept.map(|bid| bid.number).collect();
             self.highest
                 .retain(|_, (bid, _)| kept.contains(&bid.number));
@@ -132,14 +132,14 @@ impl BidSelection {
     /// The selected bids in time order. Without a graph, bidders are named `#<position>`.
     pub fn finish(self, graph: Option<&GraphRecord>) -> BidRecord {
         let highest = self
-            .by_height()
+            .by_credits()
             .flat_map(|(bid, withdrawal)| [Some(bid), withdrawal])
             .flatten();
         let all = highest
-            .chain(self.by_chance())
+            .chain(self.shuffled())
             .unique_by(|ranked| ranked.number);
         let kept =
-            first_in_turn(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
+            round_robin(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
         let recorded = |Ranked {
                             row:
                                 BidRow {
@@ -166,13 +166,13 @@ impl BidSelection {
     }
 
     /// The sample in a random order that does not depend on the run. A withdrawal follows its bid.
-    fn by_chance(&self) -> impl Iterator<Item = Ranked> + use<> {
+    fn shuffled(&self) -> impl Iterator<Item = Ranked> + use<> {
         let chance = |ranked: &Ranked| (draw(0, Purpose::Sampling, ranked.bid, 0), ranked.number);
         self.sample.iter().copied().sorted_by_cached_key(chance)
     }
 
     /// The highest bids by falling credits.
-    fn by_height(&self) -> impl Iterator<Item = (Ranked, Option<Ranked>)> + use<> {
+    fn by_credits(&self) -> impl Iterator<Item = (Ranked, Option<Ranked>)> + use<> {
         self.highest
             .values()
             .copied()
@@ -181,7 +181,7 @@ impl BidSelection {
 }
 
 /// Takes at most `most` rows: the first of each request node, then the second of each, ...
-fn first_in_turn(rows: impl Iterator<Item = Ranked>, most: usize) -> impl Iterator<Item = Ranked> {
+fn round_robin(rows: impl Iterator<Item = Ranked>, most: usize) -> impl Iterator<Item = Ranked> {
     let mut turns: FxHashMap<u32, u64> = FxHashMap::default();
     let with_turn = |ranked: Ranked| {
         let turn = turns.entry(ranked.row.request).or_default();

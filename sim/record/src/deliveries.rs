@@ -75,7 +75,9 @@ fn topic(row: &EventRow, graph: Option<&GraphRecord>) -> String {
     match (row.request, graph.map(|graph| &graph.request[..])) {
         // A run of jobs has no request.
         (None, Some([])) => "no single job".to_owned(),
-        (None, _) if row.message == Some(MessageKind::Receipt) => "no request node".to_owned(),
+        (None, _) if row.message == Some(MessageKind::Acknowledgement) => {
+            "no request node".to_owned()
+        }
         (None, Some([only])) => only.name.clone(),
         (None, _) => "several request nodes".to_owned(),
         (Some(job), Some([])) => format!("job {job}"),

@@ -190,16 +190,16 @@ fn write_line(writer: &mut impl Write, cells: &[Cell; 11]) -> io::Result<()> {
 /// An event as a row. All kinds share the same columns, most of which are empty.
 fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
     use EventKind::*;
-    let whole = |number: u32| Cell::Whole(number as u64);
+    let integer = |number: u32| Cell::Integer(number as u64);
     let (peer, bytes) = match *kind {
-        Sent { to, bytes } | Doubled { to, bytes } | Lost { to, bytes } => {
-            (whole(to.0), whole(bytes))
+        Sent { to, bytes } | Duplicated { to, bytes } | Lost { to, bytes } => {
+            (integer(to.0), integer(bytes))
         }
-        Delivered { from, bytes, .. } => (whole(from.0), whole(bytes)),
+        Delivered { from, bytes, .. } => (integer(from.0), integer(bytes)),
         Assigned {
             holder: Some(holder),
             ..
-        } => (whole(holder.0), Cell::Empty),
+        } => (integer(holder.0), Cell::Empty),
         _ => (Cell::Empty, Cell::Empty),
     };
     let (request, credits) = match *kind {
@@ -208,10 +208,10 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
         }
         | Assigned {
             request, credits, ..
-        } => (whole(request.0), Cell::Credits(credits)),
-        BidWithdrawn { request, .. } => (whole(request.0), Cell::Empty),
-        Delivered { topic, .. } => (topic.about.map_or(Cell::Empty, whole), Cell::Empty),
-        Job { job, .. } => (whole(job), Cell::Empty),
+        } => (integer(request.0), Cell::Credits(credits)),
+        BidWithdrawn { request, .. } => (integer(request.0), Cell::Empty),
+        Delivered { topic, .. } => (topic.about.map_or(Cell::Empty, integer), Cell::Empty),
+        Job { job, .. } => (integer(job), Cell::Empty),
         _ => (Cell::Empty, Cell::Empty),
     };
     let [mut version, mut hops, mut fingerprint, mut message] = [const { Cell::Empty }; 4];
@@ -221,16 +221,19 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
         }
         | BidWithdrawn {
             version: number, ..
-        } => version = whole(number),
-        Restarted { incarnation } => version = whole(incarnation.into()),
+        } => version = integer(number),
+        Restarted { incarnation } => version = integer(incarnation.into()),
         Delivered {
             hops: count, topic, ..
-        } => (hops, message) = (whole(count), Cell::Word(topic.kind.name())),
-        StateChanged { fingerprint: state } => fingerprint = Cell::Whole(state),
+        } => {
+            hops = integer(count);
+            message = Cell::Word(topic.kind.name());
+        }
+        StateChanged { fingerprint: state } => fingerprint = Cell::Integer(state),
         _ => {}
     }
-    let at = Cell::Whole(*at);
-    let node = whole(node.0);
+    let at = Cell::Integer(*at);
+    let node = integer(node.0);
     let kind = Cell::Word(kind.name());
     [
         at,

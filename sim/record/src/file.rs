@@ -40,7 +40,7 @@ pub fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
 /// Writes CSV: the names of the fields, then one line per row. Errors are those of [`write_file`].
 pub fn write_rows<Row: Serialize + Default>(
     path: &Path,
-    mut rows: impl Iterator<Item = Row>,
+    rows: impl Iterator<Item = Row>,
 ) -> io::Result<()> {
     write_file(path, |file| {
         // The writer only gives the names together with a row, and there may be none.
@@ -59,7 +59,9 @@ pub fn write_rows<Row: Serialize + Default>(
         let mut table = csv::WriterBuilder::new()
             .has_headers(false)
             .from_writer(file);
-        rows.try_for_each(|row| table.serialize(row))?;
+        for row in rows {
+            table.serialize(row)?;
+        }
         table.flush()
     })
 }

@@ -20,45 +20,45 @@ pub struct FrameworkSummary {
     pub jobs: JobCounts,
     /// Seconds from arrival to start, or to the end of the run for jobs that still wait; `null`
     /// without jobs.
-    pub wait_s: Option<Waits>,
-    /// Its hosts.
-    pub hosts: HostFigures,
+    pub wait_s: Option<WaitTimes>,
+    /// How many hosts it held, and their churn.
+    pub hosts: HostMetrics,
     /// The ratio that its controller looks at.
-    pub ratio: RatioFigures,
+    pub ratio: RatioMetrics,
 }
 
-/// How long jobs waited.
+/// Statistics of the time that jobs waited in a queue, in seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Waits {
-    /// The mean.
+pub struct WaitTimes {
+    /// The arithmetic mean.
     pub mean: f64,
-    /// Half of all jobs waited at most this long.
+    /// The 50th percentile.
     pub median: f64,
-    /// 99% of all jobs waited at most this long.
+    /// The 99th percentile.
     pub p99: f64,
 }
 
 /// The hosts of a framework.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct HostFigures {
+pub struct HostMetrics {
     /// How many it held, on average over the whole run.
     pub mean: f64,
-    /// Hosts taken.
+    /// Hosts acquired.
     pub taken: u64,
-    /// Hosts given back.
+    /// Hosts released.
     pub returned: u64,
-    /// Hosts taken per day.
+    /// Hosts acquired per simulated day.
     pub taken_per_day: f64,
-    /// Hosts given back per day.
+    /// Hosts released per simulated day.
     pub returned_per_day: f64,
-    /// The time for which it held hosts, in hours; the sum of all.
+    /// Host hours: the total time for which it held hosts.
     pub hours: f64,
 }
 
 /// The ratio of running jobs to others. Only times with pending jobs count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct RatioFigures {
-    /// What the controller tries to reach; `null` if it has no target.
+pub struct RatioMetrics {
+    /// The setpoint of the controller; `null` if it has none.
     pub target: Option<f64>,
     /// The mean over time; `null` if nothing was ever pending.
     pub mean: Option<f64>,
@@ -72,10 +72,10 @@ pub struct RatioFigures {
     pub steady_error: Option<f64>,
 }
 
-/// A framework at one moment: a row of `frameworks.csv`.
+/// A sample of a framework's time series: a row of `frameworks.csv`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct MomentRecord {
-    /// The framework.
+pub struct FrameworkSampleRecord {
+    /// The name of the framework.
     pub framework: String,
     /// When, in milliseconds.
     pub time_ms: f64,
@@ -103,5 +103,5 @@ pub struct MomentRecord {
 
 /// The name of the table of jobs.
 pub const QUEUE_FILE_NAME: &str = "queue.csv";
-/// The name of the table of moments.
+/// The name of the table with the time series of all frameworks.
 pub const TIME_SERIES_FILE_NAME: &str = "frameworks.csv";

@@ -78,7 +78,7 @@ impl GraphRecord {
             let &(one, other) = self.container_edges.get(link).or_else(shortcut)?;
             Some(((one.min(other), one.max(other)), from, until))
         });
-        BTreeSet::from_iter(cuts).into_iter()
+        cuts.collect::<BTreeSet<_>>().into_iter()
     }
 
     /// The ends of the links that are down at the end of the run.

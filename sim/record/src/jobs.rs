@@ -11,7 +11,7 @@
 //! ```
 
 mod auction;
-mod disturbance;
+mod disruption;
 mod replay;
 
 use std::path::Path;
@@ -22,11 +22,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
-use crate::frameworks::{FrameworkSummary, MomentRecord, TIME_SERIES_FILE_NAME};
+use crate::frameworks::{FrameworkSampleRecord, FrameworkSummary, TIME_SERIES_FILE_NAME};
 use crate::mobility::{MapRecord, MobilityRecording, MobilitySummary};
 
-pub use auction::{AuctionRecord, SaidRecord};
-pub use disturbance::{DisturbanceSummary, Disturbed, Unplaced};
+pub use auction::{AuctionMessageRecord, AuctionRecord};
+pub use disruption::{DisruptionImpact, DisruptionSummary, Unplaced};
 pub use replay::{Attribute, Incident, JobLine, Replay, Stage, StayLine};
 
 /// What became of the jobs of a run: a part of its [`Summary`].
@@ -49,15 +49,15 @@ pub struct JobsSummary {
     pub allocated: IndexMap<String, f64>,
     /// Whether that is the share at the end.
     pub allocated_is_final: bool,
-    /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth
-    /// the same.
+    /// The worth of the jobs that ran, as a share of the worth of all jobs; left out if all jobs
+    /// are worth the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
     /// How many jobs were `running` when the run started. They have no time to place.
     pub running_at_start: usize,
     /// Milliseconds from arrival to start, or so far; `null` if no job was placed or waits.
     pub time_to_place_ms: Option<Quantiles>,
-    /// Messages sent by jobs arrived.
+    /// Messages sent, divided by jobs arrived.
     pub messages_per_job: f64,
     /// How much was sent; left out if nothing was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -67,8 +67,9 @@ pub struct JobsSummary {
     /// What events and preemptions did to jobs; absent in runs without events, unreliable links or
     /// priorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub disturbed: Option<Disturbed>,
-    /// Figures of entities, if there are any. Their keys stand beside the others.
+    #[serde(rename = "disturbed")]
+    pub disruptions: Option<DisruptionSummary>,
+    /// The metrics of entities, if there are any. Their keys are flattened into the summary.
     #[serde(flatten)]
     pub mobility: Option<MobilitySummary>,
     /// Figures of each framework, by name. The jobs above are then their hosts.
@@ -96,7 +97,7 @@ pub struct JobCounts {
     pub running: u64,
     /// Still waiting when a limit ended the run.
     pub waiting: u64,
-    /// Ran as long as they should.
+    /// Ran to completion.
     pub finished: u64,
     /// Never ran.
     pub refused: u64,
@@ -120,18 +121,18 @@ pub struct RefusedCounts {
 pub struct ReservationCounts {
     /// Granted.
     pub made: u64,
-    /// Refused, since the room had been given to another job.
+    /// Denied, since another job had reserved the capacity first.
     pub refused: u64,
 }
 
 /// The median, the 99th percentile and the mean.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Quantiles {
-    /// Half of all values are at most this.
+    /// The 50th percentile.
     pub median: f64,
-    /// 99% of all values are at most this.
+    /// The 99th percentile.
     pub p99: f64,
-    /// The mean.
+    /// The arithmetic mean.
     pub mean: f64,
 }
 
@@ -213,7 +214,7 @@ pub struct JobsRecording {
     /// How some jobs found their nodes.
     pub auctions: Vec<AuctionRecord>,
     /// The time series of each framework, by time.
-    pub frameworks: IndexMap<String, Vec<MomentRecord>>,
+    pub frameworks: IndexMap<String, Vec<FrameworkSampleRecord>>,
     /// Entities that move, if there are any.
     pub mobility: Option<MobilityRecording>,
 }
@@ -226,7 +227,7 @@ pub const RESERVATIONS: &str = "reservations";
 pub const MOVES: &str = "moves";
 /// The time series of the run.
 pub const LOAD_FILE_NAME: &str = "load.csv";
-/// The nodes.
+/// The capacity of each node, and what is free at the end.
 pub const NODES_FILE_NAME: &str = "nodes.csv";
 
 impl JobsRecording {
@@ -285,7 +286,7 @@ impl JobsRecording {
             .map(|name| (name.clone(), Vec::new()))
             .collect();
         if !summary.frameworks.is_empty() {
-            for moment in read_rows::<MomentRecord>(&folder.join(TIME_SERIES_FILE_NAME))? {
+            for moment in read_rows::<FrameworkSampleRecord>(&folder.join(TIME_SERIES_FILE_NAME))? {
                 recording
                     .frameworks
                     .entry(moment.framework.clone())
@@ -302,8 +303,8 @@ impl JobsRecording {
                     reason: "a link or a leader names a node that it does not list".into(),
                 });
             }
-            let terms = read_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME))?;
-            recording.mobility = Some(MobilityRecording { terms, map });
+            let attachments = read_rows(&folder.join(MobilityRecording::ATTACHMENTS_FILE_NAME))?;
+            recording.mobility = Some(MobilityRecording { attachments, map });
         }
         Ok(recording)
     }

@@ -1,9 +1,9 @@
-//! What a run records of entities that move, and of the clusters that they obey.
+//! What a run records of mobile entities, and of the cluster heads (`leaders`) that they attach to.
 //!
 //! ```text
 //! summary.json   hand-offs and figures, beside those of jobs
-//! terms.csv      whom each entity obeyed, and when
-//! map.json       where nodes are, how entities move, and who leads
+//! terms.csv      the attachments of each entity
+//! map.json       positions of nodes, trajectories of entities, and cluster heads
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -13,53 +13,54 @@ use serde::{Deserialize, Serialize};
 pub struct MobilitySummary {
     /// Number of entities.
     pub entities: usize,
-    /// Number of leaders at the start.
+    /// Number of cluster heads at the start.
     pub leaders: usize,
     /// How far all entities went, in kilometres.
     pub km: f64,
-    /// Hand-offs by kilometre; `null` if nothing moved.
-    pub hand_offs_per_km: Option<f64>,
-    /// The share of hand-offs after which the entity went back to its former leader within 300 s;
-    /// `null` without hand-offs.
-    pub undone: Option<f64>,
-    /// For how long entities obeyed a leader that was down, in milliseconds; the sum of all
-    /// entities.
+    /// Handovers per kilometre; `null` if nothing moved.
+    #[serde(rename = "hand_offs_per_km")]
+    pub handovers_per_km: Option<f64>,
+    /// The share of handovers after which the entity returned to its previous cluster head within
+    /// 300 s; `null` without handovers.
+    #[serde(rename = "undone")]
+    pub ping_pong_rate: Option<f64>,
+    /// The total time for which entities were attached to a cluster head that was down.
     pub dead_leader_ms: f64,
-    /// For how long entities obeyed one of two leaders that were too near to each other, as after a
-    /// partition, in milliseconds.
+    /// The total time for which entities were attached to one of two cluster heads that should have
+    /// merged, as after a partition.
     pub two_leaders_ms: f64,
-    /// For how long entities obeyed nobody, in milliseconds.
+    /// The total time for which entities were detached.
     pub no_leader_ms: f64,
-    /// Messages by which leaders were elected. Nodes that only assure each other that they are
-    /// there are not counted in quiet times.
+    /// Messages of the election of cluster heads. Heartbeats in quiet periods are not counted.
     pub election_messages: u64,
-    /// Every change of a leader, by entity and time.
-    pub hand_offs: Vec<HandOffRecord>,
+    /// Every handover, by entity and time.
+    #[serde(rename = "hand_offs")]
+    pub handovers: Vec<HandoverRecord>,
 }
 
-/// An entity obeys another leader.
+/// An entity changes its cluster head.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct HandOffRecord {
-    /// The entity.
+pub struct HandoverRecord {
+    /// The name of the entity.
     pub entity: String,
-    /// Its former leader.
+    /// Its previous cluster head.
     pub from: String,
-    /// Its new leader.
+    /// Its new cluster head.
     pub to: String,
     /// When, in milliseconds.
     pub at_ms: f64,
-    /// Where, in metres.
+    /// Its position, in metres to the east.
     pub x: f64,
-    /// Where, in metres.
+    /// Its position, in metres to the north.
     pub y: f64,
 }
 
-/// An entity obeys a leader for a while: a row of `terms.csv`.
+/// An interval in which an entity is attached to one cluster head: a row of `terms.csv`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct TermRecord {
-    /// The entity.
+pub struct AttachmentRecord {
+    /// The name of the entity.
     pub entity: String,
-    /// The leader.
+    /// The name of its cluster head.
     pub leader: String,
     /// From when, in milliseconds.
     pub from_ms: f64,
@@ -72,22 +73,23 @@ pub struct TermRecord {
 pub struct MapRecord {
     /// The moment that is shown first, in milliseconds.
     pub at_ms: f64,
-    /// The nodes that stand somewhere, or lead.
-    pub nodes: Vec<Spot>,
+    /// The nodes that have a position or are cluster heads.
+    pub nodes: Vec<MapNode>,
     /// The links between them, by position.
     pub links: Vec<(usize, usize)>,
-    /// Where each entity goes; thinned if there are too many points.
-    pub ways: Vec<Way>,
+    /// The trajectory of each entity; simplified if there are too many points.
+    #[serde(rename = "ways")]
+    pub trajectories: Vec<Trajectory>,
     /// If this is above 1, there are too many points, and only one in so many entities has its
     /// trips.
     pub drawn_every: usize,
-    /// Which nodes have which leader over time: each change with its time in microseconds, and the
-    /// positions of both nodes.
+    /// Every change of a node's cluster head: its time in microseconds, and the indices of both
+    /// nodes.
     pub leaders: Vec<(u64, u32, Option<u32>)>,
 }
 
 impl MapRecord {
-    /// About the most points of all ways together.
+    /// The approximate limit on the points of all trajectories together.
     pub const MAX_POINTS: usize = 100_000;
 
     /// Whether it lists every node that its links and leaders name.
@@ -104,12 +106,12 @@ impl MapRecord {
     }
 }
 
-/// Where an entity goes.
+/// The trajectory of an entity.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Way {
-    /// The entity.
+pub struct Trajectory {
+    /// The name of the entity.
     pub name: String,
-    /// What it is.
+    /// Its type, such as `car`.
     pub kind: String,
     /// Its trips, between which it is away: points with the time in microseconds, and metres to the
     /// east and to the north.
@@ -118,27 +120,27 @@ pub struct Way {
 
 /// A node on the map.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Spot {
-    /// Its name.
+pub struct MapNode {
+    /// Its name in the container.
     pub name: String,
-    /// Metres to the east; `None` for a leader that has no place.
+    /// Metres to the east; `None` for a cluster head without a position.
     pub x: Option<f64>,
     /// Metres to the north.
     pub y: Option<f64>,
 }
 
-/// Entities that move, and whom they obeyed.
+/// The files that only runs with mobile entities have.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MobilityRecording {
-    /// The terms, by entity and time.
-    pub terms: Vec<TermRecord>,
-    /// The map.
+    /// `terms.csv`, by entity and time.
+    pub attachments: Vec<AttachmentRecord>,
+    /// `map.json`.
     pub map: MapRecord,
 }
 
 impl MobilityRecording {
-    /// The name of the table of terms.
-    pub const TERMS_FILE_NAME: &str = "terms.csv";
+    /// The name of the table of attachments.
+    pub const ATTACHMENTS_FILE_NAME: &str = "terms.csv";
     /// The name of the map.
     pub const MAP_FILE_NAME: &str = "map.json";
 }

@@ -39,7 +39,7 @@ pub struct ParquetWriter {
 struct Column {
     /// For each row, 1 if it has a value.
     levels: Vec<i16>,
-    /// The bits of numbers and truths. The schema says how to read them.
+    /// The bits of numbers and Booleans. The schema says how to read them.
     bits: Vec<u64>,
     texts: Vec<ByteArray>,
 }
@@ -75,11 +75,11 @@ impl ParquetWriter {
                 .push(!matches!(cells[position], Cell::Empty) as i16);
             match &cells[position] {
                 Cell::Empty => {}
-                Cell::Whole(number) => column.bits.push(*number),
+                Cell::Integer(number) => column.bits.push(*number),
                 Cell::Number(number) | Cell::Literal(number, _) => {
                     column.bits.push(number.to_bits());
                 }
-                Cell::Truth(truth) => column.bits.push(u64::from(*truth)),
+                Cell::Boolean(value) => column.bits.push(u64::from(*value)),
                 Cell::Credits(credits) => column.bits.push(credits.micros().cast_unsigned()),
                 Cell::Word(word) => column
                     .texts

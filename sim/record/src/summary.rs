@@ -48,7 +48,8 @@ pub struct Summary {
     /// Messages lost in the network or at a node that was down.
     pub messages_lost: u64,
     /// Messages that the network duplicated.
-    pub messages_doubled: u64,
+    #[serde(rename = "messages_doubled")]
+    pub messages_duplicated: u64,
     /// Bytes sent, on the wire.
     pub bytes: u64,
     /// When the run ended, in milliseconds.
@@ -59,12 +60,14 @@ pub struct Summary {
     /// When nodes stop and start, and when links fail and work again, until the end of the run and
     /// in time order. At most [`Summary::MAX_DISTURBANCES`]; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub disturbances: Vec<Disturbance>,
+    #[serde(rename = "disturbances")]
+    pub disruptions: Vec<Disruption>,
     /// The scenario's expectations, and whether they were met.
     pub expectations: Vec<ExpectationSummary>,
     /// What must hold in every run, and was checked. For requests, runs that record events check
     /// it.
-    pub properties: Vec<PropertySummary>,
+    #[serde(rename = "properties")]
+    pub invariants: Vec<InvariantSummary>,
     /// Warnings to the user, one sentence each.
     #[serde(rename = "notices")]
     pub warnings: Vec<String>,
@@ -132,7 +135,7 @@ pub struct RequestSummary {
     pub sampled_nodes: Option<usize>,
     /// When the run converged, in milliseconds.
     pub converged_at_ms: Option<f64>,
-    /// When the run fell silent, in milliseconds.
+    /// When the run became quiescent, in milliseconds.
     pub quiescent_at_ms: Option<f64>,
     /// The largest number of bids in any node's shared state.
     pub retained_max: usize,
@@ -179,7 +182,7 @@ impl RequestSummary {
 
 impl Summary {
     /// The strategy, with the kind of auction if the strategy follows `bidding.auction`:
-    /// `coalition, english auction`.
+    /// `coalition, English auction`.
     pub fn strategy_in_words(&self) -> String {
         match (&self.placed, self.strategy.as_str()) {
             (
@@ -196,7 +199,7 @@ impl Summary {
     pub const FILE_NAME: &str = "summary.json";
 
     /// Maximum number of disturbances listed.
-    pub const MAX_DISTURBANCES: usize = 1_000;
+    pub const MAX_DISRUPTIONS: usize = 1_000;
 
     /// Reads `summary.json` from a run's folder.
     ///
@@ -276,9 +279,9 @@ impl Summary {
         self.runtime == RuntimeKind::Virtual.name() && self.nodes <= TimeSeries::EXACT_NODES
     }
 
-    /// Whether all expectations are met and all checked properties hold.
-    pub fn is_as_it_should(&self) -> bool {
-        self.meets_expectations() && self.keeps_properties()
+    /// Whether all expectations are met and no invariant is violated.
+    pub fn passes(&self) -> bool {
+        self.meets_expectations() && self.has_no_violations()
     }
 
     /// Whether every expectation is met.
@@ -286,18 +289,18 @@ impl Summary {
         self.expectations.iter().all(|expectation| expectation.ok)
     }
 
-    /// Whether all checked properties hold.
-    pub fn keeps_properties(&self) -> bool {
-        self.properties.iter().all(|property| property.ok)
+    /// Whether no invariant is violated. Some may not have been checked.
+    pub fn has_no_violations(&self) -> bool {
+        self.invariants.iter().all(|property| property.ok)
     }
 }
 
 /// A node stops or starts, links fail or work again, or the problem changes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Disturbance {
+pub struct Disruption {
     /// When, in milliseconds.
     pub at_ms: f64,
-    /// What happens.
+    /// The kind of fault or recovery.
     pub what: Change,
     /// The node; `null` for links and the problem.
     pub node: Option<String>,
@@ -313,9 +316,9 @@ pub struct Disturbance {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Change {
-    /// A node stops without notice.
+    /// A node stops without warning.
     Crashes,
-    /// A node says goodbye and stops.
+    /// A node stops gracefully, and tells its neighbours.
     Leaves,
     /// A node starts without memory.
     Starts,
@@ -331,7 +334,7 @@ pub enum Change {
 
 impl Change {
     /// Whether something is taken away: a node, links, or the problem as it was. Other changes are
-    /// returns.
+    /// recoveries.
     pub fn is_loss(self) -> bool {
         matches!(
             self,
@@ -340,7 +343,7 @@ impl Change {
     }
 }
 
-impl std::fmt::Display for Disturbance {
+impl std::fmt::Display for Disruption {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let who = self.node.as_deref().unwrap_or_default();
         let links = self.links;
@@ -439,8 +442,8 @@ pub struct ExpectationSummary {
 
 /// One property that must hold in every run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct PropertySummary {
-    /// Its name, as listed in `huddle_results::property`.
+pub struct InvariantSummary {
+    /// Its name, as listed in `huddle_results::invariant`.
     pub name: String,
     /// Whether it holds.
     pub ok: bool,
@@ -448,7 +451,7 @@ pub struct PropertySummary {
     pub message: String,
 }
 
-impl PropertySummary {
+impl InvariantSummary {
     /// The verdict on a property: `Err` says what is wrong.
     pub fn new(name: &str, verdict: Result<(), String>) -> Self {
         Self {

@@ -34,11 +34,11 @@ const GROUP_ROWS: u64 = 1 << 14;
 /// One value of a row.
 pub(crate) enum Cell {
     Empty,
-    Whole(u64),
+    Integer(u64),
     Number(f64),
     /// A number, and how the user wrote it.
     Literal(f64, String),
-    Truth(bool),
+    Boolean(bool),
     Credits(Credits),
     /// A text that needs no memory of its own.
     Word(&'static str),
@@ -49,9 +49,9 @@ impl Display for Cell {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Empty => Ok(()),
-            Self::Whole(number) => number.fmt(formatter),
+            Self::Integer(number) => number.fmt(formatter),
             Self::Number(number) => number.fmt(formatter),
-            Self::Truth(truth) => truth.fmt(formatter),
+            Self::Boolean(value) => value.fmt(formatter),
             Self::Credits(credits) => credits.fmt(formatter),
             Self::Word(word) => word.fmt(formatter),
             Self::Literal(_, text) | Self::Text(text) => text.fmt(formatter),
@@ -82,15 +82,15 @@ impl<'a, R> Columns<'a, R> {
             is_signed: false,
         });
         self.add("seed", (Physical::INT64, Some(unsigned)), move |row| {
-            Cell::Whole(of(row))
+            Cell::Integer(of(row))
         });
     }
 
     /// Adds a column of counts. They are signed in Parquet, since differences of unsigned numbers
     /// wrap around in pandas.
-    pub fn whole<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+    pub fn integer<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
         self.add(name, (Physical::INT64, None), move |row| {
-            of(row).into().map_or(Cell::Empty, Cell::Whole)
+            of(row).into().map_or(Cell::Empty, Cell::Integer)
         });
     }
 
@@ -111,9 +111,9 @@ impl<'a, R> Columns<'a, R> {
     }
 
     /// Adds a column of `true` and `false`.
-    pub fn truth<V: Into<Option<bool>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+    pub fn boolean<V: Into<Option<bool>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
         self.add(name, (Physical::BOOLEAN, None), move |row| {
-            of(row).into().map_or(Cell::Empty, Cell::Truth)
+            of(row).into().map_or(Cell::Empty, Cell::Boolean)
         });
     }
 
@@ -201,8 +201,9 @@ impl<R> Table<'_, R> {
     /// # Errors
     /// When a file cannot be written.
     pub fn write(mut self, rows: impl IntoIterator<Item = impl Borrow<R>>) -> io::Result<()> {
-        rows.into_iter()
-            .try_for_each(|row| self.push(row.borrow()))?;
+        for row in rows {
+            self.push(row.borrow())?;
+        }
         self.finish()
     }
 

@@ -45,12 +45,12 @@ pub fn write_timeline(
     let mut columns = Columns::<Sample>::new();
     columns.number("time_ms", |sample| sample.at as f64 / MILLISECOND as f64);
     columns.number("agreement", |sample| sample.agreement);
-    columns.whole("views", |sample| sample.views as u64);
+    columns.integer("views", |sample| sample.views as u64);
     columns.text("welfare", |sample| sample.welfare);
-    columns.whole("stitched", |sample| sample.stitched as u64);
-    columns.whole("messages", |sample| sample.messages);
-    columns.whole("bytes", |sample| sample.bytes);
-    columns.whole("in_flight_max", |sample| sample.in_flight);
+    columns.integer("stitched", |sample| sample.stitched as u64);
+    columns.integer("messages", |sample| sample.messages);
+    columns.integer("bytes", |sample| sample.bytes);
+    columns.integer("in_flight_max", |sample| sample.in_flight);
     for request in instance.request.ids() {
         let name = instance.request.name(request);
         let position = request.index();
@@ -62,7 +62,7 @@ pub fn write_timeline(
                 .flatten()
                 .map_or("", |node| instance.container.name(node))
         });
-        columns.whole(&format!("reassignments[{name}]"), move |sample| {
+        columns.integer(&format!("reassignments[{name}]"), move |sample| {
             *sample.reassignments.get(position).unwrap_or(&0)
         });
     }

@@ -106,7 +106,7 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;
         let name = metric.label(key);
-        let unit = metric.unit.sign();
+        let unit = metric.unit.symbol();
         let about = metric.about;
         let is_open = metric::waiting_jobs(key)
             .iter()

@@ -283,12 +283,12 @@ impl<'a> Explainer<'a> {
         let faults = FaultTimeline::new(plan, recording.summary.seed)?;
         let mut instance = faults.final_problem().clone();
         // The crashes of a replayed schedule are only in the summary.
-        if plan.faults.is_empty() && !recording.summary.disturbances.is_empty() {
+        if plan.faults.is_empty() && !recording.summary.disruptions.is_empty() {
             let last = |node| {
                 let name = Some(instance.container.name(node));
                 recording
                     .summary
-                    .disturbances
+                    .disruptions
                     .iter()
                     .rfind(|it| it.node.as_deref() == name)
             };

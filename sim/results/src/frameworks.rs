@@ -4,7 +4,9 @@ use std::collections::HashMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::framework::{Framework, FrameworkOutcome, QueuedJob, RatioSeries, Stint};
+use huddle_problem::framework::{
+    Framework, FrameworkOutcome, QueuedExecution, QueuedJob, RatioStatistics,
+};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_record::file::write_rows;
@@ -46,7 +48,7 @@ fn seconds(nanos: Nanos) -> f64 {
     nanos as f64 / SECOND as f64
 }
 
-fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
+fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<WaitTimes> {
     // Without those that still wait, a queue that grows without end would look short.
     let until = |job: &QueuedJob| {
         job.started
@@ -58,7 +60,7 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
         .filter_map(|job| Some(until(job)?.saturating_sub(job.job.arrives)));
     let waited = waited.sorted_unstable().map(seconds).collect_vec();
     let mean = waited.iter().sum::<f64>() / waited.len() as f64;
-    Some(Waits {
+    Some(WaitTimes {
         mean,
         median: percentile(&waited, 50)?,
         p99: percentile(&waited, 99)?,
@@ -67,13 +69,13 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
 
 /// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of
 /// its framework.
-fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
-    let mut all = vec![HostFigures::default(); frameworks];
-    for stay in outcome.stays() {
-        let hosts = &mut all[outcome.jobs[stay.job as usize].job.kind as usize];
+fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostMetrics> {
+    let mut all = vec![HostMetrics::default(); frameworks];
+    for execution in outcome.executions() {
+        let hosts = &mut all[outcome.jobs[execution.job as usize].job.kind as usize];
         hosts.taken += 1;
-        hosts.returned += u64::from(stay.ended < Nanos::MAX);
-        hosts.hours += seconds(stay.ended.min(outcome.ended_at) - stay.started) / 3_600.0;
+        hosts.returned += u64::from(execution.ended < Nanos::MAX);
+        hosts.hours += seconds(execution.ended.min(outcome.ended_at) - execution.started) / 3_600.0;
     }
     let days = seconds(outcome.ended_at) / DAY;
     for hosts in all.iter_mut().filter(|_| days > 0.0) {
@@ -84,8 +86,8 @@ fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
     all
 }
 
-fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
-    let RatioSeries {
+fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioMetrics {
+    let RatioStatistics {
         mean,
         late,
         highest,
@@ -97,7 +99,7 @@ fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
             .then(|| highest.map(|highest| highest / target - 1.0))
             .flatten()
     };
-    RatioFigures {
+    RatioMetrics {
         target,
         mean,
         overshoot: target.and_then(above),
@@ -114,11 +116,11 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
     let all = || frameworks.iter().zip(&outcome.frameworks);
     let mut columns = Columns::<(&Framework, usize, &QueuedJob)>::new();
     columns.text("framework", |(framework, ..)| &*framework.name);
-    columns.whole("job", |(_, number, _)| *number as u64);
+    columns.integer("job", |(_, number, _)| *number as u64);
     columns.text("kind", |(framework, _, it)| {
         &*framework.workload.kinds[it.job.kind as usize].name
     });
-    columns.whole("hosts", |(.., it)| u64::from(it.needs));
+    columns.integer("hosts", |(.., it)| u64::from(it.needs));
     columns.number("arrives_ms", |(.., it)| milliseconds(it.job.arrives));
     columns.number("started_ms", |(.., it)| it.started.map(milliseconds));
     columns.number("ended_ms", |(.., it)| it.ended.map(milliseconds));
@@ -132,20 +134,23 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
     });
     columns.csv(folder.join(QUEUE_FILE_NAME))?.write(jobs)?;
     let moments = all().flat_map(|(framework, found)| {
-        found.time_series.iter().map(|moment| MomentRecord {
-            framework: framework.name.to_string(),
-            time_ms: milliseconds(moment.at),
-            waiting: moment.waiting,
-            running: moment.running,
-            held: moment.held,
-            wanted: moment.wanted,
-            ratio: moment.ratio,
-            mean_waiting: moment.means[0],
-            mean_running: moment.means[1],
-            mean_held: moment.means[2],
-            mean_wanted: moment.means[3],
-            mean_ratio: moment.mean_ratio,
-        })
+        found
+            .time_series
+            .iter()
+            .map(|moment| FrameworkSampleRecord {
+                framework: framework.name.to_string(),
+                time_ms: milliseconds(moment.at),
+                waiting: moment.waiting,
+                running: moment.running,
+                held: moment.held,
+                wanted: moment.wanted,
+                ratio: moment.ratio,
+                mean_waiting: moment.means[0],
+                mean_running: moment.means[1],
+                mean_held: moment.means[2],
+                mean_wanted: moment.means[3],
+                mean_ratio: moment.mean_ratio,
+            })
     });
     write_rows(&folder.join(TIME_SERIES_FILE_NAME), moments)
 }
@@ -158,18 +163,18 @@ pub fn jobs_on_own_hosts(
     patience: Nanos,
 ) -> Result<(), String> {
     let held = outcome
-        .stays()
-        .map(|stay| (stay.job, (stay.started, stay.ended)))
+        .executions()
+        .map(|execution| (execution.job, (execution.started, execution.ended)))
         .into_group_map();
     let mut used: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
     for (number, (framework, found)) in frameworks.iter().zip(&outcome.frameworks).enumerate() {
         let name = &framework.name;
-        for Stint {
+        for QueuedExecution {
             job,
             hosts,
             from,
             to,
-        } in &found.stints
+        } in &found.executions
         {
             let to = to.unwrap_or(outcome.ended_at);
             let needs = found.jobs[*job as usize].needs as usize;

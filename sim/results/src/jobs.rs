@@ -2,7 +2,7 @@
 
 pub mod auctions;
 mod check;
-mod disturbed;
+mod disruption;
 mod replay;
 
 use std::cmp::Reverse;
@@ -11,15 +11,15 @@ use std::path::Path;
 
 use huddle_agent::contract_net::{ContractNet, MAX_HOPS};
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::mobility::Leaders;
+use huddle_problem::mobility::ClusterHeads;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::{self, counted};
 use huddle_problem::workload::outcome::{
-    JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation,
+    JobRecord, JobState, JobsOutcome, LinkTraffic, LoadSample, Reservation,
 };
-use huddle_problem::workload::refusal::{Check, Refusal};
+use huddle_problem::workload::refusal::{Filter, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
@@ -77,7 +77,7 @@ pub fn summarise(
     let last = outcome.time_series.last();
     // A host has no run time until it is given back.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
-    let most = outcome.most_amounts(workload, container);
+    let most = outcome.peak_amounts(workload, container);
     let shares = |amount: &dyn Fn(usize) -> f64| {
         let share = |resource| match total(&most, resource) {
             0 => 0.0,
@@ -90,7 +90,7 @@ pub fn summarise(
             .zip((0..).map(share))
             .collect()
     };
-    let lasted = outcome.quiet_at();
+    let lasted = outcome.quiescent_at();
     // Bits per millisecond are kilobits per second.
     let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(lasted);
     let kbit_per_s = outcome.busiest_link.map(
@@ -129,7 +129,7 @@ pub fn summarise(
             made: outcome.awards.made,
             refused: outcome.awards.refused,
         },
-        disturbed: disturbed::disturbed(plan, seed, outcome),
+        disruptions: disruption::summarise(plan, seed, outcome),
         mobility: entities
             .map(|(mobility, outcome)| mobility::summarise(container, mobility, outcome)),
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
@@ -180,7 +180,7 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 
 /// What the user should know about a run of jobs.
 pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
-    let cut_short = Some(outcome.searches_cut_short)
+    let cut_short = Some(outcome.truncated_searches)
         .filter(|jobs| *jobs > 0)
         .map(|jobs| {
             format!(
@@ -225,7 +225,11 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
                 .iter()
                 .filter(|job| job.state == JobState::TooLarge);
             let needs = refused.map(|job| job.needs).min()?;
-            let limit = match framework.controller.most().filter(|most| *most < needs) {
+            let limit = match framework
+                .controller
+                .max_hosts()
+                .filter(|most| *most < needs)
+            {
                 Some(most) => format!("its controller holds at most {most}"),
                 None => "the nodes in its reach have no room for so many".to_owned(),
             };
@@ -265,9 +269,9 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     });
     let has_long_tail = ControlPlane::is_meant(&plan.bidding.parameters)
         && !is_silent
-        && outcome.quiet_at() / 2 > outcome.ended_at;
+        && outcome.quiescent_at() / 2 > outcome.ended_at;
     let long_tail = has_long_tail.then(|| {
-        let [last, end] = [outcome.quiet_at(), outcome.ended_at]
+        let [last, end] = [outcome.quiescent_at(), outcome.ended_at]
             .map(|at| wording::milliseconds(milliseconds(at)));
         format!(
             "Heartbeats went on until {last}, although the last job or event was at {end}. They \
@@ -375,14 +379,14 @@ fn has_room(refusal: &Refusal) -> bool {
     refusal
         .obstacles
         .iter()
-        .any(|(obstacle, _)| obstacle.check == Check::Passed)
+        .any(|(obstacle, _)| obstacle.filter == Filter::Passed)
 }
 
 /// Says if events set attributes that clusters only read at the start.
 fn unseen_by_clusters(plan: &Plan) -> Option<String> {
-    let preferred = match &plan.mobility()?.leaders {
-        Leaders::Elected(preference) => preference.attribute.as_deref(),
-        Leaders::Given(_) => None,
+    let preferred = match &plan.mobility()?.heads {
+        ClusterHeads::Elected(preference) => preference.attribute.as_deref(),
+        ClusterHeads::Given(_) => None,
     };
     let mut read = ["x", "y", "latitude", "longitude"]
         .into_iter()
@@ -403,8 +407,11 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     }
     // Such a job waits for its old node, however long the run goes on.
     let is_once = |job: &JobRecord| workload(plan).kinds[job.job.kind as usize].at_most_once;
-    let stays = outcome.interrupted.iter().map(|stay| stay.job as usize);
-    let held_back = stays
+    let executions = outcome
+        .interrupted
+        .iter()
+        .map(|execution| execution.job as usize);
+    let held_back = executions
         .filter(|job| is_once(&outcome.jobs[*job]))
         .collect::<std::collections::BTreeSet<_>>();
     let waiting = outcome
@@ -450,9 +457,9 @@ fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
 /// When each job started for the first time, if it did.
 fn first_starts(outcome: &JobsOutcome) -> Vec<Option<Nanos>> {
     let mut starts = outcome.jobs.iter().map(|job| job.started).collect_vec();
-    for stay in &outcome.interrupted {
-        let start = starts[stay.job as usize].get_or_insert(stay.started);
-        *start = stay.started.min(*start);
+    for execution in &outcome.interrupted {
+        let start = starts[execution.job as usize].get_or_insert(execution.started);
+        *start = execution.started.min(*start);
     }
     starts
 }
@@ -511,8 +518,8 @@ pub fn write(
     summary: &Summary,
 ) -> io::Result<()> {
     write_jobs(folder, plan, outcome)?;
-    if summary.jobs().disturbed.is_some() {
-        disturbed::write_moves(folder, plan, outcome)?;
+    if summary.jobs().disruptions.is_some() {
+        disruption::write_moves(folder, plan, outcome)?;
         write_reservations(folder, plan, outcome)?;
     }
     write_load(folder, plan, outcome)?;
@@ -541,7 +548,7 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     let starts = first_starts(outcome);
     let container = &plan.instance.container;
     let mut columns = Columns::<usize>::new();
-    columns.whole("job", |&job| job as u64);
+    columns.integer("job", |&job| job as u64);
     columns.text("kind", |&job| {
         &workload(plan).kinds[jobs[job].job.kind as usize].name
     });
@@ -574,7 +581,7 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 
 fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let mut columns = Columns::<Reservation>::new();
-    columns.whole("job", |reservation| u64::from(reservation.job));
+    columns.integer("job", |reservation| u64::from(reservation.job));
     columns.text("tasks", |reservation| {
         reservation.tasks.iter().map(|(task, _)| task).join(" ")
     });
@@ -595,13 +602,13 @@ fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::
 
 fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let workload = workload(plan);
-    let mut columns = Columns::<Load>::new();
+    let mut columns = Columns::<LoadSample>::new();
     columns.number("time_ms", |load| milliseconds(load.at));
-    columns.whole("arrived", |load| load.arrived);
-    columns.whole("running", |load| load.running);
-    columns.whole("waiting", |load| load.waiting);
-    let most = outcome.most_amounts(workload, &plan.instance.container);
-    let amounts: [fn(&Load, usize) -> f64; 3] = [
+    columns.integer("arrived", |load| load.arrived);
+    columns.integer("running", |load| load.running);
+    columns.integer("waiting", |load| load.waiting);
+    let most = outcome.peak_amounts(workload, &plan.instance.container);
+    let amounts: [fn(&LoadSample, usize) -> f64; 3] = [
         |load, resource| load.requested[resource] as f64,
         |load, resource| load.allocated[resource] as f64,
         |load, resource| load.mean_allocated[resource],
@@ -627,7 +634,7 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let resources = &workload(plan).resources;
     let container = &plan.instance.container;
-    let most = &outcome.most_amounts(workload(plan), &plan.instance.container);
+    let most = &outcome.peak_amounts(workload(plan), &plan.instance.container);
     let mut columns = Columns::<ContainerId>::new();
     columns.text("node", |node| container.name(*node));
     let amounts: [&dyn Fn(usize, usize) -> u64; 2] =

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use huddle_problem::mobility::{Clusters, Entity, HandOff, Mobility, MobilityOutcome, WayPoint};
+use huddle_problem::mobility::{Clusters, Entity, Handover, Mobility, MobilityOutcome, Waypoint};
 use huddle_problem::model::Container;
 use huddle_problem::plan::Nanos;
 use huddle_record::file::{write_json, write_rows};
@@ -25,27 +25,27 @@ pub fn summarise(
     mobility: &Mobility,
     outcome: &MobilityOutcome,
 ) -> MobilitySummary {
-    let hand_offs = outcome.hand_offs(&mobility.entities);
+    let hand_offs = outcome.handovers(&mobility.entities);
     // An interrupted run has not followed all of them.
-    let entities = &mobility.entities[..outcome.terms.len()];
+    let entities = &mobility.entities[..outcome.attachments.len()];
     let km = entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
     // A large fleet is on its way for more nanoseconds than 64 bits can count.
     let obeyed: u128 = outcome
-        .terms
+        .attachments
         .iter()
         .flatten()
         .map(|term| u128::from(term.to - term.from))
         .sum();
     let on_the_way: u128 = entities
         .iter()
-        .map(|entity| u128::from(entity.takes()))
+        .map(|entity| u128::from(entity.travel_time()))
         .sum();
     let undone = hand_offs
         .windows(2)
         .filter(|pair| is_undone(&pair[0], &pair[1]))
         .count();
-    let leader_of = container.nodes().zip(outcome.clusters[0].leader_of.iter());
-    let record = |hand_off: &HandOff| HandOffRecord {
+    let head_of = container.nodes().zip(outcome.clusters[0].head_of.iter());
+    let record = |hand_off: &Handover| HandoverRecord {
         entity: mobility.entities[hand_off.entity].name.to_string(),
         from: container.name(hand_off.from).to_owned(),
         to: container.name(hand_off.to).to_owned(),
@@ -55,22 +55,22 @@ pub fn summarise(
     };
     MobilitySummary {
         entities: entities.len(),
-        leaders: leader_of
+        leaders: head_of
             .filter(|(node, leader)| **leader == Some(*node))
             .count(),
         km,
-        hand_offs_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),
-        undone: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
-        dead_leader_ms: milliseconds(outcome.under_dead_leader),
-        two_leaders_ms: milliseconds(outcome.under_two_leaders),
+        handovers_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),
+        ping_pong_rate: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
+        dead_leader_ms: milliseconds(outcome.under_dead_head),
+        two_leaders_ms: milliseconds(outcome.under_two_heads),
         no_leader_ms: (on_the_way - obeyed) as f64 / 1e6,
         election_messages: outcome.messages,
-        hand_offs: hand_offs.iter().map(record).collect(),
+        handovers: hand_offs.iter().map(record).collect(),
     }
 }
 
-fn is_undone(one: &HandOff, next: &HandOff) -> bool {
-    let is_soon = next.at.saturating_sub(one.at) <= MobilityOutcome::UNDONE_WITHIN;
+fn is_undone(one: &Handover, next: &Handover) -> bool {
+    let is_soon = next.at.saturating_sub(one.at) <= MobilityOutcome::PING_PONG_WINDOW;
     one.entity == next.entity && (next.from, next.to) == (one.to, one.from) && is_soon
 }
 
@@ -87,16 +87,19 @@ pub fn write(
     let terms = mobility
         .entities
         .iter()
-        .zip(&outcome.terms)
+        .zip(&outcome.attachments)
         .flat_map(|(entity, terms)| {
-            terms.iter().map(|term| TermRecord {
+            terms.iter().map(|term| AttachmentRecord {
                 entity: entity.name.to_string(),
-                leader: container.name(term.leader).to_owned(),
+                leader: container.name(term.head).to_owned(),
                 from_ms: milliseconds(term.from),
                 to_ms: milliseconds(term.to),
             })
         });
-    write_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME), terms)?;
+    write_rows(
+        &folder.join(MobilityRecording::ATTACHMENTS_FILE_NAME),
+        terms,
+    )?;
     write_json(
         &folder.join(MobilityRecording::MAP_FILE_NAME),
         &map(container, mobility, outcome),
@@ -106,7 +109,7 @@ pub fn write(
 /// The moment of the map: the hand-off in the middle of all, or half of the time without any.
 fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
     let times = outcome
-        .hand_offs(&mobility.entities)
+        .handovers(&mobility.entities)
         .into_iter()
         .map(|hand_off| hand_off.at);
     let middle = times.len() / 2;
@@ -119,7 +122,7 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
     let leaders = outcome
         .clusters
         .iter()
-        .flat_map(|clusters| clusters.leader_of.iter().flatten());
+        .flat_map(|clusters| clusters.head_of.iter().flatten());
     for leader in leaders {
         leads[leader.index()] = true;
     }
@@ -129,7 +132,7 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         if place.is_some() || leads[node.index()] {
             position[node.index()] = Some(nodes.len());
             let (x, y) = place.map(|place| (place.x, place.y)).unzip();
-            nodes.push(Spot {
+            nodes.push(MapNode {
                 name: container.name(node).to_owned(),
                 x,
                 y,
@@ -145,7 +148,7 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         at_ms: milliseconds(moment(mobility, outcome)),
         nodes,
         links: ends.filter_map(|(from, to)| Some((from?, to?))).collect(),
-        ways,
+        trajectories: ways,
         drawn_every,
         leaders: leaders_over_time(outcome, &position),
     }
@@ -154,9 +157,9 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
 /// The ways of entities. If they have too many points, those near the one before are left out. If
 /// that is not enough, only every second, third, ... entity has its trips; that number is returned,
 /// too. To leave out more points would put entities where they never were.
-fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
-    let points = || entities.iter().flat_map(|entity| &entity.way);
-    let size = |of: fn(&WayPoint) -> f64| {
+fn ways(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
+    let points = || entities.iter().flat_map(|entity| &entity.trajectory);
+    let size = |of: fn(&Waypoint) -> f64| {
         points()
             .map(of)
             .minmax()
@@ -168,7 +171,7 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
         .then(|| MAX_NEAR.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
     let way = |entity: &Entity| {
         let trips = entity
-            .way
+            .trajectory
             .chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
         let trips = trips.filter(|trip| trip.len() > 1).map(|trip| {
             // Centimetres are enough.
@@ -183,7 +186,7 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
             })
             .collect()
         });
-        Way {
+        Trajectory {
             name: entity.name.to_string(),
             kind: entity.kind.to_string(),
             trips: trips.collect(),
@@ -202,7 +205,7 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
 
 /// A trip without the points that are `near` the last one that is kept, unless the entity then
 /// leaves for a farther one.
-fn thinned(trip: &[WayPoint], near: Option<f64>) -> Vec<&WayPoint> {
+fn thinned(trip: &[Waypoint], near: Option<f64>) -> Vec<&Waypoint> {
     let mut kept = vec![&trip[0]];
     for (point, next) in trip[1..].iter().tuple_windows() {
         let last = kept[kept.len() - 1].place;
@@ -222,8 +225,8 @@ fn leaders_over_time(
 ) -> Vec<(u64, u32, Option<u32>)> {
     let mut known = vec![None; position.len()];
     let mut changes = Vec::new();
-    for Clusters { from, leader_of } in &outcome.clusters {
-        for (node, leader) in leader_of.iter().enumerate() {
+    for Clusters { from, head_of } in &outcome.clusters {
+        for (node, leader) in head_of.iter().enumerate() {
             let (Some(place), true) = (position[node], known[node] != *leader) else {
                 continue;
             };
@@ -249,7 +252,7 @@ mod tests {
     fn a_thinned_trip_keeps_its_turns_and_the_end_of_a_stop() {
         let points = [0.0, 1.0, 2.0, 1.0, 500.0, 0.0].into_iter().zip(0..);
         let trip = points
-            .map(|(x, at)| WayPoint {
+            .map(|(x, at)| Waypoint {
                 at,
                 place: Point { x, y: 0.0 },
             })

@@ -383,8 +383,8 @@ impl<'a> Cluster<'a> {
             };
             jobs.extend(std::iter::repeat_n(more, copies as usize));
         }
-        workload.drawn = Some(jobs.into());
-        workload.draws_ties = variant.order > 0;
+        workload.generated = Some(jobs.into());
+        workload.breaks_ties_randomly = variant.order > 0;
         plan
     }
 
@@ -521,7 +521,7 @@ impl<'a> Cluster<'a> {
         let victims = outcome
             .interrupted
             .iter()
-            .map(|stay| stay.job as usize)
+            .map(|execution| execution.job as usize)
             .filter(|job| *job < self.settled());
         let groups = self.groups(&outcome, victims.unique());
         let Some(first) = groups.first() else {
@@ -620,16 +620,18 @@ impl<'a> Cluster<'a> {
     /// that do not run again. The pods of a Deployment can stand in for each other, so one that has
     /// waited and now runs makes up for one that is gone.
     fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
-        let stays = outcome
+        let executions = outcome
             .interrupted
             .iter()
-            .filter(|stay| stay.ended >= CHANGE);
+            .filter(|execution| execution.ended >= CHANGE);
         let failed = outcome
             .jobs
             .iter()
             .positions(|record| record.state == JobState::Lost);
-        let displaced: BTreeSet<usize> =
-            stays.map(|stay| stay.job as usize).chain(failed).collect();
+        let displaced: BTreeSet<usize> = executions
+            .map(|execution| execution.job as usize)
+            .chain(failed)
+            .collect();
         let gone = displaced
             .iter()
             .copied()

@@ -69,10 +69,10 @@ pub fn summarise_by(
         placed,
         messages: outcome.messages,
         messages_lost: outcome.lost,
-        messages_doubled: outcome.doubled,
+        messages_duplicated: outcome.doubled,
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
-        properties,
+        invariants: properties,
         warnings: chain!(&plan.warnings, &unused, &outcome.warnings, &warnings)
             .unique()
             .cloned()
@@ -138,7 +138,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
         edges: container.edges().len(),
         shortcuts: container.shortcuts().count(),
         components: container.components().len(),
-        disturbances: disturbances(plan, seed, until),
+        disruptions: disturbances(plan, seed, until),
         warnings: plan.warnings.clone(),
         ..Summary::default()
     }
@@ -201,7 +201,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
 }
 
 /// What happened to nodes and links until the end of the run.
-fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
+fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
     let Some(schedule) = fault_timeline(plan, seed) else {
         return Vec::new();
     };
@@ -240,7 +240,7 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
             .then(|| schedule.links_return(at))
             .flatten();
         let until_ms = until.filter(|until| *until <= ended_at).map(milliseconds);
-        Disturbance {
+        Disruption {
             at_ms: milliseconds(at),
             what,
             node: name(node),
@@ -249,7 +249,7 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
         }
     };
     all.sorted_by_key(|(at, ..)| *at)
-        .take(Summary::MAX_DISTURBANCES)
+        .take(Summary::MAX_DISRUPTIONS)
         .map(named)
         .collect()
 }

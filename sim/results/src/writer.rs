@@ -32,7 +32,7 @@ use huddle_record::file::{write_file, write_json};
 use huddle_record::{EventFormat, EventLog, GraphRecord, Recording, Summary, write_timeline};
 
 use crate::explanation::reasons;
-use crate::property::Properties;
+use crate::invariant::Invariants;
 use crate::{Scope, jobs};
 
 /// Writes the files of one run.
@@ -44,7 +44,7 @@ pub struct RunWriter {
     /// summary names the nodes.
     pub scope: Option<Scope>,
     /// If given, invariants are checked; the verdicts become part of the summary.
-    pub properties: Option<Properties>,
+    pub properties: Option<Invariants>,
 }
 
 impl RunWriter {
@@ -84,7 +84,7 @@ impl RunWriter {
         let container = &plan.instance.container;
         self.events.map(EventLog::finish).transpose()?;
         if let Some(properties) = self.properties {
-            summary.properties = properties.verdicts(outcome);
+            summary.invariants = properties.verdicts(outcome);
         }
         summary
             .warnings

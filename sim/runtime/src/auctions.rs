@@ -88,7 +88,7 @@ pub fn run(
     let traceable = if is_listed {
         jobs.len()
     } else {
-        JobsOutcome::AUCTIONS
+        JobsOutcome::MAX_AUCTIONS
     };
     let trace = AuctionTrace::new(&plan.instance, traceable, traced);
     let framework_tracker = Mutex::new(FrameworkTracker::new(&frameworks, schedule.as_ref()));
@@ -221,10 +221,10 @@ pub fn run(
         auction.job /= frameworks.numbers();
     }
     let mut outcomes = framework_tracker.into_inner().close(found.ended_at);
-    let stints = outcomes
+    let executions = outcomes
         .iter_mut()
-        .flat_map(|framework| &mut framework.stints);
-    for host in stints.flat_map(|stint| &mut stint.hosts) {
+        .flat_map(|framework| &mut framework.executions);
+    for host in executions.flat_map(|stint| &mut stint.hosts) {
         *host /= frameworks.numbers();
     }
     let verdict = if is_complete {

@@ -48,12 +48,12 @@ use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::workload::affinity::{Tally, Ties};
+use huddle_problem::workload::affinity::{Tally, TieBreak};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Place, Shape, best_of_all};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
-use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Bids, FreeCapacity, Job, Scorer, WhenFull, Workload};
+use huddle_problem::workload::relation::initial_placements;
+use huddle_problem::workload::{BidCache, FreeCapacity, Job, Scorer, WhenFull, Workload};
 use itertools::Itertools;
 
 use rustc_hash::FxHashMap;
@@ -153,7 +153,7 @@ struct Central {
     /// The problem at the start and after each change, and the position of the present one.
     problems: Vec<Arc<Instance>>,
     problem: u32,
-    bids: Bids,
+    bids: BidCache,
     /// For each kind, whether it fits on empty nodes, also on those that are down now; `None` until
     /// that matters.
     fit_if_empty: Vec<Option<Fit>>,
@@ -181,7 +181,7 @@ struct Central {
     next_in_queue: Option<Nanos>,
     /// Jobs that had to leave for others of a higher priority, and have not been placed again yet.
     evicted: Vec<usize>,
-    searches_cut_short: u64,
+    truncated_searches: u64,
     frameworks: Arc<Frameworks>,
     /// The schedulers of frameworks whose entries are up.
     schedulers: Vec<Option<Scheduler>>,
@@ -202,7 +202,8 @@ impl Central {
             .transpose()?;
         let jobs = workload.jobs(container, seed);
         let scorer = Scorer::new(&counted, &plan.instance, seed);
-        let settled: FxHashMap<u32, Place> = settled(&counted, &jobs, container, &scorer).collect();
+        let settled: FxHashMap<u32, Place> =
+            initial_placements(&counted, &jobs, container, &scorer).collect();
         let mut rooms = empty.clone();
         let mut tallies = scorer.affinities().tallies();
         for (job, place) in &settled {
@@ -222,7 +223,7 @@ impl Central {
         let schedulers = schedulers.map(|(number, framework)| {
             is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
         });
-        let bids = Bids::new(&scorer, workload.kinds.len(), rooms.iter());
+        let bids = BidCache::new(&scorer, workload.kinds.len(), rooms.iter());
         Ok(Self {
             seed,
             instance: Arc::clone(&plan.instance),
@@ -256,7 +257,7 @@ impl Central {
             queue: Queue::new(workload.kinds.len()),
             next_in_queue: None,
             evicted: Vec::new(),
-            searches_cut_short: 0,
+            truncated_searches: 0,
             framework_tracker: FrameworkTracker::new(&frameworks, schedule.as_ref()),
             schedulers: schedulers.collect(),
             wakes: vec![Some(0); frameworks.all.len()],
@@ -273,7 +274,7 @@ impl Central {
         let Self {
             job_tracker,
             mut rooms,
-            searches_cut_short,
+            truncated_searches,
             framework_tracker,
             refusals,
             ..
@@ -285,7 +286,7 @@ impl Central {
         let frameworks = framework_tracker.close(found.ended_at);
         let jobs = JobsOutcome {
             rooms,
-            searches_cut_short,
+            truncated_searches,
             frameworks,
             refusals,
             ..found
@@ -467,7 +468,7 @@ impl Central {
                 refusal.with_open_nodes("with room, but an earlier job comes first")
             }
             None => refusal,
-            Some(found) if found.is_cut_short => refusal.with_open_nodes(
+            Some(found) if found.is_truncated => refusal.with_open_nodes(
                 "with room for a task; the search for all tasks took too long, and found nothing",
             ),
             _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),
@@ -770,10 +771,10 @@ impl Central {
     }
 
     /// Which of equally good nodes a job gets.
-    fn ties(&self, job: usize) -> Ties {
-        Ties(
+    fn ties(&self, job: usize) -> TieBreak {
+        TieBreak(
             self.workload
-                .draws_ties
+                .breaks_ties_randomly
                 .then(|| draw(self.seed, Purpose::Ties, job as u64, 0)),
         )
     }
@@ -811,7 +812,10 @@ impl Central {
     /// Finds the best nodes for a job, and takes what it needs from them.
     fn find(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if self.workload.kinds[kind].demands.len() == 1 {
-            let most = self.scorer.affinities().most_compared(self.rooms.len());
+            let most = self
+                .scorer
+                .affinities()
+                .max_nodes_to_score(self.rooms.len());
             let ties = self.ties(job);
             // With a slice here and `points` inlined, the trained build takes a tenth less time for
             // `huddle ask shrink`.
@@ -829,9 +833,9 @@ impl Central {
         }
         let Best {
             places,
-            is_cut_short,
+            is_truncated,
         } = self.search(job, kind, &self.rooms, &self.is_up);
-        self.searches_cut_short += u64::from(is_cut_short && places.is_some());
+        self.truncated_searches += u64::from(is_truncated && places.is_some());
         places.inspect(|places| self.take_places(kind, places))
     }
 

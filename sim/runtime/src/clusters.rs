@@ -18,7 +18,7 @@ use std::io;
 use huddle_agent::election::{Beat, Election};
 use huddle_agent::obey::{Listener, relay};
 use huddle_agent::{AnyStrategy, Timing};
-use huddle_problem::mobility::{Leaders, Mobility, MobilityOutcome, Term};
+use huddle_problem::mobility::{Attachment, ClusterHeads, Mobility, MobilityOutcome};
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::Control;
@@ -46,9 +46,9 @@ pub fn run(
         lost_after,
         ..
     } = timing(plan, &schedule);
-    let history = match &mobility.leaders {
-        Leaders::Given(leaders) => History::given(&plan.instance.container, leaders),
-        Leaders::Elected(preference) => {
+    let history = match &mobility.heads {
+        ClusterHeads::Given(leaders) => History::given(&plan.instance.container, leaders),
+        ClusterHeads::Elected(preference) => {
             let margin = 3 * (lost_after + interval);
             let faults = schedule
                 .steps()
@@ -76,30 +76,32 @@ pub fn run(
         }
     };
     let clusters = hear(&history, &schedule, (interval, lost_after), ends);
-    let listener = Listener::new(&mobility.places, &mobility.obedience);
-    let terms: Vec<Vec<Term>> = mobility
+    let listener = Listener::new(&mobility.places, &mobility.handover);
+    let terms: Vec<Vec<Attachment>> = mobility
         .entities
         .iter()
         .take_while(|_| !control.is_cancelled())
         .map(|entity| listener.obey(entity, &clusters))
         .collect();
-    let terms = match mobility.obedience.relay {
+    let terms = match mobility.handover.relay {
         Some(metres) => relay(&mobility.entities[..terms.len()], &terms, metres),
         None => terms,
     };
     let container = &plan.instance.container;
-    let both = match &mobility.leaders {
-        Leaders::Given(_) => Vec::new(),
-        Leaders::Elected(preference) => history.rivals(container, &schedule, preference.hops, ends),
+    let both = match &mobility.heads {
+        ClusterHeads::Given(_) => Vec::new(),
+        ClusterHeads::Elected(preference) => {
+            history.rivals(container, &schedule, preference.hops, ends)
+        }
     };
     let down: Vec<_> = container
         .nodes()
         .map(|node| schedule.outages(node))
         .collect();
     Ok(MobilityOutcome {
-        under_dead_leader: shared(&terms, &down),
-        under_two_leaders: shared(&terms, &both),
-        terms,
+        under_dead_head: shared(&terms, &down),
+        under_two_heads: shared(&terms, &both),
+        attachments: terms,
         clusters,
         jobs_kept: 0,
         messages: history.messages,
@@ -125,7 +127,7 @@ fn restless(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
 /// # Errors
 /// [`io::ErrorKind::InvalidInput`] if the leaders are given.
 pub fn election(plan: &Plan, mobility: &Mobility) -> io::Result<(AnyStrategy, Plan)> {
-    let Leaders::Elected(preference) = &mobility.leaders else {
+    let ClusterHeads::Elected(preference) = &mobility.heads else {
         let message = "there is no election to explore: `clusters.leaders` says who leads";
         return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
     };
@@ -146,9 +148,9 @@ fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
 }
 
 /// For how long entities obeyed nodes during the spans of these nodes.
-fn shared(terms: &[Vec<Term>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
-    let in_term = |term: &Term| {
-        let spans = spans.get(term.leader.index()).into_iter().flatten();
+fn shared(terms: &[Vec<Attachment>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
+    let in_term = |term: &Attachment| {
+        let spans = spans.get(term.head.index()).into_iter().flatten();
         spans
             .map(|(from, to)| term.to.min(*to).saturating_sub(term.from.max(*from)))
             .sum::<Nanos>()

@@ -7,7 +7,7 @@ use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::{
-    JobRecord, JobState, JobsOutcome, Load, Reservation, ReservationCounts, Stay,
+    Execution, JobRecord, JobState, JobsOutcome, LoadSample, Reservation, ReservationCounts,
 };
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, FreeCapacity, Job, Workload};
@@ -21,15 +21,15 @@ use crate::time_series::{State, TimeSeries};
 pub struct JobTracker {
     workload: Arc<Workload>,
     pub jobs: Vec<JobRecord>,
-    pub load: Load,
-    time_series: TimeSeries<Load>,
+    pub load: LoadSample,
+    time_series: TimeSeries<LoadSample>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<FreeCapacity>,
     awards: ReservationCounts,
     /// How often a job has started.
     starts: u32,
     amounts: Vec<(Nanos, ContainerId, Demand)>,
-    interrupted: Vec<Stay>,
+    interrupted: Vec<Execution>,
     forgotten: Vec<(u32, ContainerId, Nanos)>,
     started_again: Option<(u32, Nanos)>,
     /// Which nodes look after a job that waits.
@@ -62,15 +62,15 @@ impl JobTracker {
     /// The state of a run before the first of these jobs has arrived.
     pub fn new(workload: &Arc<Workload>, container: &Container, jobs: &[Job]) -> Self {
         let nothing = vec![0; workload.resources.len()];
-        let load = Load {
+        let load = LoadSample {
             requested: vec![0; nothing.len()],
             allocated: nothing,
-            ..Load::default()
+            ..LoadSample::default()
         };
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            time_series: TimeSeries::new(&load, JobsOutcome::MAX_LOADS),
+            time_series: TimeSeries::new(&load, JobsOutcome::MAX_SAMPLES),
             load,
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
@@ -237,8 +237,9 @@ impl JobTracker {
         }
         self.interrupt(job);
         // After a partition, it may still run elsewhere.
-        let others = self.interrupted.iter().rposition(|stay| {
-            stay.job as usize == job && self.is_whole(job, &stay.places, stay.started)
+        let others = self.interrupted.iter().rposition(|execution| {
+            execution.job as usize == job
+                && self.is_whole(job, &execution.places, execution.started)
         });
         match others {
             Some(other) => self.go_back(other),
@@ -274,20 +275,20 @@ impl JobTracker {
     fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let runs = self.jobs[job].job.runs;
         let now = self.load.at;
-        let is_due =
-            |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
-        let was_whole = |stay: &Stay| {
-            let mut tasks = stay.places.iter().enumerate();
-            since <= stay.started
-                && stay.places.iter().any(|place| place.node == node)
+        let is_due = |execution: &Execution| {
+            runs.is_some_and(|runs| execution.started.saturating_add(runs) <= now)
+        };
+        let was_whole = |execution: &Execution| {
+            let mut tasks = execution.places.iter().enumerate();
+            since <= execution.started
+                && execution.places.iter().any(|place| place.node == node)
                 && tasks.all(|(task, place)| {
-                    place.node == node || self.has_room(job, (task, place), stay.started)
+                    place.node == node || self.has_room(job, (task, place), execution.started)
                 })
         };
-        let ended = self
-            .interrupted
-            .iter()
-            .rposition(|stay| stay.job as usize == job && is_due(stay) && was_whole(stay));
+        let ended = self.interrupted.iter().rposition(|execution| {
+            execution.job as usize == job && is_due(execution) && was_whole(execution)
+        });
         let Some(ended) = ended else { return };
         match self.jobs[job].state {
             JobState::Waiting => {}
@@ -300,7 +301,7 @@ impl JobTracker {
 
     /// A job still runs where it was thought to be interrupted.
     fn go_back(&mut self, position: usize) {
-        let Stay {
+        let Execution {
             job,
             started,
             places,
@@ -310,7 +311,7 @@ impl JobTracker {
             .interrupted
             .iter()
             .enumerate()
-            .map(|(position, stay)| (stay.job, position))
+            .map(|(position, execution)| (execution.job, position))
             .collect();
         self.started(job as usize, places);
         self.jobs[job as usize].started = Some(started);
@@ -478,7 +479,7 @@ impl JobTracker {
     }
 
     /// The last stay of a job that has lost a node and waits for another.
-    fn last_stay(&mut self, job: usize) -> Option<&mut Stay> {
+    fn last_stay(&mut self, job: usize) -> Option<&mut Execution> {
         let position = *self.has_run.get(&(job as u32))?;
         (self.jobs[job].state == JobState::Waiting).then(|| &mut self.interrupted[position])
     }
@@ -486,8 +487,8 @@ impl JobTracker {
     /// A message about a job is sent. This counts for one that has lost a node.
     pub fn sent_about(&mut self, now: Nanos, job: usize) {
         self.follow(now);
-        if let Some(stay) = self.last_stay(job) {
-            stay.messages += 1;
+        if let Some(execution) = self.last_stay(job) {
+            execution.messages += 1;
         }
     }
 
@@ -497,9 +498,9 @@ impl JobTracker {
             .has_run
             .get(&(job as u32))
             .map(|position| &mut self.interrupted[*position]);
-        if let Some(stay) = last.filter(|stay| stay.next.is_empty()) {
-            stay.settled = Some(now);
-            stay.next = places.clone();
+        if let Some(execution) = last.filter(|execution| execution.next.is_empty()) {
+            execution.settled = Some(now);
+            execution.next = places.clone();
         }
         let record = &mut self.jobs[job];
         record.state = JobState::Running;
@@ -540,13 +541,13 @@ impl JobTracker {
             let places = std::mem::take(&mut record.places);
             let job = job as u32;
             self.has_run.insert(job, self.interrupted.len());
-            self.interrupted.push(Stay {
+            self.interrupted.push(Execution {
                 job,
                 started,
                 ended,
                 turns: record.turns.start..self.starts,
                 places,
-                ..Stay::default()
+                ..Execution::default()
             });
         }
         self.load.waiting += 1;
@@ -558,9 +559,10 @@ impl JobTracker {
         let Some(position) = self.has_run.get(&(job as u32)) else {
             return;
         };
-        let stay = &mut self.interrupted[*position];
+        let execution = &mut self.interrupted[*position];
         // After a partition, it may have been an earlier copy.
-        stay.is_preempted |= stay.ended == self.load.at && stay.places[0].node == node;
+        execution.is_preempted |=
+            execution.ended == self.load.at && execution.places[0].node == node;
     }
 
     fn left(&mut self, job: usize) {
@@ -573,8 +575,8 @@ impl JobTracker {
 
     pub fn refused(&mut self, job: usize, state: JobState) {
         let now = self.load.at;
-        if let Some(stay) = self.last_stay(job) {
-            stay.settled = Some(now);
+        if let Some(execution) = self.last_stay(job) {
+            execution.settled = Some(now);
         }
         self.jobs[job].state = state;
         self.jobs[job].ended = state.is_refused().then_some(now);
@@ -631,7 +633,7 @@ impl JobTracker {
             .interrupted
             .len()
             .saturating_sub(JobsSnapshot::MAX_MOVES);
-        for Stay {
+        for Execution {
             job,
             ended: lost,
             places,
@@ -658,7 +660,7 @@ impl JobTracker {
         seen.outages = self
             .interrupted
             .iter()
-            .map(|stay| (stay.ended, stay.resumed()))
+            .map(|execution| (execution.ended, execution.resumed()))
             .collect();
         seen
     }
@@ -713,7 +715,7 @@ impl JobTracker {
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
         let reservations = self.settle();
-        let time_series = self.time_series.rows(&self.load, JobsOutcome::MAX_LOADS);
+        let time_series = self.time_series.rows(&self.load, JobsOutcome::MAX_SAMPLES);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -733,7 +735,7 @@ impl JobTracker {
     }
 }
 
-impl State for Load {
+impl State for LoadSample {
     fn at(&self) -> Nanos {
         self.at
     }

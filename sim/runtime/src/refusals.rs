@@ -43,7 +43,7 @@ pub fn refusals(
     if !has_no_place.contains(&true) {
         return Vec::new();
     }
-    let at = outcome.quiet_at();
+    let at = outcome.quiescent_at();
     let before = &plan.instance.container;
     let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
     let scorer = Scorer::new(workload, instance, 0);

@@ -294,7 +294,7 @@ impl Registry {
                 plan.run.until.time,
             );
             let workload = Workload {
-                drawn: Some(drawn.into()),
+                generated: Some(drawn.into()),
                 ..Workload::clone(workload)
             };
             let jobs = Jobs {
@@ -311,10 +311,10 @@ impl Registry {
             let is_stopped = found.partial
                 || found.verdict == Verdict::Exhausted
                     && found.delivered >= plan.run.until.messages;
-            if mobility.is_cut || found.partial {
+            if mobility.is_truncated || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
-            let ways_end = if mobility.is_cut {
+            let ways_end = if mobility.is_truncated {
                 plan.run.until.time
             } else {
                 mobility.ends()

@@ -29,7 +29,7 @@ fn run(text: &str) -> (Summary, Vec<String>) {
     let plan = plan_of_text("small", text);
     let outcome = outcome(&plan, None);
     let summary = summed_up(&plan, &outcome);
-    assert!(summary.keeps_properties(), "{:?}", summary.properties);
+    assert!(summary.has_no_violations(), "{:?}", summary.invariants);
     let jobs = outcome.jobs().jobs.iter().map(|job| match job.state {
         JobState::Running | JobState::Finished => {
             let node = plan.instance.container.name(job.places[0].node);
@@ -220,7 +220,7 @@ fn a_job_that_leaves_for_a_higher_priority_is_not_blamed_on_an_earlier_event() {
     let (summary, _) = run(&scenario([2, 1], "wait", jobs, "{at: 500ms, drain: b}"));
     let disturbed = summary
         .jobs()
-        .disturbed
+        .disruptions
         .as_ref()
         .expect("there is an event");
     assert_eq!(

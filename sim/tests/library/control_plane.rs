@@ -72,7 +72,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
         .expect("the plan can be run");
     let summary = summarise(plan, seed, &outcome, Measured::default());
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .iter()
         .filter(|property| !property.ok)
         .collect();
@@ -94,21 +94,21 @@ fn resumed(outcome: &JobsOutcome) -> Nanos {
     outcome
         .interrupted
         .iter()
-        .filter_map(|stay| stay.settled)
+        .filter_map(|execution| execution.settled)
         .max()
         .expect("a job lost its node, and ran again")
 }
 
 /// How long a job had room on two nodes at once.
 fn doubled(outcome: &JobsOutcome, job: u32) -> Nanos {
-    let mut stays: Vec<(Nanos, Nanos)> = outcome
+    let mut executions: Vec<(Nanos, Nanos)> = outcome
         .reservations
         .iter()
         .filter(|it| it.job == job)
         .map(|it| (it.from, it.to.unwrap_or(outcome.ended_at)))
         .collect();
-    stays.sort_unstable();
-    stays
+    executions.sort_unstable();
+    executions
         .windows(2)
         .map(|pair| pair[0].1.saturating_sub(pair[1].0))
         .sum()
@@ -163,7 +163,7 @@ fn a_node_that_is_back_in_time_keeps_its_jobs() {
 
 #[test]
 fn a_node_that_returns_with_its_memory_starts_only_what_the_leader_tells_it() {
-    let stays = |down: Nanos, cut: Nanos| {
+    let executions = |down: Nanos, cut: Nanos| {
         let mut plan = plan(&["n0"], 4);
         let node = first_place(&plan);
         happens(&mut plan, 100 * SECOND, Fault::Crash(node), None);
@@ -180,20 +180,23 @@ fn a_node_that_returns_with_its_memory_starts_only_what_the_leader_tells_it() {
             Some(cut),
         );
         let outcome = run(&plan, 1);
-        let [stay] = &outcome.interrupted[..] else {
+        let [execution] = &outcome.interrupted[..] else {
             panic!("{:?}", outcome.interrupted)
         };
         (
-            stay.next[0].node == node,
-            stay.resumed().expect("the job runs again") / SECOND,
+            execution.next[0].node == node,
+            execution.resumed().expect("the job runs again") / SECOND,
         )
     };
-    assert_eq!(stays(20 * SECOND, SECOND), (true, 120));
+    assert_eq!(executions(20 * SECOND, SECOND), (true, 120));
     assert!(matches!(
-        stays(20 * SECOND, 101 * SECOND),
+        executions(20 * SECOND, 101 * SECOND),
         (true, 200..=220)
     ));
-    assert!(matches!(stays(600 * SECOND, SECOND), (false, 440..=460)));
+    assert!(matches!(
+        executions(600 * SECOND, SECOND),
+        (false, 440..=460)
+    ));
 }
 
 #[test]

@@ -12,8 +12,8 @@ use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
 use huddle_sim::plan::{
     Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND,
 };
-use huddle_sim::record::{PropertySummary, Summary};
-use huddle_sim::results::property::Properties;
+use huddle_sim::record::{InvariantSummary, Summary};
+use huddle_sim::results::invariant::Invariants;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
@@ -25,9 +25,9 @@ fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let spec = registry
         .spec(&plan.bidding.strategy)
         .expect("it is registered");
-    let mut properties = Properties::new(plan, seed, spec).expect("a node is left");
+    let mut properties = Invariants::new(plan, seed, spec).expect("a node is left");
     let outcome = outcome_of_seed(plan, seed, Some(&mut properties));
-    for PropertySummary { name, ok, message } in properties.verdicts(&outcome) {
+    for InvariantSummary { name, ok, message } in properties.verdicts(&outcome) {
         assert!(ok, "{name}: {message}; {replay}");
     }
     outcome
@@ -267,7 +267,7 @@ fn the_time_series_before_a_change_is_that_of_the_problem_of_its_time() {
         ),
         (9.0, 1.0, 5.0)
     );
-    assert_eq!(summary.disturbances[0].to_string(), "the problem changes");
+    assert_eq!(summary.disruptions[0].to_string(), "the problem changes");
 }
 
 #[test]

@@ -15,7 +15,7 @@ use huddle_sim::plan::{Bidding, Distribution, Jobs, Nanos, Plan, SECOND, Work};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::{Control, Threads};
-use huddle_sim::workload::outcome::{JobState, JobsOutcome, Stay};
+use huddle_sim::workload::outcome::{Execution, JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, Workload};
 
 use crate::support::{Dice, plan_of_text};
@@ -150,7 +150,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
         .run(plan, seed, None, &Control::default())
         .expect("it can be run");
     let summary = summarise(plan, seed, &outcome, Measured::default());
-    for property in summary.properties {
+    for property in summary.invariants {
         let strategy = &plan.bidding.strategy;
         assert!(
             property.ok,
@@ -181,7 +181,7 @@ fn every_job_finishes_or_is_too_large_and_every_host_is_given_back() {
         for seed in 0..80 {
             let plan = random_plan(&mut Dice { seed, thrown: 0 }, strategy);
             for (framework, found) in plan.frameworks().iter().zip(run(&plan, seed).frameworks) {
-                let most = framework.controller.most().unwrap_or(u32::MAX);
+                let most = framework.controller.max_hosts().unwrap_or(u32::MAX);
                 for job in found.jobs {
                     let is_right = match job.state {
                         JobState::Finished => job.needs <= most,
@@ -219,7 +219,7 @@ bidding: {{strategy: {strategy}}}
             );
             let plan = plan_of_text("small", &text);
             let summary = crate::support::run(&plan);
-            assert!(summary.keeps_properties(), "{strategy}, {rest}");
+            assert!(summary.has_no_violations(), "{strategy}, {rest}");
             let jobs = crate::support::outcome(&plan, None)
                 .into_jobs()
                 .frameworks
@@ -292,27 +292,30 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
                     );
                 }
             }
-            for FrameworkOutcome { jobs, stints, .. } in &outcome.frameworks {
+            for FrameworkOutcome {
+                jobs, executions, ..
+            } in &outcome.frameworks
+            {
                 for (number, job) in jobs
                     .iter()
                     .enumerate()
                     .filter(|(_, job)| job.ended.is_some())
                 {
-                    let last = stints
+                    let last = executions
                         .iter()
                         .rfind(|stint| stint.job as usize == number)
                         .expect("it ran");
                     // A host that was lost during the job, as the cluster saw it.
-                    let is_cut = |stay: &&Stay| {
+                    let is_cut = |execution: &&Execution| {
                         let crashes = |event: &FaultEvent| {
                             let (Fault::Pause(node) | Fault::Crash(node)) = event.fault else {
                                 return false;
                             };
-                            (node, event.at) == (stay.places[0].node, stay.ended)
+                            (node, event.at) == (execution.places[0].node, execution.ended)
                         };
-                        last.hosts.contains(&stay.job)
-                            && (last.from + 1..job.ended.unwrap_or(0)).contains(&stay.ended)
-                            && stay.started < stay.ended
+                        last.hosts.contains(&execution.job)
+                            && (last.from + 1..job.ended.unwrap_or(0)).contains(&execution.ended)
+                            && execution.started < execution.ended
                             && plan.faults.events.iter().any(crashes)
                     };
                     let cut = outcome.interrupted.iter().find(is_cut);
@@ -326,7 +329,7 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
                     .filter(|job| job.state == JobState::Lost)
                     .count();
                 interrupted +=
-                    stints.len() - jobs.iter().filter(|job| job.started.is_some()).count();
+                    executions.len() - jobs.iter().filter(|job| job.started.is_some()).count();
                 let waits = jobs
                     .iter()
                     .find(|job| matches!(job.state, JobState::Waiting | JobState::Running));
@@ -703,7 +706,7 @@ run: {{until: {{time: {limit}}}}}
         let outcome = Registry::default()
             .run(&plan, 0, None, &Control::default())
             .expect("it can be run");
-        let properties = summarise(&plan, 0, &outcome, Measured::default()).properties;
+        let properties = summarise(&plan, 0, &outcome, Measured::default()).invariants;
         properties
             .iter()
             .find(|property| property.name == "nothing_leaks")

@@ -49,7 +49,7 @@ fn run(plan: &Plan) -> JobsOutcome {
     assert_eq!(outcome.verdict, Verdict::Completed);
     let summary = summarise(plan, 1, &outcome, Measured::default());
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .into_iter()
         .filter(|property| !property.ok)
         .collect();
@@ -250,7 +250,7 @@ workload:
         let summary = crate::support::run(&crate::support::plan_of_text("one", &text));
         let found = summary
             .jobs()
-            .disturbed
+            .disruptions
             .as_ref()
             .map(|it| (it.interrupted, it.preempted, it.resumed));
         assert_eq!(found, Some((1, 1, 1)), "{strategy}");
@@ -267,7 +267,7 @@ events: [{at: 10s, crash: A}]";
     let summary = crate::support::run(&crate::support::plan_of_text("two", text));
     let found = summary
         .jobs()
-        .disturbed
+        .disruptions
         .as_ref()
         .map(|it| (it.interrupted, it.preempted, it.events[0].interrupted));
     assert_eq!(found, Some((2, 1, 1)));
@@ -306,7 +306,7 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs
             plan.run.until.time = seconds * SECOND;
             let outcome = support::outcome(&plan, None);
             let broken = support::summed_up(&plan, &outcome)
-                .properties
+                .invariants
                 .into_iter()
                 .find(|it| !it.ok);
             assert!(broken.is_none(), "{strategy}, {seconds} s: {broken:?}");
@@ -363,7 +363,7 @@ bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200
         whole.refused.entry_down > 0 && cut.refused == whole.refused,
         "{cut:?}"
     );
-    assert!(cut.disturbed.unwrap().longest_outage_ms > Some(85_000.0));
+    assert!(cut.disruptions.unwrap().longest_outage_ms > Some(85_000.0));
 }
 
 #[test]
@@ -964,7 +964,7 @@ fn all_parts_of_a_large_job_get_fitting_nodes_of_their_own_or_it_is_refused() {
         "{taken:?}"
     );
     assert_eq!(
-        (outcome.jobs[0].state, outcome.searches_cut_short),
+        (outcome.jobs[0].state, outcome.truncated_searches),
         (JobState::TooLarge, 0)
     );
 }

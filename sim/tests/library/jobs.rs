@@ -132,11 +132,11 @@ fn every_node_in_reach_is_asked_and_no_other_however_messages_overtake_each_othe
         );
         let container = &plan.instance.container;
         let outcome = run(&plan, seed);
-        assert_eq!(outcome.jobs().auctions.len(), JobsOutcome::AUCTIONS);
+        assert_eq!(outcome.jobs().auctions.len(), JobsOutcome::MAX_AUCTIONS);
         for Auction { job, messages } in &outcome.jobs().auctions {
             let entry = outcome.jobs().jobs[*job as usize].job.entry;
             assert!(
-                messages.iter().all(|said| said.heard > Some(said.sent)),
+                messages.iter().all(|said| said.received > Some(said.sent)),
                 "nothing is lost"
             );
             let asked = messages
@@ -345,7 +345,7 @@ fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_n
         let outcome = run(&plan, seed);
         let summary = summarise(&plan, seed, &outcome, Measured::default());
         let broken: Vec<_> = summary
-            .properties
+            .invariants
             .iter()
             .filter(|property| !property.ok)
             .collect();
@@ -386,7 +386,7 @@ fn broken(plan: &Plan, seed: u64) -> (JobsOutcome, Vec<String>) {
     let outcome = run(plan, seed);
     let summary = summarise(plan, seed, &outcome, Measured::default());
     let broken = summary
-        .properties
+        .invariants
         .into_iter()
         .filter(|property| !property.ok);
     let mut broken: Vec<String> = broken
@@ -525,16 +525,16 @@ fn zones_that_fail_one_after_the_other_move_only_the_jobs_that_ran_there() {
     let (outcome, broken) = broken(&plan, 0);
     assert_eq!(broken, ["a job never ends"], "jobs run on");
     assert!(outcome.interrupted.len() > 10);
-    for stay in &outcome.interrupted {
-        let turn = (stay.ended / SECOND - 100) / 60;
-        let ran_there = stay
+    for execution in &outcome.interrupted {
+        let turn = (execution.ended / SECOND - 100) / 60;
+        let ran_there = execution
             .places
             .iter()
             .any(|place| place.node.index() % 3 == turn as usize);
         assert!(
             ran_there,
             "job {} moved although zone {turn} did not run it",
-            stay.job
+            execution.job
         );
     }
 }

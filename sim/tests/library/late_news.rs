@@ -127,7 +127,7 @@ run: {until: {time: 100h, messages: 100000}}
         assert_eq!(summary.jobs().counts.finished, 20, "seed {seed}");
         assert!(
             summary
-                .properties
+                .invariants
                 .iter()
                 .all(|it| it.ok || it.name == "stays_put"),
             "seed {seed}"
@@ -374,7 +374,7 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
         Measured::default(),
     );
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .iter()
         .filter(|it| !it.ok)
         .map(|it| &it.name)
@@ -580,7 +580,7 @@ bidding: {strategy: {contract_net: {reach: all}}}
         let (summary, _) = run(&text.replace("LOSS", loss), 0);
         summary
             .jobs()
-            .disturbed
+            .disruptions
             .as_ref()
             .and_then(|it| it.median_outage_ms)
             .expect("jobs lose their nodes")

@@ -23,9 +23,9 @@ container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, 
         .expect("it can be run");
     let summary = summarise(&plan, 0, &outcome, Measured::default());
     assert!(
-        summary.keeps_properties(),
+        summary.has_no_violations(),
         "{strategy}, {until}: {:?}",
-        summary.properties
+        summary.invariants
     );
     outcome
 }

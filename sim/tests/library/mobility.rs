@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use huddle_sim::Registry;
 use huddle_sim::mobility::{
-    Clusters, Entity, HandOff, Leaders, Mobility, MobilityOutcome, Obedience, Point, Preference,
-    Signal, WayPoint,
+    ClusterHeads, Clusters, ElectionPolicy, Entity, Handover, HandoverPolicy, Mobility,
+    MobilityOutcome, Point, Signal, Waypoint,
 };
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Instance};
 use huddle_sim::plan::faults::{Fault, FaultEvent};
@@ -46,8 +46,8 @@ fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
-fn rule(signal: Signal, hysteresis: f64) -> Obedience {
-    Obedience {
+fn rule(signal: Signal, hysteresis: f64) -> HandoverPolicy {
+    HandoverPolicy {
         signal,
         range: f64::INFINITY,
         relay: None,
@@ -57,15 +57,15 @@ fn rule(signal: Signal, hysteresis: f64) -> Obedience {
     }
 }
 
-fn entity(way: &[(f64, Point)]) -> Entity {
-    let way = way.iter().map(|(seconds, place)| WayPoint {
+fn entity(trajectory: &[(f64, Point)]) -> Entity {
+    let trajectory = trajectory.iter().map(|(seconds, place)| Waypoint {
         at: (seconds * 1e9) as Nanos,
         place: *place,
     });
     Entity {
         name: "car".into(),
         kind: "car".into(),
-        way: way.collect(),
+        trajectory: trajectory.collect(),
         longest_leg: Nanos::MAX,
     }
 }
@@ -75,8 +75,8 @@ fn plan(
     container: Container,
     places: &[Point],
     entities: Vec<Entity>,
-    leaders: Leaders,
-    obedience: Obedience,
+    leaders: ClusterHeads,
+    handover: HandoverPolicy,
 ) -> Plan {
     let instance = Instance {
         container,
@@ -88,10 +88,10 @@ fn plan(
     let mobility = Mobility {
         entities,
         places,
-        leaders,
-        obedience,
+        heads: leaders,
+        handover,
         jobs_follow: false,
-        is_cut: false,
+        is_truncated: false,
     };
     let workload = Workload::default().into();
     plan.work = Work::Jobs(Jobs {
@@ -124,8 +124,8 @@ fn path(count: usize) -> Container {
     linked(count, (1..count).map(|node| (node - 1, node)))
 }
 
-fn all(container: &Container) -> Leaders {
-    Leaders::Given(container.nodes().collect())
+fn all(container: &Container) -> ClusterHeads {
+    ClusterHeads::Given(container.nodes().collect())
 }
 
 fn run(plan: &Plan, seed: u64) -> MobilityOutcome {
@@ -135,8 +135,8 @@ fn run(plan: &Plan, seed: u64) -> MobilityOutcome {
     outcome.into_jobs().mobility.expect("the plan has entities")
 }
 
-fn hand_offs(plan: &Plan) -> Vec<HandOff> {
-    run(plan, 0).hand_offs(&plan.mobility().expect("the plan has entities").entities)
+fn hand_offs(plan: &Plan) -> Vec<Handover> {
+    run(plan, 0).handovers(&plan.mobility().expect("the plan has entities").entities)
 }
 
 fn of_text(text: &str) -> Plan {
@@ -268,7 +268,7 @@ fn hand_offs_are_those_that_small_steps_find() {
         } else {
             Signal::PathLoss(3.0)
         };
-        let rule = Obedience {
+        let rule = HandoverPolicy {
             signal,
             range: if number % 3 == 0 {
                 350.0
@@ -286,7 +286,7 @@ fn hand_offs_are_those_that_small_steps_find() {
         };
         // Three clusters of three nodes.
         let container = linked(9, (3..9).map(|node| (node, node % 3)));
-        let leaders = Leaders::Given((0..3).map(ContainerId).collect());
+        let leaders = ClusterHeads::Given((0..3).map(ContainerId).collect());
         let plan = plan(
             container,
             &places,
@@ -294,7 +294,7 @@ fn hand_offs_are_those_that_small_steps_find() {
             leaders,
             rule.clone(),
         );
-        let terms = run(&plan, 0).terms.remove(0);
+        let terms = run(&plan, 0).attachments.remove(0);
 
         let car = entity(&stops);
         let loss = |distance: f64| match signal {
@@ -358,7 +358,7 @@ fn hand_offs_are_those_that_small_steps_find() {
         }
         let mut expected: Vec<(f64, Option<usize>)> = Vec::new();
         for (position, term) in terms.iter().enumerate() {
-            expected.push((term.from as f64 / 1e9, Some(term.leader.index())));
+            expected.push((term.from as f64 / 1e9, Some(term.head.index())));
             let next = terms
                 .get(position + 1)
                 .map_or((end * 1e9) as Nanos, |next| next.from);
@@ -422,7 +422,7 @@ fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a
             &plan(container, &places, entities.clone(), leaders, rule),
             0,
         )
-        .terms;
+        .attachments;
         for step in 0..6_000_u64 {
             let at = step * 10 * MILLISECOND + 1;
             let hears = |car: &Entity, margin: f64| {
@@ -433,14 +433,14 @@ fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a
             for (car, terms) in entities
                 .iter()
                 .zip(&terms)
-                .filter(|(car, _)| car.is_there(at))
+                .filter(|(car, _)| car.is_present(at))
             {
                 let has_leader = terms.iter().any(|term| term.from <= at && at < term.to);
                 // Right at a border, rounding decides.
                 let [surely, perhaps] = [-0.1, 0.1].map(|margin| {
                     let others = entities
                         .iter()
-                        .filter(|other| *other != car && other.is_there(at));
+                        .filter(|other| *other != car && other.is_present(at));
                     let mut near = others
                         .filter(|other| car.place(at).distance(other.place(at)) < 300.0 + margin);
                     hears(car, margin) || near.any(|other| hears(other, margin))
@@ -505,7 +505,7 @@ fn graph(seed: u64, count: usize) -> Container {
 fn elected(container: Container, hops: u8) -> Plan {
     let places = vec![point(0.0, 0.0); container.len()];
     let car = entity(&[(0.0, point(1.0, 0.0)), (60.0, point(2.0, 0.0))]);
-    let leaders = Leaders::Elected(Preference {
+    let leaders = ClusterHeads::Elected(ElectionPolicy {
         hops,
         attribute: None,
     });
@@ -530,11 +530,11 @@ fn the_nodes_elect_the_leaders_that_the_definition_names() {
         let hops = 1 + seed as u8 % 4;
         let expected = by_definition(&container, hops.into());
         let outcome = run(&elected(container, hops), seed);
-        let [Clusters { leader_of, .. }] = outcome.clusters.as_slice() else {
+        let [Clusters { head_of, .. }] = outcome.clusters.as_slice() else {
             panic!("{seed}: nothing fails")
         };
         assert_eq!(
-            **leader_of, *expected,
+            **head_of, *expected,
             "seed {seed}, {count} nodes, {hops} hops"
         );
     }
@@ -568,12 +568,12 @@ fn two_time_outs_after_a_partition_heals_each_cluster_has_one_leader() {
             .iter()
             .rfind(|clusters| clusters.from <= healed + SECOND);
         assert_eq!(
-            *after.expect("there are clusters").leader_of,
+            *after.expect("there are clusters").head_of,
             *expected,
             "seed {seed}"
         );
         if seed % 2 == 0 {
-            assert!(outcome.under_two_leaders <= SECOND, "seed {seed}");
+            assert!(outcome.under_two_heads <= SECOND, "seed {seed}");
             assert!(
                 outcome.clusters.last().expect("there are clusters").from <= healed + SECOND,
                 "seed {seed}"
@@ -593,7 +593,7 @@ fn a_dead_leader_is_obeyed_for_400_to_500_ms() {
                 panic!("there are entities")
             };
             let mobility = Arc::make_mut(jobs.mobility.as_mut().expect("there are entities"));
-            mobility.leaders = Leaders::Given(vec![ContainerId(0), ContainerId(2)]);
+            mobility.heads = ClusterHeads::Given(vec![ContainerId(0), ContainerId(2)]);
         }
         let at = 20 * SECOND + (random(seed, 0) * 1e9) as Nanos;
         plan.faults.events = vec![FaultEvent {
@@ -602,13 +602,13 @@ fn a_dead_leader_is_obeyed_for_400_to_500_ms() {
             lasts: None,
         }];
         let outcome = run(&plan, seed);
-        let terms = &outcome.terms[0];
-        assert_eq!(terms[0].leader, ContainerId(0), "seed {seed}");
+        let terms = &outcome.attachments[0];
+        assert_eq!(terms[0].head, ContainerId(0), "seed {seed}");
         assert!(
             terms.len() == 2 && terms[0].to == terms[1].from,
             "seed {seed}: {terms:?}"
         );
-        times.push(outcome.under_dead_leader as f64 / 1e6);
+        times.push(outcome.under_dead_head as f64 / 1e6);
     }
     assert!(
         times.iter().all(|time| (400.0..=500.0).contains(time)),
@@ -754,7 +754,7 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
         let summary = summarise(&plan, 0, &outcome, Measured::default());
         let summary = summary.jobs().mobility.as_ref().expect("there are taxis");
         assert_eq!(
-            summary.hand_offs.len() as u64,
+            summary.handovers.len() as u64,
             figures["hand_offs"].as_u64().expect("a number")
         );
         let close = |one: Option<f64>, other: &str| {
@@ -765,8 +765,8 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
                 "{hysteresis} m: {one}, not {other}"
             );
         };
-        close(summary.hand_offs_per_km, "per_km");
-        close(summary.undone, "undone");
+        close(summary.handovers_per_km, "per_km");
+        close(summary.ping_pong_rate, "undone");
     }
 }
 
@@ -791,7 +791,7 @@ fn a_point_on_a_straight_way_changes_no_relay() {
             &entities,
             "clusters: {leaders: [e, w], range: 100 m, relay: 200 m}",
         )
-        .hand_offs
+        .handovers
         .len()
     };
     assert_eq!(["", "[50s, 200, 5], "].map(hand_offs), [0, 0]);
@@ -799,9 +799,9 @@ fn a_point_on_a_straight_way_changes_no_relay() {
 
 #[test]
 fn a_limit_while_an_entity_is_away_adds_nothing_to_its_way() {
-    let way = [(0, 0.0), (60, 10.0), (700, 10_000.0)];
-    let way = way
-        .map(|(at, x)| WayPoint {
+    let trajectory = [(0, 0.0), (60, 10.0), (700, 10_000.0)];
+    let trajectory = trajectory
+        .map(|(at, x)| Waypoint {
             at: at * SECOND,
             place: Point { x, y: 0.0 },
         })
@@ -809,7 +809,7 @@ fn a_limit_while_an_entity_is_away_adds_nothing_to_its_way() {
     let mut car = Entity {
         name: "car".into(),
         kind: "car".into(),
-        way,
+        trajectory,
         longest_leg: 600 * SECOND,
     };
     car.stop(600 * SECOND);
@@ -1024,8 +1024,8 @@ fn sumos_export_gives_the_same_ways_as_a_table() {
     assert_eq!([&*b.name, &*c.name], ["car-b", "car-c"]);
     // At 13 s it has no position.
     assert_eq!(
-        b.way.last(),
-        Some(&WayPoint {
+        b.trajectory.last(),
+        Some(&Waypoint {
             at: 2 * SECOND,
             place: point(7.0, 8.0)
         })
@@ -1041,7 +1041,10 @@ fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
         step(5),
         step(6)
     );
-    assert_eq!(entities_in("a.xml", &export)[0].way[0].at, 5 * SECOND);
+    assert_eq!(
+        entities_in("a.xml", &export)[0].trajectory[0].at,
+        5 * SECOND
+    );
 }
 
 /// An export of SUMO with the vehicle `b` at some times, and with empty steps at those that begin
@@ -1098,7 +1101,7 @@ fn two_files_of_sumo_keep_their_common_clock() {
         .unwrap()
         .entities
         .iter()
-        .map(|it| it.way[0].at)
+        .map(|it| it.trajectory[0].at)
         .collect();
     assert_eq!(starts, [0, 100 * SECOND]);
 }
@@ -1179,7 +1182,7 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
             .expect("there are jobs")
             .jobs(&plan.instance.container, 0);
         [
-            plan.mobility().expect("there are entities").entities[0].way[0].at / SECOND,
+            plan.mobility().expect("there are entities").entities[0].trajectory[0].at / SECOND,
             jobs[0].arrives / SECOND,
         ]
     };
@@ -1242,7 +1245,7 @@ name: parked
 container:
   generate: {topology: grid, rows: 1, columns: 100}
   attributes: {x: {attribute: column}, y: {attribute: row}}
-entities: {car: {way: [[0s, 99, 0], [60s, 99, 0]]}}
+entities: {car: {trajectory: [[0s, 99, 0], [60s, 99, 0]]}}
 clusters: {hops: 1}
 network: {latency: 40ms}
 ";
@@ -1258,11 +1261,7 @@ fn the_first_election_is_over_before_entities_set_out() {
         PARKED.replace("40ms", "40ms, duplication: 0.000001"),
     ] {
         let plan = of_text(&text);
-        assert_eq!(
-            run(&plan, 0).clusters[0].leader_of,
-            calm[0].leader_of,
-            "{text}"
-        );
+        assert_eq!(run(&plan, 0).clusters[0].head_of, calm[0].head_of, "{text}");
         assert_eq!(hand_offs(&plan).len(), 0, "{text}");
     }
 }
@@ -1319,13 +1318,13 @@ fn the_node_with_most_bytes_leads_also_while_a_follower_restarts() {
 name: bytes
 container: {nodes: {a: {x: 0, y: 0, memory: 8.0e9}, b: {x: 9, y: 0, memory: 64.0e9}, c: {x: 20, y: \
          0, memory: 5.0e8}}, edges: [[a, b], [b, c]]}
-entities: {car: {way: [[0s, 20, 0], [60s, 20, 0]]}}
+entities: {car: {trajectory: [[0s, 20, 0], [60s, 20, 0]]}}
 clusters: {hops: 2, prefer: memory}
 network: {latency: 1ms}
 events: [{at: 30s, crash: c, lasts: 1s}]",
     );
     assert_eq!(
-        Vec::from_iter(run(&plan, 0).terms[0].iter().map(|term| term.leader)),
+        Vec::from_iter(run(&plan, 0).attachments[0].iter().map(|term| term.head)),
         [ContainerId(1)]
     );
 }
@@ -1337,7 +1336,7 @@ fn an_entity_rests_after_a_change_also_if_it_had_lost_its_leader() {
     let changes = |rest: u64| {
         let container = nodes(3);
         let leaders = all(&container);
-        let rule = Obedience {
+        let rule = HandoverPolicy {
             range: 100.0,
             rest: rest * SECOND,
             ..rule(Signal::Distance, 60.0)
@@ -1367,12 +1366,12 @@ fn entities_that_cross_all_borders_within_a_nanosecond_arrive() {
             (1e4, point(-far, 1.0)),
         ]);
         let leaders = all(&container);
-        let rule = Obedience {
+        let rule = HandoverPolicy {
             range,
             ..rule(Signal::Distance, 0.0)
         };
         let terms = run(&plan(container, &places, vec![car], leaders, rule), 0)
-            .terms
+            .attachments
             .remove(0);
         assert!(
             terms.windows(2).all(|pair| pair[0].to <= pair[1].from),
@@ -1419,7 +1418,7 @@ proptest! {
         let text = STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace);
         let read = load_text(&text, &folder.path().join("test.yaml"), &Overrides::default(), &Registry::default().specs());
         if let Ok(plan) = read {
-            for terms in run(&plan, 0).terms {
+            for terms in run(&plan, 0).attachments {
                 prop_assert!(terms.windows(2).all(|pair| pair[0].to <= pair[1].from), "{terms:?}");
             }
         }
@@ -1431,7 +1430,7 @@ fn a_node_that_is_up_only_between_two_beats_is_not_heard() {
     let plan = of_text(
         "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: \
          [[a, b]]}
-entities: {car: {way: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
+entities: {car: {trajectory: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
 events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, \
          lost_after: 10s}}",
     );

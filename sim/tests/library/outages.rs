@@ -22,7 +22,7 @@ bidding: {strategy: contract_net}
 pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let (summary, outcome) = run_unchecked(text, seed);
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .iter()
         .filter(|property| !property.ok)
         .collect();
@@ -182,9 +182,9 @@ fn jobs_run_where_they_ran_before_once_zones_are_in_reach_again() {
             .expect("it can be run");
         let summary = summarise(&plan, 1, &outcome, Measured::default());
         assert!(
-            summary.meets_expectations() && summary.keeps_properties(),
+            summary.meets_expectations() && summary.has_no_violations(),
             "{:?}",
-            summary.properties
+            summary.invariants
         );
         outcome
             .into_jobs()
@@ -212,9 +212,9 @@ fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
             .expect("it can be run");
         let summary = summarise(&plan, seed, &outcome, Measured::default());
         assert!(
-            summary.keeps_properties(),
+            summary.has_no_violations(),
             "{at_once} at once, seed {seed}: {:?}",
-            summary.properties
+            summary.invariants
         );
         assert_eq!(
             summary.jobs().counts.running,
@@ -377,7 +377,7 @@ fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
     let still_cut = still_cut.expect("the plan can be run");
     let summary = summarise(&plan(", lasts: 60s"), 1, &still_cut, Measured::default());
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .iter()
         .filter(|it| !it.ok)
         .map(|it| &it.name)
@@ -780,9 +780,9 @@ network: {loss: 0.4}";
         run(&text, *seed)
             .0
             .jobs()
-            .disturbed
+            .disruptions
             .as_ref()
-            .is_some_and(|it| it.doubled > 0)
+            .is_some_and(|it| it.duplicated > 0)
     });
     assert!(doubled.count() >= 5);
 }
@@ -799,7 +799,7 @@ events: [{{at: {at}, drain: A, lasts: 100s}}]\n"
         let disturbed = run(&text, 0)
             .0
             .jobs()
-            .disturbed
+            .disruptions
             .clone()
             .expect("a node was drained");
         assert!(
@@ -833,9 +833,9 @@ events: [{{at: 10s, attributes: {{node: C, values: {{cpu: 3}}}}}}, {{at: 20s, le
             run(&text, 0)
                 .0
                 .jobs()
-                .disturbed
+                .disruptions
                 .as_ref()
-                .map(|it| it.doubled),
+                .map(|it| it.duplicated),
             Some(1),
             "{one}, {other}"
         );

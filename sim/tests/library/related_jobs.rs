@@ -97,7 +97,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
     let outcome = outcome.expect("the plan can be run");
     let summary = summarise(plan, seed, &outcome, Measured::default());
     let broken: Vec<_> = summary
-        .properties
+        .invariants
         .iter()
         .filter(|property| !property.ok)
         .collect();
@@ -501,12 +501,12 @@ fn when_a_zone_is_lost_with_the_home_of_its_jobs_only_those_that_ran_there_move(
             );
         }
         assert!(!outcome.interrupted.is_empty());
-        for stay in &outcome.interrupted {
+        for execution in &outcome.interrupted {
             assert_eq!(
-                stay.places[0].node.index() % 3,
+                execution.places[0].node.index() % 3,
                 lost,
                 "seed {seed}: job {} moved for nothing",
-                stay.job
+                execution.job
             );
         }
         let mut nodes: Vec<ContainerId> = outcome.jobs[..6]

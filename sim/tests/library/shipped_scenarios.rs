@@ -73,7 +73,7 @@ fn every_shipped_scenario_without_a_request_meets_its_expectations_and_equal_see
         });
         assert_eq!(first, second, "{}", path.display());
         assert!(
-            first.meets_expectations() && first.keeps_properties(),
+            first.meets_expectations() && first.has_no_violations(),
             "{}",
             path.display()
         );

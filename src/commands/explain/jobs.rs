@@ -13,7 +13,7 @@ use huddle_sim::record::Recording;
 use huddle_sim::results::repeats;
 use huddle_sim::runtime::faults::{FaultTimeline, NodeStep, Step};
 use huddle_sim::runtime::{Control, central};
-use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
+use huddle_sim::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_sim::workload::refusal::{Nodes, Refusal};
 use huddle_sim::workload::{FreeCapacity, Job, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
@@ -154,7 +154,7 @@ struct Moment<'a> {
     job: usize,
     record: &'a JobRecord,
     /// Where it last had to leave, for a higher priority or because of an event.
-    left: Option<&'a Stay>,
+    left: Option<&'a Execution>,
     /// Whether it has never run, and waits when the run ends.
     still_waits: bool,
     /// The jobs whose room it took.
@@ -185,11 +185,15 @@ impl<'a> Moment<'a> {
         let mut tasks = Vec::new();
         // After a cut, a job may go on with its first copy. The end of the second one then is no
         // part of its story.
-        let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
+        let is_earlier = |execution: &Execution| {
+            record
+                .started
+                .is_none_or(|started| execution.ended <= started)
+        };
         let left = outcome
             .interrupted
             .iter()
-            .rfind(|stay| stay.job as usize == job && is_earlier(stay));
+            .rfind(|execution| execution.job as usize == job && is_earlier(execution));
         let still_waits = record.state == JobState::Waiting;
         let last = if still_waits {
             outcome.ended_at.max(record.job.arrives)
@@ -199,7 +203,9 @@ impl<'a> Moment<'a> {
         let moment = record
             .started
             .or(record.ended)
-            .or(left.filter(|_| !still_waits).map(|stay| stay.ended))
+            .or(left
+                .filter(|_| !still_waits)
+                .map(|execution| execution.ended))
             .unwrap_or(last);
         let problem = schedule.problem(moment);
         let container = &problem.container;
@@ -214,7 +220,7 @@ impl<'a> Moment<'a> {
         // Within a moment, turns tell which job came first. One that did not start has no turn: it
         // comes after the jobs that arrived before it, or after all if it was interrupted or still
         // waits.
-        let was_running = |other: &Stay| match record.started {
+        let was_running = |other: &Execution| match record.started {
             Some(_) => {
                 (other.started, other.turns.start) < (moment, record.turns.start)
                     && (other.ended, other.turns.end) > (moment, record.turns.start)
@@ -239,7 +245,7 @@ impl<'a> Moment<'a> {
         };
         let mut counted = HashSet::from([job as u32]);
         for other in outcome
-            .stays()
+            .executions()
             .filter(|other| other.job as usize != job && was_running(other))
         {
             counted.insert(other.job);
@@ -268,19 +274,19 @@ impl<'a> Moment<'a> {
                     .map(|(task, held)| (&demands[usize::from(*task)], held)),
             );
         }
-        let made_room = |stay: &&Stay| {
-            stay.is_preempted
-                && stay.turns.end == record.turns.start
+        let made_room = |execution: &&Execution| {
+            execution.is_preempted
+                && execution.turns.end == record.turns.start
                 && record
                     .places
                     .first()
-                    .is_some_and(|place| place.node == stay.places[0].node)
+                    .is_some_and(|place| place.node == execution.places[0].node)
         };
         let victims = outcome
             .interrupted
             .iter()
             .filter(made_room)
-            .map(|stay| stay.job)
+            .map(|execution| execution.job)
             .collect();
         let kind = &workload.kinds[record.job.kind as usize];
         let copy = outcome.jobs[..job]
@@ -357,23 +363,27 @@ impl<'a> Moment<'a> {
             _ => String::new(),
         };
         let waited = record.started.map(|started| {
-            started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended))
+            started.saturating_sub(left.map_or(record.job.arrives, |execution| execution.ended))
         });
         let waited = waited.filter(|waited| *waited >= SECOND);
         let waited = waited.map_or(String::new(), |it| {
             format!(" and waited {}", milliseconds(it as f64 / 1e6))
         });
-        let left = left.map_or(String::new(), |stay| {
-            let what = if stay.is_preempted {
+        let left = left.map_or(String::new(), |execution| {
+            let what = if execution.is_preempted {
                 "was evicted from"
             } else {
                 "lost"
             };
-            let node = stay.places.iter().map(|place| place.node).all_equal_value();
+            let node = execution
+                .places
+                .iter()
+                .map(|place| place.node)
+                .all_equal_value();
             format!(
                 ", {what} {} after {} s",
                 node.map_or("a node", |node| container.name(node)),
-                seconds(stay.ended)
+                seconds(execution.ended)
             )
         });
         let id = self
@@ -520,7 +530,7 @@ impl<'a> Moment<'a> {
         if !scorer.affinities().is_plain(kind) {
             scorer
                 .affinities()
-                .add_wishes(kind, &view, is_up, &mut bids);
+                .add_preferences(kind, &view, is_up, &mut bids);
         }
         bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
         let best = bids.iter().take(rivals).map(|&(node, credits)| {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_sim::record::frameworks::FrameworkSummary;
-use huddle_sim::record::jobs::{DisturbanceSummary, JobsSummary, Unplaced};
+use huddle_sim::record::jobs::{DisruptionImpact, JobsSummary, Unplaced};
 use huddle_sim::record::mobility::MobilitySummary;
 use itertools::Itertools;
 
@@ -187,7 +187,7 @@ fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
 
 /// What each event did to jobs.
 fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
-    let Some(disturbed) = summary.disturbed.as_ref().filter(|_| summary.has_jobs()) else {
+    let Some(disturbed) = summary.disruptions.as_ref().filter(|_| summary.has_jobs()) else {
         return Vec::new();
     };
     let mut rows = Vec::new();
@@ -249,10 +249,10 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
             longest.unwrap_or_default()
         ));
     }
-    if disturbed.doubled > 0 {
-        let jobs = counted(disturbed.doubled, "job");
-        let time = milliseconds(disturbed.doubled_ms);
-        rows.push(if disturbed.doubled_ms > 0.0 {
+    if disturbed.duplicated > 0 {
+        let jobs = counted(disturbed.duplicated, "job");
+        let time = milliseconds(disturbed.duplicated_ms);
+        rows.push(if disturbed.duplicated_ms > 0.0 {
             format!("{jobs} ran on two nodes at once, for {time} all together")
         } else {
             format!("{jobs} began to run on two nodes at once as the run ended")
@@ -267,7 +267,7 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     rows
 }
 
-fn effect(event: &DisturbanceSummary, noun: &str) -> String {
+fn effect(event: &DisruptionImpact, noun: &str) -> String {
     let lost = match event.interrupted {
         0 => return format!("no {noun} lost its node"),
         1 => format!("1 {noun} lost its node"),
@@ -394,22 +394,22 @@ fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
 
 /// How often entities changed their leader.
 fn hand_offs(mobility: &MobilitySummary) -> String {
-    if let [only] = mobility.hand_offs.as_slice() {
+    if let [only] = mobility.handovers.as_slice() {
         let at = milliseconds(only.at_ms);
         return format!(
             "{} obeys {} after {} from {at} on",
             only.entity, only.to, only.from
         );
     }
-    let mut text = counted(mobility.hand_offs.len() as u64, "hand-off");
+    let mut text = counted(mobility.handovers.len() as u64, "hand-off");
     text.extend(
         mobility
-            .hand_offs_per_km
+            .handovers_per_km
             .map(|rate| format!(", {} per km", decimal(rate, 3))),
     );
     text.extend(
         mobility
-            .undone
+            .ping_pong_rate
             .map(|share| format!(", {} undone within 5 min", percent(share))),
     );
     text

@@ -162,7 +162,7 @@ fn unmet(summary: &Summary) -> Vec<String> {
 
 /// The properties that do not hold.
 fn broken(summary: &Summary) -> Vec<String> {
-    let broken = summary.properties.iter().filter(|property| !property.ok);
+    let broken = summary.invariants.iter().filter(|property| !property.ok);
     broken
         .map(|one| {
             format!(

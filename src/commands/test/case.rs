@@ -159,11 +159,11 @@ impl Case {
             Err(failure) => return self.ending = Ending::Refused(failure),
         };
         self.tally.add(&summary);
-        if !summary.is_as_it_should() && self.failures.len() < MAX_FAILURES {
+        if !summary.passes() && self.failures.len() < MAX_FAILURES {
             self.add_failure(plan, summary, overrides.clone());
         }
-        let is_met =
-            self.quota.is_met(self.tally.met(), self.tally.runs()) && self.tally.keeps_properties();
+        let is_met = self.quota.is_met(self.tally.met(), self.tally.runs())
+            && self.tally.has_no_violations();
         self.ending = match &self.original {
             _ if self.tally.runs() < plan.run.repeat.into() => return,
             Some(original) if !is_met || plan.expect.is_empty() => self
@@ -179,11 +179,11 @@ impl Case {
             seed,
             verdict,
             mut expectations,
-            properties,
+            invariants,
             ..
         } = summary;
         // What must hold in every run is expected, too.
-        for property in properties.into_iter().filter(|property| !property.ok) {
+        for property in invariants.into_iter().filter(|property| !property.ok) {
             let name = property.name;
             let found = property.message.into();
             expectations.push(ExpectationSummary {

@@ -151,14 +151,14 @@ impl Content {
             Self::Award(_) | Self::Reserve(_) => MessageKind::Reserve,
             Self::Accepted(..) | Self::Reserved(..) => MessageKind::Reserved,
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
-            Self::GiveBack => MessageKind::GiveBack,
-            Self::Returned { .. } => MessageKind::Returned,
+            Self::GiveBack => MessageKind::Release,
+            Self::Returned { .. } => MessageKind::Released,
             Self::Ask(_)
             | Self::Permit(_)
             | Self::Waive(_)
             | Self::Done(_)
             | Self::AskTime
-            | Self::Time(_) => MessageKind::Permit,
+            | Self::Time(_) => MessageKind::QuorumLease,
         }
     }
 

@@ -13,7 +13,7 @@ use std::cmp::Reverse;
 
 use huddle_problem::model::{Composition, ContainerId, Credits, Enforce};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::preemption::{Tenants, Victims};
+use huddle_problem::workload::preemption::{PreemptibleNode, Victims};
 use huddle_problem::workload::{FreeCapacity, HeldUnits};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -171,7 +171,7 @@ struct Candidate<'n> {
     kind: usize,
 }
 
-impl Tenants for Candidate<'_> {
+impl PreemptibleNode for Candidate<'_> {
     fn set_aside(&mut self, job: u32, is_aside: bool) {
         let demand = &self.net.kind(job).demands[0];
         for (_, held) in &self.node.tenancies[&job].tasks {

@@ -1,15 +1,15 @@
 //! Entities that pass on what they hear: one that hears no cluster obeys the leader of another
 //! entity that is near.
 
-use huddle_problem::mobility::{Entity, Point, Term, WayPoint};
+use huddle_problem::mobility::{Attachment, Entity, Point, Waypoint};
 use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
 
 /// Adds terms to those that entities have by themselves. Two entities are linked up to a distance
 /// in metres; what an entity hears from another one it does not pass on.
-pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Term>> {
-    let with_relays = |(number, (entity, terms)): (usize, (&Entity, &Vec<Term>))| {
+pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<Vec<Attachment>> {
+    let with_relays = |(number, (entity, terms)): (usize, (&Entity, &Vec<Attachment>))| {
         let mut all = terms.clone();
         for gap in gaps(entity, terms) {
             let others = entities
@@ -17,10 +17,10 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
                 .zip(own)
                 .enumerate()
                 .filter(|(other, _)| *other != number);
-            let mut heard: Vec<Term> = others
+            let mut heard: Vec<Attachment> = others
                 .flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres))
                 .collect();
-            heard.sort_by_key(|term| (term.from, term.leader));
+            heard.sort_by_key(|term| (term.from, term.head));
             let mut now = gap.0;
             let mut rest = &heard[..];
             // An entity keeps a link as long as it lasts; then it takes the one that will last
@@ -31,9 +31,9 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
                     rest.split_at(rest.partition_point(|term| term.from <= first.from.max(now)));
                 let longest = begun
                     .iter()
-                    .min_by_key(|term| (std::cmp::Reverse(term.to), term.leader));
+                    .min_by_key(|term| (std::cmp::Reverse(term.to), term.head));
                 let next = longest.unwrap_or(first);
-                all.push(Term {
+                all.push(Attachment {
                     from: next.from.max(now),
                     ..*next
                 });
@@ -52,7 +52,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
 }
 
 /// When an entity is on its way and obeys nobody.
-fn gaps(entity: &Entity, terms: &[Term]) -> Vec<(Nanos, Nanos)> {
+fn gaps(entity: &Entity, terms: &[Attachment]) -> Vec<(Nanos, Nanos)> {
     let mut gaps: Vec<(Nanos, Nanos)> = Vec::new();
     for [from, to] in entity.legs() {
         let mut now = from.at;
@@ -77,10 +77,10 @@ fn gaps(entity: &Entity, terms: &[Term]) -> Vec<(Nanos, Nanos)> {
 fn contacts(
     entity: &Entity,
     other: &Entity,
-    terms: &[Term],
+    terms: &[Attachment],
     (from, to): (Nanos, Nanos),
     metres: f64,
-) -> Vec<Term> {
+) -> Vec<Attachment> {
     let mut found = Vec::new();
     let first = terms.partition_point(|term| term.to <= from);
     for term in terms[first..].iter().take_while(|term| term.from < to) {
@@ -104,7 +104,7 @@ fn contacts(
                     .squared_distance(Point::default())
                     .within(metres, leg.seconds)
                 {
-                    found.push(Term {
+                    found.push(Attachment {
                         from: start + nanos(from),
                         to: end.min(start + nanos(to)),
                         ..*term
@@ -118,9 +118,9 @@ fn contacts(
 }
 
 /// Terms in time order, as one where the same leader goes on.
-fn joined(mut terms: Vec<Term>) -> Vec<Term> {
+fn joined(mut terms: Vec<Attachment>) -> Vec<Attachment> {
     terms.dedup_by(|next, last| {
-        let goes_on = next.leader == last.leader && next.from <= last.to + 1;
+        let goes_on = next.head == last.head && next.from <= last.to + 1;
         last.to = if goes_on {
             next.to.max(last.to)
         } else {
@@ -132,16 +132,16 @@ fn joined(mut terms: Vec<Term>) -> Vec<Term> {
 }
 
 /// The legs of an entity within a span of time, cut to it.
-fn legs(entity: &Entity, from: Nanos, to: Nanos) -> Vec<[WayPoint; 2]> {
+fn legs(entity: &Entity, from: Nanos, to: Nanos) -> Vec<[Waypoint; 2]> {
     let first = entity
-        .way
+        .trajectory
         .partition_point(|point| point.at <= from)
         .saturating_sub(1);
-    let legs = entity.way[first..]
+    let legs = entity.trajectory[first..]
         .windows(2)
         .take_while(|leg| leg[0].at < to);
     let legs = legs.filter(|leg| leg[1].at > from && leg[1].at - leg[0].at <= entity.longest_leg);
-    let cut = |at: Nanos| WayPoint {
+    let cut = |at: Nanos| Waypoint {
         at,
         place: entity.place(at),
     };

@@ -1,4 +1,4 @@
-//! Controllers: how many hosts a framework should hold, from what is in its queue.
+//! Autoscaling controllers: how many hosts a framework should hold, given the state of its queue.
 //!
 //! ```
 //! use huddle_problem::framework::{Controller, Queue};
@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::plan::{Nanos, SECOND};
 
-/// What a controller knows.
+/// The input of a controller: the state of a framework's queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Queue {
     /// Jobs that wait.
@@ -47,13 +47,13 @@ pub trait Controller: Debug + Send + Sync {
     /// it was left.
     fn hosts(&self, queue: &Queue, memory: &mut Vec<f64>) -> u32;
 
-    /// The time between two steps. Without one, the controller is asked whenever the queue changes,
+    /// The sampling interval. Without one, the controller is evaluated whenever the queue changes,
     /// and must not use its memory.
     fn interval(&self) -> Option<Nanos> {
         None
     }
 
-    /// The ratio that it tries to reach.
+    /// The setpoint of the ratio, if it regulates one.
     fn target(&self) -> Option<f64> {
         None
     }
@@ -63,8 +63,8 @@ pub trait Controller: Debug + Send + Sync {
         Ratio::default()
     }
 
-    /// The most hosts that it ever holds. Jobs that need more are refused.
-    fn most(&self) -> Option<u32> {
+    /// The maximum number of hosts. Jobs that need more are refused.
+    fn max_hosts(&self) -> Option<u32> {
         None
     }
 
@@ -75,7 +75,7 @@ pub trait Controller: Debug + Send + Sync {
 }
 
 named! {
-    /// Running jobs compared with those that wait.
+    /// The controlled variable: running jobs relative to pending ones.
     #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
     pub enum Ratio {
         /// Running / pending.
@@ -100,10 +100,10 @@ impl Ratio {
 }
 
 named! {
-    /// When the integral of a [`Pid`] controller stops.
+    /// When a [`Pid`] controller suspends integration (conditional integration).
     #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-    pub enum Windup {
-        /// While its output is beyond a limit, and the error would move it further out.
+    pub enum AntiWindup {
+        /// While its output is saturated, and the error would drive it further into saturation.
         #[default]
         Outward = "outward",
         /// Once the number of hosts has left the range between 0 and the maximum, until it is back,
@@ -118,32 +118,31 @@ named! {
 /// With nothing pending, the error is 0.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Pid {
-    /// The ratio that it tries to reach.
+    /// The setpoint of the ratio.
     pub target: f64,
     /// How the ratio is computed.
     pub ratio: Ratio,
-    /// The time between two steps.
+    /// The sampling interval.
     pub interval: Nanos,
-    /// P, I and D.
+    /// The proportional, integral and derivative gains.
     pub gains: [f64; 3],
-    /// The most hosts that it holds.
+    /// The number of hosts at which the output saturates.
     pub maximum: u32,
-    /// When the integral stops.
-    pub windup: Windup,
+    /// How integral windup is prevented.
+    pub windup: AntiWindup,
 }
 
 impl Default for Pid {
     /// The settings of "Controlling a Mesos framework", except that the integral does not stop for
     /// ever.
     fn default() -> Self {
-        let (ratio, windup) = Default::default();
         Self {
             target: 0.3,
-            ratio,
+            ratio: Ratio::default(),
             interval: SECOND,
             gains: [1.0, 0.2, 0.01],
             maximum: 100,
-            windup,
+            windup: AntiWindup::default(),
         }
     }
 }
@@ -158,16 +157,16 @@ impl Pid {
         let [p, i, d] = self.gains;
         let most = f64::from(self.maximum);
         let output = |sum: f64| p * error + i * sum + d * (error - *last);
-        let counts = match self.windup {
-            Windup::Always => *range >= 0.0,
+        let integrates = match self.windup {
+            AntiWindup::Always => *range >= 0.0,
             // The step that crosses a limit counts, or large steps would never reach it.
-            Windup::Outward if error > 0.0 => output(*sum) < most,
-            Windup::Outward => output(*sum) > 0.0,
+            AntiWindup::Outward if error > 0.0 => output(*sum) < most,
+            AntiWindup::Outward => output(*sum) > 0.0,
         };
-        if counts {
+        if integrates {
             // Below 0, the next jobs would have to wait until the sum is back.
             let is_too_far =
-                self.windup == Windup::Outward && error < 0.0 && output(*sum + error) < 0.0;
+                self.windup == AntiWindup::Outward && error < 0.0 && output(*sum + error) < 0.0;
             *sum += if is_too_far { -output(*sum) / i } else { error };
         }
         let output = output(*sum);
@@ -200,7 +199,7 @@ impl Controller for Pid {
         self.ratio
     }
 
-    fn most(&self) -> Option<u32> {
+    fn max_hosts(&self) -> Option<u32> {
         Some(self.maximum)
     }
 }
@@ -208,7 +207,7 @@ impl Controller for Pid {
 /// Takes hosts for a share of what waiting jobs need, and at least for the first of them.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Proportional {
-    /// The share.
+    /// The share of the pending demand that it acquires hosts for.
     pub gain: f64,
 }
 
@@ -223,7 +222,7 @@ impl Controller for Proportional {
 /// jobs in Kubernetes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Backlog {
-    /// The most hosts that it holds.
+    /// The maximum number of hosts.
     pub maximum: u32,
 }
 
@@ -232,7 +231,7 @@ impl Controller for Backlog {
         queue.busy + queue.needed.min(self.maximum.saturating_sub(queue.busy))
     }
 
-    fn most(&self) -> Option<u32> {
+    fn max_hosts(&self) -> Option<u32> {
         Some(self.maximum)
     }
 }
@@ -260,7 +259,7 @@ impl Controller for Fixed {
         self.0
     }
 
-    fn most(&self) -> Option<u32> {
+    fn max_hosts(&self) -> Option<u32> {
         Some(self.0)
     }
 
@@ -311,7 +310,7 @@ mod tests {
 
     #[test]
     fn a_constant_error_of_0_29_first_gives_1_2_and_10_hosts_at_steps_13_30_and_168() {
-        for windup in Windup::ALL {
+        for windup in AntiWindup::ALL {
             // Of 100 jobs, 1 runs: the ratio to all is 0.01.
             let pid = Pid {
                 windup,
@@ -354,8 +353,8 @@ mod tests {
             pid.hosts(&crowded, &mut memory);
             (0..100_000).map(|_| pid.hosts(&starved, &mut memory)).max()
         };
-        assert_eq!(hosts_after(Windup::Always), Some(0));
-        assert_eq!(hosts_after(Windup::Outward), Some(100));
+        assert_eq!(hosts_after(AntiWindup::Always), Some(0));
+        assert_eq!(hosts_after(AntiWindup::Outward), Some(100));
     }
 
     #[test]

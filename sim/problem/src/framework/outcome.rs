@@ -1,4 +1,4 @@
-//! What became of the jobs of a framework.
+//! The results of a framework.
 
 use crate::plan::Nanos;
 use crate::workload::Job;
@@ -7,35 +7,35 @@ use crate::workload::outcome::JobState;
 /// A job in the queue of a framework.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct QueuedJob {
-    /// The job.
+    /// Its kind, arrival and run time.
     pub job: Job,
     /// How many hosts it needs.
     pub needs: u32,
     /// Its state at the end.
     pub state: JobState,
-    /// When it started to run, for the last time.
+    /// The time of its last start.
     pub started: Option<Nanos>,
-    /// When it left.
+    /// When it finished or was refused.
     pub ended: Option<Nanos>,
 }
 
-/// A job on its hosts, until it left or lost one of them.
+/// One uninterrupted execution of a queued job: until it finished or lost one of its hosts.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Stint {
+pub struct QueuedExecution {
     /// The position of the job in the queue's list.
     pub job: u32,
     /// Its hosts: positions in the list of jobs that nodes placed.
     pub hosts: Vec<u32>,
-    /// From when.
+    /// When it started.
     pub from: Nanos,
-    /// Until when; `None` if it still ran at the end.
+    /// When it ended; `None` if it was still running at the end of the run.
     pub to: Option<Nanos>,
 }
 
-/// A framework at one moment.
+/// One sample of a framework's time series.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct Moment {
-    /// When.
+pub struct FrameworkSample {
+    /// Nanoseconds since the start of the run.
     pub at: Nanos,
     /// Jobs that waited.
     pub waiting: u32,
@@ -47,48 +47,47 @@ pub struct Moment {
     pub wanted: u32,
     /// The ratio of running jobs; `None` if nothing was pending.
     pub ratio: Option<f64>,
-    /// In a time series, the means of `waiting`, `running`, `held` and `wanted` until the next
-    /// moment.
+    /// The time-weighted means of `waiting`, `running`, `held` and `wanted` until the next sample.
     pub means: [f64; 4],
     /// The same for `ratio`, over the time in which something was pending.
     pub mean_ratio: Option<f64>,
 }
 
-/// What became of a framework.
+/// The results of one framework.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FrameworkOutcome {
     /// Its jobs, by time of arrival.
     pub jobs: Vec<QueuedJob>,
     /// Where jobs ran, by time of their start.
-    pub stints: Vec<Stint>,
-    /// Its time series: at most [`FrameworkOutcome::MAX_MOMENTS`] moments, and the last one.
-    pub time_series: Vec<Moment>,
+    pub executions: Vec<QueuedExecution>,
+    /// At most [`FrameworkOutcome::MAX_SAMPLES`] evenly spaced samples, and the last one.
+    pub time_series: Vec<FrameworkSample>,
     /// The ratio over time. Only times with pending jobs count.
-    pub ratio: RatioSeries,
+    pub ratio: RatioStatistics,
 }
 
 impl FrameworkOutcome {
-    /// The most moments in its time series.
-    pub const MAX_MOMENTS: usize = 4_096;
+    /// Longer time series are downsampled.
+    pub const MAX_SAMPLES: usize = 4_096;
 }
 
-/// What is known of the ratio over time.
+/// The step response of a controller: statistics of its ratio over time.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct RatioSeries {
+pub struct RatioStatistics {
     /// Its mean over time; `None` if nothing was ever pending.
     pub mean: Option<f64>,
-    /// Its mean in the last quarter of the run.
+    /// Its steady state: the mean in the last quarter of the run.
     pub late: Option<f64>,
     /// The highest ratio that lasted for some time, if it reached the target.
     pub highest: Option<f64>,
-    /// The last time at which it was not within [`RatioSeries::BAND`] of the target; `None` without
-    /// a target.
+    /// The last time at which it was not within [`RatioStatistics::BAND`] of the target; `None`
+    /// without a target.
     pub last_outside: Option<Nanos>,
-    /// Whether it was there at the end.
+    /// Whether it was within that band at the end.
     pub has_settled: bool,
 }
 
-impl RatioSeries {
+impl RatioStatistics {
     /// A ratio has settled once it stays within this share of the target.
     pub const BAND: f64 = 0.1;
 }

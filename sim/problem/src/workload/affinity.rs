@@ -1,8 +1,10 @@
-//! Finds the node for a job that depends on where others run.
+//! Affinity, anti-affinity and topology spread: filters and scores nodes for a job by where other
+//! jobs run.
 //!
 //! [`Affinities`] has the conditions of all kinds, prepared for one container: what a condition
-//! looks at on each node is a number, its *place*. A [`Tally`] says how many jobs each condition of
-//! a kind counts in each place. Whoever places jobs keeps it up to date, or counts anew.
+//! looks at on each node is a number, its *place* (a topology domain, in Kubernetes). A [`Tally`]
+//! says how many jobs each condition of a kind counts in each place. Whoever places jobs keeps it
+//! up to date, or counts anew.
 //!
 //! ```text
 //! running jobs ──▶ tally ──▶ view (what each place has, and may have) ──▶ open nodes ──▶ credits ──▶ the best node
@@ -28,22 +30,22 @@ const NOWHERE: u32 = u32::MAX;
 /// For each condition of a kind, how many jobs it counts in each place.
 pub type Tally = Vec<FxHashMap<u32, u32>>;
 
-/// The conditions between jobs, and wishes, of all kinds.
+/// The inter-job conditions and the node preferences of all kinds, compiled for one container.
 pub struct Affinities {
     kinds: Vec<Vec<Affinity>>,
     /// For each kind, the conditions that count its jobs: the kind that has them, and their
     /// positions there.
     watching: Vec<Vec<(u32, u32)>>,
-    /// For each kind, what it wishes for on each node. Only where credits are points.
+    /// For each kind, how well each node meets its preferences. Only where credits are points.
     wishes: Vec<Option<Arc<[Wish]>>>,
     has_points: bool,
 }
 
-/// Which of equally good nodes gets a job: one that these random bits choose, or else the first.
+/// Breaks ties between equally good nodes: by these random bits, or else by the lowest index.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Ties(pub Option<u64>);
+pub struct TieBreak(pub Option<u64>);
 
-impl Ties {
+impl TieBreak {
     /// The node with the greatest rank wins.
     pub fn rank(self, node: ContainerId) -> (u64, Reverse<ContainerId>) {
         (
@@ -68,8 +70,8 @@ struct Affinity {
     needs_place: bool,
     /// Whether the job to be placed counts for the next one.
     counts_itself: bool,
-    /// The first of the conditions that ask for the same jobs nearby: a job is the first of its
-    /// like only if none of them counts any.
+    /// The first of the conditions that ask for the same jobs nearby: a job may start as the first
+    /// of its group only if none of them counts any.
     alike: usize,
 }
 
@@ -119,7 +121,7 @@ impl Affinities {
         sharing: &Sharing,
         may_run: impl Fn(usize) -> Option<Arc<[bool]>>,
     ) -> Self {
-        let has_points = workload.rule.is_of_kubernetes();
+        let has_points = workload.rule.is_kubernetes();
         let mut known: FxHashMap<Option<&str>, Arc<Places>> = FxHashMap::default();
         let mut kinds: Vec<Vec<Affinity>> = Vec::with_capacity(workload.kinds.len());
         let mirrored = if has_points {
@@ -264,7 +266,7 @@ impl Affinities {
         tally
     }
 
-    /// Whether jobs on these nodes keep one of a kind away from a node.
+    /// Whether anti-affinity with jobs on these nodes excludes a node for a job of this kind.
     pub fn keeps_away(
         &self,
         kind: usize,
@@ -281,7 +283,8 @@ impl Affinities {
         (0..view.affinities.len()).any(keeps_away)
     }
 
-    /// What a node is to a kind: nodes that are the same differ in their bids only.
+    /// The equivalence class of a node for a kind: nodes with the same key differ only in their
+    /// bids.
     pub fn sort_of_node(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = u32> {
         let wish = self.wishes[kind]
             .as_ref()
@@ -310,11 +313,11 @@ impl Affinities {
         })
     }
 
-    /// Of so many nodes that may run a job, the best one is taken. In large clusters, the scheduler
-    /// of Kubernetes looks at no others.
-    pub fn most_compared(&self, nodes: usize) -> usize {
+    /// How many feasible nodes are scored. In large clusters, the Kubernetes scheduler stops
+    /// looking after these (`percentageOfNodesToScore`).
+    pub fn max_nodes_to_score(&self, nodes: usize) -> usize {
         if self.has_points {
-            points::most_compared(nodes)
+            points::max_nodes_to_score(nodes)
         } else {
             nodes
         }
@@ -328,18 +331,18 @@ impl Affinities {
         view: &View,
         is_there: impl Fn(ContainerId) -> bool,
         mut open: Vec<(ContainerId, Credits)>,
-        ties: Ties,
+        ties: TieBreak,
     ) -> Option<ContainerId> {
-        self.add_wishes(kind, view, is_there, &mut open);
+        self.add_preferences(kind, view, is_there, &mut open);
         let highest = open.iter().map(|(_, credits)| *credits).max()?;
         let best = open.into_iter().filter(|(_, credits)| *credits == highest);
         best.map(|(node, _)| node)
             .max_by_key(|node| ties.rank(*node))
     }
 
-    /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth.
-    /// Drops those that are then out of range.
-    pub fn add_wishes(
+    /// Adds the scores of a job's soft conditions to the bids of feasible nodes. Drops bids that
+    /// are then out of range.
+    pub fn add_preferences(
         &self,
         kind: usize,
         view: &View,
@@ -405,19 +408,19 @@ impl Affinities {
 }
 
 impl View<'_> {
-    /// Whether no condition keeps a job off a node.
+    /// Whether a node is feasible: no hard condition excludes it.
     #[inline]
     pub fn is_open(&self, node: ContainerId) -> bool {
         self.closed_by(node).is_none()
     }
 
-    /// The position of the first condition that keeps a job off a node.
+    /// The index of the first condition that excludes a node.
     #[inline]
     pub fn closed_by(&self, node: ContainerId) -> Option<usize> {
         (0..self.affinities.len()).find(|position| self.closes(*position, node))
     }
 
-    /// Whether a node would be open to a job if the jobs that it must be near were there.
+    /// Whether a node would be feasible if only the job's affinities were met.
     pub fn lacks_only_neighbours(&self, node: ContainerId) -> bool {
         let mut all = self.affinities.iter().enumerate();
         all.all(|(position, affinity)| affinity.sort == Sort::Near || !self.closes(position, node))

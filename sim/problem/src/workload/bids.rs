@@ -1,5 +1,5 @@
-//! Remembers what nodes bid for jobs of one task. Nodes in the same state bid the same: of each
-//! state, only one node is asked.
+//! Caches the bids for jobs of one task. Nodes in the same state bid the same, so only one node per
+//! state is scored.
 
 use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
-use super::affinity::{Tally, Ties, View};
+use super::affinity::{Tally, TieBreak, View};
 use super::{FreeCapacity, Scorer};
 use crate::model::{ContainerId, Credits};
 use crate::random::below;
@@ -16,7 +16,7 @@ use crate::random::below;
 /// The bids of all nodes, for a central scheduler. It must report each change of a room, and
 /// [`forget`](Self::forget) the bids when it gets another scorer.
 #[derive(Clone)]
-pub struct Bids {
+pub struct BidCache {
     /// For each node, its class: see [`Scorer::classes`].
     classes: Vec<u32>,
     /// All states by their numbers: a class, and what is free.
@@ -32,11 +32,11 @@ pub struct Bids {
     known: Vec<Vec<Option<Option<Credits>>>>,
     /// How many entries `known` has room for.
     entries: usize,
-    /// The node that is asked next: if not all are compared, they take turns.
+    /// Where the round-robin over nodes continues, if not all are scored.
     next: usize,
 }
 
-/// All is forgotten once there are so many more states than nodes.
+/// The cache is cleared once it has this many more states than there are nodes.
 const MAX_FORMER_STATES: usize = 20_000;
 
 /// Or once there are so many entries, and [`ENTRIES_PER_NODE`] more for each node. In a measured
@@ -44,7 +44,7 @@ const MAX_FORMER_STATES: usize = 20_000;
 const MAX_ENTRIES: usize = 4_000_000;
 const ENTRIES_PER_NODE: usize = 64;
 
-impl Bids {
+impl BidCache {
     /// For so many kinds of jobs. `rooms` is what each node has free, in the order of the nodes.
     pub fn new<'r>(
         scorer: &Scorer,
@@ -67,7 +67,7 @@ impl Bids {
         bids
     }
 
-    /// Forgets all bids. Nodes keep their turn.
+    /// Clears the cache. The round-robin position is kept.
     pub fn forget(&mut self, scorer: &Scorer) {
         let rooms = self
             .states
@@ -104,7 +104,7 @@ impl Bids {
         tally: &Tally,
         is_up: impl Fn(ContainerId) -> bool + Copy,
         most: usize,
-        ties: Ties,
+        ties: TieBreak,
     ) -> Option<ContainerId> {
         self.prepare(scorer, kind);
         let affinities = scorer.affinities();
@@ -117,7 +117,7 @@ impl Bids {
         affinities.best(kind, &view, is_up, open, ties)
     }
 
-    /// The position of the node that is asked next, if not all are compared.
+    /// The round-robin position: the node that is scored next if not all are.
     pub fn turn(&self) -> usize {
         self.next
     }
@@ -186,7 +186,7 @@ impl Bids {
         scorer: &Scorer,
         (job, kind): (usize, usize),
         is_up: impl Fn(ContainerId) -> bool,
-        ties: Ties,
+        ties: TieBreak,
     ) -> Option<ContainerId> {
         let known = &mut self.known[scorer.alike(kind)];
         let mut best = None;

@@ -1,4 +1,4 @@
-//! What became of the jobs of a run.
+//! The results of a run of jobs.
 
 use std::borrow::Cow;
 
@@ -17,7 +17,7 @@ named! {
     /// The state in which a job ended.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum JobState {
-        /// It ran as long as it should.
+        /// It ran to completion.
         Finished = "finished",
         /// It was still running at the end.
         Running = "running",
@@ -44,30 +44,29 @@ impl JobState {
 /// A job and what became of it.
 #[derive(Clone, Debug)]
 pub struct JobRecord {
-    /// The job.
+    /// Its kind, arrival and run time.
     pub job: Job,
     /// Its state at the end.
     pub state: JobState,
-    /// When it started to run, for the last time.
+    /// The time of its last start.
     pub started: Option<Nanos>,
-    /// The position of that start among all starts of the run. It tells which job came first within
-    /// a moment. If the job ended in that same moment, the range also covers the jobs that started
-    /// before it ended.
+    /// The sequence number of that start, which orders starts at the same simulated time. If the
+    /// job ended at that same time, the range also covers the jobs that started before it ended.
     pub turns: std::ops::Range<u32>,
-    /// When it left, or was refused.
+    /// When it finished or was refused.
     pub ended: Option<Nanos>,
     /// Where each task ran; empty if it never did.
     pub places: Vec<Place>,
 }
 
-/// Where a job ran until a node of it was gone.
+/// One uninterrupted execution of a job on its nodes.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Stay {
-    /// The position of the job.
+pub struct Execution {
+    /// An index into [`JobsOutcome::jobs`].
     pub job: u32,
     /// When it started to run there.
     pub started: Nanos,
-    /// When it was interrupted.
+    /// When it was interrupted or finished; [`Nanos::MAX`] if it is still running.
     pub ended: Nanos,
     /// Its own [turn](JobRecord::turns), and those of the jobs that started before it was
     /// interrupted.
@@ -81,36 +80,36 @@ pub struct Stay {
     pub messages: u64,
     /// Where each task ran next; empty if the job never ran again.
     pub next: Vec<Place>,
-    /// Whether it had to leave for a job of a higher priority.
+    /// Whether it was preempted by a job of a higher priority.
     pub is_preempted: bool,
 }
 
-impl Stay {
+impl Execution {
     /// When the job ran again, if it did.
     pub fn resumed(&self) -> Option<Nanos> {
         self.settled.filter(|_| !self.next.is_empty())
     }
 }
 
-/// Room that a node gave to tasks of a job.
+/// Capacity that a node reserved for tasks of a job.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reservation {
-    /// The position of the job.
+    /// An index into [`JobsOutcome::jobs`].
     pub job: u32,
-    /// The node.
+    /// The node that granted it.
     pub node: ContainerId,
     /// The tasks, and the units that each had.
     pub tasks: Vec<(u16, HeldUnits)>,
-    /// When the node gave the room.
+    /// When it was granted.
     pub from: Nanos,
-    /// When it had it back, or went down.
+    /// When it was released, or the node went down; `None` if it was held until the end.
     pub to: Option<Nanos>,
 }
 
-/// The state of all nodes at one moment.
+/// One sample of the load on the cluster.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Load {
-    /// When.
+pub struct LoadSample {
+    /// Nanoseconds since the start of the run.
     pub at: Nanos,
     /// The jobs that had arrived.
     pub arrived: u64,
@@ -122,7 +121,7 @@ pub struct Load {
     pub requested: Vec<u128>,
     /// The demands of the jobs that ran, by resource, in millionths.
     pub allocated: Vec<u64>,
-    /// In a time series, the mean of `running` until the next load.
+    /// The time-weighted mean of `running` until the next sample.
     pub mean_running: f64,
     /// The same for `waiting`.
     pub mean_waiting: f64,
@@ -135,38 +134,38 @@ pub struct Load {
 pub struct ReservationCounts {
     /// Granted.
     pub made: u64,
-    /// Refused, since the room had been given to another job.
+    /// Denied, since another job had reserved the capacity first.
     pub refused: u64,
     /// Jobs that were refused after this had happened in their last attempt.
     pub outbid: u64,
 }
 
-/// What nodes told each other to place one job, from its arrival until it started or was refused.
+/// The messages that placed one job, from its arrival until it started or was refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Auction {
     /// The position of the job.
     pub job: u32,
     /// The messages, by the time when they were sent; at most [`Auction::MAX_MESSAGES`].
-    pub messages: Vec<Said>,
+    pub messages: Vec<AuctionMessage>,
 }
 
 impl Auction {
-    /// The most messages that are kept.
+    /// Later messages are not kept.
     pub const MAX_MESSAGES: usize = 2_000;
 }
 
 /// A message between neighbours about a job.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Said {
+pub struct AuctionMessage {
     /// The sender.
     pub from: ContainerId,
     /// The receiver.
     pub to: ContainerId,
     /// When it was sent.
     pub sent: Nanos,
-    /// When it was heard; `None` if it was lost or the run ended first.
-    pub heard: Option<Nanos>,
-    /// What it is for.
+    /// When it was received; `None` if it was lost or the run ended first.
+    pub received: Option<Nanos>,
+    /// The phase of the auction that it belongs to.
     pub step: AuctionStep,
 }
 
@@ -190,8 +189,8 @@ named! {
 pub struct JobsOutcome {
     /// Every job, by time of arrival.
     pub jobs: Vec<JobRecord>,
-    /// Where jobs ran before they lost a node, by time of the loss.
-    pub interrupted: Vec<Stay>,
+    /// The executions that were interrupted, in the order of their ends.
+    pub interrupted: Vec<Execution>,
     /// Jobs that waited on a node when it lost its memory, each with that node and the time.
     pub forgotten: Vec<(u32, ContainerId, Nanos)>,
     /// The first job that started once more after it had finished, and when. Its record does not
@@ -203,15 +202,15 @@ pub struct JobsOutcome {
     /// them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
     /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
-    pub time_series: Vec<Load>,
+    pub time_series: Vec<LoadSample>,
     /// What each node had free at the end.
     pub rooms: Vec<FreeCapacity>,
     /// The mean allocated amount over time, by resource, in millionths.
     pub mean_allocated: Vec<f64>,
     /// When the run ended.
     pub ended_at: Nanos,
-    /// How many searches for a placement ended early, and found one.
-    pub searches_cut_short: u64,
+    /// How many searches found a placement, but used up their budget before proving it the best.
+    pub truncated_searches: u64,
     /// Reservations that jobs asked for.
     pub awards: ReservationCounts,
     /// What became of entities, if there are any.
@@ -237,13 +236,13 @@ pub struct LinkTraffic {
     pub from: ContainerId,
     /// The receiver.
     pub to: ContainerId,
-    /// How much it sent.
+    /// The total size of its messages on the wire.
     pub bytes: u64,
 }
 
 impl JobsOutcome {
-    /// For each node, the most that it has of each resource at any time, in millionths.
-    pub fn most_amounts(&self, workload: &Workload, container: &Container) -> Vec<Demand> {
+    /// For each node, its peak capacity of each resource over the run, in millionths.
+    pub fn peak_amounts(&self, workload: &Workload, container: &Container) -> Vec<Demand> {
         let at_start = |node| {
             (0..workload.resources.len())
                 .map(|it| workload.amount(it, container, node))
@@ -264,7 +263,7 @@ impl JobsOutcome {
         let interrupted = self
             .interrupted
             .iter()
-            .map(|stay| &self.jobs[stay.job as usize]);
+            .map(|execution| &self.jobs[execution.job as usize]);
         self.jobs
             .iter()
             .filter(|job| job.started.is_some())
@@ -283,25 +282,27 @@ impl JobsOutcome {
         self.ended_at = end;
     }
 
-    /// The most moments in the time series of a run.
-    pub const MAX_LOADS: usize = 2_048;
+    /// Longer time series are downsampled.
+    pub const MAX_SAMPLES: usize = 2_048;
 
     /// How many auctions are recorded.
-    pub const AUCTIONS: usize = 5;
+    pub const MAX_AUCTIONS: usize = 5;
 
-    /// What nodes gave to jobs, in the order of time: as they report it, or else where jobs ran.
+    /// All reservations in time order: as nodes reported them, or else derived from where jobs ran.
     pub fn all_reservations(&self) -> Cow<'_, [Reservation]> {
         if !self.reservations.is_empty() {
             return Cow::Borrowed(&self.reservations);
         }
         let mut all = Vec::new();
-        for Stay {
+        for Execution {
             job,
             started,
             ended,
             places,
             ..
-        } in self.stays().sorted_by_key(|stay| stay.started)
+        } in self
+            .executions()
+            .sorted_by_key(|execution| execution.started)
         {
             for (place, task) in places.into_iter().zip(0..) {
                 let tasks = vec![(task, place.held)];
@@ -317,18 +318,18 @@ impl JobsOutcome {
         Cow::Owned(all)
     }
 
-    /// Where jobs ran, and when. Those that run at the end have no end yet: [`Nanos::MAX`].
-    pub fn stays(&self) -> impl Iterator<Item = Stay> {
+    /// All executions of all jobs. Those that are still running end at [`Nanos::MAX`].
+    pub fn executions(&self) -> impl Iterator<Item = Execution> {
         let last = self.jobs.iter().enumerate().filter_map(|(job, record)| {
             let started = record.started?;
             let ended = record.ended.unwrap_or(Nanos::MAX);
-            Some(Stay {
+            Some(Execution {
                 job: job as u32,
                 started,
                 ended,
                 turns: record.turns.clone(),
                 places: record.places.clone(),
-                ..Stay::default()
+                ..Execution::default()
             })
         });
         last.chain(self.interrupted.iter().cloned())
@@ -347,7 +348,7 @@ impl JobsOutcome {
             .filter(|_| has_no_place)
     }
 
-    /// The share of the worth of all jobs that those had which ran.
+    /// The worth of the jobs that ran, as a share of the worth of all jobs.
     pub fn earned(&self, workload: &Workload) -> f64 {
         let worth = |job: &JobRecord| workload.kinds[job.job.kind as usize].worth;
         let ran = |job: &&JobRecord| matches!(job.state, JobState::Finished | JobState::Running);
@@ -356,9 +357,9 @@ impl JobsOutcome {
         if all > 0.0 { earned / all } else { 0.0 }
     }
 
-    /// When all was over. After the last change of a job, nodes may still return, and watch each
-    /// other.
-    pub fn quiet_at(&self) -> Nanos {
+    /// When the run became quiescent. After the last change of a job, nodes may still restart and
+    /// exchange heartbeats.
+    pub fn quiescent_at(&self) -> Nanos {
         self.ended_at.max(self.last_message_at)
     }
 }

@@ -23,7 +23,7 @@ use crate::model::{
     Credits, Enforce, RequestId, Value, linked_order,
 };
 
-/// How many nodes a search tries before it gives up.
+/// The search budget: how many candidates are tried.
 const MAX_TRIES: usize = 50_000;
 
 /// Each try takes longer with more items. So beyond this number, the search of all placements gets
@@ -44,26 +44,26 @@ pub struct Shape {
     pub items: Vec<Item>,
     /// For each item, the first one that needs the same and is bound by the same conditions.
     pub alike: Vec<usize>,
-    /// Whether all items are alike, and no condition relates them but `diff`. The best candidates
-    /// are then the best placement.
+    /// Whether all items are interchangeable, and no condition but `diff` relates them. The best
+    /// candidates are then the best placement.
     pub is_plain: bool,
 }
 
 /// A node that can take an item.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Candidate {
-    /// The node.
+    /// A node that passed all filters.
     pub node: ContainerId,
-    /// Its bid.
+    /// Its bid for the item alone.
     pub credits: Credits,
 }
 
 /// Where a task runs, and the units that it holds there.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Place {
-    /// The node.
+    /// The node that runs the task.
     pub node: ContainerId,
-    /// Its units.
+    /// The indices of the units, such as GPUs, that the task holds.
     pub held: HeldUnits,
 }
 
@@ -72,8 +72,8 @@ pub struct Place {
 pub struct Best {
     /// The place of every task; `None` if there is no room.
     pub places: Option<Vec<Place>>,
-    /// Whether the search ended early.
-    pub is_cut_short: bool,
+    /// Whether the search used up its budget, so that a better placement may exist.
+    pub is_truncated: bool,
 }
 
 impl Shape {
@@ -151,7 +151,7 @@ fn is_diff(condition: &CompositionCondition) -> bool {
 
 /// Whether one job of each of these kinds needs more of some resource than all rooms have together.
 /// A search takes much longer than this sum.
-pub fn is_too_much(kinds: &[&Kind], rooms: &[FreeCapacity]) -> bool {
+pub fn exceeds_total_capacity(kinds: &[&Kind], rooms: &[FreeCapacity]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
         let needed = kinds
             .iter()
@@ -174,7 +174,7 @@ pub fn best_of_all(
     rooms: &[FreeCapacity],
     is_up: &[bool],
 ) -> Best {
-    if is_too_much(&[scorer.kind(kind)], rooms) {
+    if exceeds_total_capacity(&[scorer.kind(kind)], rooms) {
         return Best::default();
     }
     let mut candidates: Vec<Vec<Candidate>> = Vec::with_capacity(shape.items.len());
@@ -259,7 +259,7 @@ pub fn best<'r>(
         if places.is_none() || shape.is_plain {
             return Best {
                 places,
-                is_cut_short: false,
+                is_truncated: false,
             };
         }
     }
@@ -271,7 +271,7 @@ pub fn best<'r>(
     if !has_given_up {
         return Best {
             places: found.map(|(_, places)| places),
-            is_cut_short: false,
+            is_truncated: false,
         };
     }
     let need = |item: &usize| &kind.demands[usize::from(shape.items[*item][0])];
@@ -296,7 +296,7 @@ pub fn best<'r>(
         greedy = in_order(linked.into_iter().map(|step| scarce_first[step]).collect());
         greedy.one_by_one();
     }
-    let (is_cut_short, found) = match greedy.found {
+    let (is_truncated, found) = match greedy.found {
         None if items.len() > FEW_ITEMS => all_placements(MAX_TRIES),
         found => (
             found
@@ -307,11 +307,12 @@ pub fn best<'r>(
     };
     Best {
         places: found.map(|(_, places)| places),
-        is_cut_short,
+        is_truncated,
     }
 }
 
-/// Places items in some order, one in each step. Lists of items are in this order.
+/// Depth-first branch and bound, which places one item per step. All lists of items are in step
+/// order.
 struct PlacementSearch<'a, F> {
     kind_number: usize,
     kind: &'a Kind,
@@ -334,7 +335,8 @@ struct PlacementSearch<'a, F> {
     tries: usize,
 }
 
-/// What conditions see of a node: its attributes, and which node it is, if that matters.
+/// The equivalence class of a node under a job's conditions: its attribute values and, if it
+/// matters, its identity.
 type Looks<'a> = (SmallVec<[Option<&'a Value>; 2]>, Option<ContainerId>);
 
 impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
@@ -362,14 +364,14 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
             self.keep_if_best(sum);
             return false;
         }
-        // Of two items that are alike, the later one takes no better candidate: the other order was
-        // tried.
+        // Symmetry breaking: of two interchangeable items, the later one takes no better candidate.
         let earlier = (0..item)
             .rev()
             .find(|other| self.alike[*other] == self.alike[item]);
         let start = earlier.map_or(0, |other| self.chosen[other].0);
         for (position, candidate) in self.candidates[item].iter().enumerate().skip(start) {
             let could_be = sum + candidate.credits + self.most[item + 1];
+            // Candidates are sorted by bid, so no later one can beat the incumbent either.
             if self
                 .found
                 .as_ref()

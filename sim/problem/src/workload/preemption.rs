@@ -1,5 +1,4 @@
-//! Which jobs leave a node for one of a higher priority, as in `DefaultPreemption` of the
-//! Kubernetes scheduler.
+//! Selects the victims of a preemption, as `DefaultPreemption` of the Kubernetes scheduler does.
 //!
 //! A scheduler that sees all nodes and a node that bids for itself decide by the same rules.
 
@@ -7,25 +6,26 @@ use rustc_hash::FxHashMap;
 
 use super::Workload;
 
-/// A node whose jobs may have to leave for another one.
-pub trait Tenants {
-    /// Looks at the node as if a job did not run there, or does so again.
+/// A node whose jobs may be preempted for a pending job.
+pub trait PreemptibleNode {
+    /// Tentatively removes a job from the node, or adds it back.
     fn set_aside(&mut self, job: u32, is_aside: bool);
-    /// Whether the other job has a place there now.
+    /// Whether the pending job fits now.
     fn has_place(&self) -> bool;
 }
 
-/// Jobs that must leave a node.
+/// The jobs to preempt on one node.
 #[derive(Debug)]
 pub struct Victims {
     /// The most important one first.
     pub jobs: Vec<u32>,
-    /// How many of them belong to a kind of which too few are left.
-    pub missed: usize,
+    /// How many of them violate the disruption budget of their kind.
+    pub budget_violations: usize,
 }
 
-/// What is lost if jobs leave: how many are missed, the highest priority, the sum of all (where
-/// every job counts, even with a negative priority), and their number. The least is best.
+/// The cost of a preemption, compared lexicographically, least is best: budget violations, the
+/// highest priority of a victim, the sum of their priorities (offset to be positive), and their
+/// number.
 pub type Cost = (usize, Option<i64>, i128, usize);
 
 impl Victims {
@@ -35,7 +35,7 @@ impl Victims {
     ///
     /// Afterwards the node looks as it did before.
     pub fn among(
-        node: &mut impl Tenants,
+        node: &mut impl PreemptibleNode,
         lower: &[(u32, usize)],
         workload: &Workload,
         copies: impl Fn(usize) -> u32,
@@ -43,7 +43,7 @@ impl Victims {
         if lower.is_empty() {
             return None;
         }
-        // Those whose kind would miss them are the first to stay.
+        // Jobs whose eviction would violate a disruption budget are the first to be reprieved.
         let mut spare: FxHashMap<usize, u32> = FxHashMap::default();
         let mut is_missed = |kind: usize| {
             let can_go = || copies(kind).saturating_sub(workload.kinds[kind].available);
@@ -54,6 +54,7 @@ impl Victims {
             .iter()
             .copied()
             .partition(|(_, kind)| is_missed(*kind));
+        // Remove all candidates, then add back as many as possible, the most important first.
         for (job, _) in lower {
             node.set_aside(*job, true);
         }
@@ -74,11 +75,11 @@ impl Victims {
         jobs.sort_by_key(|job| lower.iter().position(|(other, _)| other == job));
         helps.then_some(Self {
             jobs,
-            missed: missing,
+            budget_violations: missing,
         })
     }
 
-    /// What is lost if they leave. `priority` is that of a job.
+    /// The cost of preempting them. `priority` gives that of a job.
     pub fn cost(&self, priority: impl Fn(u32) -> i64) -> Cost {
         let sum = self
             .jobs
@@ -86,7 +87,7 @@ impl Victims {
             .map(|job| i128::from(priority(*job)) + (1 << 31))
             .sum();
         (
-            self.missed,
+            self.budget_violations,
             self.jobs.first().map(|job| priority(*job)),
             sum,
             self.jobs.len(),
@@ -106,7 +107,7 @@ mod tests {
         needed: u64,
     }
 
-    impl Tenants for Machine {
+    impl PreemptibleNode for Machine {
         fn set_aside(&mut self, job: u32, is_aside: bool) {
             let cores = self.jobs[job as usize];
             self.free = if is_aside {
@@ -140,7 +141,7 @@ mod tests {
         let lower = [(0, 0), (1, 1), (2, 2)];
         let victims = Victims::among(&mut node, &lower, &workload, |_| 1);
         assert_eq!(node.free, 0, "nothing has changed");
-        victims.map(|victims| (victims.jobs, victims.missed))
+        victims.map(|victims| (victims.jobs, victims.budget_violations))
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Why no node takes a job: every node counts under the first check that it fails, in the order of
-//! the Kubernetes scheduler.
+//! Why a job is unschedulable: every node counts under the first filter that it fails, in the order
+//! of the Kubernetes scheduler.
 //!
 //! ```text
 //! up? ──▶ attributes? ──▶ room? ──▶ volumes? ──▶ other jobs?
@@ -34,36 +34,36 @@ const ALLOWED: [(&str, &str); 4] = [
     ("apart:", "beside pods that it avoids"),
 ];
 
-/// What a node is checked for, in this order.
+/// The filters that a node must pass, in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Check {
+pub enum Filter {
     /// Whether it is up.
     Up,
     /// Its type and its attributes.
     Attributes,
     /// What it has free.
-    FreeCapacity,
+    Capacity,
     /// Whether it can use the volumes of the job.
     Volumes,
     /// Where other jobs run, or should.
     Jobs,
-    /// Nothing is wrong with it, as far as this is known: it may be out of reach.
+    /// It passes all filters, but may be out of reach.
     Passed,
 }
 
 /// What is wrong with a node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Obstacle {
-    /// The first check that it fails.
-    pub check: Check,
+    /// The first filter that it fails.
+    pub filter: Filter,
     /// In words that follow a number of nodes, such as `with too little cpu`.
     pub what: String,
 }
 
-/// A node that almost takes a job.
+/// A node that comes close to fitting a job.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Miss {
-    /// The node.
+pub struct NearMiss {
+    /// The node that was filtered out.
     pub node: ContainerId,
     /// What is wrong with it.
     pub obstacle: Obstacle,
@@ -74,19 +74,19 @@ pub struct Miss {
 /// Why no node took the jobs of a kind.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Refusal {
-    /// Why its jobs are not placed anywhere, if so.
+    /// Why its jobs cannot be placed on any node, if that was known in advance.
     pub held: Option<String>,
     /// The number of all nodes.
     pub nodes: u64,
     /// What is wrong with how many of them, most first.
     pub obstacles: Vec<(Obstacle, u64)>,
     /// The nodes that come closest, at most [`Refusal::MAX_MISSES`].
-    pub nearest: Vec<Miss>,
+    pub nearest: Vec<NearMiss>,
 }
 
 /// The state of all nodes at one moment.
 pub struct Nodes<'a> {
-    /// The nodes.
+    /// The nodes, as events have left them.
     pub container: &'a Container,
     /// The nodes as they were before any was drained.
     pub before: &'a Container,
@@ -127,7 +127,7 @@ impl Refusal {
             Rule::Formula(_) => Some("for which `credits` gives no number, or one beyond ±10⁹"),
             _ => None,
         };
-        let of_task = |task: usize| -> Vec<Miss> {
+        let of_task = |task: usize| -> Vec<NearMiss> {
             let related = |node: ContainerId| {
                 if let Some(relation) = view.closed_by(node).and_then(|it| kind.relations.get(it)) {
                     return Some(relation_text(relation, workload, nodes.container, node));
@@ -139,10 +139,10 @@ impl Refusal {
             let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
             nodes.container.nodes().map(obstacle).collect()
         };
-        let open = |misses: &Vec<Miss>| {
+        let open = |misses: &Vec<NearMiss>| {
             misses
                 .iter()
-                .filter(|it| it.obstacle.check == Check::Passed)
+                .filter(|it| it.obstacle.filter == Filter::Passed)
                 .count()
         };
         let Shape { items, alike, .. } = Shape::of(kind);
@@ -160,11 +160,11 @@ impl Refusal {
         }
         let obstacles = obstacles
             .into_iter()
-            .sorted_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
+            .sorted_by_key(|(obstacle, count)| (Reverse(*count), obstacle.filter));
         let obstacles = obstacles
             .map(|(obstacle, count)| (obstacle.clone(), count))
             .collect();
-        let lack = |miss: &Miss| -> u64 {
+        let lack = |miss: &NearMiss| -> u64 {
             let share = |(resource, amount): &(usize, u64)| {
                 let needed = kind
                     .demands
@@ -177,10 +177,10 @@ impl Refusal {
             };
             miss.lacks.iter().map(share).sum::<u128>() as u64
         };
-        let nearness = |(position, miss): (usize, &Miss)| match miss.obstacle.check {
+        let nearness = |(position, miss): (usize, &NearMiss)| match miss.obstacle.filter {
             // A node that cannot use the volumes is further away than one that only lacks room.
-            Check::FreeCapacity | Check::Volumes if miss.lacks.is_empty() => {
-                (Reverse(Check::FreeCapacity), u64::MAX, position)
+            Filter::Capacity | Filter::Volumes if miss.lacks.is_empty() => {
+                (Reverse(Filter::Capacity), u64::MAX, position)
             }
             check => (Reverse(check), lack(miss), position),
         };
@@ -212,7 +212,7 @@ impl Refusal {
             .iter_mut()
             .map(|(obstacle, _)| obstacle)
             .chain(nearest);
-        for it in all.filter(|it| it.check == Check::Passed) {
+        for it in all.filter(|it| it.filter == Filter::Passed) {
             what.clone_into(&mut it.what);
         }
         self
@@ -226,7 +226,7 @@ impl std::fmt::Display for Refusal {
         if let Some(held) = &self.held {
             return formatter.write_str(held);
         }
-        let open = |(obstacle, _): &&(Obstacle, u64)| obstacle.check == Check::Passed;
+        let open = |(obstacle, _): &&(Obstacle, u64)| obstacle.filter == Filter::Passed;
         let open: u64 = self
             .obstacles
             .iter()
@@ -252,22 +252,25 @@ fn obstacle(
     nodes: &Nodes,
     node: ContainerId,
     related: &dyn Fn(ContainerId) -> Option<String>,
-) -> Miss {
+) -> NearMiss {
     let container = nodes.container;
     let room = &nodes.rooms[node.index()];
-    let miss = |check, what: String, lacks| Miss {
+    let miss = |check, what: String, lacks| NearMiss {
         node,
-        obstacle: Obstacle { check, what },
+        obstacle: Obstacle {
+            filter: check,
+            what,
+        },
         lacks,
     };
     if !(nodes.is_up)(node) {
-        return miss(Check::Up, "down".to_owned(), Vec::new());
+        return miss(Filter::Up, "down".to_owned(), Vec::new());
     }
     if !kind
         .request
         .fits_task(container, node, RequestId(task as u32))
     {
-        return miss(Check::Attributes, "of another type".to_owned(), Vec::new());
+        return miss(Filter::Attributes, "of another type".to_owned(), Vec::new());
     }
     let unmet = |of_volumes: bool| {
         let conditions = kind
@@ -286,7 +289,7 @@ fn obstacle(
         ))
     };
     if let Some(what) = unmet(false) {
-        return miss(Check::Attributes, what, Vec::new());
+        return miss(Filter::Attributes, what, Vec::new());
     }
     let demand = &kind.demands[task];
     let lacking: Vec<usize> = room.lacking(std::iter::once(demand)).collect();
@@ -303,30 +306,22 @@ fn obstacle(
         };
         // The scheduler looks at room first, but more of it would be no help.
         return match unmet(true) {
-            Some(volumes) => miss(
-                Check::FreeCapacity,
-                format!("{volumes} ({what})"),
-                Vec::new(),
-            ),
-            None => miss(
-                Check::FreeCapacity,
-                what,
-                lacking.iter().map(lacks).collect(),
-            ),
+            Some(volumes) => miss(Filter::Capacity, format!("{volumes} ({what})"), Vec::new()),
+            None => miss(Filter::Capacity, what, lacking.iter().map(lacks).collect()),
         };
     }
     if let Some(what) = unmet(true) {
-        return miss(Check::Volumes, what, Vec::new());
+        return miss(Filter::Volumes, what, Vec::new());
     }
     match related(node) {
-        Some(what) => miss(Check::Jobs, what, Vec::new()),
+        Some(what) => miss(Filter::Jobs, what, Vec::new()),
         None if kind.at_most_once => miss(
-            Check::Passed,
+            Filter::Passed,
             "with room, but without permits, out of reach or ruled out by conditions".to_owned(),
             Vec::new(),
         ),
         None => miss(
-            Check::Passed,
+            Filter::Passed,
             "with room, but out of reach or ruled out by conditions".to_owned(),
             Vec::new(),
         ),

@@ -1,5 +1,5 @@
-//! Conditions between a job and others that run: replicas spread over zones, a cache on the node of
-//! its application.
+//! Affinity, anti-affinity and topology spread between a job and running jobs: replicas spread over
+//! zones, a cache on the node of its application.
 //!
 //! The rules are those of the [Kubernetes
 //! scheduler](https://kubernetes.io/docs/concepts/scheduling-eviction/) for affinity between pods
@@ -15,8 +15,8 @@
 //!
 //! The job itself counts only if it is of one of the kinds that the condition names.
 //!
-//! Of several conditions that ask for the same jobs nearby, a job is the first of its like only if
-//! none of them sees another one.
+//! Of several conditions that ask for the same jobs nearby, a job may start as the first of its
+//! group only if none of them sees another one.
 //!
 //! A soft condition rules nothing out. A place with `n` of the others, where the fullest one has
 //! `most`, is worth `weight · n / most` credits more (`same`, `share`) or less (all others). For
@@ -41,7 +41,7 @@ pub struct Relation {
 /// The jobs that run when the run starts, by position, and where: the first ones of each kind, on
 /// the nodes that the kind names. No condition keeps them from there, since they started under
 /// other circumstances. A job for which its node has no room is placed like any other.
-pub fn settled(
+pub fn initial_placements(
     workload: &Workload,
     jobs: &[Job],
     container: &Container,

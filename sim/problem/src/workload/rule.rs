@@ -1,8 +1,8 @@
-//! What a job is worth to a node, from what the node has free.
+//! Scoring rules: what a node bids for a job, given its free capacity.
 //!
 //! | rule | credits | source |
 //! |---|---|---|
-//! | `random` | drawn for each job and node | |
+//! | `random` | random, for each job and node | |
 //! | `best_fit` | the less is left free, the better | the study below |
 //! | `spread` | the more is left free, the better | `LeastAllocated` of the Kubernetes scheduler |
 //! | `least_allocated`, `most_allocated` | the emptier, or the fuller, the better, by `cpu` and `memory` alone; and the more evenly both are used | the scores of the Kubernetes scheduler: [`Affinities`] |
@@ -29,7 +29,7 @@ use crate::model::{
 };
 use crate::random::{Purpose, draw, unit};
 
-/// What a job is worth to a node.
+/// The scoring rule by which nodes bid for jobs.
 #[derive(Clone, Debug, Default)]
 pub enum Rule {
     /// A random number for each job and node.
@@ -44,7 +44,7 @@ pub enum Rule {
     LeastAllocated,
     /// The same, where it is set to prefer full ones.
     MostAllocated,
-    /// The room for popular jobs that taking the job destroys; negative.
+    /// The increase in fragmentation that the job causes; negative.
     Fragmentation,
     /// What the room that it takes is worth, from a table; negative.
     Learned(Arc<Learned>),
@@ -54,7 +54,7 @@ pub enum Rule {
 
 impl Rule {
     /// Whether it gives the scores of the Kubernetes scheduler.
-    pub fn is_of_kubernetes(&self) -> bool {
+    pub fn is_kubernetes(&self) -> bool {
         matches!(self, Self::LeastAllocated | Self::MostAllocated)
     }
 

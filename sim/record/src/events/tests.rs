@@ -290,7 +290,7 @@ fn every_kind_of_event_reads_back_with_its_name() {
             credits,
         },
         EventKind::Sent { to: node, bytes: 5 },
-        EventKind::Doubled { to: node, bytes: 5 },
+        EventKind::Duplicated { to: node, bytes: 5 },
         EventKind::Lost { to: node, bytes: 5 },
         EventKind::Delivered {
             from: node,

@@ -1,4 +1,4 @@
-//! Auctions of a few jobs, for their replay: who told whom what, and when.
+//! The messages of a few auctions, for their replay.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 pub struct AuctionRecord {
     /// The number of the job, from 0 by time of arrival.
     pub job: u32,
-    /// Its kind.
+    /// The name of its kind.
     pub kind: String,
     /// When it arrived, in milliseconds.
     pub arrives_ms: f64,
@@ -17,20 +17,20 @@ pub struct AuctionRecord {
     pub nodes: Vec<String>,
     /// The nodes that ran the job, by their position in `nodes`.
     pub winners: Vec<u32>,
-    /// What was said, by the time when it was sent.
-    pub messages: Vec<SaidRecord>,
+    /// Its messages, by the time when they were sent.
+    pub messages: Vec<AuctionMessageRecord>,
 }
 
 /// A message between neighbours.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct SaidRecord {
+pub struct AuctionMessageRecord {
     /// The sender, by its position in `nodes`.
     pub from: u32,
     /// The receiver, by its position in `nodes`.
     pub to: u32,
     /// When it was sent, in milliseconds.
     pub sent_ms: f64,
-    /// When it was heard; `null` if it was lost.
+    /// When it was received; `null` if it was lost.
     pub heard_ms: Option<f64>,
     /// `announce`, `bid`, `decline` or `award`.
     pub step: String,

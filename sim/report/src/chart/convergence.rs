@@ -85,7 +85,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     in_flight.draw_axis_below(&mut scene);
     let plots = [agreement, welfare, in_flight];
     for plot in &plots {
-        disturbances::mark(&mut scene, plot, &summary.disturbances);
+        disturbances::mark(&mut scene, plot, &summary.disruptions);
     }
     mark_moments(&mut scene, &plots, &moments, labels);
     Some(heading::end(scene, notes(summary)))

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use huddle_record::{Disturbance, Summary};
+use huddle_record::{Disruption, Summary};
 use itertools::Itertools;
 
 use crate::geometry::point;
@@ -16,7 +16,7 @@ const MAX_NAMED: usize = 6;
 
 /// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if
 /// it returns.
-pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
+pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disruption]) {
     for is_loss in [true, false] {
         let places = disturbances
             .iter()
@@ -36,7 +36,7 @@ pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
 
 /// Says what the lines are; `None` without disturbances.
 pub fn note(summary: &Summary) -> Option<String> {
-    let all = &summary.disturbances;
+    let all = &summary.disruptions;
     let named = all
         .iter()
         .take(MAX_NAMED)
@@ -57,12 +57,12 @@ pub fn note(summary: &Summary) -> Option<String> {
 }
 
 /// Whether a list is too short to have been cut.
-fn is_whole(disturbances: &[Disturbance]) -> bool {
-    disturbances.len() < Summary::MAX_DISTURBANCES
+fn is_whole(disturbances: &[Disruption]) -> bool {
+    disturbances.len() < Summary::MAX_DISRUPTIONS
 }
 
 /// The nodes that are down in the end; none if the list does not reach that far.
-pub fn stopped(disturbances: &[Disturbance]) -> BTreeSet<&str> {
+pub fn stopped(disturbances: &[Disruption]) -> BTreeSet<&str> {
     let latest = disturbances
         .iter()
         .rev()
@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn nodes_that_have_not_returned_are_down_in_the_end() {
-        let change = |at_ms, what, node: &str| Disturbance {
+        let change = |at_ms, what, node: &str| Disruption {
             at_ms,
             what,
             node: Some(node.to_owned()),

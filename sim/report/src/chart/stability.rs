@@ -88,7 +88,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         bottom: scene.height,
         ..above
     });
-    disturbances::mark(&mut scene, &all_rows, &summary.disturbances);
+    disturbances::mark(&mut scene, &all_rows, &summary.disruptions);
     draw_changes(&mut scene, time_series, summary, left);
     Some(heading::end(scene, notes(time_series, summary, &rows)))
 }
@@ -409,6 +409,6 @@ fn draw_changes(scene: &mut Scene, time_series: &TimeSeriesRecord, summary: &Sum
             style::BLUE,
         );
     }
-    disturbances::mark(scene, &plot, &summary.disturbances);
+    disturbances::mark(scene, &plot, &summary.disruptions);
     plot.draw_axis_below(scene);
 }

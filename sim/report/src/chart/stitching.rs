@@ -87,7 +87,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .iter()
         .positions(|node| withdrawn.contains(&node.name))
         .collect();
-    let stopped = disturbances::stopped(&summary.disturbances);
+    let stopped = disturbances::stopped(&summary.disruptions);
     let notes = draw(
         &mut scene,
         graph,

@@ -11,17 +11,17 @@ use crate::style;
 /// The colour of each node as a cluster head, by greedy graph colouring. Two heads conflict if there
 /// is a handover between them, or if their clusters are linked. Those with the longest total
 /// attachment time choose first.
-pub(super) fn colors(MobilityRecording { terms, map }: &MobilityRecording) -> Vec<String> {
+pub(super) fn colors(MobilityRecording { attachments, map }: &MobilityRecording) -> Vec<String> {
     let mut heads_of: Vec<BTreeSet<&str>> = vec![BTreeSet::new(); map.nodes.len()];
     for (_, node, head) in &map.leaders {
         heads_of[*node as usize].extend(head.map(|head| &*map.nodes[head as usize].name));
     }
     let mut attached_ms: BTreeMap<&str, f64> =
         heads_of.iter().flatten().map(|head| (*head, 0.0)).collect();
-    for term in terms {
+    for term in attachments {
         *attached_ms.entry(&term.leader).or_default() += term.to_ms - term.from_ms;
     }
-    let handovers = terms
+    let handovers = attachments
         .iter()
         .tuple_windows()
         .filter(|(term, next)| term.entity == next.entity);

@@ -5,9 +5,9 @@ use std::collections::HashMap;
 
 use huddle_problem::workload::outcome::JobState;
 use huddle_record::Recording;
-use huddle_record::frameworks::MomentRecord;
+use huddle_record::frameworks::FrameworkSampleRecord;
 use huddle_record::jobs::{JobsRecording, LoadRecord, Replay};
-use huddle_record::mobility::{MapRecord, MobilityRecording, Spot, Way};
+use huddle_record::mobility::{MapNode, MapRecord, MobilityRecording, Trajectory};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Serialize;
@@ -31,9 +31,9 @@ pub(super) struct Data<'r> {
 /// Entities that move, and the cluster heads to which they were attached.
 #[derive(Serialize)]
 struct Mobility<'r> {
-    nodes: &'r [Spot],
+    nodes: &'r [MapNode],
     links: &'r [(usize, usize)],
-    entities: &'r [Way],
+    entities: &'r [Trajectory],
     drawn_every: usize,
     head_changes: Vec<HeadChange>,
     attachments: Vec<Attachment>,
@@ -66,7 +66,7 @@ impl<'r> Data<'r> {
             .scarcest()
             .and_then(|name| summary.allocated.get_index_of(name));
         let hits = summary
-            .disturbed
+            .disruptions
             .iter()
             .flat_map(|it| &it.events)
             .filter(|event| event.interrupted > 0);
@@ -76,7 +76,7 @@ impl<'r> Data<'r> {
             .jobs
             .iter()
             .filter(|job| JobState::ALL.get(job.3 as usize) == Some(&JobState::Lost));
-        let lost_ms = lost.filter_map(|(.., stays)| Some(stays.last()?.1? as f64 / 1e3));
+        let lost_ms = lost.filter_map(|(.., executions)| Some(executions.last()?.1? as f64 / 1e3));
         let last_hit_ms = hits
             .map(|event| event.at_ms)
             .chain(lost_ms)
@@ -163,8 +163,8 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
 }
 
 /// The jobs and hosts of a framework over time.
-fn queue(time_series: &[MomentRecord]) -> Value {
-    let column = |of: fn(&MomentRecord) -> Value| time_series.iter().map(of).collect_vec();
+fn queue(time_series: &[FrameworkSampleRecord]) -> Value {
+    let column = |of: fn(&FrameworkSampleRecord) -> Value| time_series.iter().map(of).collect_vec();
     json!({
         "at": column(|moment| micros(moment.time_ms).into()),
         "waiting": column(|moment| moment.waiting.into()),
@@ -199,14 +199,15 @@ impl<'r> Mobility<'r> {
         let MapRecord {
             nodes,
             links,
-            ways,
+            trajectories,
             leaders,
             ..
         } = &moved.map;
-        let entities: HashMap<&str, usize> = ways.iter().map(|way| &*way.name).zip(0..).collect();
+        let entities: HashMap<&str, usize> =
+            trajectories.iter().map(|way| &*way.name).zip(0..).collect();
         let positions: HashMap<&str, usize> =
             nodes.iter().map(|node| &*node.name).zip(0..).collect();
-        let attachments = moved.terms.iter().filter_map(|term| {
+        let attachments = moved.attachments.iter().filter_map(|term| {
             Some(Attachment {
                 entity: *entities.get(&*term.entity)?,
                 head: *positions.get(&*term.leader)?,
@@ -220,7 +221,7 @@ impl<'r> Mobility<'r> {
         Self {
             nodes,
             links,
-            entities: ways,
+            entities: trajectories,
             drawn_every: moved.map.drawn_every,
             head_changes: head_changes.collect(),
             attachments: attachments.collect(),

@@ -284,7 +284,7 @@ impl Paper {
         let heads = columns
             .iter()
             .map(|column| match (column.metric.unit, column.unit) {
-                (Unit::Truth, _) => format!("{} (%)", column.name),
+                (Unit::Boolean, _) => format!("{} (%)", column.name),
                 (_, "") => column.name.clone(),
                 (_, unit) => format!("{} ({unit})", column.name),
             });
@@ -323,7 +323,7 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -
         .zip(high)
         .map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
     let text = match column.metric.unit {
-        Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
+        Unit::Boolean => with_interval(mean, low.zip(high), whole_percent),
         _ => {
             let means = all.iter().filter_map(|other| other.metrics.get(column.key));
             with_half(

@@ -260,7 +260,7 @@ impl<'a> Column<'a> {
             (Unit::Bytes, 1e6..) => ("MB", 1e-6),
             (Unit::Bytes, 1e3..) => ("kB", 1e-3),
             (Unit::Bytes, _) => ("", 1.0),
-            (other, _) => (other.sign(), 1.0),
+            (other, _) => (other.symbol(), 1.0),
         };
         let gap = metric.gap.filter(|_| metric.unit == Unit::Share);
         let name = metric
@@ -514,7 +514,7 @@ pub(super) fn lines(
         let series = lines.iter().zip(&names).map(line).collect();
         Panel {
             name: column.title(),
-            is_share: column.metric.unit == Unit::Truth,
+            is_share: column.metric.unit == Unit::Boolean,
             series,
         }
     };
@@ -608,7 +608,7 @@ fn heat_maps(results: &Results) -> HeatMaps {
         let cells = rows.iter().cartesian_product(&places).map(cell).collect();
         HeatMap {
             name: column.title(),
-            is_share: column.metric.unit == Unit::Truth,
+            is_share: column.metric.unit == Unit::Boolean,
             cells,
         }
     };

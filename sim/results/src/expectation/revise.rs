@@ -153,7 +153,9 @@ fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
         (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
             Err(format!("runs of this scenario have no `{name}`; remove it"))
         }
-        (Some((_, most)), _) if metric::find(name).is_some_and(|metric| most > metric.most()) => {
+        (Some((_, most)), _)
+            if metric::find(name).is_some_and(|metric| most > metric.upper_bound()) =>
+        {
             Err(format!(
                 "a run has {most} as its `{name}`, which no scenario can expect; remove it"
             ))

@@ -29,14 +29,14 @@ impl Tally {
     /// properties.
     pub fn add(&mut self, summary: &Summary) {
         self.runs += 1;
-        self.met += u64::from(summary.is_as_it_should());
+        self.met += u64::from(summary.passes());
         for expectation in &summary.expectations {
             self.judged
                 .entry(expectation.name.clone())
                 .or_default()
                 .add(&expectation.found, expectation.ok);
         }
-        if let Some(broken) = summary.properties.iter().find(|property| !property.ok) {
+        if let Some(broken) = summary.invariants.iter().find(|property| !property.ok) {
             self.broken.get_or_insert_with(|| broken.name.clone());
         }
         let mut add = |key: &str, value: Json| {
@@ -76,7 +76,7 @@ impl Tally {
     }
 
     /// Whether all runs kept all properties.
-    pub fn keeps_properties(&self) -> bool {
+    pub fn has_no_violations(&self) -> bool {
         self.broken.is_none()
     }
 
@@ -88,7 +88,7 @@ impl Tally {
 
 /// Whether this is the key of a metric that is yes or no.
 pub(super) fn is_truth(key: &str) -> bool {
-    metric::find(key).is_some_and(|metric| metric.unit == Unit::Truth)
+    metric::find(key).is_some_and(|metric| metric.unit == Unit::Boolean)
 }
 
 /// A value, and the number of runs that had it.

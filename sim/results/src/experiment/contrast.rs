@@ -191,7 +191,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         .enumerate()
         .filter_map(|(position, key)| {
             let metric = metric::find(key)?;
-            let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
+            let counts_always = metric.unit == Unit::Boolean || is_only_spent(key, valid_pairs);
             let found = pairs.iter().filter(|pair| counts_always || are_valid(pair));
             let found = found.filter_map(|(one, other)| {
                 Some((one.run, one.values[position]?, other.values[position]?))
@@ -287,12 +287,12 @@ fn difference(
     let count = |wanted: f64| differences.iter().filter(|found| **found == wanted).count() as u64;
     let mut difference = match metric.unit {
         // Each pair is then a unit of its own.
-        Unit::Truth if differences.len() == pairs.len() => {
+        Unit::Boolean if differences.len() == pairs.len() => {
             Difference::of_property(count(1.0), count(-1.0), pairs.len() as u64, is_sample)
         }
         _ => Difference::of_numbers(&differences, is_sample),
     }?;
-    if metric.unit == Unit::Truth {
+    if metric.unit == Unit::Boolean {
         let Estimate { low, high, .. } = &mut difference.estimate;
         for end in low.iter_mut().chain(high) {
             *end = end.clamp(-1.0, 1.0);
@@ -302,7 +302,7 @@ fn difference(
     let mut alike: IndexMap<u64, (Vec<f64>, Vec<f64>)> = IndexMap::new();
     for (run, first, second) in pairs
         .iter()
-        .filter(|_| is_sample && metric.unit != Unit::Truth)
+        .filter(|_| is_sample && metric.unit != Unit::Boolean)
     {
         let (firsts, seconds) = alike.entry(study.place(*run).variant).or_default();
         firsts.push(*first);
@@ -372,7 +372,7 @@ impl Contrast {
                 .iter()
                 .filter(|(key, found)| *key != "valid" && found.is_certain());
             let shares = shown.filter_map(|(key, found)| {
-                let metric = metric::find(key).filter(|metric| metric.unit == Unit::Truth)?;
+                let metric = metric::find(key).filter(|metric| metric.unit == Unit::Boolean)?;
                 Some(format!(
                     "{} {}",
                     metric.label(key),
@@ -399,7 +399,7 @@ impl Contrast {
             let mut name = found.name(metric, key);
             let all = self
                 .valid_pairs
-                .filter(|_| metric.unit != Unit::Truth)
+                .filter(|_| metric.unit != Unit::Boolean)
                 .unwrap_or(self.pairs);
             // A run that did not converge has no time until then.
             if found.compared < all {
@@ -516,7 +516,7 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
             }
         )
     };
-    if let (Unit::Truth, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
+    if let (Unit::Boolean, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
         let [mean, low, high] = [mean, low, high].map(|value| signed(value).replace(sign, ""));
         return format!("{mean} [{low}, {high}]{sign}");
     }
@@ -648,6 +648,9 @@ mod tests {
     #[test]
     fn a_difference_between_shares_of_runs_has_the_ends_of_its_interval() {
         let difference = Difference::of_property(0, 12, 12, true).expect("there are pairs");
-        assert_eq!(change(Unit::Truth, &difference), "−100 [−100, −59] points");
+        assert_eq!(
+            change(Unit::Boolean, &difference),
+            "−100 [−100, −59] points"
+        );
     }
 }

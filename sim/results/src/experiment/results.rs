@@ -436,7 +436,9 @@ impl VariantSummary {
 /// others would be a biased sample.
 fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSummary> {
     let metric = metric::find(&study.metrics[position])?;
-    let valid = study.position("valid").filter(|_| metric.is_of_valid);
+    let valid = study
+        .position("valid")
+        .filter(|_| metric.needs_valid_stitching);
     let counts = |run: &&Run| valid.is_none_or(|valid| run.values[valid] == Some(1.0));
     let found = || {
         runs.iter()
@@ -447,8 +449,8 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     let is_sample = do_seeds_matter(study, runs.iter());
     let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
     let estimate = match metric.unit {
-        Unit::Truth if found().count() < runs.len() => return None,
-        Unit::Truth => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
+        Unit::Boolean if found().count() < runs.len() => return None,
+        Unit::Boolean => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
         _ => Estimate::mean(&numbers, is_sample),
     };
     Some(MetricSummary {

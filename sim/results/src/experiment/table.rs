@@ -12,9 +12,9 @@ use super::{Factor, Levels, Run, Study, VariantSummary};
 /// Creates the table of runs in a folder.
 pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     let mut columns = Columns::<Run>::new();
-    columns.whole("run", |run| run.run);
-    columns.whole("variant", |run| study.place(run.run).variant);
-    columns.whole("problem", |run| study.place(run.run).problem);
+    columns.integer("run", |run| run.run);
+    columns.integer("variant", |run| study.place(run.run).variant);
+    columns.integer("problem", |run| study.place(run.run).problem);
     if study.scenarios.len() > 1 {
         let number = |run: &Run| study.place(run.run).problem / study.problems.unwrap_or(1);
         columns.text("scenario", move |run| {
@@ -39,19 +39,19 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.text("verdict", |run| run.verdict.clone());
     for (at, key) in study.metrics.iter().enumerate() {
         match metric::find(key).map(|metric| metric.unit) {
-            Some(Unit::Truth) => {
-                columns.truth(key, move |run| run.values[at].map(|value| value == 1.0));
+            Some(Unit::Boolean) => {
+                columns.boolean(key, move |run| run.values[at].map(|value| value == 1.0));
             }
             Some(Unit::Count | Unit::Bytes) => {
-                columns.whole(key, move |run| Some(run.values[at]? as u64));
+                columns.integer(key, move |run| Some(run.values[at]? as u64));
             }
             _ => columns.number(key, move |run| run.values[at]),
         }
     }
-    columns.whole("outcome", |run| run.outcome.map(u64::from));
-    columns.truth("expectations_met", |run| run.expectations_met);
-    columns.truth("limit_reached", |run| run.limit_reached);
-    columns.truth("drawn", |run| run.drawn);
+    columns.integer("outcome", |run| run.outcome.map(u64::from));
+    columns.boolean("expectations_met", |run| run.expectations_met);
+    columns.boolean("limit_reached", |run| run.limit_reached);
+    columns.boolean("drawn", |run| run.drawn);
     columns.csv_and_parquet(folder, "runs")
 }
 
@@ -62,13 +62,13 @@ pub fn variants<'s>(
     study: &'s Study,
 ) -> io::Result<Table<'s, (u64, VariantSummary)>> {
     let mut columns = Columns::<(u64, VariantSummary)>::new();
-    columns.whole("variant", |(number, _)| *number);
+    columns.integer("variant", |(number, _)| *number);
     for (position, factor) in study.factors.iter().enumerate() {
         columns.text(&factor.field, move |(_, variant)| {
             variant.values[position].clone()
         });
     }
-    columns.whole("runs", |(_, variant)| variant.runs);
+    columns.integer("runs", |(_, variant)| variant.runs);
     for key in &study.metrics {
         columns.number(key, move |(_, variant)| {
             Some(variant.metrics.get(key)?.estimate.mean)

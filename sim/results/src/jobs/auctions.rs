@@ -2,8 +2,8 @@
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
-use huddle_problem::workload::outcome::{Auction, JobsOutcome, Said};
-use huddle_record::jobs::{AuctionRecord, SaidRecord};
+use huddle_problem::workload::outcome::{Auction, AuctionMessage, JobsOutcome};
+use huddle_record::jobs::{AuctionMessageRecord, AuctionRecord};
 use indexmap::IndexSet;
 use itertools::Itertools;
 
@@ -18,18 +18,18 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
     let record = |auction: &Auction| {
         let job = outcome.jobs.get(auction.job as usize)?.job;
         let first = outcome
-            .stays()
-            .filter(|stay| stay.job == auction.job)
-            .min_by_key(|stay| stay.started);
+            .executions()
+            .filter(|execution| execution.job == auction.job)
+            .min_by_key(|execution| execution.started);
         let mut nodes = IndexSet::from([job.entry]);
         let mut position = |node: ContainerId| nodes.insert_full(node).0 as u32;
-        let said = |Said {
+        let said = |AuctionMessage {
                         from,
                         to,
                         sent,
-                        heard,
+                        received: heard,
                         step,
-                    }: &Said| SaidRecord {
+                    }: &AuctionMessage| AuctionMessageRecord {
             from: position(*from),
             to: position(*to),
             sent_ms: milliseconds(*sent),
@@ -37,7 +37,7 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
             step: step.name().to_owned(),
         };
         let messages = auction.messages.iter().map(said).collect();
-        let places = first.iter().flat_map(|stay| &stay.places);
+        let places = first.iter().flat_map(|execution| &execution.places);
         let winners = places
             .map(|place| position(place.node))
             .sorted_unstable()
@@ -47,7 +47,7 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
             job: auction.job,
             kind: workload(plan).kinds[job.kind as usize].name.to_string(),
             arrives_ms: milliseconds(job.arrives),
-            started_ms: first.map(|stay| milliseconds(stay.started)),
+            started_ms: first.map(|execution| milliseconds(execution.started)),
             winners,
             messages,
             nodes: nodes

@@ -23,14 +23,14 @@ use huddle_problem::model::{
     Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value,
 };
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind, SECOND};
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
+use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome, Reservation};
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
-use huddle_record::PropertySummary;
+use huddle_record::InvariantSummary;
 use huddle_runtime::faults::{FaultTimeline, Step, reliability, slow_hop};
 use itertools::Itertools;
 
-use super::disturbed::used_room;
+use super::disruption::used_room;
 use crate::frameworks::jobs_on_own_hosts;
 
 /// A node and a resource; for one unit its position, too.
@@ -43,7 +43,7 @@ pub fn properties(
     seed: u64,
     outcome: &JobsOutcome,
     quiet_for: Nanos,
-) -> Vec<PropertySummary> {
+) -> Vec<InvariantSummary> {
     let workload = super::workload(plan);
     let network = Network::new(plan, seed);
     // Messages about room may still be on their way, and a node that is cut off keeps room until
@@ -84,7 +84,7 @@ pub fn properties(
     verdicts.retain(|(name, _)| is_at_rest || *name != "nothing_leaks");
     verdicts
         .into_iter()
-        .map(|(name, verdict)| PropertySummary::new(name, verdict))
+        .map(|(name, verdict)| InvariantSummary::new(name, verdict))
         .collect()
 }
 
@@ -99,18 +99,21 @@ fn is_overruled(
     workload: &Workload,
     outcome: &JobsOutcome,
     all: &[Reservation],
-    stay: &Stay,
+    execution: &Execution,
 ) -> bool {
     let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
     let is_higher = |other: &Reservation| {
-        priority(other.job) > priority(stay.job)
-            && stay.places.iter().any(|place| place.node == other.node)
+        priority(other.job) > priority(execution.job)
+            && execution
+                .places
+                .iter()
+                .any(|place| place.node == other.node)
     };
-    let later = &all[all.partition_point(|it| it.from < stay.ended)..];
+    let later = &all[all.partition_point(|it| it.from < execution.ended)..];
     workload.has_priorities()
         && later
             .iter()
-            .take_while(|it| it.from <= stay.ended + PATIENCE)
+            .take_while(|it| it.from <= execution.ended + PATIENCE)
             .any(is_higher)
 }
 
@@ -257,14 +260,14 @@ impl Checker<'_> {
     /// Whether a job started with this room, and the run ends with the node out of reach of where
     /// the job started last.
     fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
-        let mut stays = self
+        let mut executions = self
             .outcome
             .interrupted
             .iter()
-            .filter(|stay| stay.job == job);
+            .filter(|execution| execution.job == job);
         let is_apart =
             |last: &Place| !self.network.side_at(node, FaultTimeline::END)[last.node.index()];
-        stays.any(|stay| stay.places.iter().any(|place| place.node == node))
+        executions.any(|execution| execution.places.iter().any(|place| place.node == node))
             && self.outcome.jobs[job as usize]
                 .places
                 .first()
@@ -281,9 +284,9 @@ impl Checker<'_> {
             .into_group_map_by(|reservation| reservation.job);
         let have_run = self
             .outcome
-            .stays()
-            .filter(|stay| stay.ended > stay.started);
-        for Stay {
+            .executions()
+            .filter(|execution| execution.ended > execution.started);
+        for Execution {
             job,
             started,
             places,
@@ -380,7 +383,7 @@ impl Checker<'_> {
             .reservations
             .iter()
             .into_group_map_by(|reservation| reservation.job);
-        for stay @ &Stay {
+        for execution @ &Execution {
             job,
             ended,
             ref places,
@@ -407,12 +410,12 @@ impl Checker<'_> {
             let needs_others = has_leases || self.has_servers() || !kind.relations.is_empty();
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
-                || is_overruled(self.workload, self.outcome, &self.reservations, stay)
+                || is_overruled(self.workload, self.outcome, &self.reservations, execution)
                 || self.has_lost_disks(ended)
                 || (has_leases || has_copy || self.has_servers())
                     && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy)
-                || self.is_separated(stay);
+                || self.is_separated(execution);
             if !has_reason {
                 return Err(format!(
                     "at {} ms, job {job} loses its place for no reason",
@@ -425,27 +428,29 @@ impl Checker<'_> {
 
     /// Whether a stay has ended where other jobs keep it away, after an outage in which they may
     /// have come together. It ends only when there is room elsewhere, which may be much later.
-    fn is_separated(&self, stay: &Stay) -> bool {
+    fn is_separated(&self, execution: &Execution) -> bool {
         use Composition::{AtMost, Diff, Nshare};
-        let kind = self.kind(stay.job);
-        let number = self.outcome.jobs[stay.job as usize].job.kind;
+        let kind = self.kind(execution.job);
+        let number = self.outcome.jobs[execution.job as usize].job.kind;
         let others = |kinds: &[u32]| {
             // Another one may have ended while the order to move was on its way.
-            let since = stay.ended.saturating_sub(self.network.patience);
-            let runs =
-                |it: &Stay| it.job != stay.job && it.started <= stay.ended && it.ended > since;
-            let is_meant = |it: &Stay| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind);
+            let since = execution.ended.saturating_sub(self.network.patience);
+            let runs = |it: &Execution| {
+                it.job != execution.job && it.started <= execution.ended && it.ended > since
+            };
+            let is_meant =
+                |it: &Execution| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind);
             self.outcome
-                .stays()
+                .executions()
                 .filter(|it| runs(it) && is_meant(it))
                 .map(|it| it.places[0].node)
                 .collect()
         };
         let view = Neighbours {
-            container: self.network.container_at(stay.ended),
+            container: self.network.container_at(execution.ended),
             kinds: &self.workload.kinds,
             number,
-            node: stay.places[0].node,
+            node: execution.places[0].node,
             others: &others,
             overtaking: &|_| Vec::new(),
             uncertain: &|_| Vec::new(),
@@ -460,7 +465,7 @@ impl Checker<'_> {
             .network
             .settled
             .iter()
-            .any(|(from, to)| *from <= stay.started && stay.ended < *to);
+            .any(|(from, to)| *from <= execution.started && execution.ended < *to);
         !was_calm
             && kind
                 .relations
@@ -478,11 +483,11 @@ impl Checker<'_> {
         if self.has_lost_disks(Nanos::MAX) {
             return Ok(());
         }
-        let stays = self
+        let executions = self
             .outcome
             .interrupted
             .iter()
-            .into_group_map_by(|stay| stay.job);
+            .into_group_map_by(|execution| execution.job);
         let waits = self
             .outcome
             .forgotten
@@ -491,17 +496,17 @@ impl Checker<'_> {
             .into_group_map();
         for (record, job) in self.outcome.jobs.iter().zip(0..) {
             // The lowest node looks after a job that runs.
-            let holder = |stay: &&Stay| {
+            let holder = |execution: &&Execution| {
                 Some((
-                    stay.places.iter().map(|place| place.node).min()?,
-                    stay.ended,
+                    execution.places.iter().map(|place| place.node).min()?,
+                    execution.ended,
                 ))
             };
             let Job { entry, arrives, .. } = record.job;
             let mut losses = waits.get(&job).cloned().unwrap_or_default();
             match record.state {
                 JobState::Lost => losses.extend(
-                    stays
+                    executions
                         .get(&job)
                         .into_iter()
                         .flatten()
@@ -638,18 +643,18 @@ impl Checker<'_> {
             || self.plan.network.impairment.min_bandwidth().is_some();
         let all = self
             .outcome
-            .stays()
-            .sorted_by_key(|stay| (stay.started, stay.turns.start))
+            .executions()
+            .sorted_by_key(|execution| (execution.started, execution.turns.start))
             .collect_vec();
         // For each kind, the earlier stays that may still last, and all stays by their end.
-        let mut by_end: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
-        for stay in all.iter().sorted_by_key(|stay| stay.ended) {
-            by_end[self.outcome.jobs[stay.job as usize].job.kind as usize].push(stay);
+        let mut by_end: Vec<Vec<&Execution>> = vec![Vec::new(); kinds.len()];
+        for execution in all.iter().sorted_by_key(|execution| execution.ended) {
+            by_end[self.outcome.jobs[execution.job as usize].job.kind as usize].push(execution);
         }
-        let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
+        let mut earlier: Vec<Vec<&Execution>> = vec![Vec::new(); kinds.len()];
         for (
             position,
-            stay @ Stay {
+            execution @ Execution {
                 job,
                 started,
                 places,
@@ -683,9 +688,10 @@ impl Checker<'_> {
                 .collect_vec();
             if is_placed && knows && !hard.is_empty() {
                 let running = |kinds: &[u32]| {
-                    let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
-                    let runs = |it: &&&Stay| it.ended > *started || it.turns.contains(&turns.start);
-                    stays
+                    let executions = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
+                    let runs =
+                        |it: &&&Execution| it.ended > *started || it.turns.contains(&turns.start);
+                    executions
                         .filter(|it| it.job != *job)
                         .filter(runs)
                         .copied()
@@ -712,8 +718,9 @@ impl Checker<'_> {
                         running(kinds).iter().map(|it| it.places[0].node).collect()
                     },
                     overtaking: &|kinds: &[u32]| {
-                        let is_recent =
-                            |it: &&Stay| it.started >= arrives && *started - it.started < delay;
+                        let is_recent = |it: &&Execution| {
+                            it.started >= arrives && *started - it.started < delay
+                        };
                         running(kinds)
                             .into_iter()
                             .filter(is_recent)
@@ -721,18 +728,20 @@ impl Checker<'_> {
                             .collect()
                     },
                     uncertain: &|kinds: &[u32]| {
-                        let may_count = |it: &&&Stay| {
+                        let may_count = |it: &&&Execution| {
                             *started - it.ended < delay.max(queued) || it.ended >= unheard_since
                         };
                         let before = kinds.iter().filter(|_| delay > 0 || delays.is_some());
-                        let ended = before
-                            .map(|kind| &by_end[*kind as usize])
-                            .flat_map(|stays| {
-                                stays[..stays.partition_point(|it| it.ended <= *started)]
-                                    .iter()
-                                    .rev()
-                                    .take_while(may_count)
-                            });
+                        let ended =
+                            before
+                                .map(|kind| &by_end[*kind as usize])
+                                .flat_map(|executions| {
+                                    executions
+                                        [..executions.partition_point(|it| it.ended <= *started)]
+                                        .iter()
+                                        .rev()
+                                        .take_while(may_count)
+                                });
                         let next = all[position..]
                             .iter()
                             .take_while(|it| it.started - *started < delay);
@@ -778,7 +787,7 @@ impl Checker<'_> {
                 own.retain(|it| it.ended >= *started);
                 own.reserve(own.len());
             }
-            own.push(stay);
+            own.push(execution);
         }
         Ok(())
     }

@@ -5,13 +5,13 @@ use std::collections::{BTreeSet, HashMap};
 
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
+use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Demand, FreeCapacity, Kind, Workload};
 use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultNotice, FaultTimeline, Step, news};
 use itertools::Itertools;
 
-use super::disturbed::doubled;
+use super::disruption::doubled;
 use super::{in_units, workload};
 use crate::{cuts, fault_timeline};
 
@@ -288,14 +288,19 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
             stage,
             refused,
             given_up: by_each_moment(&refused_at),
-            outages: counts_over_time(outcome.interrupted.iter().map(|stay| (stay.ended, 1))),
+            outages: counts_over_time(
+                outcome
+                    .interrupted
+                    .iter()
+                    .map(|execution| (execution.ended, 1)),
+            ),
             doubled: twice,
             ..Replay::default()
         };
     }
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
-    let line = |stay: &Stay| {
-        let places = stay.places.iter().map(|place| {
+    let line = |execution: &Execution| {
+        let places = execution.places.iter().map(|place| {
             let units = place
                 .held
                 .iter()
@@ -305,10 +310,14 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
                 units.map(|(_, unit)| *unit).collect(),
             )
         });
-        (micros(stay.started), end(stay.ended), places.collect())
+        (
+            micros(execution.started),
+            end(execution.ended),
+            places.collect(),
+        )
     };
-    for stay in outcome.stays() {
-        ran[stay.job as usize].push(line(&stay));
+    for execution in outcome.executions() {
+        ran[execution.job as usize].push(line(&execution));
     }
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
         ran.sort();
@@ -327,7 +336,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let settled = outcome
         .interrupted
         .iter()
-        .map(|stay| (stay.job as usize, stay.settled));
+        .map(|execution| (execution.job as usize, execution.settled));
     let settled: HashMap<_, _> = settled
         .filter(|(job, _)| outcome.jobs[*job].state == JobState::Lost)
         .collect();
@@ -356,7 +365,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
 
 /// The earlier copies of these jobs, from when a job started again beyond a cut until the copy gave
 /// back its room.
-fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
+fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Execution> {
     if doubled.is_empty() {
         return Vec::new();
     }
@@ -365,28 +374,28 @@ fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
         .iter()
         .filter(|it| doubled.contains(&it.job));
     let reservations = reservations.into_group_map_by(|it| (it.job, it.node));
-    let stays = outcome
-        .stays()
-        .filter(|stay| doubled.contains(&stay.job))
-        .into_group_map_by(|stay| stay.job);
-    let copy = |stay: &Stay| {
+    let executions = outcome
+        .executions()
+        .filter(|execution| doubled.contains(&execution.job))
+        .into_group_map_by(|execution| execution.job);
+    let copy = |execution: &Execution| {
         // A job can go on with its earlier copy, which then is a stay again.
-        let again = stays
-            .get(&stay.job)?
+        let again = executions
+            .get(&execution.job)?
             .iter()
-            .filter(|it| it.places == stay.places && it.ended > stay.ended);
+            .filter(|it| it.places == execution.places && it.ended > execution.ended);
         let mut ended = again.map(|it| it.started).min().unwrap_or(Nanos::MAX);
-        for place in &stay.places {
+        for place in &execution.places {
             let held = reservations
-                .get(&(stay.job, place.node))?
+                .get(&(execution.job, place.node))?
                 .iter()
-                .rfind(|it| it.from <= stay.started)?;
+                .rfind(|it| it.from <= execution.started)?;
             ended = ended.min(held.to.unwrap_or(Nanos::MAX));
         }
-        (ended > stay.ended).then(|| Stay {
-            started: stay.ended,
+        (ended > execution.ended).then(|| Execution {
+            started: execution.ended,
             ended,
-            ..stay.clone()
+            ..execution.clone()
         })
     };
     outcome.interrupted.iter().filter_map(copy).collect()
@@ -397,13 +406,13 @@ fn tile(stage: &Stage, node: ContainerId) -> u32 {
 }
 
 /// How full tiles were at some moments. The size does not depend on the number of jobs.
-fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, Vec<String>)> {
+fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Execution>) -> Vec<(u64, Vec<String>)> {
     let tiles = stage.names.len();
     let resources = stage.resources.len();
     let mut changes: Vec<(Nanos, u32, usize, f64)> = Vec::new();
-    for stay in outcome.stays().chain(copies) {
-        let demands = &stage.kinds[outcome.jobs[stay.job as usize].job.kind as usize].1;
-        for (place, demand) in stay.places.iter().zip(demands) {
+    for execution in outcome.executions().chain(copies) {
+        let demands = &stage.kinds[outcome.jobs[execution.job as usize].job.kind as usize].1;
+        for (place, demand) in execution.places.iter().zip(demands) {
             for (resource, amount) in demand
                 .iter()
                 .enumerate()
@@ -411,8 +420,8 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
             {
                 let tile = tile(stage, place.node);
                 changes.extend([
-                    (stay.started, tile, resource, *amount),
-                    (stay.ended, tile, resource, -amount),
+                    (execution.started, tile, resource, *amount),
+                    (execution.ended, tile, resource, -amount),
                 ]);
             }
         }
@@ -488,8 +497,8 @@ mod tests {
                 .collect();
         }
         let mut used = vec![0.0; amounts.len()];
-        for (kind, .., stays) in &replay.jobs {
-            let runs = stays
+        for (kind, .., executions) in &replay.jobs {
+            let runs = executions
                 .iter()
                 .find(|(from, to, _)| *from <= at && to.is_none_or(|to| to > at));
             let places = runs.into_iter().flat_map(|(.., places)| places);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use huddle_problem::workload::refusal::{Check, Miss, Refusal};
+use huddle_problem::workload::refusal::{Filter, NearMiss, Refusal};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 use serde::{Deserialize, Serialize};
@@ -195,11 +195,11 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
         };
         format!("{}{unit} {name}", (in_units(*amount) * 1e3).ceil() / 1e3)
     };
-    let text = |Miss {
+    let text = |NearMiss {
                     node,
                     obstacle,
                     lacks: missing,
-                }: &Miss| {
+                }: &NearMiss| {
         let node = cluster.container().name(*node);
         match missing.as_slice() {
             [] => format!("{node}: {}", obstacle.what.trim_start_matches("that ")),
@@ -210,15 +210,15 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
     };
     // If many nodes have the same trouble, the names of a few say nothing, unless some lack less
     // than others.
-    let is_telling = |Miss {
+    let is_telling = |NearMiss {
                           obstacle, lacks, ..
-                      }: &&Miss| {
+                      }: &&NearMiss| {
         let count = refusal
             .obstacles
             .iter()
             .find(|(it, _)| it == obstacle)
             .map_or(0, |(_, count)| *count);
-        obstacle.check != Check::Up && (!lacks.is_empty() || count <= Refusal::MAX_MISSES as u64)
+        obstacle.filter != Filter::Up && (!lacks.is_empty() || count <= Refusal::MAX_MISSES as u64)
     };
     refusal
         .nearest

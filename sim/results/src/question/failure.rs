@@ -44,10 +44,12 @@ pub(super) fn with_failing_jobs(
     {
         return Ok(outcome);
     }
-    let stays = outcome
-        .stays()
-        .filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
-    let ran = stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>();
+    let executions = outcome
+        .executions()
+        .filter(|execution| execution.started < CHANGE && execution.ended >= CHANGE);
+    let ran = executions
+        .map(|execution| execution.job as usize)
+        .collect::<BTreeSet<_>>();
     let mut failed = Failed::new();
     while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
         failed.extend(more);
@@ -60,16 +62,16 @@ pub(super) fn with_failing_jobs(
             runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE),
             ..*job
         };
-        workload.drawn = workload
-            .drawn
+        workload.generated = workload
+            .generated
             .as_ref()
             .map(|jobs| jobs.iter().map(end).collect());
         outcome = cluster.simulate(&plan, variant.order)?;
         // Pods that these Jobs had yet to start now never do. Others that take their room before
         // the change still count as waiting.
-        outcome
-            .interrupted
-            .retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
+        outcome.interrupted.retain(|execution| {
+            execution.started >= CHANGE || ran.contains(&(execution.job as usize))
+        });
     }
     for job in ran {
         let kind = outcome.jobs[job].job.kind as usize;
@@ -96,14 +98,14 @@ fn failing(
     let kinds = &cluster.workload().kinds;
     let may_fail =
         |kind: &usize| cluster.owner(*kind).retries.is_some() && !failed.contains_key(kind);
-    let stays = outcome
+    let executions = outcome
         .interrupted
         .iter()
-        .filter(|stay| stay.ended >= CHANGE);
-    let losses = stays.map(|stay| {
+        .filter(|execution| execution.ended >= CHANGE);
+    let losses = executions.map(|execution| {
         (
-            outcome.jobs[stay.job as usize].job.kind as usize,
-            stay.is_preempted,
+            outcome.jobs[execution.job as usize].job.kind as usize,
+            execution.is_preempted,
         )
     });
     let losses = losses.filter(|(kind, _)| may_fail(kind));

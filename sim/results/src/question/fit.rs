@@ -6,7 +6,7 @@ use std::io;
 use huddle_problem::model::{Enforce, RequestId};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::refusal::{Check, Refusal};
+use huddle_problem::workload::refusal::{Filter, Refusal};
 use huddle_problem::workload::{Demand, FreeCapacity, Kind};
 use itertools::Itertools;
 
@@ -102,7 +102,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         && refusal
             .obstacles
             .iter()
-            .any(|(it, _)| it.check > Check::Attributes)
+            .any(|(it, _)| it.filter > Filter::Attributes)
         && before.jobs.iter().any(is_lower)
     {
         sentence += " More may fit by preempting pods of a lower priority.";
@@ -132,7 +132,7 @@ fn scarce(refusal: &Refusal) -> String {
     let found = refusal
         .obstacles
         .iter()
-        .find_or_first(|(obstacle, _)| obstacle.check > Check::Attributes);
+        .find_or_first(|(obstacle, _)| obstacle.filter > Filter::Attributes);
     let Some((obstacle, count)) = found else {
         return refusal.held.as_ref().map_or_else(
             || refusal.to_string(),
@@ -142,7 +142,7 @@ fn scarce(refusal: &Refusal) -> String {
     match obstacle
         .what
         .strip_prefix("with ")
-        .filter(|_| obstacle.check == Check::FreeCapacity)
+        .filter(|_| obstacle.filter == Filter::Capacity)
     {
         Some(too_little) => format!("there is {too_little}"),
         None => format!("no node is left: {count} {}", obstacle.what),

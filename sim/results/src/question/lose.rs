@@ -119,11 +119,11 @@ fn try_without(
         let preempted = outcome
             .interrupted
             .iter()
-            .filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
+            .filter(|execution| execution.is_preempted && execution.ended >= CHANGE);
         Some((
             gone.len(),
             displaced.len(),
-            preempted.unique_by(|stay| stay.job).count(),
+            preempted.unique_by(|execution| execution.job).count(),
             cluster.groups(outcome, gone),
         ))
     };

@@ -94,7 +94,7 @@ pub fn fits_empty_nodes<'p>(
                 rooms,
                 &is_up,
             );
-            return found.places.is_some() || found.is_cut_short;
+            return found.places.is_some() || found.is_truncated;
         };
         let mut nodes = container.nodes().filter(|node| is_up[node.index()]);
         nodes.any(|node| {

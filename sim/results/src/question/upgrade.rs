@@ -7,7 +7,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::{counted, list};
-use huddle_problem::workload::outcome::{JobsOutcome, Stay};
+use huddle_problem::workload::outcome::{Execution, JobsOutcome};
 use huddle_scenario::directory::Budget;
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -323,16 +323,16 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
             .not_ready
             .contains(&numbers[job as usize])
     };
-    let stays = outcome
-        .stays()
-        .filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
-    for Stay {
+    let executions = outcome
+        .executions()
+        .filter(|execution| execution.ended >= CHANGE && execution.ended > execution.started);
+    for Execution {
         job,
         started,
         ended,
         places,
         ..
-    } in stays.sorted_by_key(|stay| stay.job)
+    } in executions.sorted_by_key(|execution| execution.job)
     {
         for name in groups[kind_of(job)].keys() {
             let copies = &mut all[name];

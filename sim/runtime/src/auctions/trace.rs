@@ -6,7 +6,7 @@ use std::sync::Arc;
 use huddle_agent::contract_net;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::outcome::{Auction, AuctionStep, JobsOutcome, Said};
+use huddle_problem::workload::outcome::{Auction, AuctionMessage, AuctionStep, JobsOutcome};
 use parking_lot::Mutex;
 use rustc_hash::FxHasher;
 use serde::{Deserialize, Serialize};
@@ -45,9 +45,11 @@ struct Open {
 impl AuctionTrace {
     /// Traces the job `wanted`, or a few jobs evenly over all.
     pub fn new(instance: &Arc<Instance>, jobs: usize, wanted: Option<u32>) -> Self {
-        let stride = (jobs.saturating_sub(1) / (JobsOutcome::AUCTIONS - 1)).max(1) as u32;
-        let (first, count) =
-            wanted.map_or((0, JobsOutcome::AUCTIONS.min(jobs) as u32), |job| (job, 1));
+        let stride = (jobs.saturating_sub(1) / (JobsOutcome::MAX_AUCTIONS - 1)).max(1) as u32;
+        let (first, count) = wanted
+            .map_or((0, JobsOutcome::MAX_AUCTIONS.min(jobs) as u32), |job| {
+                (job, 1)
+            });
         let open = |number| Open {
             auction: Auction {
                 job: first + number * stride,
@@ -146,20 +148,20 @@ impl AuctionTrace {
                 .iter_mut()
                 .zip(fingerprints)
                 .find(|(said, of_sent)| {
-                    said.heard.is_none()
+                    said.received.is_none()
                         && (said.from, said.to) == (from, to)
                         && **of_sent == fingerprint
                 });
             if let Some((said, _)) = sent {
-                said.heard = Some(now);
+                said.received = Some(now);
             }
         } else if !*has_ended && auction.messages.len() < Auction::MAX_MESSAGES {
             fingerprints.push(fingerprint);
-            auction.messages.push(Said {
+            auction.messages.push(AuctionMessage {
                 from,
                 to,
                 sent: now,
-                heard: None,
+                received: None,
                 step,
             });
         }

@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 
 use huddle_problem::model::{ContainerId, Enforce};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::placement::{Place, is_too_much};
+use huddle_problem::workload::placement::{Place, exceeds_total_capacity};
 use huddle_problem::workload::{Demand, FreeCapacity, Job, WhenFull};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -67,7 +67,7 @@ impl Central {
         // attempt finds the same places, and can be left out if it changed nothing. That saves a
         // fifth of the time for the log of KTH-SP2, and more for longer queues.
         let mut in_the_way = FxHashSet::default();
-        let is_by_chance = self.scorer.varies_by_job() || self.workload.draws_ties;
+        let is_by_chance = self.scorer.varies_by_job() || self.workload.breaks_ties_randomly;
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
             let ends = expected_end(&central.job_tracker.jobs[job].job, now);
@@ -85,7 +85,7 @@ impl Central {
             {
                 return false;
             }
-            let attempt = (kind, central.bids.turn(), central.searches_cut_short);
+            let attempt = (kind, central.bids.turn(), central.truncated_searches);
             if can_delay && !is_by_chance && in_the_way.contains(&attempt) {
                 return false;
             }
@@ -200,7 +200,7 @@ impl Central {
         // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change:
         // the job may have lost its room by then.
         let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
-        if self.problems.len() <= 1 && is_too_much(&both, rooms) {
+        if self.problems.len() <= 1 && exceeds_total_capacity(&both, rooms) {
             return None;
         }
         let taken = self

@@ -36,10 +36,23 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
             JobChange::Arrived,
         );
     }
-    for stay in &outcome.interrupted {
-        let node = first(&stay.places, outcome.jobs[stay.job as usize].job.entry);
-        tell(stay.job as usize, stay.started, node, JobChange::Started);
-        tell(stay.job as usize, stay.ended, node, JobChange::Interrupted);
+    for execution in &outcome.interrupted {
+        let node = first(
+            &execution.places,
+            outcome.jobs[execution.job as usize].job.entry,
+        );
+        tell(
+            execution.job as usize,
+            execution.started,
+            node,
+            JobChange::Started,
+        );
+        tell(
+            execution.job as usize,
+            execution.ended,
+            node,
+            JobChange::Interrupted,
+        );
     }
     for (number, record) in outcome.jobs.iter().enumerate() {
         let entry = record.job.entry;

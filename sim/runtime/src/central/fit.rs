@@ -52,7 +52,7 @@ impl Central {
                 places: Some(_), ..
             } => Fit::Yes,
             Best {
-                is_cut_short: true, ..
+                is_truncated: true, ..
             } => Fit::Unknown,
             _ => Fit::No,
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::preemption::{Tenants, Victims};
+use huddle_problem::workload::preemption::{PreemptibleNode, Victims};
 
 use super::Central;
 
@@ -124,7 +124,7 @@ struct Candidate<'c> {
     node: ContainerId,
 }
 
-impl Tenants for Candidate<'_> {
+impl PreemptibleNode for Candidate<'_> {
     fn set_aside(&mut self, job: u32, is_aside: bool) {
         let Self { central, node, .. } = self;
         let record = &central.job_tracker.jobs[job as usize];

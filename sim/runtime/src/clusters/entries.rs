@@ -37,7 +37,7 @@ pub fn enter(
         }
         let entity = entity_at(&mobility.entities, job.arrives, seed, number as u64);
         let terms = entity
-            .and_then(|entity| outcome.terms.get(entity))
+            .and_then(|entity| outcome.attachments.get(entity))
             .map(Vec::as_slice)
             .unwrap_or_default();
         let next = terms.partition_point(|term| term.to <= job.arrives);
@@ -48,7 +48,7 @@ pub fn enter(
         };
         let mut leg = Job {
             arrives: job.arrives.max(term.from),
-            entry: term.leader,
+            entry: term.head,
             ..job
         };
         while let Some(term) = terms.next_if(|_| mobility.jobs_follow) {
@@ -56,7 +56,7 @@ pub fn enter(
             if leg.runs.is_some_and(|runs| runs <= ran) {
                 break;
             }
-            if term.leader == leg.entry {
+            if term.head == leg.entry {
                 continue;
             }
             jobs.push(Job {
@@ -75,7 +75,7 @@ pub fn enter(
                 arrives: term.from,
                 runs: left,
                 estimate,
-                entry: term.leader,
+                entry: term.head,
                 ..leg
             };
         }
@@ -96,11 +96,11 @@ fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usiz
     let mut drawn = drawn.filter(|entity| {
         entities
             .get(*entity)
-            .is_some_and(|entity| entity.is_there(at))
+            .is_some_and(|entity| entity.is_present(at))
     });
     drawn.next().or_else(|| {
         let there: Vec<usize> = (0..entities.len())
-            .filter(|entity| entities[*entity].is_there(at))
+            .filter(|entity| entities[*entity].is_present(at))
             .collect();
         let bits = draw(seed, Purpose::Entity, job, DRAWS);
         there

@@ -73,7 +73,7 @@ pub fn hear(
         };
     let mut clusters = vec![Clusters {
         from: 0,
-        leader_of: heard(&leader_of, &is_silent),
+        head_of: heard(&leader_of, &is_silent),
     }];
     for (at, news) in news.into_iter().take_while(|(at, _)| *at <= until) {
         for news in news {
@@ -86,11 +86,11 @@ pub fn hear(
             }
         }
         let heard = heard(&leader_of, &is_silent);
-        if clusters.last().is_some_and(|last| last.leader_of != heard) {
+        if clusters.last().is_some_and(|last| last.head_of != heard) {
             clusters.retain(|clusters| clusters.from < at);
             clusters.push(Clusters {
                 from: at,
-                leader_of: heard,
+                head_of: heard,
             });
         }
     }

@@ -6,7 +6,7 @@ use std::io;
 use huddle_agent::AnyStrategy;
 use huddle_agent::election::{Beat, Election};
 use huddle_problem::event::{Event, EventKind, Observer};
-use huddle_problem::mobility::Preference;
+use huddle_problem::mobility::ElectionPolicy;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
@@ -60,7 +60,7 @@ impl History {
     /// fails if it reaches the plan's limit of messages.
     pub fn elected(
         (plan, seed): (&Plan, u64),
-        preference: &Preference,
+        preference: &ElectionPolicy,
         (schedule, beat): (&FaultTimeline, Beat),
         control: &Control,
     ) -> io::Result<Self> {

@@ -3,7 +3,7 @@
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Demand;
-use huddle_problem::workload::outcome::Load;
+use huddle_problem::workload::outcome::LoadSample;
 
 /// The state of a run of jobs at one moment.
 #[derive(Clone, Debug, Default)]
@@ -33,7 +33,7 @@ pub struct JobsSnapshot {
     /// Every time that a job lost a node, and when it ran again, if it did.
     pub outages: Vec<(Nanos, Option<Nanos>)>,
     /// The run so far: at most [`JobsSnapshot::MAX_LOADS`] moments, and the last change.
-    pub time_series: Vec<Load>,
+    pub time_series: Vec<LoadSample>,
 }
 
 impl JobsSnapshot {

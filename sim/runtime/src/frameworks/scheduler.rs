@@ -323,8 +323,8 @@ impl Scheduler {
     }
 
     fn receive(&mut self, now: Nanos, note: &mut impl FnMut(usize, Note)) {
-        let most =
-            self.frameworks.most[self.number].min(self.controller().most().unwrap_or(u32::MAX));
+        let most = self.frameworks.most[self.number]
+            .min(self.controller().max_hosts().unwrap_or(u32::MAX));
         while let Some((_, needs)) = self
             .jobs()
             .get(self.arrived)

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioSeries, Stint};
+use huddle_problem::framework::{
+    FrameworkOutcome, FrameworkSample, Queue, QueuedExecution, QueuedJob, RatioStatistics,
+};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::JobState;
@@ -51,13 +53,13 @@ pub struct FrameworkTracker {
 #[derive(Clone)]
 struct FrameworkRecord {
     jobs: Vec<QueuedJob>,
-    stints: Vec<Stint>,
+    executions: Vec<QueuedExecution>,
     /// The present stint of each running job.
     open: FxHashMap<u32, usize>,
     /// The jobs that have lost a host while they ran.
     disturbed: FxHashSet<u32>,
-    time_series: TimeSeries<Moment>,
-    last: Moment,
+    time_series: TimeSeries<FrameworkSample>,
+    last: FrameworkSample,
     ratio: Ratio,
 }
 
@@ -71,7 +73,7 @@ struct Ratio {
     time: f64,
     /// How much of that time had passed when it was last outside the band around its target.
     outside: f64,
-    time_series: RatioSeries,
+    time_series: RatioStatistics,
 }
 
 impl FrameworkTracker {
@@ -100,15 +102,18 @@ impl FrameworkTracker {
                         ended: None,
                     })
                     .collect(),
-                stints: Vec::new(),
+                executions: Vec::new(),
                 open: FxHashMap::default(),
                 disturbed: FxHashSet::default(),
-                time_series: TimeSeries::new(&Moment::default(), FrameworkOutcome::MAX_MOMENTS),
-                last: Moment::default(),
+                time_series: TimeSeries::new(
+                    &FrameworkSample::default(),
+                    FrameworkOutcome::MAX_SAMPLES,
+                ),
+                last: FrameworkSample::default(),
                 ratio: Ratio {
-                    time_series: RatioSeries {
+                    time_series: RatioStatistics {
                         last_outside: framework.controller.target().map(|_| 0),
-                        ..RatioSeries::default()
+                        ..RatioStatistics::default()
                     },
                     ..Ratio::default()
                 },
@@ -192,7 +197,7 @@ impl FrameworkTracker {
                 };
             }
             for stint in std::mem::take(&mut record.open).into_values() {
-                record.stints[stint].to = Some(at);
+                record.executions[stint].to = Some(at);
             }
             self.sample(framework, at, &Queue::default(), 0, 0);
         }
@@ -212,17 +217,17 @@ impl FrameworkTracker {
         let waiting = queue.waiting;
         let running = queue.running;
         let ratio = controller.ratio().of(queue);
-        let moment = Moment {
+        let moment = FrameworkSample {
             at: now,
             waiting,
             running,
             held,
             wanted,
             ratio,
-            ..Moment::default()
+            ..FrameworkSample::default()
         };
         if moment
-            == (Moment {
+            == (FrameworkSample {
                 at: now,
                 ..record.last
             })
@@ -244,7 +249,7 @@ impl FrameworkTracker {
                     .ratio
                     .pass(&record.last, ended_at, framework.controller.target());
                 // A job that was lost while it waited to run again keeps its last start.
-                for Stint { job, from, .. } in &record.stints {
+                for QueuedExecution { job, from, .. } in &record.executions {
                     let job = &mut record.jobs[*job as usize];
                     job.started = if job.state == JobState::Lost {
                         Some(*from)
@@ -259,7 +264,7 @@ impl FrameworkTracker {
                 );
                 let mut time_series = record
                     .time_series
-                    .rows(&record.last, FrameworkOutcome::MAX_MOMENTS);
+                    .rows(&record.last, FrameworkOutcome::MAX_SAMPLES);
                 let mut until = ended_at;
                 for moment in time_series.iter_mut().rev() {
                     moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);
@@ -267,14 +272,14 @@ impl FrameworkTracker {
                 }
                 let [mean, late] =
                     [0, ended_at / 4 * 3].map(|from| record.ratio.mean(from, ended_at));
-                let ratio = RatioSeries {
+                let ratio = RatioStatistics {
                     mean,
                     late,
                     ..record.ratio.time_series
                 };
                 FrameworkOutcome {
                     jobs: record.jobs,
-                    stints: record.stints,
+                    executions: record.executions,
                     time_series,
                     ratio,
                 }
@@ -292,8 +297,8 @@ impl FrameworkRecord {
         let record = &mut self.jobs[job as usize];
         record.state = JobState::Running;
         record.started = Some(now);
-        self.open.insert(job, self.stints.len());
-        self.stints.push(Stint {
+        self.open.insert(job, self.executions.len());
+        self.executions.push(QueuedExecution {
             job,
             hosts,
             from: now,
@@ -309,7 +314,7 @@ impl FrameworkRecord {
             .zip(record.job.runs)
             .map(|(started, runs)| started + runs);
         if let Some(stint) = self.open.remove(&job) {
-            self.stints[stint].to = record.ended;
+            self.executions[stint].to = record.ended;
         }
     }
 
@@ -319,14 +324,14 @@ impl FrameworkRecord {
         record.started = None;
         self.disturbed.insert(job);
         if let Some(stint) = self.open.remove(&job) {
-            self.stints[stint].to = Some(now);
+            self.executions[stint].to = Some(now);
         }
     }
 }
 
 impl Ratio {
     /// The ratio was that of the last moment until `now`.
-    fn pass(&mut self, last: &Moment, now: Nanos, target: Option<f64>) {
+    fn pass(&mut self, last: &FrameworkSample, now: Nanos, target: Option<f64>) {
         let Some(ratio) = last.ratio else { return };
         let passed = now.saturating_sub(last.at);
         match self.spans.last_mut() {
@@ -337,7 +342,7 @@ impl Ratio {
         }
         self.time += passed as f64;
         if let Some(target) = target.filter(|_| passed > 0) {
-            if (ratio - target).abs() > target * RatioSeries::BAND {
+            if (ratio - target).abs() > target * RatioStatistics::BAND {
                 self.time_series.last_outside = Some(now);
                 self.outside = self.time;
             }
@@ -370,7 +375,7 @@ impl Ratio {
     }
 }
 
-impl State for Moment {
+impl State for FrameworkSample {
     fn at(&self) -> Nanos {
         self.at
     }

@@ -162,7 +162,7 @@ impl Links {
         if is_doubled {
             report.traffic.doubled += 1;
             report.peak = report.peak.max(Some(report.traffic.balance()));
-            report.note(environment, now, node, EventKind::Doubled { to, bytes });
+            report.note(environment, now, node, EventKind::Duplicated { to, bytes });
         }
         for _ in arrivals.iter().flatten().count()..1 + usize::from(is_doubled) {
             report.traffic.lost += 1;

@@ -1,6 +1,6 @@
 //! The section `clusters`: who leads, and how entities choose whom they obey.
 
-use huddle_problem::mobility::{Leaders, Mobility, Obedience, Preference, Signal};
+use huddle_problem::mobility::{ClusterHeads, ElectionPolicy, HandoverPolicy, Mobility, Signal};
 use huddle_problem::workload::Workload;
 
 use super::entities::{self, Plane};
@@ -18,9 +18,9 @@ const LENGTH_OR_LOSS: Form = Form::Pattern(
 );
 
 /// The section, and what it says about how entities choose.
-pub const CLUSTERS: Reader<Obedience> = reader! {
+pub const CLUSTERS: Reader<HandoverPolicy> = reader! {
     /// Nodes form clusters around leaders. An entity obeys the leader of one cluster.
-    Obedience("clusters") {
+    HandoverPolicy("clusters") {
         /// the nodes that lead; each other node belongs to the nearest one. Without this, they are
         /// elected
         "leaders" = Any(&[Word(&["all"]), NODE_LIST]).such_as(&["[west, east]"]),
@@ -64,9 +64,9 @@ pub fn read(
     workload: Option<&mut Workload>,
 ) -> Option<Mobility> {
     let at = entities.sibling("clusters")?;
-    let mut obedience = (CLUSTERS.read)(&at)?;
+    let mut handover = (CLUSTERS.read)(&at)?;
     if !at.has("range") {
-        obedience.range = f64::INFINITY;
+        handover.range = f64::INFINITY;
         if at.has("relay") {
             at.context.warn(
                 "`clusters.relay` changes nothing without `range`: entities hear nodes at any \
@@ -75,8 +75,8 @@ pub fn read(
             );
         }
     }
-    check_hysteresis(&at, &obedience);
-    let preference = Preference {
+    check_hysteresis(&at, &handover);
+    let preference = ElectionPolicy {
         hops: at.field::<u32>("hops")? as u8,
         attribute: at.optional("prefer", Cursor::known_attribute),
     };
@@ -96,17 +96,17 @@ pub fn read(
     }
     let leaders = at
         .optional("leaders", read_leaders)
-        .map_or(Leaders::Elected(preference), Leaders::Given);
+        .map_or(ClusterHeads::Elected(preference), ClusterHeads::Given);
     let jobs_follow = at.field("jobs") == Some("follow");
     let plane = Plane::of(at.field("scale")?, entities)?;
     let mut entities = entities.strictly(|at| entities::read(at, &plane, workload))?;
     let is_cut = limit.is_some_and(|limit| {
         entities
             .iter()
-            .any(|entity| entity.way.last().is_some_and(|last| last.at > limit))
+            .any(|entity| entity.trajectory.last().is_some_and(|last| last.at > limit))
     });
     if let Some(limit) = limit {
-        entities.retain(|entity| entity.way[0].at < limit);
+        entities.retain(|entity| entity.trajectory[0].at < limit);
         for entity in &mut entities {
             entity.stop(limit);
         }
@@ -114,18 +114,18 @@ pub fn read(
     Some(Mobility {
         entities,
         places: plane.places,
-        leaders,
-        obedience,
+        heads: leaders,
+        handover,
         jobs_follow,
-        is_cut,
+        is_truncated: is_cut,
     })
 }
 
-fn check_hysteresis(at: &Cursor, obedience: &Obedience) -> Option<()> {
+fn check_hysteresis(at: &Cursor, handover: &HandoverPolicy) -> Option<()> {
     let at = at
         .get("hysteresis")
-        .filter(|_| obedience.hysteresis != 0.0)?;
-    match (obedience.signal, unit(at.text()?)) {
+        .filter(|_| handover.hysteresis != 0.0)?;
+    match (handover.signal, unit(at.text()?)) {
         (Signal::Distance, "dB") => at.fail(
             "this unit does not go with `signal: distance`",
             "hysteresis: 200 m",

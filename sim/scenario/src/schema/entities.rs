@@ -5,7 +5,7 @@ mod trace;
 
 use std::sync::Arc;
 
-use huddle_problem::mobility::{Entity, Point, WayPoint};
+use huddle_problem::mobility::{Entity, Point, Waypoint};
 use huddle_problem::random::{Purpose, draw, unit};
 use huddle_problem::workload::Workload;
 
@@ -30,7 +30,7 @@ section! {
         r#type: Option<Arc<str>> = Name("a type").such_as(&["car"]),
         /// a list of time, x and y, in metres; in between it goes straight on at a constant speed.
         /// If nodes have latitude and longitude, x and y count from the middle of all nodes
-        way: Vec<WayPoint> = List(&List(&Any(&[Duration, COORDINATE]), 3), 2)
+        way: Vec<Waypoint> = List(&List(&Any(&[Duration, COORDINATE]), 3), 2)
             .such_as(&["[[0s, 0, 0], [16.667s, 500, 0]]"]) => read_way,
         /// a file of recorded ways: a CSV table, or the FCD export of SUMO (`.xml`). The entities
         /// `a` and `b` of `taxi` are called `taxi-a` and `taxi-b`
@@ -95,7 +95,7 @@ pub fn read(at: &Cursor, plane: &Plane, workload: Option<&mut Workload>) -> Opti
             Entity {
                 name: name.into(),
                 kind: Arc::clone(&kind),
-                way,
+                trajectory: way,
                 longest_leg,
             }
         });
@@ -104,7 +104,7 @@ pub fn read(at: &Cursor, plane: &Plane, workload: Option<&mut Workload>) -> Opti
     let traces = groups.iter_mut().filter_map(|(field, date, entities)| {
         let times = entities
             .iter_mut()
-            .flat_map(|entity| &mut entity.way)
+            .flat_map(|entity| &mut entity.trajectory)
             .map(|point| &mut point.at);
         Some(Dated {
             field: field.clone(),
@@ -133,7 +133,7 @@ pub fn read(at: &Cursor, plane: &Plane, workload: Option<&mut Workload>) -> Opti
 }
 
 /// A way, and what is added to the name of its group.
-type NamedWay = (String, Vec<WayPoint>);
+type NamedWay = (String, Vec<Waypoint>);
 
 impl Movers {
     /// The ways of its entities; random ones are numbered from `first` on. Also the date at which a
@@ -166,8 +166,8 @@ impl Movers {
     }
 }
 
-fn read_way(at: &Cursor) -> Option<Vec<WayPoint>> {
-    let mut way: Vec<WayPoint> = Vec::new();
+fn read_way(at: &Cursor) -> Option<Vec<Waypoint>> {
+    let mut way: Vec<Waypoint> = Vec::new();
     for point in at.list()? {
         let Some([time, x, y]) = point.list()?.collect_array() else {
             return point.fail("a point has a time, x and y", "[16.667s, 500, 0]");
@@ -180,7 +180,7 @@ fn read_way(at: &Cursor) -> Option<Vec<WayPoint>> {
         if way.last().is_some_and(|last| last.at >= at) {
             return time.fail("the times of a way must rise", None);
         }
-        way.push(WayPoint { at, place });
+        way.push(Waypoint { at, place });
     }
     Some(way)
 }
@@ -196,7 +196,7 @@ fn read_speeds(at: &Cursor) -> Option<[f64; 2]> {
 
 impl Walk {
     /// The way of an entity between two corners.
-    fn way(&self, [low, high]: [Point; 2], seed: u64, entity: u64) -> Vec<WayPoint> {
+    fn way(&self, [low, high]: [Point; 2], seed: u64, entity: u64) -> Vec<Waypoint> {
         let random = |number: u64, [least, most]: [f64; 2]| {
             least + unit(draw(seed, Purpose::Way, entity, number)) * (most - least)
         };
@@ -204,7 +204,7 @@ impl Walk {
             x: random(3 * leg, [low.x, high.x]),
             y: random(3 * leg + 1, [low.y, high.y]),
         };
-        let mut last = WayPoint {
+        let mut last = Waypoint {
             at: 0,
             place: place(0),
         };
@@ -222,13 +222,13 @@ impl Walk {
                     x: between(last.place.x, goal.x),
                     y: between(last.place.y, goal.y),
                 };
-                way.push(WayPoint {
+                way.push(Waypoint {
                     at: self.time,
                     place,
                 });
                 break;
             }
-            last = WayPoint {
+            last = Waypoint {
                 at: last.at + takes as Nanos,
                 place: goal,
             };

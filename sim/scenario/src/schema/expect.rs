@@ -71,7 +71,7 @@ fn keys_under(beginning: &str) -> Vec<Key> {
         }
         let absent = metric
             .absent
-            .filter(|_| metric.unit != Unit::Truth)
+            .filter(|_| metric.unit != Unit::Boolean)
             .map_or(String::new(), |why| format!("; `null`: {why}"));
         Key::new(
             name,
@@ -111,7 +111,7 @@ fn mapping_under(path: &str) -> Form {
 
 fn form_of(metric: &Metric) -> Form {
     let forms: &[Form] = match metric.unit {
-        Unit::Truth => return Form::Boolean,
+        Unit::Boolean => return Form::Boolean,
         _ if metric.can_be_negative() => &[f64::FORM, RANGE, Form::Nothing],
         _ => &[NOT_NEGATIVE, COUNT_RANGE, Form::Nothing],
     };
@@ -124,7 +124,7 @@ fn form_of(metric: &Metric) -> Form {
 
 fn examples(metric: &Metric) -> &'static [&'static str] {
     match (metric.unit, metric.better) {
-        (Unit::Truth, _) => &["true"],
+        (Unit::Boolean, _) => &["true"],
         (Unit::Share, Better::More) => &["{at_least: 0.95}"],
         (Unit::Share, _) => &["{at_most: 0.05}"],
         (_, Better::More) => &["5", "{at_least: 2, at_most: 9}"],
@@ -310,7 +310,7 @@ fn read_metrics(
 /// A truth, `null`, an exact number, or bounds.
 fn read_metric(at: &Cursor, metric: &Metric) -> Option<Expected> {
     let [at_least, at_most] = match metric.unit {
-        Unit::Truth => return at.boolean().map(Expected::Is),
+        Unit::Boolean => return at.boolean().map(Expected::Is),
         _ if at.is_null() && metric.absent.is_some() => return Some(Expected::Absent),
         _ if at.is_mapping() => at
             .declared_fields()
@@ -320,7 +320,7 @@ fn read_metric(at: &Cursor, metric: &Metric) -> Option<Expected> {
     if let Some(bound) = at_least
         .into_iter()
         .chain(at_most)
-        .find(|bound| *bound > metric.most())
+        .find(|bound| *bound > metric.upper_bound())
     {
         return at.fail(
             format!("found {bound}, but this is a share from 0 to 1"),

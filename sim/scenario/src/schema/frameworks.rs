@@ -18,7 +18,7 @@ const MAX_HOSTS: i128 = 10_000_000;
 const MAX_STEPS: Nanos = 1_000_000_000;
 
 words!(Ratio { ToPending, ToAll });
-words!(Windup { Outward, Always });
+words!(AntiWindup { Outward, Always });
 
 /// Frameworks by name.
 pub const FRAMEWORKS: Form = Form::Map(&by("names of frameworks", Settings::FORM, 1));
@@ -77,7 +77,7 @@ section! {
         /// when the sum of errors stops: while it would take the output further `outward` beyond 0
         /// or `maximum`, or `always` while there are no or `maximum` hosts, which can stop it for
         /// ever
-        windup = Windup::FORM.or("outward"),
+        windup = AntiWindup::FORM.or("outward"),
     }
 }
 

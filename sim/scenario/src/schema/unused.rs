@@ -21,7 +21,7 @@ pub fn warning(at: &Cursor, workload: &Workload) {
             .iter()
             .any(|[name, _]| *resource.name == **name)
     };
-    if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
+    if rule.is_kubernetes() && !resources.iter().any(is_scored) {
         let why = "this rule only looks at the resources `cpu` and `memory`, so full and empty \
                    nodes bid alike";
         at.context.warn(format!("credits: {why}"));
@@ -114,10 +114,10 @@ fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
         _ if soft.any(|test| matches!(test, Test::Compare { .. })) => {
             Some("a soft `gt`, `gte`, `lt` or `lte`, which only counts in a formula with `base`")
         }
-        _ if rule.is_of_kubernetes() && weights.any(is_tiny) => {
+        _ if rule.is_kubernetes() && weights.any(is_tiny) => {
             Some("a soft `weight` below 0.5, which the scores of Kubernetes round to 0")
         }
-        _ => (rule.is_of_kubernetes() && kind.relations.iter().any(is_limit))
+        _ => (rule.is_kubernetes() && kind.relations.iter().any(is_limit))
             .then_some("a soft `at_most`, which the scores of Kubernetes do not know"),
     }
 }

@@ -7,7 +7,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::FreeCapacity;
-use huddle_problem::workload::affinity::Ties;
+use huddle_problem::workload::affinity::TieBreak;
 use huddle_problem::workload::placement::{Candidate, best};
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
@@ -63,7 +63,7 @@ impl ContractNet {
                 .into_iter()
                 .min_by_key(|(node, credits)| (Reverse(*credits), *node));
             let best = affinities
-                .best(number, &view, is_there, usual, Ties::default())
+                .best(number, &view, is_there, usual, TieBreak::default())
                 .or(last_resort.map(|(node, _)| node));
             let best = best.and_then(|node| bids.iter().find(|bid| bid.node == node));
             return best.map(single).into_iter().collect();

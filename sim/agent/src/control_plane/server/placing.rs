@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::workload::affinity::{Tally, Ties};
-use huddle_problem::workload::{Bids, HeldUnits};
+use huddle_problem::workload::affinity::{Tally, TieBreak};
+use huddle_problem::workload::{BidCache, HeldUnits};
 
 use super::{Server, View};
 use crate::control_plane::ControlPlane;
@@ -15,7 +15,7 @@ use crate::control_plane::ControlPlane;
 pub(super) struct Cache {
     /// The latest problem that any node has reported.
     problem: u32,
-    bids: Bids,
+    bids: BidCache,
     tallies: Vec<Tally>,
     /// Kinds that depend on no other jobs, and have found no node. They need no search until some
     /// node that changes has room for them.
@@ -26,7 +26,7 @@ impl Cache {
     fn new(net: &ControlPlane, views: &[View]) -> Self {
         let problem = views.iter().map(|view| view.problem).max().unwrap_or(0);
         let scorer = &net.problems[problem as usize].1;
-        let bids = Bids::new(
+        let bids = BidCache::new(
             scorer,
             net.workload.kinds.len(),
             views.iter().map(|view| &view.room),
@@ -79,7 +79,7 @@ impl Server {
                 tally,
                 is_there,
                 views.len(),
-                Ties::default(),
+                TieBreak::default(),
             )
         };
         // A node of which a new leader has not heard may be down, or may never have joined.

@@ -1,5 +1,4 @@
-//! Points: what a node is worth to the scheduler of Kubernetes, of which it takes the one with the
-//! most.
+//! The node scores of the Kubernetes scheduler, which takes the node with the most points.
 //!
 //! A node has up to 100 points for what it has free (`NodeResourcesFit`), and as many for an even
 //! use of its resources (`NodeResourcesBalancedAllocation`); that is its bid. Preferences come on
@@ -27,16 +26,16 @@ const NODES: i64 = 2;
 const SPREAD: i64 = 2;
 const JOBS: i64 = 2;
 
-/// What a kind wishes for on a node.
+/// How well a node meets the preferences of a kind.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct Wish {
-    /// How many things are there that it rather avoids.
+    /// The number of soft taints that the kind does not tolerate.
     pub avoided: u32,
-    /// The weights of what it prefers and finds.
+    /// The total weight of the preferred node affinities that the node matches.
     pub met: u32,
 }
 
-/// The wishes of a kind on each node; `None` if it has none.
+/// The preferences of a kind, evaluated for each node; `None` if it has none.
 pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> {
     let soft: Vec<_> = kind
         .conditions
@@ -64,7 +63,8 @@ pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> 
     (!soft.is_empty()).then(|| container.nodes().map(wish).collect())
 }
 
-/// For each kind, what jobs of others that run wish of it.
+/// Affinity is symmetric: for each kind, the preferences that running jobs of other kinds have
+/// about it.
 pub(super) fn mirrored(kinds: &[Kind]) -> Vec<Vec<Relation>> {
     let mut mirrored = vec![Vec::new(); kinds.len()];
     for (number, kind) in kinds.iter().enumerate() {
@@ -88,7 +88,7 @@ pub(super) fn mirrored(kinds: &[Kind]) -> Vec<Vec<Relation>> {
 }
 
 /// As `numFeasibleNodesToFind` in kubernetes/pkg/scheduler/schedule_one.go, version 1.34.
-pub(super) fn most_compared(nodes: usize) -> usize {
+pub(super) fn max_nodes_to_score(nodes: usize) -> usize {
     const LEAST: usize = 100;
     let percent = 50_usize.saturating_sub(nodes / 125).max(5);
     if nodes < LEAST {
@@ -148,10 +148,8 @@ pub(super) fn points(
     points
 }
 
-/// The fewer jobs are in a place, the better. Places of which there are many weigh more.
-///
-/// It goes through all nodes for one condition after the other, which saves a tenth of
-/// `huddle ask shrink`.
+/// The score of `PodTopologySpread`: the fewer jobs are in a place, the better. Conditions with
+/// many places weigh more.
 fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let spread = spread
         .iter()
@@ -199,8 +197,8 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
     crowds.into_iter().map(points).collect()
 }
 
-/// The more of the jobs are in a place that want each other nearby, and the fewer that do not, the
-/// better.
+/// The score of `InterPodAffinity`: the weights of affinities to jobs in a place, minus those of
+/// anti-affinities.
 fn companions(view: &View, company: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let sum = |node: ContainerId| -> i64 {
         let worth = |position: &usize| {

@@ -1,4 +1,4 @@
-//! Fragments: free units that popular jobs cannot use.
+//! Fragmentation: free units that popular jobs cannot use.
 //!
 //! After Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation
 //! Gradient Descent", USENIX ATC 2023. The fragments of a node are F = Σ p_k f_k over the kinds k

@@ -3,7 +3,7 @@
 use huddle_problem::model::{ContainerBuilder, Instance};
 use huddle_problem::plan::faults::{Fault, FaultEvent};
 use huddle_problem::plan::{Distribution, SECOND};
-use huddle_problem::workload::outcome::Stay;
+use huddle_problem::workload::outcome::Execution;
 use huddle_problem::workload::{Kind, Resource, Until};
 use huddle_runtime::{Control, central};
 
@@ -99,15 +99,15 @@ fn a_job_may_leave_its_nodes_only_if_one_of_them_fails() {
         .remove(0);
     let moved = |outcome: &mut JobsOutcome| {
         let places = first.places.clone();
-        let stay = Stay {
+        let execution = Execution {
             job: 0,
             started: 0,
             ended: 5 * SECOND,
             turns: 0..1,
             places,
-            ..Stay::default()
+            ..Execution::default()
         };
-        outcome.interrupted.push(stay);
+        outcome.interrupted.push(execution);
     };
     assert!(broken(&plan(), moved).contains(&"stays_put".to_owned()));
     let with_crash = |node| {

@@ -358,8 +358,9 @@ impl<'a> Promises<'a> {
                     }
                 }
                 let has = self.workload.amount(number, self.container, id);
-                let is_too_much = taken > has || units.values().any(|taken| *taken > WHOLE);
-                is_too_much.then(|| {
+                let exceeds_total_capacity =
+                    taken > has || units.values().any(|taken| *taken > WHOLE);
+                exceeds_total_capacity.then(|| {
                     format!(
                         "{} gives more {} than it has",
                         self.container.name(id),

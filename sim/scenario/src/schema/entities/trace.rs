@@ -10,7 +10,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
-use huddle_problem::mobility::{Point, WayPoint};
+use huddle_problem::mobility::{Point, Waypoint};
 use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
 use regex::Regex;
@@ -180,7 +180,7 @@ impl Trace {
 
     /// Says so if entities never go from one point to the next.
     fn never_there(&self, ways: &[NamedWay]) -> Option<String> {
-        let is_leg = |[from, to]: &[WayPoint; 2]| self.gap.is_none_or(|gap| to.at - from.at <= gap);
+        let is_leg = |[from, to]: &[Waypoint; 2]| self.gap.is_none_or(|gap| to.at - from.at <= gap);
         let absent = ways
             .iter()
             .filter(|(_, way)| !way.array_windows().any(is_leg))
@@ -520,7 +520,7 @@ impl Stops<'_> {
     fn ways(self, first: f64) -> (Vec<NamedWay>, u64) {
         let mut dropped = 0;
         // A time is at most two centuries after the first one.
-        let point = |(time, place): (f64, Point)| WayPoint {
+        let point = |(time, place): (f64, Point)| Waypoint {
             at: (seconds_since(first, time) * SECOND as f64).round() as Nanos,
             place,
         };

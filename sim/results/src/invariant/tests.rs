@@ -6,7 +6,7 @@ use super::*;
 fn verdicts(events: &[(u64, u32, EventKind)]) -> Vec<(String, bool)> {
     let plan = huddle_samples::plan();
     let spec = huddle_agent::strategy::Coalition::spec();
-    let mut properties = Properties::new(&plan, 0, &spec).unwrap();
+    let mut properties = Invariants::new(&plan, 0, &spec).unwrap();
     for (at, node, kind) in events {
         properties
             .observe(&Event {

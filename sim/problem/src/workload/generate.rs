@@ -1,11 +1,10 @@
-//! Draws the jobs of a run.
+//! Generates the jobs of a run.
 
 use super::{Job, Listed, Source, WHOLE, Workload};
 use crate::model::{Container, ContainerId};
-use crate::plan::Nanos;
 use crate::random::{Purpose, below, draw as bits, sample_distribution, unit};
 
-/// What is drawn for each job; the second word of its random numbers.
+/// The random streams of a job.
 #[derive(Clone, Copy)]
 enum Of {
     Kind,
@@ -16,7 +15,7 @@ enum Of {
     Home,
 }
 
-pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec<Job> {
+pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec<Job> {
     let random = |number: u64, of: Of| bits(seed, Purpose::Jobs, number, of as u64);
     let mut kinds = Kinds::new(workload, seed);
     let until = &workload.until;
@@ -35,7 +34,7 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         .iter()
         .map(|kind| !kind.running.is_empty())
         .collect();
-    let is_drawn = workload.kinds.iter().any(|kind| kind.weight > 0.0);
+    let is_sampled = workload.kinds.iter().any(|kind| kind.weight > 0.0);
     let mut is_over = false;
     'all: for number in 0.. {
         // What runs already is there whatever the limits are.
@@ -48,7 +47,7 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         let kind = &workload.kinds[listed.kind as usize];
         let runs_already = std::mem::take(&mut run_already[listed.kind as usize]);
         if kind.weight == 0.0 && !kind.running.is_empty() && !runs_already {
-            is_over |= !is_drawn;
+            is_over |= !is_sampled;
             continue;
         }
         let arrives = match &workload.arrivals {
@@ -75,7 +74,7 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
             now = now.max(arrives);
             let number = copy << 32 | number;
             let lifetime = kind.lifetime.as_ref().or(workload.lifetime.as_ref());
-            let drawn = || {
+            let sampled = || {
                 lifetime.map(|lifetime| sample_distribution(lifetime, random(number, Of::Lifetime)))
             };
             let bits = match groups[listed.kind as usize] {
@@ -94,7 +93,7 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
                 runs_there,
                 Job {
                     arrives,
-                    runs: runs.or_else(drawn),
+                    runs: runs.or_else(sampled),
                     estimate,
                     entry,
                     kind,
@@ -144,9 +143,9 @@ impl<'w> Kinds<'w> {
                 let kind = match self.once.get(number as usize) {
                     Some(kind) => *kind,
                     None => {
-                        let drawn = unit(bits) * self.sums.last().filter(|sum| **sum > 0.0)?;
+                        let sampled = unit(bits) * self.sums.last().filter(|sum| **sum > 0.0)?;
                         self.sums
-                            .partition_point(|sum| *sum <= drawn)
+                            .partition_point(|sum| *sum <= sampled)
                             .min(self.sums.len() - 1) as u32
                     }
                 };
@@ -169,8 +168,8 @@ impl<'w> Kinds<'w> {
         }
     }
 
-    /// Puts the list into a new order (Fisher and Yates).
-    fn shuffle(&mut self, count: u64, lap: Nanos) {
+    /// Shuffles the list (Fisher–Yates).
+    fn shuffle(&mut self, count: u64, lap: u64) {
         self.order = (0..count as u32).collect();
         for last in (1..count).rev() {
             let other = below(last + 1, bits(self.seed, Purpose::JobOrder, lap, last));

@@ -10,8 +10,8 @@ use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::Workload;
-use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
-use huddle_record::jobs::{DisturbanceSummary, Disturbed, MOVES, Unplaced};
+use huddle_problem::workload::outcome::{Execution, JobState, JobsOutcome, Reservation};
+use huddle_record::jobs::{DisruptionImpact, DisruptionSummary, MOVES, Unplaced};
 use huddle_record::table::Columns;
 use huddle_runtime::faults::{FaultNotice, FaultTimeline, news};
 use huddle_runtime::refusal_at;
@@ -23,7 +23,11 @@ use crate::{milliseconds, percentile};
 
 /// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of
 /// a job.
-pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
+pub(super) fn summarise(
+    plan: &Plan,
+    seed: u64,
+    outcome: &JobsOutcome,
+) -> Option<DisruptionSummary> {
     if !plan.needs_resilience() && !workload(plan).has_priorities() {
         return None;
     }
@@ -49,33 +53,33 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     // important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
-    for stay in outages.iter().filter(|stay| !stay.is_preempted) {
+    for execution in outages.iter().filter(|execution| !execution.is_preempted) {
         let last = events
-            .partition_point(|(news, _)| news[0].at <= stay.ended)
+            .partition_point(|(news, _)| news[0].at <= execution.ended)
             .checked_sub(1);
         if let Some(last) = last {
-            events[last].1.push(stay);
+            events[last].1.push(execution);
         }
     }
     events.retain(|(news, hit)| news.iter().any(|news| news.is_loss) || !hit.is_empty());
     let listed = events
         .iter()
         .sorted_by_key(|(_, hit)| Reverse(hit.len()))
-        .take(Disturbed::MAX_EVENTS);
-    let why = |stay: &Stay| {
-        let kind = outcome.jobs[stay.job as usize].job.kind as usize;
+        .take(DisruptionSummary::MAX_EVENTS);
+    let why = |execution: &Execution| {
+        let kind = outcome.jobs[execution.job as usize].job.kind as usize;
         let refusal = |at| refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at);
-        if let Some(at) = stay.settled {
+        if let Some(at) = execution.settled {
             return refusal(at).to_string();
         }
         let last = outcome
-            .refusal(stay.job as usize)
+            .refusal(execution.job as usize)
             .cloned()
-            .unwrap_or_else(|| refusal(outcome.quiet_at()));
+            .unwrap_or_else(|| refusal(outcome.quiescent_at()));
         let has_changed = schedule
             .steps()
             .iter()
-            .any(|it| stay.ended < it.at && it.at <= outcome.ended_at);
+            .any(|it| execution.ended < it.at && it.at <= outcome.ended_at);
         if has_changed {
             format!("at the end, {last}")
         } else {
@@ -84,27 +88,31 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     };
     let listed = listed
         .sorted_by_key(|(news, _)| news[0].at)
-        .map(|(news, hit)| DisturbanceSummary {
+        .map(|(news, hit)| DisruptionImpact {
             at_ms: milliseconds(news[0].at),
             what: news.iter().map(|news| &news.text).join("; "),
             unplaced: unplaced(plan, outcome, &schedule, hit, why),
             ..statistics(hit, &doubled)
         });
     let total = statistics(&outages.iter().collect_vec(), &doubled);
-    let state = |stay: &Stay| outcome.jobs[stay.job as usize].state;
-    let last = outages.iter().rev().unique_by(|stay| stay.job);
+    let state = |execution: &Execution| outcome.jobs[execution.job as usize].state;
+    let last = outages.iter().rev().unique_by(|execution| execution.job);
     let ends = counts(last.clone().map(state));
-    let open = last.filter(|stay| matches!(state(stay), JobState::Waiting | JobState::Lost));
+    let open =
+        last.filter(|execution| matches!(state(execution), JobState::Waiting | JobState::Lost));
     let lasting = open
-        .map(|stay| outcome.ended_at.saturating_sub(stay.ended))
+        .map(|execution| outcome.ended_at.saturating_sub(execution.ended))
         .max();
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
         job.state == JobState::Finished && job.ended.is_some_and(|ended| reservation.from > ended)
     });
-    Some(Disturbed {
+    Some(DisruptionSummary {
         interrupted: total.interrupted,
-        preempted: outages.iter().filter(|stay| stay.is_preempted).count() as u64,
+        preempted: outages
+            .iter()
+            .filter(|execution| execution.is_preempted)
+            .count() as u64,
         resumed: total.resumed,
         lost: ends.lost,
         waiting: ends.waiting,
@@ -114,8 +122,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
             .into_iter()
             .chain(total.longest_outage_ms)
             .reduce(f64::max),
-        doubled: doubled.iter().map(|(job, ..)| job).dedup().count() as u64,
-        doubled_ms: milliseconds(doubled.iter().map(|(_, from, to)| to - from).sum()),
+        duplicated: doubled.iter().map(|(job, ..)| job).dedup().count() as u64,
+        duplicated_ms: milliseconds(doubled.iter().map(|(_, from, to)| to - from).sum()),
         repeated: repeated.unique_by(|reservation| reservation.job).count() as u64,
         messages: total.messages,
         events: listed.collect(),
@@ -125,10 +133,13 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
 
 /// How many outages there are, how long they last, and how many messages they cost. `doubled` says
 /// when jobs ran twice.
-fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> DisturbanceSummary {
-    let lengths = outages
-        .iter()
-        .filter_map(|stay| Some((stay.resumed()?.saturating_sub(stay.ended), stay.job)));
+fn statistics(outages: &[&Execution], doubled: &[(u32, Nanos, Nanos)]) -> DisruptionImpact {
+    let lengths = outages.iter().filter_map(|execution| {
+        Some((
+            execution.resumed()?.saturating_sub(execution.ended),
+            execution.job,
+        ))
+    });
     let lengths = lengths.sorted_unstable().collect_vec();
     // Where one copy takes over from another, the job never stands still.
     let stood_still = |(length, job): &&(Nanos, u32)| {
@@ -140,13 +151,13 @@ fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> Disturbance
         .map(|(length, _)| milliseconds(*length))
         .collect_vec();
     let longest_outage_ms = lengths.last().map(|(length, _)| milliseconds(*length));
-    DisturbanceSummary {
+    DisruptionImpact {
         interrupted: outages.len() as u64,
         resumed: lengths.len() as u64,
         median_outage_ms: percentile(&real, 50).or(longest_outage_ms),
         longest_outage_ms,
-        messages: outages.iter().map(|stay| stay.messages).sum(),
-        ..DisturbanceSummary::default()
+        messages: outages.iter().map(|execution| execution.messages).sum(),
+        ..DisruptionImpact::default()
     }
 }
 
@@ -162,17 +173,18 @@ pub(super) fn used_room<'o>(
             .len()
             > 1
     };
-    let stays = LazyCell::new(move || {
+    let executions = LazyCell::new(move || {
         outcome
-            .stays()
-            .filter(|stay| has_tasks(stay.job))
-            .into_group_map_by(|stay| stay.job)
+            .executions()
+            .filter(|execution| has_tasks(execution.job))
+            .into_group_map_by(|execution| execution.job)
     });
     outcome.reservations.iter().filter(move |it| {
         let to = it.to.unwrap_or(Nanos::MAX);
-        let uses = |stay: &Stay| {
-            let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
-            (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
+        let uses = |execution: &Execution| {
+            let is_here =
+                |(task, _): &(u16, _)| execution.places[usize::from(*task)].node == it.node;
+            (it.from..=to).contains(&execution.started) && it.tasks.iter().all(is_here)
         };
         // Once a job has finished, further starts are not recorded. Room from before its start is
         // that of an earlier attempt.
@@ -182,16 +194,16 @@ pub(super) fn used_room<'o>(
             && record.started <= Some(it.from);
         !has_tasks(it.job)
             || is_late
-            || stays
+            || executions
                 .get(&it.job)
-                .is_some_and(|stays| stays.iter().any(uses))
+                .is_some_and(|executions| executions.iter().any(uses))
     })
 }
 
 /// When jobs ran twice: one of their tasks had room on two nodes at once, from when until when.
 pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
     let ended_at = outcome.ended_at;
-    let stays = used_room(workload(plan), outcome).flat_map(|it| {
+    let executions = used_room(workload(plan), outcome).flat_map(|it| {
         // The start of a second copy can be the last thing that happens.
         let to = it.to.unwrap_or(Nanos::MAX);
         it.tasks
@@ -200,7 +212,7 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
     });
     let mut doubled = Vec::new();
     let mut last = ((u32::MAX, 0), 0);
-    for (task, from, to) in stays.sorted_unstable() {
+    for (task, from, to) in executions.sorted_unstable() {
         let known = if last.0 == task { last.1 } else { 0 };
         if known.min(to) > from && from <= ended_at {
             doubled.push((task.0, from, known.min(to).min(ended_at)));
@@ -225,17 +237,29 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
 /// Writes a row for each time that a job lost its node.
 pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let name = |node: ContainerId| plan.instance.container.name(node);
-    let kind = |stay: &Stay| outcome.jobs[stay.job as usize].job.kind as usize;
-    let mut columns = Columns::<&Stay>::new();
-    columns.whole("job", |stay| u64::from(stay.job));
-    columns.text("kind", |stay| &workload(plan).kinds[kind(stay)].name);
-    columns.number("lost_ms", |stay| milliseconds(stay.ended));
-    columns.number("again_ms", |stay| stay.resumed().map(milliseconds));
-    columns.text("from", |stay| {
-        stay.places.iter().map(|place| name(place.node)).join(" ")
+    let kind = |execution: &Execution| outcome.jobs[execution.job as usize].job.kind as usize;
+    let mut columns = Columns::<&Execution>::new();
+    columns.integer("job", |execution| u64::from(execution.job));
+    columns.text("kind", |execution| {
+        &workload(plan).kinds[kind(execution)].name
     });
-    columns.text("to", |stay| {
-        stay.next.iter().map(|place| name(place.node)).join(" ")
+    columns.number("lost_ms", |execution| milliseconds(execution.ended));
+    columns.number("again_ms", |execution| {
+        execution.resumed().map(milliseconds)
+    });
+    columns.text("from", |execution| {
+        execution
+            .places
+            .iter()
+            .map(|place| name(place.node))
+            .join(" ")
+    });
+    columns.text("to", |execution| {
+        execution
+            .next
+            .iter()
+            .map(|place| name(place.node))
+            .join(" ")
     });
     columns
         .csv_and_parquet(folder, MOVES)?
@@ -248,19 +272,23 @@ fn unplaced(
     plan: &Plan,
     outcome: &JobsOutcome,
     schedule: &FaultTimeline,
-    outages: &[&Stay],
-    why: impl Fn(&Stay) -> String,
+    outages: &[&Execution],
+    why: impl Fn(&Execution) -> String,
 ) -> Vec<Unplaced> {
-    let mut kinds: IndexMap<(usize, bool), (u64, &Stay)> = IndexMap::new();
-    for stay in outages.iter().filter(|stay| stay.resumed().is_none()) {
-        let record = &outcome.jobs[stay.job as usize];
+    let mut kinds: IndexMap<(usize, bool), (u64, &Execution)> = IndexMap::new();
+    for execution in outages
+        .iter()
+        .filter(|execution| execution.resumed().is_none())
+    {
+        let record = &outcome.jobs[execution.job as usize];
         let framework = plan.frameworks().get(record.job.kind as usize);
         let is_orphan =
-            framework.is_some_and(|framework| schedule.is_down(framework.entry, stay.ended));
-        let is_forgotten = record.state == JobState::Lost && (stay.settled.is_none() || is_orphan);
+            framework.is_some_and(|framework| schedule.is_down(framework.entry, execution.ended));
+        let is_forgotten =
+            record.state == JobState::Lost && (execution.settled.is_none() || is_orphan);
         kinds
             .entry((record.job.kind as usize, is_forgotten))
-            .or_insert((0, stay))
+            .or_insert((0, execution))
             .0 += 1;
     }
     let forgotten = if !plan.frameworks().is_empty() {
@@ -273,20 +301,19 @@ fn unplaced(
     let kinds = kinds
         .into_iter()
         .sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
-    let unplaced =
-        kinds
-            .take(Disturbed::MAX_UNPLACED)
-            .map(|((kind, is_forgotten), (jobs, stay))| {
-                let why = if is_forgotten {
-                    forgotten.to_owned()
-                } else {
-                    why(stay)
-                };
-                Unplaced {
-                    kind: workload(plan).kinds[kind].name.to_string(),
-                    jobs,
-                    why,
-                }
-            });
+    let unplaced = kinds.take(DisruptionSummary::MAX_UNPLACED).map(
+        |((kind, is_forgotten), (jobs, execution))| {
+            let why = if is_forgotten {
+                forgotten.to_owned()
+            } else {
+                why(execution)
+            };
+            Unplaced {
+                kind: workload(plan).kinds[kind].name.to_string(),
+                jobs,
+                why,
+            }
+        },
+    );
     unplaced.collect()
 }

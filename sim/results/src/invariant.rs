@@ -27,7 +27,7 @@ use huddle_problem::model::{Components, ContainerId, Credits, Instance, RequestI
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_record::PropertySummary;
+use huddle_record::InvariantSummary;
 use huddle_runtime::faults::FaultTimeline;
 
 /// A bidder, a request node, and the credits.
@@ -35,7 +35,7 @@ type Bid = (ContainerId, RequestId, Credits);
 
 /// Observes a run, and checks each invariant with one function.
 #[derive(Debug, Default)]
-pub struct Properties {
+pub struct Invariants {
     /// The problem at the end, for its names.
     problem: Arc<Instance>,
     /// The nodes that must agree at the end, if the strategy promises that.
@@ -57,7 +57,7 @@ pub struct Properties {
     fingerprints: Vec<Option<u64>>,
 }
 
-impl Properties {
+impl Invariants {
     /// Checkers for a run of a plan with a seed. `spec` describes the plan's strategy.
     ///
     /// # Errors
@@ -91,7 +91,7 @@ impl Properties {
     }
 
     /// The verdicts in the order of the table above, without properties that do not apply.
-    pub fn verdicts(&self, outcome: &Outcome) -> Vec<PropertySummary> {
+    pub fn verdicts(&self, outcome: &Outcome) -> Vec<InvariantSummary> {
         let mut broken = vec![
             ("versions_rise", self.fallen.clone()),
             ("claims_are_bid", self.claim_without_bid()),
@@ -109,7 +109,7 @@ impl Properties {
         }
         broken
             .into_iter()
-            .map(|(name, why)| PropertySummary::new(name, why.map_or(Ok(()), Err)))
+            .map(|(name, why)| InvariantSummary::new(name, why.map_or(Ok(()), Err)))
             .collect()
     }
 
@@ -209,7 +209,7 @@ impl Properties {
     }
 }
 
-impl Observer for Properties {
+impl Observer for Invariants {
     fn observe(&mut self, &Event { at, node, kind }: &Event) -> io::Result<()> {
         self.latest = self.latest.max(at);
         match kind {
@@ -232,7 +232,7 @@ impl Observer for Properties {
                     .entry((holder, request, credits))
                     .or_insert(node);
             }
-            EventKind::Sent { to, .. } | EventKind::Doubled { to, .. } => {
+            EventKind::Sent { to, .. } | EventKind::Duplicated { to, .. } => {
                 self.sent += u64::from(matches!(kind, EventKind::Sent { .. }));
                 *self.in_flight.entry((node, to)).or_default() += 1;
             }

@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 /// What all events and preemptions of a run did to jobs. An *outage* of a job is the time from the
 /// loss of its node until it runs again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Disturbed {
+pub struct DisruptionSummary {
     /// How often a job lost its node.
     pub interrupted: u64,
-    /// How often that was to make room for a job of a higher priority.
+    /// How many of these interruptions were preemptions.
     pub preempted: u64,
     /// How often a job ran again after it had lost its node.
     pub resumed: u64,
@@ -16,27 +16,28 @@ pub struct Disturbed {
     pub lost: u64,
     /// How many of them still waited at the end.
     pub waiting: u64,
-    /// Half of the outages were at most so long, in milliseconds; `null` if no job ran again.
+    /// The median outage in milliseconds; `null` if no job ran again.
     pub median_outage_ms: Option<f64>,
     /// The longest outage in milliseconds. One that lasts until the end of the run counts with its
     /// length so far.
     pub longest_outage_ms: Option<f64>,
     /// How many jobs ran on two nodes at once, as can happen beyond a partition.
-    pub doubled: u64,
-    /// For how long they did, all together.
-    pub doubled_ms: f64,
+    #[serde(rename = "doubled")]
+    pub duplicated: u64,
+    /// The total time for which they did.
+    #[serde(rename = "doubled_ms")]
+    pub duplicated_ms: f64,
     /// How many jobs ran again although they had finished, since nobody else had heard of it.
     pub repeated: u64,
     /// Messages about these jobs during their outages.
     pub messages: u64,
-    /// The events that took something away, by time. If there are too many, those that hit the most
-    /// jobs.
-    pub events: Vec<DisturbanceSummary>,
-    /// How many there were.
+    /// The disruptive events, by time. If there are too many, those that hit the most jobs.
+    pub events: Vec<DisruptionImpact>,
+    /// The number of disruptive events, listed or not.
     pub events_total: usize,
 }
 
-impl Disturbed {
+impl DisruptionSummary {
     /// The most events that are listed.
     pub const MAX_EVENTS: usize = 50;
 
@@ -46,7 +47,7 @@ impl Disturbed {
 
 /// What the events at one moment did to jobs, until the next ones.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct DisturbanceSummary {
+pub struct DisruptionImpact {
     /// When, in milliseconds.
     pub at_ms: f64,
     /// What happened, such as `zone a crashes (4 nodes)`.
@@ -55,7 +56,7 @@ pub struct DisturbanceSummary {
     pub interrupted: u64,
     /// How many of them ran again.
     pub resumed: u64,
-    /// Half of the outages were at most so long, in milliseconds.
+    /// The median outage in milliseconds.
     pub median_outage_ms: Option<f64>,
     /// The longest outage in milliseconds.
     pub longest_outage_ms: Option<f64>,
@@ -68,7 +69,7 @@ pub struct DisturbanceSummary {
 /// Jobs of one kind that found no other node.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Unplaced {
-    /// The kind.
+    /// The name of the kind.
     pub kind: String,
     /// How many jobs.
     pub jobs: u64,
