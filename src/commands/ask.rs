@@ -6,13 +6,13 @@ use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args, Subcommand};
+use huddle_kubernetes::directory::{self, Directory};
+use huddle_kubernetes::import::{self, Interest, Source};
+use huddle_kubernetes::question::{self, Answer, Cluster};
 use huddle_sim::Registry;
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::Plan;
 use huddle_sim::report::page::answer::html;
-use huddle_sim::results::question::{self, Answer, Cluster};
-use huddle_sim::scenario::directory::{self, Directory};
-use huddle_sim::scenario::kubernetes::{self, Interest, Source};
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 
@@ -408,12 +408,7 @@ fn read_cluster(
         "the input is empty; {hint}"
     );
     if sources.iter().any(Source::has_objects) {
-        return Ok(kubernetes::read(
-            &sources,
-            "cluster",
-            interest,
-            &strategies,
-        )?);
+        return Ok(import::read(&sources, "cluster", interest, &strategies)?);
     }
     let [Source { file, text }] = &sources[..] else {
         bail!("there are no Kubernetes objects in these files, and only one can be a scenario");

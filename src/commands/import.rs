@@ -3,9 +3,9 @@
 use std::io::{self, Read};
 use std::path::PathBuf;
 
+use huddle_kubernetes::import::{self as kubernetes, Source};
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::scenario::graph_stitcher::{self, Adopted, Files};
-use huddle_sim::scenario::kubernetes::{self, Source};
 
 use crate::console::{self, Console, STRONG, printable, styled};
 use crate::destination::ScenarioOutput;

@@ -31,7 +31,6 @@ pub mod invariant;
 mod jobs;
 mod mobility;
 pub mod parallel;
-pub mod question;
 mod scope;
 mod summarise;
 mod unused;

@@ -58,7 +58,7 @@ pub struct Adopted {
 
 impl Adopted {
     /// Reads the text back as a scenario, and adds the warnings of that.
-    pub(crate) fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
+    pub fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
         self.warnings
             .extend(writing::read_back(&self.text, strategies)?.warnings);
         Ok(self)

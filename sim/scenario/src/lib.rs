@@ -12,14 +12,12 @@
 pub mod attributes;
 mod context;
 mod differing;
-pub mod directory;
 pub mod drawn;
 pub mod files;
 pub mod format;
 pub mod generate;
 pub mod graph_stitcher;
 pub mod import;
-pub mod kubernetes;
 pub mod labels;
 pub mod learned;
 pub mod out_of_range;
@@ -30,7 +28,7 @@ pub mod rewrite;
 mod schema;
 pub mod settings;
 pub mod source;
-mod tree;
+pub mod tree;
 pub mod writing;
 
 #[cfg(test)]
@@ -47,7 +45,9 @@ pub use differing::{Differing, DifferingField, differing};
 pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use schema::SCENARIO;
 pub use schema::duration::parse as parse_duration;
+pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
+pub use schema::resources::{MAX_NEEDED, MOST};
 
 use context::{Context, Spot};
 use tree::SyntaxError;

@@ -118,7 +118,7 @@ pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize
 }
 
 /// The text that the bytes of a file are.
-pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Diagnostic> {
+pub fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Diagnostic> {
     let text = match *bytes {
         [0xff, 0xfe, ..] => from_utf16(path, &bytes, u16::from_le_bytes)?,
         [0xfe, 0xff, ..] => from_utf16(path, &bytes, u16::from_be_bytes)?,

@@ -26,7 +26,7 @@ const MAX_ALIASED: usize = 500_000;
 const MAX_TEXT_BYTES: usize = 256 << 20;
 
 /// How the message about a document begins that is too large.
-pub(crate) const TOO_LARGE: &str = "the document holds more than";
+pub const TOO_LARGE: &str = "the document holds more than";
 
 /// How deep lists and mappings may be nested.
 const MAX_DEPTH: usize = 48;

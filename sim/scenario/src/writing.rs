@@ -19,10 +19,10 @@ use itertools::Itertools;
 use crate::{Overrides, load_text};
 
 /// The widest line where the writer has a choice, in characters.
-pub(crate) const MAX_WIDTH: usize = 110;
+pub const MAX_WIDTH: usize = 110;
 
 /// Reads a scenario that was just written, so that none is handed out that cannot be run.
-pub(crate) fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
+pub fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
     load_text(
         text,
         Path::new("the scenario made of these files"),
@@ -88,22 +88,22 @@ pub fn value(value: &Value) -> String {
 }
 
 /// A list on one line.
-pub(crate) fn brackets(items: impl IntoIterator<Item: Display>) -> String {
+pub fn brackets(items: impl IntoIterator<Item: Display>) -> String {
     format!("[{}]", items.into_iter().format(", "))
 }
 
 /// A mapping on one line; each entry is a key with its value.
-pub(crate) fn braces(entries: impl IntoIterator<Item: Display>) -> String {
+pub fn braces(entries: impl IntoIterator<Item: Display>) -> String {
     format!("{{{}}}", entries.into_iter().format(", "))
 }
 
 /// A list of strings on one line.
-pub(crate) fn texts<'t>(items: impl IntoIterator<Item = &'t String>) -> String {
+pub fn texts<'t>(items: impl IntoIterator<Item = &'t String>) -> String {
     brackets(items.into_iter().map(|item| text(item)))
 }
 
 /// A line for each item, which starts with the prefix.
-pub(crate) fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> String {
+pub fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> String {
     items
         .into_iter()
         .format_with("", |item, write| write(&format_args!("{prefix}{item}\n")))
@@ -112,7 +112,7 @@ pub(crate) fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> St
 
 /// The key `edges` with a list in brackets, over as many lines as it takes; nothing if there are no
 /// edges.
-pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
+pub fn edges(edges: impl Iterator<Item = String>) -> String {
     const START: &str = "  edges: [";
     let indent = " ".repeat(START.len());
     let mut lines = edges.coalesce(|line, edge| {

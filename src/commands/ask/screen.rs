@@ -1,6 +1,6 @@
 //! Prints answers: the sentence, then the details, then how sure it is.
 
-use huddle_sim::results::question::{Answer, Case, Group};
+use huddle_kubernetes::question::{Answer, Case, Group};
 use itertools::chain;
 
 use crate::console::{FAINT, GOOD, STRONG, WRONG, printable, styled, styled_name};

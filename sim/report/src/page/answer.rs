@@ -1,7 +1,6 @@
 //! A page with the answer to a question about a cluster: how full its nodes are before and after,
 //! and which pods matter.
 
-use huddle_results::question::{Answer, Map};
 use serde::Serialize;
 
 use super::{Sheet, composed};
@@ -19,9 +18,9 @@ const SHEET: Sheet<'_> = Sheet {
 const STEPS: usize = 21;
 
 #[derive(Serialize)]
-struct Data<'a> {
-    answer: &'a Answer,
-    maps: &'a [[Map; 2]],
+struct Data<'a, A, M> {
+    answer: &'a A,
+    maps: &'a [[M; 2]],
     changes: &'a [String],
     notes: &'a [String],
     colors: Vec<String>,
@@ -29,7 +28,12 @@ struct Data<'a> {
 
 /// The page as an HTML document. `maps` has the nodes before and after each case, `changes` say
 /// what differs from an earlier answer, and `notes` how sure this one is.
-pub fn html(answer: &Answer, maps: &[[Map; 2]], changes: &[String], notes: &[String]) -> String {
+pub fn html(
+    answer: &impl Serialize,
+    maps: &[[impl Serialize; 2]],
+    changes: &[String],
+    notes: &[String],
+) -> String {
     let colors = style::sequential_steps(STEPS).map(style::css).collect();
     composed(
         &SHEET,

@@ -11,10 +11,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
+use crate::directory::Owner;
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::Refusal;
-use huddle_scenario::directory::Owner;
 use itertools::Itertools;
 
 use super::{CHANGE, Cluster, Variant};

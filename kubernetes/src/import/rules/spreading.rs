@@ -3,10 +3,10 @@
 use itertools::Itertools;
 
 use super::{Writer, condition};
-use crate::kubernetes::cluster::{HOSTNAME, Node, ZONE};
-use crate::kubernetes::kinds::Kind;
-use crate::kubernetes::object::{Labels, SOFT, Spread, has_all};
-use crate::writing::text;
+use crate::import::cluster::{HOSTNAME, Node, ZONE};
+use crate::import::kinds::Kind;
+use crate::import::object::{Labels, SOFT, Spread, has_all};
+use huddle_scenario::writing::text;
 
 /// How the scheduler spreads the copies of a controller or service that says nothing about it: the
 /// topologies, and their skews.

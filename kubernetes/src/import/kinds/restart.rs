@@ -9,11 +9,11 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::fixed::is_fixed;
-use crate::kubernetes::cluster::Cluster;
-use crate::kubernetes::object::{Affinity, Pod, PodTerm};
-use crate::kubernetes::objects::{Identity, Objects};
-use crate::kubernetes::owners::Family;
-use crate::kubernetes::volumes::claims_allow;
+use crate::import::cluster::Cluster;
+use crate::import::object::{Affinity, Pod, PodTerm};
+use crate::import::objects::{Identity, Objects};
+use crate::import::owners::Family;
+use crate::import::volumes::claims_allow;
 
 /// A pod, and the position of its node.
 type Placed<'o> = (&'o Pod, usize);

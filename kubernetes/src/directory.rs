@@ -11,8 +11,8 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::Kind;
 use itertools::Itertools;
 
-use crate::kubernetes::Selector;
-use crate::{hint, labels};
+use crate::import::Selector;
+use huddle_scenario::{hint, labels};
 
 /// The roles of nodes that run the API server, and the role of those that run etcd.
 const SERVER_ROLES: [&str; 3] = ["control-plane", "controlplane", "master"];

@@ -7,8 +7,8 @@ use huddle_problem::model::ContainerId;
 use itertools::Itertools;
 use serde::Serialize;
 
+use super::in_units;
 use super::{Cluster, Variant};
-use crate::jobs::in_units;
 
 /// All nodes at one moment.
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::{Composition, Container, ContainerId, RequestId};
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 use huddle_problem::wording::{count, counted, list, milliseconds};
 use huddle_problem::workload::placement::{Shape, best_of_all};
 use huddle_problem::workload::{Job, Relation, Scorer, Workload};
@@ -147,7 +147,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     let mut tried = Vec::new();
     for (at, resource) in &peaks {
         let moment = at_time(*at, &jobs, &fits, &plan);
-        let time = milliseconds(crate::milliseconds(*at));
+        let time = milliseconds(*at as f64 / MILLISECOND as f64);
         tried.push(format!(
             "{} at {time} (the peak of {resource})",
             count(moment.jobs.len() as u64)

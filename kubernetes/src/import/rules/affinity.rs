@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::{Writer, condition};
 use crate::directory::Owner;
-use crate::kubernetes::cluster::{HOSTNAME, short};
-use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods};
+use crate::import::cluster::{HOSTNAME, short};
+use crate::import::object::{Affinity, Labels, PodTerm, PreferredPods};
 
 impl Writer<'_, '_> {
     /// Affinity to pods, and against them.

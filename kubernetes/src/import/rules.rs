@@ -16,7 +16,7 @@ use super::cluster::{Cluster, HOSTNAME, ZONE, names};
 use super::kinds::{Kind, Workload};
 use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
 use super::objects::Objects;
-use crate::writing::{braces, brackets, text, texts};
+use huddle_scenario::writing::{braces, brackets, text, texts};
 
 /// The conditions of one kind, as they are written.
 #[derive(Default)]

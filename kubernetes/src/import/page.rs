@@ -9,8 +9,8 @@ use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
 use super::quantity::{Amounts, Quantity};
 use super::rules::{self, Rules};
-use crate::schema::resources::{MAX_NEEDED, MOST};
-use crate::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
+use huddle_scenario::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
+use huddle_scenario::{MAX_NEEDED, MOST};
 
 /// The most units of a resource that a node can have.
 const MAX_UNITS: i128 = 1_024_000;

@@ -34,11 +34,10 @@ use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
 use crate::directory::{Directory, Owner};
-use crate::graph_stitcher::Adopted;
-use crate::import::scanner::Mistake;
-use crate::schema::lookup::NO_ATTRIBUTE;
-use crate::{source, writing};
 use cluster::Cluster;
+use huddle_scenario::NO_ATTRIBUTE;
+use huddle_scenario::graph_stitcher::Adopted;
+use huddle_scenario::{source, writing};
 pub(crate) use object::Selector;
 use objects::Objects;
 
@@ -155,10 +154,14 @@ fn convert(
     let mut cluster = Cluster::new(&objects, &mut warnings);
     if !cluster.has("pods") {
         let message = "no Node is ready and says how many `pods` it can run (`status.allocatable`)";
-        let mistake =
-            Mistake::new(None, message).with_hint("add what `kubectl get nodes -o yaml` prints");
+        let hint = "add what `kubectl get nodes -o yaml` prints".to_owned();
         let file = sources.first().map_or(Path::new(""), |source| &source.file);
-        return Err(located(Mistake::locate([mistake], file, "")));
+        return Err(located(vec![Diagnostic::new(
+            file,
+            None,
+            message,
+            Some(hint),
+        )]));
     }
     let workload = kinds::gather(&objects, interest, &mut cluster, &mut warnings);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut warnings);

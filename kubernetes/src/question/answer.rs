@@ -7,8 +7,8 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 use serde::{Deserialize, Serialize};
 
+use super::in_units;
 use super::{Cluster, Variant};
-use crate::jobs::in_units;
 
 /// The answer to a question.
 #[derive(Clone, Debug, Serialize, Deserialize)]

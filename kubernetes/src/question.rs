@@ -12,9 +12,9 @@
 //! use huddle_problem::model::{ContainerBuilder, Instance};
 //! use huddle_problem::plan::Plan;
 //! use huddle_problem::workload::{Kind, Resource, Source, Listed, WHOLE, Workload};
-//! use huddle_results::question::{Cluster, fit, lose};
+//! use huddle_kubernetes::question::{Cluster, fit, lose};
 //! use huddle_runtime::Control;
-//! use huddle_scenario::directory::Directory;
+//! use huddle_kubernetes::directory::Directory;
 //!
 //! let mut container = ContainerBuilder::default();
 //! for name in ["a", "b"] {
@@ -58,6 +58,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::directory::{Directory, Owner, awaits};
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -65,15 +66,14 @@ use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, S
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
-use huddle_problem::workload::{Job, WhenFull, Workload};
+use huddle_problem::workload::{Job, WHOLE, WhenFull, Workload};
 use huddle_runtime::Control;
 use huddle_runtime::central::{self, Snapshot};
-use huddle_scenario::directory::{Directory, Owner, awaits};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use parking_lot::Mutex;
 
-use crate::parallel::in_order;
+use huddle_results::parallel::in_order;
 use moment::Moment;
 
 pub use answer::{Answer, Case, Group};
@@ -735,6 +735,11 @@ fn map_while<I: Sync, T: Send>(
         take,
     );
     all.into_iter().collect()
+}
+
+/// An amount of a resource, which plans count in millionths.
+fn in_units(amount: u64) -> f64 {
+    amount as f64 / WHOLE as f64
 }
 
 /// What became of the jobs, unless the run was interrupted.

@@ -7,12 +7,12 @@
 use std::cmp::Reverse;
 use std::io;
 
+use crate::directory::Directory;
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::TAINT;
-use huddle_scenario::directory::Directory;
 use indexmap::IndexMap;
 use itertools::Itertools;
 

@@ -14,7 +14,7 @@ use serde::de::{
 use serde::{Deserialize, forward_to_deserialize_any};
 use serde_json::value::RawValue;
 
-use crate::tree::{self, Content, Node, SyntaxError};
+use huddle_scenario::tree::{self, Content, Node, SyntaxError};
 
 /// A value that does not fit.
 #[derive(Debug, thiserror::Error)]

@@ -10,12 +10,12 @@ use itertools::Itertools;
 
 use super::differences::about_template;
 use super::{Replica, State, demand, held, next_requests};
-use crate::kubernetes::cluster::{Cluster, Node};
-use crate::kubernetes::object::{Affinity, PORT, Pod, PodSpec, Taint};
-use crate::kubernetes::objects::{Identity, Objects};
-use crate::kubernetes::owners::Family;
-use crate::kubernetes::quantity::{Amounts, combined};
-use crate::kubernetes::volumes::{Claimant, Reach, Volumes};
+use crate::import::cluster::{Cluster, Node};
+use crate::import::object::{Affinity, PORT, Pod, PodSpec, Taint};
+use crate::import::objects::{Identity, Objects};
+use crate::import::owners::Family;
+use crate::import::quantity::{Amounts, combined};
+use crate::import::volumes::{Claimant, Reach, Volumes};
 
 /// Whether the pods of this kind of owner never leave their nodes.
 pub(super) fn is_fixed(kind: &str) -> bool {

@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::io;
 
+use crate::directory::Budget;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{Execution, JobsOutcome};
-use huddle_scenario::directory::Budget;
 use indexmap::IndexMap;
 use itertools::Itertools;
 

@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::cluster::{Cluster, REGION, ZONE};
-use crate::generate::{Topology, generate};
+use huddle_scenario::generate::{Topology, generate};
 
 /// How long a message takes within a zone.
 pub(super) const WITHIN_ZONE: &str = "200us";

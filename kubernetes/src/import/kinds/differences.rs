@@ -9,12 +9,12 @@ use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
 use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_stuck, next_requests};
-use crate::kubernetes::admission::{HASH, REVISION};
-use crate::kubernetes::cluster::Cluster;
-use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready, named};
-use crate::kubernetes::objects::{Identity, Objects, identity};
-use crate::kubernetes::owners::{Family, is_ordered, is_refused};
-use crate::kubernetes::quantity::exceeds;
+use crate::import::admission::{HASH, REVISION};
+use crate::import::cluster::Cluster;
+use crate::import::object::{Object, Pod, PodSpec, is_not_ready, named};
+use crate::import::objects::{Identity, Objects, identity};
+use crate::import::owners::{Family, is_ordered, is_refused};
+use crate::import::quantity::exceeds;
 
 /// The labels that tell the pods of a StatefulSet apart.
 const POD_NAMES: [&str; 2] = [
