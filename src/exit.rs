@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::recorder::in_a_name;
 use huddle_sim::results::experiment::RunError;
-use huddle_sim::runtime::AgentFailure;
+use huddle_sim::runtime::faults::FaultError;
+use huddle_sim::runtime::{AgentFailure, RuntimeError};
 
 use crate::console::{self, WRONG, printable_lines, styled};
 use crate::shell;
@@ -144,11 +145,27 @@ impl Failure {
 /// A name that cannot be used is wrong input; the system refused everything else.
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
-        match (error.kind(), error.downcast::<AgentFailure>()) {
-            (_, Ok(failure)) => Self::Strategy(failure.into(), None),
-            (io::ErrorKind::InvalidInput, Err(error)) => Self::input(error),
-            (_, Err(error)) => Self::system(error),
+        match error.downcast::<RuntimeError>() {
+            Ok(error) => error.into(),
+            Err(error) if error.kind() == io::ErrorKind::InvalidInput => Self::input(error),
+            Err(error) => Self::system(error),
         }
+    }
+}
+
+impl From<RuntimeError> for Failure {
+    fn from(error: RuntimeError) -> Self {
+        match error {
+            RuntimeError::AgentFailed(failure) => Self::Strategy(failure, None),
+            error if error.is_invalid_input() => Self::input(error),
+            error => Self::system(error),
+        }
+    }
+}
+
+impl From<FaultError> for Failure {
+    fn from(error: FaultError) -> Self {
+        Self::input(error)
     }
 }
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use huddle_peers::{Connection, Meeting};
+use huddle_peers::{Connection, Rendezvous};
 use huddle_runtime::Peers;
 
 /// Tells the second process where the first one listens: for the exchange, and for the bare socket.
@@ -34,7 +34,7 @@ fn main() {
 }
 
 fn meet(own: usize, first: &str, listener: Option<&TcpListener>) -> Connection {
-    let meeting = Meeting {
+    let rendezvous = Rendezvous {
         own,
         addresses: vec![first.to_owned(), "127.0.0.1:0".to_owned()],
         facts: Vec::new(),
@@ -43,14 +43,15 @@ fn meet(own: usize, first: &str, listener: Option<&TcpListener>) -> Connection {
         look: &|| Ok(()),
     };
     match listener {
-        Some(listener) => meeting.connect_from(listener),
-        None => meeting.connect(),
+        Some(listener) => rendezvous.connect_from(listener),
+        None => rendezvous.connect(),
     }
     .expect("both processes meet")
 }
 
 fn first() {
-    let [listener, bare] = [(); 2].map(|()| Meeting::listen_here().expect("there is a free port"));
+    let [listener, bare] =
+        [(); 2].map(|()| Rendezvous::listen_here().expect("there is a free port"));
     let [address, bare_address] =
         [&listener, &bare].map(|socket| socket.local_addr().unwrap().to_string());
     let program = env::current_exe().expect("this program has a path");
@@ -65,7 +66,7 @@ fn first() {
         "bytes", "exchange", "bare sockets"
     );
     measure(&connection, &socket, true);
-    connection.part(0).expect("both processes end");
+    connection.finish(0).expect("both processes end");
     assert!(
         { second }
             .wait()
@@ -79,7 +80,7 @@ fn second(first: &str) {
     let connection = meet(1, address, None);
     let socket = TcpStream::connect(bare).expect("the first process listens");
     measure(&connection, &socket, false);
-    connection.part(0).expect("both processes end");
+    connection.finish(0).expect("both processes end");
 }
 
 fn measure(connection: &Connection, socket: &TcpStream, prints: bool) {

@@ -247,7 +247,7 @@ impl Study {
             let tries = learner.tries();
             let episode = |number: u64| {
                 let rule = Rule::Learned(training.table(&tries[number as usize]).into());
-                training.episode(rule, round, &Control::default())
+                Ok(training.episode(rule, round, &Control::default())?)
             };
             learner.learn(&in_parallel(tries.len() as u64, episode)?);
         }

@@ -24,8 +24,8 @@ use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
 use crate::results::invariant::Invariants;
 use crate::results::{RunWriter, Scope, summarise_by};
-use crate::runtime::Control;
 use crate::runtime::schedule::{Replay, StepKind};
+use crate::runtime::{Control, RuntimeError};
 
 /// Runs on larger containers are recorded without events by default: events would take most of the
 /// time of the run, and gigabytes.
@@ -190,7 +190,9 @@ fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> 
         return Ok(());
     };
     let own = found.map_or_else(Vec::new, |found| format!("{found:?}").into_bytes());
-    let all = peers.exchange(vec![own.clone(); peers.count()])?;
+    let all = peers
+        .exchange(vec![own.clone(); peers.count()])
+        .map_err(RuntimeError::Peer)?;
     let differs = |other: &Vec<u8>| !own.is_empty() && !other.is_empty() && *other != own;
     let Some(number) = all.iter().position(differs) else {
         return Ok(());
@@ -269,8 +271,8 @@ fn properties_of_request(
     let spec = registry
         .spec(&plan.bidding.strategy)
         .filter(|_| plan.jobs().is_none());
-    spec.map(|spec| Invariants::new(plan, seed, spec))
-        .transpose()
+    let properties = spec.map(|spec| Invariants::new(plan, seed, spec));
+    Ok(properties.transpose().map_err(RuntimeError::Faults)?)
 }
 
 /// Runs a plan once without recording it. Its properties are checked wherever a recording would

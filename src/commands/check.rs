@@ -11,7 +11,9 @@ use std::time::{Duration, Instant};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Measured;
 use huddle_sim::recorder::in_a_name;
-use huddle_sim::runtime::explore::{Checked, Explored, FaultBudget, Finding, LinkOrder, Settings};
+use huddle_sim::runtime::explore::{
+    CheckResult, Conclusion, FaultBudget, LinkOrder, SearchStats, Settings,
+};
 use huddle_sim::runtime::{Control, Registry};
 use huddle_sim::scenario::Overrides;
 
@@ -41,8 +43,8 @@ Examples:
       also crash any one node at any time, for good (with --restarts, the
       node comes back; this has many times as many states)
   huddle check --false-alarms 1 scenarios/triangle.yaml
-      also let any one node take a living neighbour for dead, as when a link
-      fails for some time, until it hears from it again
+      also let any one node falsely suspect a neighbour, as when a link fails
+      for some time, until it hears from that neighbour again
   huddle check --states 100000 --random 5000 --seed 7 large.yaml
       if there are more states, try 5,000 random schedules from seed 7; this
       is a search, not a proof
@@ -54,23 +56,23 @@ What may happen when:
   time, they start before any message arrives, as in the virtual runtime. To
   check the live runtime, let them start at any time:
   bidding.start={uniform: [0ms, 1s]}.
-  With --losses, a lost message is sent again at any later time. With
+  With --losses, a lost message is retransmitted at any later time. With
   --crashes, every set of surviving nodes must have a single outcome.
 
 Jobs:
-  For a workload under contract_net, the check proves that no node ever gives
-  more than it has, that every job is placed whole and once or not at all,
-  and that nothing stays reserved. The seed draws the jobs and their entries,
-  so a proof is for one seed. All jobs arrive at the start. Messages take
-  no time but arrive in any order, since reservations last for a time. With
-  --losses, a message is lost or arrives very late. If a crash splits the
-  network, each side may run a job until a lease after the sides are joined,
-  unless it is at_most_once. A single crash may lose a job only at its entry,
-  before that has handed it over, or on a node without neighbours. A
-  counterexample is printed, but not saved. Use few nodes and reach: 1.
+  For a workload under contract_net, the check proves three invariants: no node
+  exceeds its capacity, every job is placed whole and once or not at all, and
+  no reservation leaks. The seed generates the jobs and their entries, so a
+  proof is for one seed. All jobs arrive at the start. Messages take no time
+  but arrive in any order, since reservations are leases. With --losses, a
+  message is lost or arrives very late. If a crash partitions the network, each
+  side may run a job until a lease after the partition heals, unless the job is
+  at_most_once. A single crash may lose a job only at its entry, before that
+  has handed it over, or on a node without neighbours. A counterexample is
+  printed, but not saved. Use few nodes and reach: 1.
 
 Clusters:
-  For entities among nodes that elect their leaders, the check explores the
+  For entities among nodes that elect cluster heads, the check explores the
   election.
 
 Exit codes of a check:
@@ -111,12 +113,11 @@ pub struct Arguments {
     /// Crashed nodes restart at any later time, without memory; otherwise they stay away
     #[arg(long, requires = "crashes")]
     restarts: bool,
-    /// How often nodes may take a living neighbour for dead in a run; they find it again at any
-    /// later time
+    /// The most false suspicions of a neighbour in a run; each is revised at any later time
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     false_alarms: u8,
     /// The most states to explore (each takes from 100 bytes to a few kB)
-    #[arg(long, value_name = "NUMBER", default_value_t = Settings::STATES, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    #[arg(long, value_name = "NUMBER", default_value_t = Settings::DEFAULT_STATES, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     states: u64,
     /// The number of random schedules to try if there are more states [default: 1000]; if given,
     /// finding no counterexample counts as success
@@ -128,23 +129,12 @@ pub struct Arguments {
 
 /// Checks all scenarios if all are valid.
 pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments {
-        losses,
-        crashes,
-        restarts,
-        false_alarms,
-        links: order,
-        states,
-        random,
-        ..
-    } = arguments;
     let faults = FaultBudget {
-        losses,
-        crashes,
-        restarts,
-        false_alarms,
+        losses: arguments.losses,
+        crashes: arguments.crashes,
+        restarts: arguments.restarts,
+        false_alarms: arguments.false_alarms,
     };
-    let schedules = random.unwrap_or(Settings::SCHEDULES);
     let registry = registry();
     let control = Control::default();
     let overrides = Overrides::from(arguments.changes);
@@ -152,17 +142,15 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
     let settings = Settings {
-        order,
+        order: arguments.links,
         faults,
-        states,
-        schedules,
-        seed: 0,
-        pruned: true,
-        listener: None,
+        states: arguments.states,
+        schedules: arguments.random.unwrap_or(Settings::DEFAULT_SCHEDULES),
+        ..Settings::default()
     };
     report_all(plans.iter().filter_map(|(file, plan)| {
-        let refusal = Registry::can_check(plan, &settings).err()?;
-        Some(Failure::Input(format!("{}: {refusal}", file.display())))
+        let error = Registry::can_check(plan, &settings).err()?;
+        Some(Failure::Input(format!("{}: {error}", file.display())))
     }))?;
     interrupt::watch(control.cancel_flag())?;
     let memory_at_start = peak_memory();
@@ -173,8 +161,16 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let line = progress.clone();
         let started = Instant::now();
         let memory_before = peak_memory();
-        let listener = Arc::new(move |explored: &Explored| {
-            line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
+        let listener = Arc::new(move |stats: &SearchStats| {
+            line.update(|label| {
+                describe_progress(
+                    label,
+                    stats,
+                    settings.states,
+                    settings.schedules,
+                    started.elapsed(),
+                )
+            });
         });
         let listener = console.shows_progress().then_some(listener as _);
         let settings = &Settings {
@@ -182,27 +178,27 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             listener,
             ..settings
         };
-        let checked = &registry.check(plan, settings, &control)?;
+        let result = &registry.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
         // The peak tells nothing about a check that needed less than an earlier one.
         let peak = peak_memory();
-        let found = checked.explored.states;
+        let found = result.stats.states;
         let is_measured = peak > memory_before && found >= MIN_MEASURED_STATES;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
-        let saved = &save(&arguments.output, plan, checked)?;
+        let saved = &save(&arguments.output, plan, result)?;
         let options = &shell::options(&overrides);
         let screen = Screen {
             file,
             options,
             plan,
-            checked,
+            result,
             settings,
             seconds,
             bytes_per_state,
             saved,
         };
-        let exit = exit(checked, random.is_some());
+        let exit = exit(result, arguments.random.is_some());
         match console.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
             Printing::Problems if exit == Exit::Done => {}
@@ -223,42 +219,48 @@ fn peak_memory() -> u64 {
         .unwrap_or(0)
 }
 
-/// The progress of a check that ends at the latest after so many states, and then so many
-/// schedules.
-fn describe(
+/// The text of the progress line. The remaining time assumes that the limit of states is reached.
+fn describe_progress(
     label: &str,
-    explored: &Explored,
-    (states, schedules): (u64, u64),
-    passed: Duration,
+    stats: &SearchStats,
+    max_states: u64,
+    max_schedules: u64,
+    elapsed: Duration,
 ) -> String {
-    if explored.schedules > 0 {
-        let [tried, most] = [explored.schedules, schedules].map(count);
-        return format!("{label}: {tried} of {most} random schedules tried");
+    if stats.schedules > 0 {
+        let tried = count(stats.schedules);
+        let limit = count(max_schedules);
+        return format!("{label}: {tried} of {limit} random schedules tried");
     }
-    let left = states.saturating_sub(explored.states) as f64 / explored.states.max(1) as f64;
-    let left = milliseconds(passed.mul_f64(left).as_secs_f64() * 1e3);
-    let [found, most, expanded] = [explored.states, states, explored.expanded].map(count);
+    let ratio = max_states.saturating_sub(stats.states) as f64 / stats.states.max(1) as f64;
+    let remaining = milliseconds(elapsed.mul_f64(ratio).as_secs_f64() * 1e3);
+    let found = count(stats.states);
+    let limit = count(max_states);
+    let expanded = count(stats.expanded);
     format!(
-        "{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} \
-         more"
+        "{label}: {found} states of at most {limit}, {expanded} of them explored; at most \
+         {remaining} more"
     )
 }
 
-fn exit(checked: &Checked, search_suffices: bool) -> Exit {
-    let have_all_ended = checked
-        .searched
+/// Only a proof is a success, unless the user has asked for a random search: a pipeline that wants a
+/// proof must not pass without one.
+fn exit(result: &CheckResult, search_suffices: bool) -> Exit {
+    let have_all_ended = result
+        .random_search
         .is_some_and(|searched| searched.unfinished == 0);
-    let searched = have_all_ended && !checked.interrupted && !checked.unfair_cycles;
-    match checked.finding {
-        finding if finding.is_proof() => Exit::Done,
-        Finding::Undecided if search_suffices && searched => Exit::Done,
+    // A cycle that was neither shown to be fair nor ruled out may be a livelock.
+    let found_nothing = have_all_ended && !result.interrupted && !result.unfair_cycles;
+    match result.conclusion {
+        conclusion if conclusion.is_proof() => Exit::Done,
+        Conclusion::Undecided if search_suffices && found_nothing => Exit::Done,
         _ => Exit::Unmet,
     }
 }
 
 /// Writes the schedules of a counterexample, and returns their files.
-fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, Failure> {
-    if checked.schedules.is_empty() {
+fn save(output: &Path, plan: &Plan, result: &CheckResult) -> Result<Vec<PathBuf>, Failure> {
+    if result.schedules.is_empty() {
         return Ok(Vec::new());
     }
     if Path::new(&plan.name).components().count() != 1 || plan.name.starts_with('.') {
@@ -270,23 +272,23 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
     let folder = output.join(&plan.name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let mut files = Vec::new();
-    for (schedule, number) in checked.schedules.iter().zip(1..) {
-        let ending = if checked.schedules.len() > 1 {
+    for (schedule, number) in result.schedules.iter().zip(1..) {
+        let suffix = if result.schedules.len() > 1 {
             format!("-{number}")
         } else {
             String::new()
         };
         let file = folder.join(format!(
-            "check-{}{ending}.yaml",
+            "check-{}{suffix}.yaml",
             in_a_name(screen::strategy(plan))
         ));
-        let finding = checked.finding.name();
+        let conclusion = result.conclusion.name();
         let deliveries = schedule.deliveries();
         let replay =
             "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
         let replay = only_if(plan.mobility().is_none(), replay);
         let remark = format!(
-            "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.{replay}"
+            "A schedule found by `huddle check`: {conclusion}. {deliveries} deliveries.{replay}"
         );
         files::write(&file, schedule.write(&plan.instance.container, &remark))?;
         files.push(file);

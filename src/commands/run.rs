@@ -28,7 +28,7 @@ use crate::load::{load_runnable, refuse_clashes};
 use crate::options::{ResultOptions, RunChanges, choice, positive};
 use crate::pipeline::{Pipeline, last_seed, threads};
 
-use processes::{Division, Team};
+use processes::{Division, ProcessGroup};
 pub use request::{cycle_rows, quality};
 
 pub const HELP: &str = "\
@@ -106,7 +106,7 @@ struct Session<'a> {
     arguments: &'a Arguments,
     pipeline: &'a Pipeline,
     /// Present if several processes simulate each run.
-    team: Option<&'a Team>,
+    group: Option<&'a ProcessGroup>,
     /// The schedule to replay, and the name of its folder.
     schedule: Option<(Replay, String)>,
 }
@@ -170,14 +170,14 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         ),
     ];
     let output = arguments.results.output.clone();
-    let team = match arguments
+    let group = match arguments
         .division
         .gather(&plans, &recorded, &output, &mut pipeline.control)
     {
         Err(_) if pipeline.is_interrupted() => return Ok(Exit::Interrupted),
-        team => team?,
+        group => group?,
     };
-    if let Some(scratch) = team.as_ref().and_then(|team| team.scratch.as_ref()) {
+    if let Some(scratch) = group.as_ref().and_then(|group| group.scratch.as_ref()) {
         // All processes know the outcome, and process 0 records it.
         arguments.results.output = scratch.path().to_owned();
         arguments.results.no_charts = true;
@@ -187,7 +187,7 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
     let session = Session {
         arguments: &arguments,
         pipeline: &pipeline,
-        team: team.as_ref(),
+        group: group.as_ref(),
         schedule,
     };
     let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
@@ -196,8 +196,8 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
     });
     let exit = exit.map_err(|failure: Failure| failure.keep_schedule(&arguments.results.output));
     let exit = exit.map(|exit| pipeline.exit(exit));
-    match team {
-        Some(team) => team.finish(exit, &pipeline.control),
+    match group {
+        Some(group) => group.finish(exit, &pipeline.control),
         None => exit,
     }
 }
@@ -240,15 +240,15 @@ impl Session<'_> {
         let work = |number| {
             let record =
                 |control: &Control| self.record(&plan, first + number, level, &judge, control);
-            match self.team {
-                Some(team) => team.resume(&plan, first + number, &self.pipeline.control, record),
+            match self.group {
+                Some(group) => group.resume(&plan, first + number, &self.pipeline.control, record),
                 None => record(&self.pipeline.control),
             }
         };
         // Several processes must do the same at the same time.
         self.pipeline.run(
             count,
-            threads(&plan, count, self.team.map(|_| 1)),
+            threads(&plan, count, self.group.map(|_| 1)),
             work,
             |saved| {
                 progress.end();

@@ -173,7 +173,7 @@ fn a_proof_with_faults_shows_the_faults_and_the_outcomes_of_survivors() {
     assert!(
         alarmed
             .output
-            .contains("at most 1 false alarm about living neighbours"),
+            .contains("at most 1 false alarm of a failure detector"),
         "{alarmed:?}"
     );
     let cut = place

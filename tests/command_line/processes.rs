@@ -279,7 +279,7 @@ fn every_process_refuses_a_list_of_hosts_with_a_wrong_line() {
     fs::write(place.path("hosts"), format!("{}\nnode2\n", addresses[0])).unwrap();
     let ended = place.run("run --hosts hosts --process 0 long.yaml");
     assert!(
-        ended.code == Some(2) && ended.error.contains("`node2` is no address"),
+        ended.code == Some(2) && ended.error.contains("invalid address `node2`"),
         "{ended:?}"
     );
 }
@@ -462,7 +462,10 @@ fn a_process_that_never_starts_is_named_by_the_others() {
         "run --wait 2s --hosts hosts --process 1 two-groups.yaml",
     );
     let first = place.run("run --wait 2s --hosts hosts --process 0 two-groups.yaml");
-    let message = format!("error: process 2 ({}) did not come within 2s", addresses[2]);
+    let message = format!(
+        "error: process 2 ({}) did not connect within 2s",
+        addresses[2]
+    );
     assert_refused(&first, &message);
     assert_refused(&other.ended(), &message);
     let alone = place.run("run --wait 1s --hosts hosts --process 2 two-groups.yaml");

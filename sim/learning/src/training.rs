@@ -1,12 +1,10 @@
 //! Turns settings into tables, and plays episodes with them.
 
-use std::io;
-
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Learned, Row, Rule, Workload};
-use huddle_runtime::{Control, central};
+use huddle_runtime::{Control, RuntimeError, central};
 
 /// Episodes of a plan's workload, and the tables that are tried in them.
 ///
@@ -115,7 +113,7 @@ impl Training {
     ///
     /// # Errors
     /// If the plan's faults are impossible.
-    pub fn episode(&self, rule: Rule, round: u64, control: &Control) -> io::Result<f64> {
+    pub fn episode(&self, rule: Rule, round: u64, control: &Control) -> Result<f64, RuntimeError> {
         let mut plan = self.plan.clone();
         let workload = plan.workload().expect("the plan has a workload");
         let workload = Workload {

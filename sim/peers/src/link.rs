@@ -11,6 +11,7 @@ use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use huddle_runtime::PeerError;
 use parking_lot::{Condvar, Mutex};
 use timely::communication::allocator::zero_copy::stream::Stream;
 
@@ -24,19 +25,17 @@ const LAST_HEADER: usize = 48;
 
 /// What all links of a process know together.
 pub struct LinkStatus {
-    /// The number of this process.
-    own: usize,
     /// Ends what this process does between two exchanges.
     cancelled: Arc<AtomicBool>,
-    /// The first lost process, and what happened to it.
-    lost: OnceLock<(usize, String)>,
+    /// The first loss of a process, or the cancellation of this one.
+    lost: OnceLock<PeerError>,
     /// Wakes the waiting exchange.
     waiting: Mutex<Sender<Option<Exchanged>>>,
     /// Whether the others may close their sockets.
     parting: AtomicBool,
     /// The first process that closed its socket after this one came to its end, what it did, and
     /// when.
-    gone: Mutex<Option<(usize, String, Instant)>>,
+    gone: Mutex<Option<(PeerError, Instant)>>,
     /// How many directions of links are closed: both ends have sent everything, and this one has
     /// read it.
     closed: Mutex<usize>,
@@ -44,9 +43,8 @@ pub struct LinkStatus {
 }
 
 impl LinkStatus {
-    pub fn new(own: usize, cancelled: Arc<AtomicBool>, waiting: Sender<Option<Exchanged>>) -> Self {
+    pub fn new(cancelled: Arc<AtomicBool>, waiting: Sender<Option<Exchanged>>) -> Self {
         Self {
-            own,
             cancelled,
             lost: OnceLock::new(),
             waiting: Mutex::new(waiting),
@@ -58,19 +56,8 @@ impl LinkStatus {
     }
 
     /// The error of every exchange once a process is lost.
-    pub fn lost(&self) -> Option<io::Error> {
-        let (_, why) = self.lost.get()?;
-        Some(io::Error::new(
-            io::ErrorKind::ConnectionAborted,
-            why.clone(),
-        ))
-    }
-
-    /// The first lost process, and what happened to it; `None` if this process was cancelled
-    /// before.
-    pub fn lost_process(&self) -> Option<(usize, &str)> {
-        let (number, why) = self.lost.get()?;
-        (*number != self.own).then_some((*number, why))
+    pub fn lost(&self) -> Option<PeerError> {
+        self.lost.get().cloned()
     }
 
     pub fn is_cancelled(&self) -> bool {
@@ -80,7 +67,7 @@ impl LinkStatus {
     /// Gives up all others, because this process is to end.
     pub fn give_up(&self) {
         // If a process is lost already, that remains the reason.
-        let _ = self.lost.set((self.own, "interrupted".to_owned()));
+        let _ = self.lost.set(PeerError::Interrupted);
     }
 
     pub fn begin_to_part(&self) {
@@ -100,21 +87,21 @@ impl LinkStatus {
     /// later. Then it is lost.
     pub fn is_overdue(&self) -> bool {
         match &*self.gone.lock() {
-            Some((process, why, since)) if since.elapsed() >= PARTING => {
-                self.note_loss(*process, why.clone());
+            Some((loss, since)) if since.elapsed() >= PARTING => {
+                self.note_loss(loss.clone());
                 true
             }
             _ => false,
         }
     }
 
-    fn note_loss(&self, process: usize, why: String) {
+    fn note_loss(&self, loss: PeerError) {
         // Processes that are interrupted together need not end at the same moment.
         if self.is_cancelled() {
             self.give_up();
         } else {
             // Another one may have been lost before.
-            let _ = self.lost.set((process, why));
+            let _ = self.lost.set(loss);
             self.cancelled.store(true, Ordering::SeqCst);
         }
     }
@@ -150,22 +137,26 @@ impl Link {
 
     /// Notes that the process is gone. That is a loss, unless all have come to their end.
     fn note_end(&self, error: Option<io::Error>) {
-        let why = match error {
+        let reason = match error {
             Some(error) if error.kind() == io::ErrorKind::TimedOut => {
                 "it no longer answers".to_owned()
             }
             Some(error) if error.kind() != io::ErrorKind::ConnectionReset => error.to_string(),
             _ => "it has ended early".to_owned(),
         };
-        let why = format!("lost {}: {why}", self.name);
+        let loss = PeerError::Lost {
+            process: self.process,
+            name: self.name.clone(),
+            reason,
+        };
         if self.status.parting.load(Ordering::SeqCst) {
             self.status
                 .gone
                 .lock()
-                .get_or_insert((self.process, why, Instant::now()));
+                .get_or_insert((loss, Instant::now()));
             self.status.close_direction();
         } else {
-            self.status.note_loss(self.process, why);
+            self.status.note_loss(loss);
             // Nobody waits if the connection has been dropped.
             let _ = self.status.waiting.lock().send(None);
         }

@@ -1,23 +1,22 @@
 //! Several processes, played by threads.
 
-use std::io;
 use std::sync::{Arc, Barrier};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use huddle_runtime::Peers;
+use huddle_runtime::{PeerError, Peers};
 
-use crate::{Connection, Meeting};
+use crate::{Connection, Rendezvous};
 
 /// Lets processes meet, and each do this.
 fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<T> {
-    let listener = Meeting::listen_here().unwrap();
+    let listener = Rendezvous::listen_here().unwrap();
     let others = (1..count).map(|_| "127.0.0.1:0".to_owned());
     let addresses: Vec<_> = std::iter::once(listener.local_addr().unwrap().to_string())
         .chain(others)
         .collect();
     let join = |own: usize| {
-        let meeting = Meeting {
+        let rendezvous = Rendezvous {
             own,
             addresses: addresses.clone(),
             facts: vec![("the test".to_owned(), "this one".to_owned())],
@@ -26,9 +25,9 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
             look: &|| Ok(()),
         };
         act(if own == 0 {
-            meeting.connect_from(&listener)
+            rendezvous.connect_from(&listener)
         } else {
-            meeting.connect()
+            rendezvous.connect()
         }
         .unwrap())
     };
@@ -64,7 +63,7 @@ fn every_process_gets_what_the_others_gave_to_it_in_the_same_call() {
             let expected: Vec<_> = (0..count).map(|from| bytes(call, from, own)).collect();
             assert!(got == expected, "call {call} of process {own}");
         }
-        connection.part(40 + own as u8).unwrap()
+        connection.finish(40 + own as u8).unwrap()
     });
     assert_eq!(said, [40, 40, 40], "all hear the last word of process 0");
 }
@@ -79,7 +78,7 @@ fn a_call_ends_although_the_process_that_came_last_makes_no_other() {
         connection.exchange(vec![vec![1]; 2]).unwrap();
         let waited = begun.elapsed();
         thread::sleep(Duration::from_secs(1));
-        connection.part(0).unwrap();
+        connection.finish(0).unwrap();
         waited
     });
     assert!(waited[0] < Duration::from_secs(1), "{waited:?}");
@@ -99,6 +98,12 @@ fn a_lost_process_fails_this_exchange_and_all_later_ones() {
         assert!(connection.lost().is_some());
         errors
     });
-    let kinds: Vec<_> = errors.iter().flatten().map(io::Error::kind).collect();
-    assert_eq!(kinds, [io::ErrorKind::ConnectionAborted; 4]);
+    let errors: Vec<_> = errors.into_iter().flatten().collect();
+    assert_eq!(errors.len(), 4);
+    assert!(
+        errors
+            .iter()
+            .all(|error| matches!(error, PeerError::Lost { .. })),
+        "{errors:?}"
+    );
 }

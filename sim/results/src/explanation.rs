@@ -26,13 +26,12 @@ mod why;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
-use std::io;
 use std::time::Duration;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
-use huddle_runtime::faults::{FaultTimeline, Step, what_is_left};
+use huddle_runtime::faults::{FaultError, FaultTimeline, Step, surviving_problem};
 use huddle_solver::{Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
@@ -207,7 +206,7 @@ pub enum ExplainError {
     },
     /// The events of the scenario cannot be carried out.
     #[error(transparent)]
-    Events(#[from] io::Error),
+    Events(#[from] FaultError),
 }
 
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it
@@ -292,7 +291,7 @@ impl<'a> Explainer<'a> {
                     .iter()
                     .rfind(|it| it.node.as_deref() == name)
             };
-            instance = what_is_left(
+            instance = surviving_problem(
                 &instance,
                 |node| last(node).is_none_or(|it| !it.what.is_loss()),
                 |_| true,

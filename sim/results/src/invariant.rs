@@ -28,7 +28,7 @@ use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::InvariantSummary;
-use huddle_runtime::faults::FaultTimeline;
+use huddle_runtime::faults::{FaultError, FaultTimeline};
 
 /// A bidder, a request node, and the credits.
 type Bid = (ContainerId, RequestId, Credits);
@@ -62,7 +62,7 @@ impl Invariants {
     ///
     /// # Errors
     /// When the faults of the plan cannot be carried out.
-    pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> io::Result<Self> {
+    pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> Result<Self, FaultError> {
         let container = &plan.instance.container;
         let faults = (!plan.is_fault_free())
             .then(|| FaultTimeline::new(plan, seed))

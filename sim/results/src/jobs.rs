@@ -254,7 +254,7 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
         .then(|| unheard(plan, outcome))
         .flatten();
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
-    let time_up = is_time_up.then(|| huddle_runtime::time_is_up(plan));
+    let time_up = is_time_up.then(|| huddle_runtime::time_limit_warning(plan));
     let has_unused_priorities =
         ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities.then(|| {
@@ -281,13 +281,13 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     let container = &plan.instance.container;
     let is_apart =
         container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
-    let no_links = (is_apart && !huddle_runtime::central::is_meant(plan)).then(|| {
+    let no_links = (is_apart && !huddle_runtime::central::is_selected(plan)).then(|| {
         "The container has no edges, so no message can travel. `container.generate` links its \
          nodes."
             .to_owned()
     });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
-    let has_no_line = !huddle_runtime::central::is_meant(plan) && plan.frameworks().is_empty();
+    let has_no_line = !huddle_runtime::central::is_selected(plan) && plan.frameworks().is_empty();
     let overtakes = (has_no_line && is_in_line && workload(plan).kinds.len() > 1).then(|| {
         "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only \
          `central` without `at` keeps jobs in line."

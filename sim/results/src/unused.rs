@@ -46,7 +46,7 @@ pub(crate) fn warning(plan: &Plan) -> Option<String> {
         ),
         (
             "network",
-            central::is_meant(plan) && has_network && !needs_network,
+            central::is_selected(plan) && has_network && !needs_network,
         ),
     ];
     // For a request, `contract_net` takes the limits of `coalition`. All of its other parameters

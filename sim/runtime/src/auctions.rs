@@ -8,11 +8,10 @@
 
 mod journal;
 mod links;
+mod local_frameworks;
 mod protocol;
-mod seat;
 mod trace;
 
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
@@ -29,6 +28,7 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobsOutcome;
 use parking_lot::{Mutex, MutexGuard};
 
+use crate::error::RuntimeError;
 use crate::follow::{JobsSnapshot, PausePoint};
 use crate::frameworks::{FrameworkTracker, Frameworks};
 use crate::job_tracker::JobTracker;
@@ -36,8 +36,8 @@ use crate::refusals::refusals;
 use crate::{Control, faults, live, virtual_time};
 use journal::{Dated, Entry};
 use links::LinkCounts;
+use local_frameworks::LocalFrameworks;
 use protocol::{Message, Node, Protocol};
-use seat::Seat;
 use trace::AuctionTrace;
 
 /// Places the jobs of a plan with a workload.
@@ -52,7 +52,7 @@ pub fn run(
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     let workload = plan.workload().expect("the plan has a workload");
     let parameters = &plan.bidding.parameters;
     let schedule = plan
@@ -198,7 +198,7 @@ pub fn run(
     outcome.warnings.extend(
         schedule
             .as_ref()
-            .and_then(|schedule| crate::faults::longer_lease(&plan, schedule)),
+            .and_then(|schedule| crate::faults::extended_lease_warning(&plan, schedule)),
     );
     control.end_jobs(|| JobsSnapshot {
         at: outcome.ended_at,
@@ -310,36 +310,39 @@ impl Auctions {
 }
 
 impl Strategy for Auctions {
-    type Agent = (Node, Seat);
+    type Agent = (Node, LocalFrameworks);
     type Message = Message;
     type Snapshot = ();
 
-    fn agent(&self, node: ContainerId, incarnation: u16) -> (Node, Seat) {
-        (self.net.node(node, incarnation), Seat::new(incarnation))
+    fn agent(&self, node: ContainerId, incarnation: u16) -> (Node, LocalFrameworks) {
+        (
+            self.net.node(node, incarnation),
+            LocalFrameworks::new(incarnation),
+        )
     }
 
     fn step<W: World<Message>>(
         &self,
-        (node, seat): &mut (Node, Seat),
+        (node, local): &mut (Node, LocalFrameworks),
         input: Input<Message>,
         now: Nanos,
         world: &mut W,
     ) {
         let id = node.id();
         self.pause(PausePoint::Between, now);
-        let mut outside = Outside {
+        let mut context = JobContext {
             world,
             auctions: self,
             id,
             now,
-            news: Vec::new(),
+            slot_changes: Vec::new(),
         };
-        if seat::is_own(&input) {
-            return seat.act(node, &mut outside);
+        if local_frameworks::is_framework_timer(&input) {
+            return local.act(node, &mut context);
         }
         // After a pause, a node resumes and is then started. Its frameworks must begin only once.
         let starts = matches!(input, Input::Disturbed(Disturbance::Resumed))
-            || matches!(input, Input::Start) && !seat.is_open();
+            || matches!(input, Input::Start) && !local.is_open();
         let input = match input {
             Input::Start => JobInput::Start,
             Input::Message { neighbour, message } => {
@@ -350,33 +353,33 @@ impl Strategy for Auctions {
             }
             Input::Timer(timer) => JobInput::Timer(timer),
             Input::Disturbed(Disturbance::Resumed) => {
-                seat.has_stopped = true;
+                local.has_stopped = true;
                 JobInput::Resumed
             }
             Input::Disturbed(Disturbance::Leaving) => {
                 // Its jobs end before its last messages, which may already look for other places
                 // for them.
-                outside.report(Entry::Stopped);
+                context.report(Entry::Stopped);
                 JobInput::Leaving
             }
             Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
                 JobInput::ProblemChanged(problem)
             }
         };
-        self.net.step(node, input, now, &mut outside);
+        self.net.step(node, input, now, &mut context);
         if starts {
-            seat.open(node, &mut outside);
+            local.open(node, &mut context);
         }
-        if starts || !outside.news.is_empty() {
-            seat.act(node, &mut outside);
+        if starts || !context.slot_changes.is_empty() {
+            local.act(node, &mut context);
         }
     }
 
-    fn fingerprint(&self, _: &(Node, Seat)) -> u64 {
+    fn fingerprint(&self, _: &(Node, LocalFrameworks)) -> u64 {
         0
     }
 
-    fn snapshot(&self, _: &(Node, Seat)) {}
+    fn snapshot(&self, _: &(Node, LocalFrameworks)) {}
 
     fn decide(&self, (): &()) -> Decision {
         Decision::of(Stitching::empty(0))
@@ -386,7 +389,7 @@ impl Strategy for Auctions {
         self.net.wire_bytes(message)
     }
 
-    fn footprint(&self, _: &(Node, Seat)) -> Footprint {
+    fn footprint(&self, _: &(Node, LocalFrameworks)) -> Footprint {
         Footprint::default()
     }
 }
@@ -421,13 +424,13 @@ impl Inspect for Auctions {
 impl Hints for Auctions {}
 
 /// The world of a runtime, the tracker of jobs and the trace of auctions.
-struct Outside<'w, W> {
+struct JobContext<'w, W> {
     world: &'w mut W,
     auctions: &'w Auctions,
     id: ContainerId,
     now: Nanos,
     /// What became of hosts, for the frameworks here.
-    news: Vec<(u32, SlotChange)>,
+    slot_changes: Vec<(u32, SlotChange)>,
 }
 
 /// What became of a host.
@@ -438,7 +441,7 @@ enum SlotChange {
     Lost,
 }
 
-impl<W> Outside<'_, W> {
+impl<W> JobContext<'_, W> {
     fn report(&self, entry: Entry) {
         self.auctions.report(self.now, self.id, entry);
     }
@@ -448,7 +451,7 @@ impl<W> Outside<'_, W> {
     }
 }
 
-impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
+impl<W: World<Message>, M: Into<Message>> JobWorld<M> for JobContext<'_, W> {
     fn send(&mut self, neighbour: u16, message: M) {
         let neighbour = usize::from(neighbour);
         let message = message.into();
@@ -510,10 +513,11 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
         if !self.auctions.frameworks.all.is_empty() {
             match &event {
                 JobEvent::Started(places) => {
-                    self.news.push((job, SlotChange::Granted(places[0].node)));
+                    self.slot_changes
+                        .push((job, SlotChange::Granted(places[0].node)));
                 }
-                JobEvent::Refused => self.news.push((job, SlotChange::Refused)),
-                JobEvent::Interrupted => self.news.push((job, SlotChange::Lost)),
+                JobEvent::Refused => self.slot_changes.push((job, SlotChange::Refused)),
+                JobEvent::Interrupted => self.slot_changes.push((job, SlotChange::Lost)),
                 JobEvent::Finished => self.report(Entry::Released(position)),
                 _ => {}
             }

@@ -25,7 +25,7 @@
 //! let jobs = &outcome.jobs().jobs;
 //! assert_eq!(jobs[0].state, JobState::Running);
 //! assert_eq!(jobs[1].state, JobState::NoRoom); // one core is left
-//! # Ok::<(), std::io::Error>(())
+//! # Ok::<(), huddle_runtime::RuntimeError>(())
 //! ```
 
 mod backfill;
@@ -39,7 +39,6 @@ pub use events::events;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
-use std::io;
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
@@ -58,6 +57,7 @@ use itertools::Itertools;
 
 use rustc_hash::FxHashMap;
 
+use crate::error::RuntimeError;
 use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::frameworks::{FrameworkTracker, Frameworks, Order, Scheduler};
 use crate::job_tracker::{JobTracker, empty_rooms};
@@ -81,7 +81,7 @@ pub fn spec() -> StrategySpec {
 
 /// Whether a plan asks for this scheduler, which sends no messages, and not for one that runs on a
 /// node.
-pub fn is_meant(plan: &Plan) -> bool {
+pub fn is_selected(plan: &Plan) -> bool {
     plan.bidding.strategy == spec().name && !ControlPlane::is_meant(&plan.bidding.parameters)
 }
 
@@ -93,7 +93,7 @@ pub fn is_meant(plan: &Plan) -> bool {
 ///
 /// # Panics
 /// When the plan has no workload.
-pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
+pub fn run(plan: &Plan, seed: u64, control: &Control) -> Result<Outcome, RuntimeError> {
     Ok(Central::new(plan, seed)?.finish(plan.run.until.time, control))
 }
 
@@ -109,7 +109,7 @@ impl Snapshot {
     ///
     /// # Panics
     /// When the plan has no workload.
-    pub fn new(plan: &Plan, seed: u64, control: &Control) -> io::Result<Self> {
+    pub fn new(plan: &Plan, seed: u64, control: &Control) -> Result<Self, RuntimeError> {
         let mut central = Central::new(plan, seed)?;
         central.place_all(Nanos::MAX, control);
         Ok(Self(central))
@@ -191,7 +191,7 @@ struct Central {
 }
 
 impl Central {
-    fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
+    fn new(plan: &Plan, seed: u64) -> Result<Self, RuntimeError> {
         let workload = plan.workload().expect("the plan has a workload");
         let container = &plan.instance.container;
         let counted = workload.with_counts();

@@ -18,8 +18,9 @@ use huddle_problem::diagnostic::located;
 use itertools::Itertools;
 use parking_lot::Mutex;
 
+use crate::error::RuntimeError;
 use crate::log::{Entries, Log};
-use crate::peers::{Peers, gather, read, write};
+use crate::peers::{PeerError, Peers, gather, read, write};
 
 /// Writing checkpoints takes at most one part in this many of the run's time.
 const SHARE_OF_TIME: u32 = 20;
@@ -27,6 +28,44 @@ const SHARE_OF_TIME: u32 = 20;
 /// The file with the log, and the one with the recording.
 const LOG: &str = "log";
 const EVENTS: &str = "events";
+
+/// Why a checkpoint cannot be written or resumed.
+#[derive(Debug, thiserror::Error)]
+pub enum CheckpointError {
+    /// The file system refused an operation.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// A file is missing or truncated, or a checksum in it is wrong.
+    #[error(
+        "{} is missing or damaged; to start the run over, remove {} on all machines",
+        .file.display(), .folder.display()
+    )]
+    Damaged {
+        /// The file of this process.
+        file: PathBuf,
+        /// The folder with the checkpoints of all processes.
+        folder: PathBuf,
+    },
+    /// The processes have no checkpoint in common. All of them report this.
+    #[error(
+        "{}; give each process the --output that it had before, or remove {} on all machines to \
+         start over",
+        describe_inconsistency(*.missing), .folder.display()
+    )]
+    Inconsistent {
+        /// The first process without any checkpoint, if there is one.
+        missing: Option<usize>,
+        /// The folder with the checkpoints of all processes.
+        folder: PathBuf,
+    },
+}
+
+fn describe_inconsistency(missing: Option<usize>) -> String {
+    match missing {
+        Some(process) => format!("process {process} has no checkpoint, but others have"),
+        None => "the checkpoints of the processes do not belong together".to_owned(),
+    }
+}
 
 /// The checkpoints of one process.
 pub struct Checkpoints {
@@ -51,11 +90,15 @@ impl Checkpoints {
     /// is saved after every `interval`, or less often if that takes long.
     ///
     /// # Errors
-    /// If the folder cannot be used, or the connection to another process is lost. `InvalidInput`
-    /// in all processes if their checkpoints do not belong together.
-    pub fn open(folder: &Path, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
+    /// If the folder cannot be used, or the connection to another process is lost, or the
+    /// checkpoints of the processes are [inconsistent](CheckpointError::Inconsistent).
+    pub fn open(
+        folder: &Path,
+        interval: Duration,
+        peers: &dyn Peers,
+    ) -> Result<Self, RuntimeError> {
         let own = if folder.exists() {
-            states_in(folder)?
+            states_in(folder).map_err(CheckpointError::Io)?
         } else {
             Vec::new()
         };
@@ -71,25 +114,18 @@ impl Checkpoints {
         // Once any process has saved its second state, there is always one that all have saved.
         let is_lost = number.is_none() && told.iter().flatten().any(|number| *number > 1);
         if is_lost || !gather(peers, || length)?.iter().all_equal() {
-            let problem = match told.iter().position(Vec::is_empty) {
-                Some(process) => format!("process {process} has no checkpoint, but others have"),
-                None => "the checkpoints of the processes do not belong together".to_owned(),
-            };
-            let folder = folder.parent().unwrap_or(folder).display();
-            let help = format!(
-                "give each process the --output that it had before, or remove {folder} on all \
-                 machines to start over"
-            );
-            return Err(io::Error::new(
-                io::ErrorKind::InvalidInput,
-                format!("{problem}; {help}"),
-            ));
+            return Err(CheckpointError::Inconsistent {
+                missing: told.iter().position(Vec::is_empty),
+                folder: folder.parent().unwrap_or(folder).to_owned(),
+            }
+            .into());
         }
         if own.is_empty() && folder.exists() {
-            fs::remove_dir_all(folder).map_err(|error| located("remove", folder, error))?;
+            fs::remove_dir_all(folder)
+                .map_err(|error| CheckpointError::Io(located("remove", folder, error)))?;
         }
         for other in own.iter().filter(|other| Some(**other) != number) {
-            fs::remove_file(state_file(folder, *other))?;
+            fs::remove_file(state_file(folder, *other)).map_err(CheckpointError::Io)?;
         }
         let mut log = Log::new(Some(folder.join(LOG)));
         let mut replay = None;
@@ -132,14 +168,15 @@ impl Checkpoints {
     pub(crate) fn told(
         &self,
         processes: usize,
-        ask: impl FnOnce() -> io::Result<Vec<Vec<u8>>>,
-    ) -> io::Result<Vec<Vec<u8>>> {
+        ask: impl FnOnce() -> Result<Vec<Vec<u8>>, PeerError>,
+    ) -> Result<Vec<Vec<u8>>, RuntimeError> {
         if let Some(entries) = &mut self.progress.lock().replay {
-            return (0..processes).map(|_| entries.read()).collect();
+            return (0..processes).map(|_| Ok(entries.read()?)).collect();
         }
         let told = ask()?;
-        told.iter()
-            .try_for_each(|bytes| self.progress.lock().log.add(bytes))?;
+        for bytes in &told {
+            self.progress.lock().log.add(bytes)?;
+        }
         Ok(told)
     }
 
@@ -149,7 +186,7 @@ impl Checkpoints {
     }
 
     /// The state from which the nodes go on, if the run has come to the end of its log.
-    pub(crate) fn restore(&self) -> io::Result<Option<Entries>> {
+    pub(crate) fn restore(&self) -> Result<Option<Entries>, RuntimeError> {
         let mut progress = self.progress.lock();
         if progress
             .replay
@@ -164,14 +201,19 @@ impl Checkpoints {
 
     /// Saves a state that consists of these entries. The state before stays until all processes
     /// have this one.
-    pub(crate) fn save(&self, mut entries: impl Iterator<Item = Vec<u8>>) -> io::Result<()> {
+    pub(crate) fn save(
+        &self,
+        entries: impl Iterator<Item = Vec<u8>>,
+    ) -> Result<(), CheckpointError> {
         let progress = &mut *self.progress.lock();
         let started = Instant::now();
         let number = progress.number + 1;
         let unfinished = self.folder.join("unfinished");
         let mut state = Log::new(Some(unfinished.clone()));
         state.add(&write(&progress.log.save()?))?;
-        entries.try_for_each(|entry| state.add(&entry))?;
+        for entry in entries {
+            state.add(&entry)?;
+        }
         state.save()?;
         fs::rename(unfinished, state_file(&self.folder, number))?;
         // All processes have the last state, since they have gone on from it.
@@ -199,10 +241,10 @@ fn states_in(folder: &Path) -> io::Result<Vec<u64>> {
 }
 
 /// The length that the log had when a state was saved, and the entries of the state.
-fn open_state(folder: &Path, number: u64) -> io::Result<(u64, Entries)> {
+fn open_state(folder: &Path, number: u64) -> Result<(u64, Entries), RuntimeError> {
     let path = state_file(folder, number);
     let mut state = Log::new(Some(path.clone()));
-    state.resume(fs::metadata(path)?.len())?;
+    state.resume(fs::metadata(path).map_err(CheckpointError::Io)?.len())?;
     let mut entries = state.entries()?;
     Ok((read(&mut &entries.read()?[..])?, entries))
 }

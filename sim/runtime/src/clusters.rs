@@ -13,8 +13,6 @@ mod entries;
 mod hearing;
 mod history;
 
-use std::io;
-
 use huddle_agent::election::{Beat, Election};
 use huddle_agent::obey::{Listener, relay};
 use huddle_agent::{AnyStrategy, Timing};
@@ -22,7 +20,9 @@ use huddle_problem::mobility::{Attachment, ClusterHeads, Mobility, MobilityOutco
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::Control;
+use crate::error::RuntimeError;
 use crate::faults::{FaultTimeline, timing};
+use crate::unsupported::Unsupported;
 use hearing::hear;
 use history::History;
 
@@ -38,7 +38,7 @@ pub fn run(
     mobility: &Mobility,
     seed: u64,
     control: &Control,
-) -> io::Result<MobilityOutcome> {
+) -> Result<MobilityOutcome, RuntimeError> {
     let ends = mobility.ends();
     let schedule = FaultTimeline::new(plan, seed)?;
     let Timing {
@@ -125,11 +125,10 @@ fn restless(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
 /// The election of a plan without faults, as a run of its own.
 ///
 /// # Errors
-/// [`io::ErrorKind::InvalidInput`] if the leaders are given.
-pub fn election(plan: &Plan, mobility: &Mobility) -> io::Result<(AnyStrategy, Plan)> {
+/// If the leaders are given.
+pub fn election(plan: &Plan, mobility: &Mobility) -> Result<(AnyStrategy, Plan), Unsupported> {
     let ClusterHeads::Elected(preference) = &mobility.heads else {
-        let message = "there is no election to explore: `clusters.leaders` says who leads";
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        return Err(Unsupported::CheckWithoutElection);
     };
     let election = Election::new(&plan.instance.container, preference);
     Ok((AnyStrategy::new(election), election_plan(plan, Nanos::MAX)))

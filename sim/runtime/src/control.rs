@@ -1,6 +1,5 @@
 //! Watch, pause and cancel a run while it is under way.
 
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -11,6 +10,7 @@ use super::peers::{Peers, gather};
 use super::tracker::Tracker;
 use super::traffic::Traffic;
 use super::virtual_time::Windows;
+use crate::error::RuntimeError;
 
 /// The progress of a run.
 #[derive(Clone, Copy, Debug)]
@@ -87,7 +87,7 @@ impl Control {
     }
 
     /// The same handle for a run in simulated time that several processes simulate together.
-    pub fn among(self, peers: Arc<dyn Peers>) -> Self {
+    pub fn with_peers(self, peers: Arc<dyn Peers>) -> Self {
         Self {
             peers: Some(peers),
             ..self
@@ -157,7 +157,7 @@ impl Control {
     ///
     /// # Errors
     /// If a process is lost.
-    pub fn cancel_together(&self) -> io::Result<bool> {
+    pub fn cancel_together(&self) -> Result<bool, RuntimeError> {
         let is_cancelled = match self.peers() {
             Some(peers) => gather(peers, || self.is_cancelled())?.contains(&true),
             None => self.is_cancelled(),

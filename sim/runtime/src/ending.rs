@@ -34,7 +34,7 @@ impl Ending {
         let limit = if traffic.delivered >= most {
             Some(stopped_at(&counted(most, "message"), "messages"))
         } else {
-            plan.jobs().is_none().then(|| time_is_up(plan))
+            plan.jobs().is_none().then(|| time_limit_warning(plan))
         };
         let limit = limit.filter(|_| is_cut_short);
         let has_events = plan.jobs().is_none() && !plan.faults.is_empty();
@@ -55,7 +55,7 @@ impl Ending {
 }
 
 /// Says that a run has reached its time limit.
-pub fn time_is_up(plan: &Plan) -> String {
+pub fn time_limit_warning(plan: &Plan) -> String {
     if plan.run.until.time == MAX_RUN_TIME {
         return "The run stopped after almost 300 years, the longest time that can be simulated."
             .to_owned();

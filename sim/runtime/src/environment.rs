@@ -1,6 +1,5 @@
 //! Everything about a run that is fixed before it begins, apart from the strategy.
 
-use std::io;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
@@ -8,7 +7,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 
 use crate::durations::Durations;
-use crate::faults::{FaultTimeline, NodeStep};
+use crate::faults::{FaultError, FaultTimeline, NodeStep};
 use crate::nodes::Key;
 use crate::tracker::{Tracker, ViewChange};
 
@@ -41,7 +40,7 @@ impl Slots {
 impl Environment {
     /// # Errors
     /// As for [`FaultTimeline::new`].
-    pub fn new(plan: Plan, seed: u64) -> io::Result<Self> {
+    pub fn new(plan: Plan, seed: u64) -> Result<Self, FaultError> {
         let faults = (!plan.is_fault_free())
             .then(|| FaultTimeline::new(&plan, seed))
             .transpose()?;

@@ -71,7 +71,7 @@ pub enum LinkOrder {
 }
 
 /// Called with the progress of a check.
-pub type Listener = Arc<dyn Fn(&Explored) + Send + Sync>;
+pub type Listener = Arc<dyn Fn(&SearchStats) + Send + Sync>;
 
 /// Options of a check.
 #[derive(Clone)]
@@ -87,17 +87,17 @@ pub struct Settings {
     /// Seed of these schedules.
     pub seed: u64,
     /// Whether events that commute are explored in one order only.
-    pub pruned: bool,
+    pub reduced: bool,
     /// Called with the progress, if set.
     pub listener: Option<Listener>,
 }
 
 impl Settings {
     /// Default limit of states.
-    pub const STATES: u64 = 5_000_000;
+    pub const DEFAULT_STATES: u64 = 5_000_000;
 
     /// Default number of random schedules.
-    pub const SCHEDULES: u64 = 1_000;
+    pub const DEFAULT_SCHEDULES: u64 = 1_000;
 }
 
 impl Default for Settings {
@@ -105,10 +105,10 @@ impl Default for Settings {
         Self {
             order: LinkOrder::Any,
             faults: FaultBudget::default(),
-            states: Self::STATES,
-            schedules: Self::SCHEDULES,
+            states: Self::DEFAULT_STATES,
+            schedules: Self::DEFAULT_SCHEDULES,
             seed: 0,
-            pruned: true,
+            reduced: true,
             listener: None,
         }
     }
@@ -116,7 +116,7 @@ impl Default for Settings {
 
 /// The result of a check in one word.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Finding {
+pub enum Conclusion {
     /// Proven: every run ends, and all with the same outcome.
     Converges,
     /// A run ends while connected nodes hold different views.
@@ -124,20 +124,20 @@ pub enum Finding {
     /// Two runs end in different outcomes.
     SeveralOutcomes,
     /// A run never ends.
-    Endless,
+    Livelock,
     /// An agent cannot go on.
-    Fails,
+    AgentFails,
     /// Proven for jobs: no node gives more than it has, no task has room twice, and every job ends
     /// whole or not at all.
     Holds,
     /// A run of jobs in which one of these is not so.
-    Broken,
+    Violated,
     /// Nothing was proven, and no counterexample was found.
     #[default]
     Undecided,
 }
 
-impl Finding {
+impl Conclusion {
     /// Whether it is a proof.
     pub fn is_proof(self) -> bool {
         matches!(self, Self::Converges | Self::Holds)
@@ -149,10 +149,10 @@ impl Finding {
             Self::Converges => "converges",
             Self::Disagreement => "disagreement",
             Self::SeveralOutcomes => "several_outcomes",
-            Self::Endless => "endless",
-            Self::Fails => "fails",
+            Self::Livelock => "endless",
+            Self::AgentFails => "fails",
             Self::Holds => "holds",
-            Self::Broken => "broken",
+            Self::Violated => "broken",
             Self::Undecided => "undecided",
         }
     }
@@ -160,7 +160,7 @@ impl Finding {
 
 /// How much was explored.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Explored {
+pub struct SearchStats {
     /// States found.
     pub states: u64,
     /// States whose successors are all known.
@@ -170,14 +170,14 @@ pub struct Explored {
     /// Different states of single nodes, including what is pending there; 0 for jobs.
     pub local_states: u64,
     /// Whether all states were expanded.
-    pub whole: bool,
+    pub is_complete: bool,
     /// Random schedules tried so far.
     pub schedules: u64,
 }
 
 /// A search with random schedules.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Searched {
+pub struct RandomSearch {
     /// The seed.
     pub seed: u64,
     /// Schedules tried.
@@ -185,19 +185,19 @@ pub struct Searched {
     /// How many of them reached the limit of steps without ending or repeating themselves.
     pub unfinished: u64,
     /// How long they took, by the clock.
-    pub took: Duration,
+    pub duration: Duration,
 }
 
 /// How a run ends.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct End {
+pub struct FinalViews {
     /// The view of each node, in node order; `None` if it crashed and did not restart.
     pub views: Vec<Option<Stitching>>,
 }
 
-impl End {
+impl FinalViews {
     /// The nodes that crashed and did not restart.
-    pub fn gone(&self) -> impl Iterator<Item = ContainerId> + '_ {
+    pub fn crashed(&self) -> impl Iterator<Item = ContainerId> + '_ {
         let nodes = self
             .views
             .iter()
@@ -207,7 +207,7 @@ impl End {
     }
 
     /// The remaining nodes and their views.
-    pub fn left(&self) -> impl Iterator<Item = (ContainerId, &Stitching)> + '_ {
+    pub fn survivors(&self) -> impl Iterator<Item = (ContainerId, &Stitching)> + '_ {
         let views = self.views.iter().enumerate();
         views.filter_map(|(node, view)| Some((ContainerId::at(node), view.as_ref()?)))
     }
@@ -215,21 +215,21 @@ impl End {
 
 /// The result of a check.
 #[derive(Clone, Default, Debug)]
-pub struct Checked {
+pub struct CheckResult {
     /// The result.
-    pub finding: Finding,
+    pub conclusion: Conclusion,
     /// How much was explored.
-    pub explored: Explored,
+    pub stats: SearchStats,
     /// The search with random schedules, if there was one.
-    pub searched: Option<Searched>,
+    pub random_search: Option<RandomSearch>,
     /// The ends that `finding` is about: those of the counterexample, or the one in which all runs
     /// converge (one for each set of nodes that can be gone).
-    pub outcomes: Vec<End>,
+    pub outcomes: Vec<FinalViews>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
     /// A counterexample for jobs, step by step, and then what it breaks. For an agent that cannot
     /// go on, why.
-    pub story: Vec<String>,
+    pub trace: Vec<String>,
     /// Whether cycles were found, but no fair one. If the finding is a proof, it is certain that
     /// none is fair.
     pub unfair_cycles: bool,

@@ -9,16 +9,18 @@
 //! whether a node is down, and which nodes remain at the end. What happens to single messages is
 //! drawn when they are sent.
 
+mod annotations;
 mod churn;
 mod draft;
-mod notices;
+mod error;
 mod outages;
 #[cfg(test)]
 mod tests;
 mod timeline;
 mod timing;
 
-pub use draft::what_is_left;
-pub use notices::{FaultNotice, news};
+pub use annotations::{FaultAnnotation, annotations};
+pub use draft::surviving_problem;
+pub use error::FaultError;
 pub use timeline::{FaultTimeline, NodeStep, Step};
-pub use timing::{longer_lease, reliability, slow_hop, timing, usual_hop};
+pub use timing::{extended_lease_warning, reliability, slow_hop, timing, usual_hop};

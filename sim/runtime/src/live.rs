@@ -46,6 +46,7 @@ use self::node::{Agenda, Arrival, Node, Task, add_task};
 use self::recorder::Recorder;
 use crate::control::Control;
 use crate::environment::Environment;
+use crate::error::RuntimeError;
 use crate::nodes::{Pending, Scheduled};
 
 /// Runs a plan until it falls silent, reaches a limit or is cancelled.
@@ -63,7 +64,7 @@ pub fn run(
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     run_and_tell(strategy, plan, seed, observer, control, None)
 }
 
@@ -76,7 +77,7 @@ pub(crate) fn run_and_tell(
     observer: Option<&mut dyn Observer>,
     control: &Control,
     passed: Option<&dyn Fn(Nanos)>,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     // Shortens the lifetime inside the trait object to that of the borrow.
     let observer = observer.map(|observer| observer as &mut dyn Observer);
     let mut environment = Environment::new(plan.clone(), seed)?;
@@ -103,7 +104,7 @@ pub(crate) fn run_and_tell(
         horizons,
         actors: OnceLock::new(),
     });
-    let actors = Actors::start(&run)?;
+    let actors = Actors::start(&run).map_err(RuntimeError::Spawn)?;
     let mut recorder = Recorder::new(&run, observer);
     let ending = recorder.follow(control, || {
         if let Some(passed) = passed {
@@ -233,11 +234,7 @@ impl Actors {
                     Err(refusal) => drop(ready.send(Err(refusal))),
                 }
             })?;
-        let refused = |_| {
-            Err(io::Error::other(
-                "the live runtime could not create an event loop",
-            ))
-        };
+        let refused = |_| Err(io::Error::other("no event loop could be created"));
         let (system, arbiters) = started.recv().unwrap_or_else(refused)?;
         let actors = Self {
             run: Arc::clone(run),

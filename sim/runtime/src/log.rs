@@ -2,10 +2,12 @@
 //! follows its length and its checksum.
 
 use std::fs::{self, File};
-use std::io::{self, BufReader, Cursor, Read, Write};
+use std::io::{BufReader, Cursor, Read, Write};
 use std::path::{Path, PathBuf};
 
 use huddle_problem::diagnostic::located;
+
+use crate::checkpoints::CheckpointError;
 
 /// No more bytes are held in memory. Runs that soon end leave no file.
 const MAX_HELD: usize = 1 << 23;
@@ -35,7 +37,7 @@ impl Log {
     ///
     /// # Errors
     /// If it is not that long, or cannot be read.
-    pub fn resume(&mut self, length: u64) -> io::Result<()> {
+    pub fn resume(&mut self, length: u64) -> Result<(), CheckpointError> {
         if let Some(path) = &self.path
             && !fs::metadata(path).is_ok_and(|file| file.len() >= length)
         {
@@ -46,7 +48,7 @@ impl Log {
         Ok(())
     }
 
-    pub fn add(&mut self, entry: &[u8]) -> io::Result<()> {
+    pub fn add(&mut self, entry: &[u8]) -> Result<(), CheckpointError> {
         self.held.extend((entry.len() as u64).to_le_bytes());
         self.held.extend(crc32fast::hash(entry).to_le_bytes());
         self.held.extend_from_slice(entry);
@@ -58,7 +60,7 @@ impl Log {
     }
 
     /// Moves what is held to the file, if there is to be one.
-    fn write(&mut self) -> io::Result<Option<File>> {
+    fn write(&mut self) -> Result<Option<File>, CheckpointError> {
         let Some(path) = &self.path else {
             return Ok(None);
         };
@@ -75,13 +77,13 @@ impl Log {
     }
 
     /// Makes sure that the file has all entries. Returns its length.
-    pub fn save(&mut self) -> io::Result<u64> {
+    pub fn save(&mut self) -> Result<u64, CheckpointError> {
         self.write()?.map_or(Ok(()), |file| file.sync_all())?;
         Ok(self.written)
     }
 
     /// All entries from the first one on. Those in memory are taken out.
-    pub fn entries(&mut self) -> io::Result<Entries> {
+    pub fn entries(&mut self) -> Result<Entries, CheckpointError> {
         let left = self.written + self.held.len() as u64;
         let held = Cursor::new(std::mem::take(&mut self.held));
         let bytes: Box<dyn Read + Send> = match self.path.as_ref().filter(|_| self.written > 0) {
@@ -117,7 +119,7 @@ impl Entries {
     ///
     /// # Errors
     /// If there is none, or the file is damaged.
-    pub fn read(&mut self) -> io::Result<Vec<u8>> {
+    pub fn read(&mut self) -> Result<Vec<u8>, CheckpointError> {
         let mut length = [0; 8];
         let mut checksum = [0; 4];
         self.left = self
@@ -141,13 +143,11 @@ impl Entries {
     }
 }
 
-fn damaged(path: &Path) -> io::Error {
+fn damaged(path: &Path) -> CheckpointError {
     // Each process has a folder of its own in that of the checkpoints, and they can only start over
     // together.
-    let file = path.display();
-    let folder = path.ancestors().nth(2).unwrap_or(path).display();
-    let message = format!(
-        "{file} is missing or damaged; to start the run over, remove {folder} on all machines"
-    );
-    io::Error::new(io::ErrorKind::InvalidData, message)
+    CheckpointError::Damaged {
+        file: path.to_owned(),
+        folder: path.ancestors().nth(2).unwrap_or(path).to_owned(),
+    }
 }

@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
-use std::{io, thread};
+use std::thread;
 
 use huddle_agent::strategy::coalition::sets_once;
 use huddle_agent::to_bytes;
@@ -21,6 +21,34 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::checkpoints::Checkpoints;
+use crate::error::RuntimeError;
+
+/// Why an exchange between the processes of a run fails. Every later exchange fails, too.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum PeerError {
+    /// Another process has ended, or cannot be reached any more.
+    #[error("lost {name}: {reason}")]
+    Lost {
+        /// Its number, from 0.
+        process: usize,
+        /// Its name for messages, with its address.
+        name: String,
+        /// How the loss was detected.
+        reason: String,
+    },
+    /// This process was cancelled, and has stopped waiting for the others.
+    #[error("interrupted")]
+    Interrupted,
+    /// This process has closed its connection.
+    #[error("the connection to the other processes is closed")]
+    Closed,
+    /// The bytes from another process cannot be decoded, so it runs another program.
+    #[error("another process sent invalid data: {0}")]
+    Malformed(postcard::Error),
+    /// The processes are not at the same point of the run, which is a bug.
+    #[error("the processes have diverged")]
+    Diverged,
+}
 
 /// The processes of a run, as one of them sees them.
 pub trait Peers: Send + Sync {
@@ -35,7 +63,7 @@ pub trait Peers: Send + Sync {
     ///
     /// # Errors
     /// If the connection to a process is lost. Every later call fails, too.
-    fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>>;
+    fn exchange(&self, given: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, PeerError>;
 
     /// Where this process saves the run, if it does.
     fn checkpoints(&self) -> Option<&Checkpoints> {
@@ -51,11 +79,11 @@ pub trait Peers: Send + Sync {
 /// What all processes tell: the result of `ask`, or that of the last time if the run is resumed.
 pub(crate) fn told(
     peers: &dyn Peers,
-    ask: impl FnOnce() -> io::Result<Vec<Vec<u8>>>,
-) -> io::Result<Vec<Vec<u8>>> {
+    ask: impl FnOnce() -> Result<Vec<Vec<u8>>, PeerError>,
+) -> Result<Vec<Vec<u8>>, RuntimeError> {
     match peers.checkpoints() {
         Some(checkpoints) => checkpoints.told(peers.count(), ask),
-        None => ask(),
+        None => Ok(ask()?),
     }
 }
 
@@ -63,9 +91,11 @@ pub(crate) fn told(
 pub(crate) fn gather<T: Serialize + DeserializeOwned>(
     peers: &dyn Peers,
     own: impl FnOnce() -> T,
-) -> io::Result<Vec<T>> {
+) -> Result<Vec<T>, RuntimeError> {
     let told = told(peers, || peers.exchange(vec![write(&own()); peers.count()]))?;
-    told.iter().map(|bytes| read(&mut &bytes[..])).collect()
+    told.iter()
+        .map(|bytes| Ok(read(&mut &bytes[..])?))
+        .collect()
 }
 
 /// Writes something down for another process.
@@ -77,27 +107,22 @@ pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
 ///
 /// # Errors
 /// If it is something else: the processes do not run the same program.
-pub(crate) fn read<T: DeserializeOwned>(bytes: &mut &[u8]) -> io::Result<T> {
-    let nonsense = |error| {
-        io::Error::new(
-            io::ErrorKind::InvalidData,
-            format!("another process sent nonsense: {error}"),
-        )
-    };
-    let (value, rest) = sets_once(|| postcard::take_from_bytes(bytes)).map_err(nonsense)?;
+pub(crate) fn read<T: DeserializeOwned>(bytes: &mut &[u8]) -> Result<T, PeerError> {
+    let (value, rest) =
+        sets_once(|| postcard::take_from_bytes(bytes)).map_err(PeerError::Malformed)?;
     *bytes = rest;
     Ok(value)
 }
 
 /// The same processes for a run that is saved now and then.
-pub struct Saved {
+pub struct Checkpointed {
     /// The processes.
     pub peers: Arc<dyn Peers>,
     /// Where this one saves the run.
     pub checkpoints: Checkpoints,
 }
 
-impl Peers for Saved {
+impl Peers for Checkpointed {
     fn own(&self) -> usize {
         self.peers.own()
     }
@@ -106,7 +131,7 @@ impl Peers for Saved {
         self.peers.count()
     }
 
-    fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
+    fn exchange(&self, given: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, PeerError> {
         self.peers.exchange(given)
     }
 
@@ -120,13 +145,13 @@ impl Peers for Saved {
 }
 
 /// Threads of this process that take the place of processes, to try a strategy, or to test.
-pub struct Threads {
+pub struct ThreadPeers {
     own: usize,
     to: Vec<Sender<Vec<u8>>>,
     from: Mutex<Vec<Receiver<Vec<u8>>>>,
 }
 
-impl Threads {
+impl ThreadPeers {
     /// Does the same work in so many threads, and returns what each of them got, in their order.
     ///
     /// # Panics
@@ -161,7 +186,7 @@ impl Threads {
     }
 }
 
-impl Peers for Threads {
+impl Peers for ThreadPeers {
     fn own(&self) -> usize {
         self.own
     }
@@ -170,20 +195,20 @@ impl Peers for Threads {
         self.to.len()
     }
 
-    fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
-        let lost = || {
-            io::Error::new(
-                io::ErrorKind::ConnectionAborted,
-                "a thread that simulates the run has ended",
-            )
+    fn exchange(&self, given: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, PeerError> {
+        let lost = |process| PeerError::Lost {
+            process,
+            name: format!("thread {process}"),
+            reason: "it has ended early".to_owned(),
         };
-        for (to, bytes) in self.to.iter().zip(given) {
-            to.send(bytes).map_err(|_| lost())?;
+        for (process, (to, bytes)) in self.to.iter().zip(given).enumerate() {
+            to.send(bytes).map_err(|_| lost(process))?;
         }
         self.from
             .lock()
             .iter()
-            .map(|from| from.recv().map_err(|_| lost()))
+            .enumerate()
+            .map(|(process, from)| from.recv().map_err(|_| lost(process)))
             .collect()
     }
 }

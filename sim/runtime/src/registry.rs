@@ -1,11 +1,9 @@
 //! Strategies by name. Every strategy has its own types for agents and messages; the registry hides
 //! them, so that a plan can choose its strategy by name.
 
-use std::io;
 use std::sync::Arc;
 
 use huddle_agent::contract_net::{AskAll, ContractNet};
-use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
 use huddle_agent::{AnyStrategy, Hints, Inspect, Resilient};
 use huddle_problem::event::Observer;
@@ -14,12 +12,14 @@ use huddle_problem::model::Instance;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, Jobs, Plan, RuntimeKind, Work};
-use huddle_problem::workload::{WhenFull, Workload};
+use huddle_problem::workload::Workload;
 use rustc_hash::FxHashMap;
 
-use crate::explore::{self, Checked, Settings, with_faults};
+use crate::error::RuntimeError;
+use crate::explore::{self, CheckResult, Settings, with_faults};
 use crate::faults::{self, timing};
 use crate::schedule::{Replay, replay};
+use crate::unsupported::{self, Unsupported};
 use crate::{Control, auctions, central, clusters, live, virtual_time};
 
 /// Builds a strategy for a problem.
@@ -27,7 +27,9 @@ type Make = Box<dyn Fn(&Arc<Instance>, &Bidding) -> AnyStrategy + Send + Sync>;
 
 /// Runs a plan without faults in virtual time, compiled for one type of strategy.
 type Run = Box<
-    dyn Fn(&Plan, u64, Option<&mut dyn Observer>, &Control) -> io::Result<Outcome> + Send + Sync,
+    dyn Fn(&Plan, u64, Option<&mut dyn Observer>, &Control) -> Result<Outcome, RuntimeError>
+        + Send
+        + Sync,
 >;
 
 struct Registered {
@@ -128,15 +130,14 @@ impl Registry {
     /// Runs a plan once, with the strategy and the runtime that it names.
     ///
     /// # Errors
-    /// Fails if the observer fails, the system refuses a thread, an agent panics in a live run, the
-    /// plan's faults are impossible, or no strategy of that name is registered.
+    /// Any [`RuntimeError`] except [`Schedule`](RuntimeError::Schedule).
     pub fn run(
         &self,
         plan: &Plan,
         seed: u64,
         observer: Option<&mut dyn Observer>,
         control: &Control,
-    ) -> io::Result<Outcome> {
+    ) -> Result<Outcome, RuntimeError> {
         if let Work::Jobs(jobs) = &plan.work {
             return self.run_jobs(plan, jobs, seed, observer, control);
         }
@@ -177,84 +178,12 @@ impl Registry {
         }
     }
 
-    /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario
-    /// to change, and a message.
-    pub fn refusal(plan: &Plan) -> Option<(&'static str, String)> {
-        let workload = plan.workload()?;
-        let name = &plan.bidding.strategy;
-        let plans_ahead = workload.when_full == WhenFull::Backfill;
-        let is_live = plan.run.runtime == RuntimeKind::Live;
-        let [runtime, strategy, when_full] =
-            ["run.runtime", "bidding.strategy", "workload.when_full"];
-        let container = &plan.instance.container;
-        // The way of a message is a list of positions among neighbours, of two bytes each.
-        let is_too_large = |node: &_| container.neighbours(*node).len() > usize::from(u16::MAX);
-        let sends_messages = !workload.kinds.is_empty() && !central::is_meant(plan);
-        if let Some(hub) = container
-            .nodes()
-            .filter(|_| sends_messages)
-            .find(is_too_large)
-        {
-            let refused = "has more than 65,535 neighbours, too many for messages about jobs";
-            Some((
-                strategy,
-                format!(
-                    "{} {refused}; use `central` without `at`",
-                    container.name(hub)
-                ),
-            ))
-        } else if workload.kinds.is_empty() && is_live {
-            let refused = "entities and their elections only run in virtual time, and there are \
-                           no jobs to run live";
-            Some((runtime, format!("{refused}; use --runtime virtual")))
-        } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters)
-        {
-            if !ControlPlane::hears_in_time(&plan.bidding.parameters) {
-                let refused = "`not_ready_after` must be longer than `heartbeat`, or every node \
-                               is given up between two heartbeats";
-                return Some((strategy, refused.to_owned()));
-            }
-            let (field, refused) = if !plan.frameworks().is_empty() {
-                (
-                    strategy,
-                    "frameworks take hosts from a scheduler that sees everything, or from \
-                     `contract_net`",
-                )
-            } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
-                (
-                    strategy,
-                    "a scheduler on a node places jobs of one task, as Kubernetes places pods",
-                )
-            } else {
-                plans_ahead.then_some((
-                    when_full,
-                    "a scheduler on a node does not plan ahead; use `when_full: wait`",
-                ))?
-            };
-            Some((field, format!("{refused}; or leave out `at`")))
-        } else if central::is_meant(plan) {
-            if let Some(time) = ControlPlane::given_time(&plan.bidding.parameters) {
-                return Some((
-                    strategy,
-                    format!("`{time}` needs `at`: without it, `{name}` knows everything at once"),
-                ));
-            }
-            let refused = "sends no messages, so there is nothing to run live; use --runtime \
-                           virtual, or `at: NODE`";
-            is_live.then(|| (runtime, format!("`{name}` {refused}")))
-        } else if *name != ContractNet::spec().name {
-            Some((strategy, format!("the strategy `{name}` places no jobs")))
-        } else if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
-            let refused = "jobs that depend on where others run must enter at one node, but those \
-                           of entities enter at their leaders";
-            Some((
-                strategy,
-                format!("under `{name}`, {refused}; use `central`"),
-            ))
-        } else {
-            let refused = "cannot plan ahead: there is no common queue; use `when_full: wait`";
-            plans_ahead.then(|| (when_full, format!("`{name}` {refused}")))
-        }
+    /// Finds out whether the strategy and the runtime of a plan can do its work.
+    ///
+    /// # Errors
+    /// The first reason why not.
+    pub fn can_run(plan: &Plan) -> Result<(), Unsupported> {
+        unsupported::can_run(plan)
     }
 
     /// Lets entities move, if there are any, and then places jobs.
@@ -265,10 +194,8 @@ impl Registry {
         seed: u64,
         observer: Option<&mut dyn Observer>,
         control: &Control,
-    ) -> io::Result<Outcome> {
-        if let Some((_, message)) = Self::refusal(plan) {
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
-        }
+    ) -> Result<Outcome, RuntimeError> {
+        Self::can_run(plan)?;
         let Jobs {
             workload,
             frameworks,
@@ -336,12 +263,12 @@ impl Registry {
             }
             return Ok(found);
         }
-        if central::is_meant(plan) {
+        if central::is_selected(plan) {
             let outcome = central::run(plan, seed, control)?;
             if let Some(observer) = observer {
-                central::events(outcome.jobs())
-                    .iter()
-                    .try_for_each(|event| observer.observe(event))?;
+                for event in central::events(outcome.jobs()) {
+                    observer.observe(&event).map_err(RuntimeError::Observer)?;
+                }
             }
             return Ok(outcome);
         }
@@ -351,16 +278,19 @@ impl Registry {
     /// Replays a schedule on a plan, with the strategy that the plan names.
     ///
     /// # Errors
-    /// Fails if the observer fails, or with `InvalidInput` if the schedule does not fit the plan,
-    /// the plan has faults, or no strategy of that name is registered.
+    /// If the schedule does not fit the plan, the plan has faults or jobs, its strategy is unknown,
+    /// or an agent or the observer fails.
     pub fn replay(
         &self,
         plan: &Plan,
         schedule: &Replay,
         observer: Option<&mut dyn Observer>,
         control: &Control,
-    ) -> io::Result<Outcome> {
-        without_faults(plan)?;
+    ) -> Result<Outcome, RuntimeError> {
+        unsupported::reject_timed_faults(plan)?;
+        if plan.workload().is_some() {
+            return Err(Unsupported::ReplayOfJobs.into());
+        }
         let strategy = (self.registered(plan)?.make)(&plan.instance, &plan.bidding);
         if !schedule.resilient {
             return replay(&strategy, plan, schedule, None, observer, control);
@@ -372,25 +302,25 @@ impl Registry {
     /// Explores every interleaving of a plan, with the strategy that it names.
     ///
     /// # Errors
-    /// Fails with `InvalidInput` if the plan [cannot be checked](Self::can_check), or no strategy
+    /// If the plan [cannot be checked](Self::can_check), or no strategy
     /// of that name is registered.
     pub fn check(
         &self,
         plan: &Plan,
         settings: &Settings,
         control: &Control,
-    ) -> io::Result<Checked> {
+    ) -> Result<CheckResult, RuntimeError> {
         Self::can_check(plan, settings)?;
         if let Some(mobility) = plan.mobility() {
             let (election, plan) = clusters::election(plan, mobility)?;
-            let mut checked = explore_all(election, &plan, settings, control);
+            let mut result = explore_all(election, &plan, settings, control);
             let anew = "After a crash or a false alarm, all nodes elect anew here, and lost \
                         messages are sent again. In runs, nodes repeat their state at each beat, \
                         and only those near a fault elect anew; that is not explored.";
-            checked
+            result
                 .warnings
                 .extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
-            return Ok(checked);
+            return Ok(result);
         }
         if plan.workload().is_some() {
             return Ok(explore::check_jobs(plan, settings, control));
@@ -399,55 +329,19 @@ impl Registry {
         Ok(explore_all(strategy, plan, settings, control))
     }
 
-    /// Finds out whether a plan can be explored with these settings.
+    /// Finds out whether the model checker can explore a plan with these settings.
     ///
     /// # Errors
-    /// `InvalidInput`, with the reason why not.
-    pub fn can_check(plan: &Plan, settings: &Settings) -> io::Result<()> {
-        without_faults(plan)?;
-        let name = ContractNet::spec().name;
-        let loses_nodes = settings.faults.crashes > 0 && !settings.faults.restarts;
-        let refused = if let Some(mobility) = plan.mobility() {
-            return clusters::election(plan, mobility).map(drop);
-        } else if plan.workload().is_none() && plan.bidding.strategy == name && loses_nodes {
-            format!(
-                "under `{name}`, all nodes must answer a request, so `--crashes` needs \
-                 `--restarts`"
-            )
-        } else if plan.workload().is_none() {
-            return Ok(());
-        } else if !plan.frameworks().is_empty() {
-            "frameworks wait for their jobs, which takes too many steps to explore".to_owned()
-        } else if plan.bidding.strategy != name {
-            format!(
-                "jobs can only be checked under `{name}`, not `{}`",
-                plan.bidding.strategy
-            )
-        } else if settings.order == explore::LinkOrder::Fifo {
-            "messages about jobs are explored in any order, which includes that of `--links fifo`"
-                .to_owned()
-        } else if settings.faults.false_alarms > 0 {
-            "false alarms are not explored for jobs; try `huddle run` with an event `partition` or \
-             `link_down`"
-                .to_owned()
-        } else {
-            return Ok(());
-        };
-        Err(io::Error::new(io::ErrorKind::InvalidInput, refused))
+    /// The first reason why not.
+    pub fn can_check(plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
+        unsupported::can_check(plan, settings)
     }
 
-    fn registered(&self, plan: &Plan) -> io::Result<&Registered> {
-        if plan.workload().is_some() {
-            let message = "this works on a request, and not on the jobs of a `workload`";
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
-        }
+    fn registered(&self, plan: &Plan) -> Result<&Registered, RuntimeError> {
         let name = &plan.bidding.strategy;
-        self.strategies.get(name).ok_or_else(|| {
-            io::Error::new(
-                io::ErrorKind::InvalidInput,
-                format!("no strategy is registered as `{name}`"),
-            )
-        })
+        self.strategies
+            .get(name)
+            .ok_or_else(|| RuntimeError::UnknownStrategy(name.clone()))
     }
 }
 
@@ -457,25 +351,10 @@ fn explore_all(
     plan: &Plan,
     settings: &Settings,
     control: &Control,
-) -> Checked {
+) -> CheckResult {
     if settings.faults.is_empty() {
         return explore::check(&strategy, plan, settings, None, control);
     }
     let (strategy, faults) = with_faults(strategy, &plan.instance, settings.faults);
     explore::check(&strategy, plan, settings, Some(faults), control)
-}
-
-/// Rejects a plan with faults: they would be ignored, and the result would say nothing about the
-/// plan.
-fn without_faults(plan: &Plan) -> io::Result<()> {
-    if !plan.needs_resilience() {
-        return Ok(());
-    }
-    let message = format!(
-        "`{}` has faults (`events`, or losses in `network`), which cannot be explored or replayed \
-         from a schedule. Remove them, and explore faults at any time with `huddle check --losses \
-         N --crashes N`",
-        plan.name
-    );
-    Err(io::Error::new(io::ErrorKind::InvalidInput, message))
 }

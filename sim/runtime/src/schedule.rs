@@ -11,6 +11,7 @@
 //! A schedule only fits the scenario and the strategy that it was written for: others send
 //! different messages.
 
+mod error;
 mod file;
 mod replay;
 
@@ -21,8 +22,9 @@ use huddle_problem::model::{Components, Container, ContainerId, Instance};
 use huddle_problem::plan::Plan;
 
 use crate::explore::FaultBudget;
-use crate::faults::what_is_left;
+use crate::faults::surviving_problem;
 
+pub use error::{ScheduleError, StepError};
 pub(crate) use replay::replay;
 
 /// An event at a node.
@@ -188,14 +190,14 @@ pub struct Replay {
     /// last one ends. Otherwise empty.
     pub rounds: Vec<usize>,
     /// One line of explanation for each step; may be empty.
-    pub story: Vec<String>,
+    pub trace: Vec<String>,
     /// Whether nodes use resilient gossip, as in runs with faults. Message numbers depend on it.
     pub resilient: bool,
 }
 
 impl Replay {
     /// A schedule for a plan.
-    pub fn new(plan: &Plan, steps: Vec<Step>, rounds: Vec<usize>, story: Vec<String>) -> Self {
+    pub fn new(plan: &Plan, steps: Vec<Step>, rounds: Vec<usize>, trace: Vec<String>) -> Self {
         let scenario = plan.name.clone();
         let strategy = plan.bidding.strategy.clone();
         Self {
@@ -203,7 +205,7 @@ impl Replay {
             strategy,
             steps,
             rounds,
-            story,
+            trace,
             resilient: false,
         }
     }
@@ -217,7 +219,7 @@ impl Replay {
                 .count()
         };
         let is_up = |node| count(node, StepKind::Crash) <= count(node, StepKind::Restart);
-        what_is_left(problem, is_up, |_| true)
+        surviving_problem(problem, is_up, |_| true)
     }
 
     /// The faults that a replay must allow.

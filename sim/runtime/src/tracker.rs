@@ -20,7 +20,6 @@ mod tests;
 mod views;
 
 use std::collections::VecDeque;
-use std::io;
 use std::sync::Arc;
 
 use huddle_agent::Decision;
@@ -36,6 +35,7 @@ pub use self::samples::GRID;
 use self::samples::Samples;
 use self::views::{View, Views, hash_of};
 use crate::ending::{Ended, Ending};
+use crate::error::RuntimeError;
 use crate::faults::FaultTimeline;
 use crate::follow::RequestSnapshot;
 use crate::traffic::Traffic;
@@ -82,7 +82,7 @@ pub struct ChangedState {
 
 /// Decides the view that follows from the first of some states. The sample will look at the others
 /// next.
-pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> io::Result<Decision>;
+pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> Result<Decision, RuntimeError>;
 
 /// What the tracker knows about a node.
 #[derive(Clone, Default)]
@@ -377,7 +377,12 @@ impl Tracker {
     ///
     /// # Errors
     /// Those of `decide`.
-    pub fn sample(&mut self, at: Nanos, traffic: Traffic, decide: Decide<'_>) -> io::Result<()> {
+    pub fn sample(
+        &mut self,
+        at: Nanos,
+        traffic: Traffic,
+        decide: Decide<'_>,
+    ) -> Result<(), RuntimeError> {
         self.pass_time(at);
         self.look(SAMPLE_STEPS, decide)?;
         self.is_new_phase = false;
@@ -405,7 +410,7 @@ impl Tracker {
     /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state
     /// is still undecided keep their old view until the next sample. The interval then doubles, as
     /// it does after many costly decisions, so that they do not dominate a run.
-    fn look(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
+    fn look(&mut self, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
         let state = |node: ContainerId| ChangedState {
             node,
             fingerprint: self.nodes[node.index()].fingerprint,
@@ -450,7 +455,7 @@ impl Tracker {
     }
 
     /// From now on, looks at all nodes of a very large container.
-    fn look_at_all(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
+    fn look_at_all(&mut self, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
         if self.covers_unwatched || self.judged.nodes() <= MAX_WATCHED {
             return Ok(());
         }
@@ -466,7 +471,7 @@ impl Tracker {
     ///
     /// # Errors
     /// Those of `decide`.
-    pub fn finish(mut self, ended: Ended, decide: Decide<'_>) -> io::Result<Outcome> {
+    pub fn finish(mut self, ended: Ended, decide: Decide<'_>) -> Result<Outcome, RuntimeError> {
         let Ended {
             ending,
             at,

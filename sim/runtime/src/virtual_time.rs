@@ -22,13 +22,11 @@ mod cycle;
 mod division;
 mod engine;
 mod partition;
+mod process_group;
 mod queue;
 mod recording;
 mod shards;
-mod team;
 mod workers;
-
-use std::io;
 
 use huddle_agent::Hints;
 use huddle_problem::event::Observer;
@@ -39,6 +37,7 @@ use huddle_problem::plan::Plan;
 pub use self::division::{Windows, obstacle};
 use self::shards::Shards;
 use crate::control::Control;
+use crate::error::RuntimeError;
 
 /// Runs a plan until it falls silent, oscillates or reaches a limit.
 ///
@@ -54,7 +53,7 @@ pub fn run<S: Hints>(
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     run_inspected(strategy, plan, seed, observer, control, |_| {})
 }
 
@@ -69,7 +68,7 @@ pub fn run_inspected<S: Hints>(
     observer: Option<&mut dyn Observer>,
     control: &Control,
     mut inspect: impl FnMut(&[&S::Agent]),
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     let windows = (obstacle(plan).is_none() && !strategy.can_fail()).then(|| Windows::of(plan));
     simulate(
         strategy,
@@ -93,7 +92,7 @@ pub fn run_event_by_event<S: Hints>(
     observer: Option<&mut dyn Observer>,
     control: &Control,
     mut inspect: impl FnMut(&[&S::Agent]),
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     simulate(
         strategy,
         (plan, seed),
@@ -111,7 +110,7 @@ fn simulate<S: Hints>(
     observer: Option<&mut dyn Observer>,
     control: &Control,
     inspect: &mut dyn FnMut(&[&S::Agent]),
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     let (mut environment, division) =
         engine::prepare(plan, seed, windows, observer.as_deref(), control)?;
     environment.reports_steps = strategy.can_fail() && !plan.needs_resilience();

@@ -2,7 +2,7 @@
 
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Expression, Instance};
 use huddle_sim::plan::{Bidding, Distribution, Plan, SECOND};
-use huddle_sim::runtime::explore::{Checked, FaultBudget, Finding, Settings};
+use huddle_sim::runtime::explore::{CheckResult, Conclusion, FaultBudget, Settings};
 use huddle_sim::runtime::{Control, Registry};
 use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, WhenFull, Workload};
 
@@ -60,12 +60,12 @@ fn plan(container: Container, parts: usize, jobs: u64) -> Plan {
 const TRIANGLE: [(usize, usize); 3] = [(0, 1), (1, 2), (2, 0)];
 
 /// Checks runs in which all nodes are in reach of each other in one hop.
-fn check(parts: usize, jobs: u64, faults: FaultBudget) -> Checked {
-    check_up_to(Settings::STATES, parts, jobs, faults)
+fn check(parts: usize, jobs: u64, faults: FaultBudget) -> CheckResult {
+    check_up_to(Settings::DEFAULT_STATES, parts, jobs, faults)
 }
 
 /// Checks at most so many states.
-fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> Checked {
+fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> CheckResult {
     let mut plan = plan(container(3, &TRIANGLE), parts, jobs);
     plan.bidding.parameters.insert("reach".to_owned(), 1.into());
     let settings = Settings {
@@ -78,9 +78,9 @@ fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> Che
         .expect("it can be checked");
     println!(
         "{parts} parts, {jobs} jobs, {faults:?}: {:?} {:?}",
-        checked.finding, checked.explored
+        checked.conclusion, checked.stats
     );
-    for line in &checked.story {
+    for line in &checked.trace {
         println!("  {line}");
     }
     checked
@@ -90,8 +90,8 @@ fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> Che
 fn two_jobs_on_three_nodes_are_placed_whole_or_not_at_all_in_every_order_of_messages() {
     for parts in 1..=2 {
         assert_eq!(
-            check(parts, 2, FaultBudget::default()).finding,
-            Finding::Holds
+            check(parts, 2, FaultBudget::default()).conclusion,
+            Conclusion::Holds
         );
     }
 }
@@ -102,7 +102,10 @@ fn a_job_may_wait_for_ever_in_a_full_cluster_if_the_workload_says_so() {
     plan.workload_mut().when_full = WhenFull::Wait;
     plan.workload_mut().lifetime = None;
     let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
-    assert_eq!(checked.expect("it can be checked").finding, Finding::Holds);
+    assert_eq!(
+        checked.expect("it can be checked").conclusion,
+        Conclusion::Holds
+    );
 }
 
 #[test]
@@ -112,7 +115,7 @@ fn lost_messages_break_no_promise() {
             losses,
             ..FaultBudget::default()
         };
-        assert_eq!(check(parts, jobs, faults).finding, Finding::Holds);
+        assert_eq!(check(parts, jobs, faults).conclusion, Conclusion::Holds);
     }
 }
 
@@ -125,9 +128,9 @@ fn no_crash_among_the_first_states_breaks_a_promise() {
             ..FaultBudget::default()
         };
         // Nodes that greet each other have too many states to explore all.
-        let found = check_up_to(50_000, parts, 1, faults).finding;
+        let found = check_up_to(50_000, parts, 1, faults).conclusion;
         assert!(
-            matches!(found, Finding::Holds | Finding::Undecided),
+            matches!(found, Conclusion::Holds | Conclusion::Undecided),
             "{found:?}"
         );
     }
@@ -149,7 +152,12 @@ fn a_crash_loses_no_job_that_was_handed_over() {
         };
         let checked = Registry::default().check(&plan, &settings, &Control::default());
         let checked = checked.expect("it can be checked");
-        assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
+        assert_eq!(
+            checked.conclusion,
+            Conclusion::Holds,
+            "{:#?}",
+            checked.trace
+        );
     }
 }
 
@@ -176,7 +184,10 @@ workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interv
         &settings,
         &Control::default(),
     );
-    assert_eq!(checked.expect("it can be checked").finding, Finding::Holds);
+    assert_eq!(
+        checked.expect("it can be checked").conclusion,
+        Conclusion::Holds
+    );
 }
 
 #[test]
@@ -196,7 +207,12 @@ fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
         };
         let checked = Registry::default().check(&plan, &settings, &Control::default());
         let checked = checked.expect("it can be checked");
-        assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
+        assert_eq!(
+            checked.conclusion,
+            Conclusion::Holds,
+            "{:#?}",
+            checked.trace
+        );
     }
 }
 
@@ -229,7 +245,7 @@ workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: tru
                 {interval: 0ms}, until: {jobs: 2}}";
     let plan = crate::support::plan_of_text("shared", text);
     let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
-    assert!(checked.expect("it can be checked").story.is_empty());
+    assert!(checked.expect("it can be checked").trace.is_empty());
 }
 
 #[test]
@@ -258,10 +274,10 @@ workload: {order: listed, when_full: wait, jobs: {web: {demand: {cpu: 1}, replic
             );
             let checked = checked.expect("it can be checked");
             assert_eq!(
-                checked.finding,
-                Finding::Holds,
+                checked.conclusion,
+                Conclusion::Holds,
                 "seed {seed}: {:#?}",
-                checked.story
+                checked.trace
             );
         }
     }

@@ -9,19 +9,20 @@ use huddle_sim::model::{ContainerId, Instance, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Plan, expect_exactly};
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::explore::{Checked, FaultBudget, Finding, LinkOrder, Settings};
+use huddle_sim::runtime::RuntimeError;
+use huddle_sim::runtime::explore::{CheckResult, Conclusion, FaultBudget, LinkOrder, Settings};
 use huddle_sim::runtime::schedule::Replay;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::{plan_of_text, plan_with, shipped_file, without};
 
-fn check(plan: &Plan, settings: &Settings) -> Checked {
+fn check(plan: &Plan, settings: &Settings) -> CheckResult {
     Registry::default()
         .check(plan, settings, &Control::default())
         .expect("the strategy is registered")
 }
 
-fn replay(plan: &Plan, schedule: &Replay) -> std::io::Result<Outcome> {
+fn replay(plan: &Plan, schedule: &Replay) -> Result<Outcome, RuntimeError> {
     Registry::default().replay(plan, schedule, None, &Control::default())
 }
 
@@ -43,13 +44,13 @@ fn coalition_is_proven_to_meet_the_expectations_of_shipped_scenarios_in_every_me
         let plan = plan_with(&shipped_file(name), &[]);
         let checked = check(&plan, &Settings::default());
         assert_eq!(
-            checked.finding,
-            Finding::Converges,
+            checked.conclusion,
+            Conclusion::Converges,
             "{name}: {:?}",
-            checked.explored
+            checked.stats
         );
         assert!(
-            checked.explored.whole && checked.searched.is_none(),
+            checked.stats.is_complete && checked.random_search.is_none(),
             "{name}"
         );
         let expected = plan
@@ -57,7 +58,7 @@ fn coalition_is_proven_to_meet_the_expectations_of_shipped_scenarios_in_every_me
             .stitching
             .clone()
             .expect("the scenario expects a stitching");
-        for (_, view) in checked.outcomes[0].left() {
+        for (_, view) in checked.outcomes[0].survivors() {
             assert_eq!(vec![expect_exactly(view)], expected, "{name}");
         }
     }
@@ -76,14 +77,14 @@ fn coalition_is_proven_to_find_the_best_stitching_which_random_schedules_confirm
                 ..Settings::default()
             },
         );
-        if checked.finding == Finding::Undecided {
+        if checked.conclusion == Conclusion::Undecided {
             continue;
         }
-        assert_eq!(checked.finding, Finding::Converges, "seed {seed}");
+        assert_eq!(checked.conclusion, Conclusion::Converges, "seed {seed}");
         let best = exhaustive::best(&plan.instance);
         assert!(
             checked.outcomes[0]
-                .left()
+                .survivors()
                 .all(|(_, view)| view == best.stitching()),
             "seed {seed}"
         );
@@ -96,9 +97,9 @@ fn coalition_is_proven_to_find_the_best_stitching_which_random_schedules_confirm
                 ..Settings::default()
             },
         );
-        assert_eq!(sampled.finding, Finding::Undecided, "seed {seed}");
+        assert_eq!(sampled.conclusion, Conclusion::Undecided, "seed {seed}");
         assert_eq!(
-            sampled.searched.map(|searched| searched.unfinished),
+            sampled.random_search.map(|searched| searched.unfinished),
             Some(0),
             "seed {seed}"
         );
@@ -120,25 +121,30 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
             } else {
                 plan.bidding.gossip_interval
             };
-            let [pruned, plain] = [true, false].map(|pruned| {
+            let [reduced, plain] = [true, false].map(|reduced| {
                 check(
                     &plan,
                     &Settings {
                         states: 3_000,
                         schedules: 0,
-                        pruned,
+                        reduced,
                         ..Settings::default()
                     },
                 )
             });
-            if plain.finding == Finding::Undecided || pruned.finding == Finding::Undecided {
+            if plain.conclusion == Conclusion::Undecided
+                || reduced.conclusion == Conclusion::Undecided
+            {
                 continue;
             }
-            assert_eq!(pruned.finding, plain.finding, "{strategy}, seed {seed}");
-            if pruned.finding == Finding::Converges {
-                assert_eq!(pruned.outcomes, plain.outcomes, "{strategy}, seed {seed}");
+            assert_eq!(
+                reduced.conclusion, plain.conclusion,
+                "{strategy}, seed {seed}"
+            );
+            if reduced.conclusion == Conclusion::Converges {
+                assert_eq!(reduced.outcomes, plain.outcomes, "{strategy}, seed {seed}");
                 assert!(
-                    pruned.explored.states <= plain.explored.states,
+                    reduced.stats.states <= plain.stats.states,
                     "{strategy}, seed {seed}"
                 );
             } else {
@@ -176,8 +182,8 @@ bidding: {strategy: classic}
             ..Settings::default()
         };
         let checked = check(&plan, &settings);
-        assert_eq!(checked.finding, Finding::Converges, "{order:?}");
-        assert!(checked.explored.whole, "{order:?}");
+        assert_eq!(checked.conclusion, Conclusion::Converges, "{order:?}");
+        assert!(checked.stats.is_complete, "{order:?}");
     }
 }
 
@@ -205,12 +211,12 @@ fn saved_counterexamples_of_classic_replay_to_the_outcome_that_was_found() {
         assert!(
             !checked.schedules.is_empty(),
             "{name}: {:?}",
-            checked.finding
+            checked.conclusion
         );
         let container = &plan.instance.container;
         let mut outcomes = Vec::new();
         for schedule in &checked.schedules {
-            assert_eq!(schedule.story.len(), schedule.steps.len());
+            assert_eq!(schedule.trace.len(), schedule.steps.len());
             let text = schedule.write(container, "found by a test");
             let read = Replay::read(&text, &plan)
                 .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
@@ -222,12 +228,12 @@ fn saved_counterexamples_of_classic_replay_to_the_outcome_that_was_found() {
             assert_eq!(outcome.messages > 0, schedule.deliveries() > 0);
             outcomes.push(outcome);
         }
-        match checked.finding {
-            Finding::Disagreement => {
+        match checked.conclusion {
+            Conclusion::Disagreement => {
                 assert_eq!(outcomes[0].verdict, Verdict::Disagreement, "{name}");
             }
-            Finding::Endless => assert_eq!(outcomes[0].verdict, Verdict::Oscillating, "{name}"),
-            Finding::SeveralOutcomes => {
+            Conclusion::Livelock => assert_eq!(outcomes[0].verdict, Verdict::Oscillating, "{name}"),
+            Conclusion::SeveralOutcomes => {
                 assert!(
                     outcomes
                         .iter()
@@ -251,9 +257,9 @@ fn a_state_space_that_is_too_large_is_sampled_and_never_called_proven() {
         ..Settings::default()
     };
     let [first, second] = [check(&plan, &settings), check(&plan, &settings)];
-    assert_eq!(first.finding, Finding::Undecided);
-    assert!(!first.explored.whole);
-    let searched = first.searched.expect("random schedules follow");
+    assert_eq!(first.conclusion, Conclusion::Undecided);
+    assert!(!first.stats.is_complete);
+    let searched = first.random_search.expect("random schedules follow");
     assert_eq!(
         (searched.schedules, searched.unfinished, searched.seed),
         (20, 0, 3)
@@ -273,10 +279,10 @@ fn links_that_keep_the_message_order_lead_to_no_more_states() {
         },
     );
     assert_eq!(
-        (any.finding, fifo.finding),
-        (Finding::Converges, Finding::Converges)
+        (any.conclusion, fifo.conclusion),
+        (Conclusion::Converges, Conclusion::Converges)
     );
-    assert!(fifo.explored.states <= any.explored.states);
+    assert!(fifo.stats.states <= any.stats.states);
 }
 
 #[test]
@@ -307,7 +313,7 @@ fn schedules_that_do_not_fit_are_refused_with_their_position() {
     let early =
         format!("{head}  - {{node: A, start: true}}\n  - {{node: A, from: B, message: 1}}\n");
     let error = replay(&plan, &Replay::read(&early, &plan).unwrap()).unwrap_err();
-    assert_eq!(error.kind(), std::io::ErrorKind::InvalidInput);
+    assert!(matches!(error, RuntimeError::Schedule(_)), "{error:?}");
     assert!(
         error
             .to_string()
@@ -349,10 +355,10 @@ fn coalition_is_proven_to_meet_expectations_although_a_message_is_lost() {
         let plan = plan_with(&shipped_file(name), &[]);
         let checked = check(&plan, &with_faults(1, 0, false));
         assert_eq!(
-            checked.finding,
-            Finding::Converges,
+            checked.conclusion,
+            Conclusion::Converges,
             "{name}: {:?}",
-            checked.explored
+            checked.stats
         );
         let expected = plan
             .expect
@@ -363,7 +369,7 @@ fn coalition_is_proven_to_meet_expectations_although_a_message_is_lost() {
             panic!("{name}: {:?}", checked.outcomes)
         };
         assert!(
-            end.left()
+            end.survivors()
                 .all(|(_, view)| vec![expect_exactly(view)] == expected),
             "{name}"
         );
@@ -381,17 +387,17 @@ fn after_a_crash_the_remaining_nodes_find_their_best_stitching() {
             ..with_faults(u8::from(seed < 3), 1, false)
         };
         let checked = check(&plan, &settings);
-        if checked.finding == Finding::Undecided {
+        if checked.conclusion == Conclusion::Undecided {
             continue;
         }
-        assert_eq!(checked.finding, Finding::Converges, "seed {seed}");
+        assert_eq!(checked.conclusion, Conclusion::Converges, "seed {seed}");
         assert_eq!(
             checked.outcomes.len(),
             1 + plan.instance.container.len(),
             "seed {seed}"
         );
         for end in &checked.outcomes {
-            let gone: BTreeSet<ContainerId> = end.gone().collect();
+            let gone: BTreeSet<ContainerId> = end.crashed().collect();
             let container = &plan.instance.container;
             let left: Vec<ContainerId> = container
                 .nodes()
@@ -401,7 +407,7 @@ fn after_a_crash_the_remaining_nodes_find_their_best_stitching() {
                 container: without(container, &gone, &BTreeSet::new()),
                 ..Instance::clone(&plan.instance)
             };
-            for (node, view) in end.left() {
+            for (node, view) in end.survivors() {
                 let here = left
                     .iter()
                     .position(|other| *other == node)
@@ -450,10 +456,10 @@ fn restarts_without_memory_and_false_alarms_do_not_change_the_outcome() {
                     ..faults
                 },
             );
-            if checked.finding == Finding::Undecided {
+            if checked.conclusion == Conclusion::Undecided {
                 continue;
             }
-            assert_eq!(checked.finding, Finding::Converges, "seed {seed}");
+            assert_eq!(checked.conclusion, Conclusion::Converges, "seed {seed}");
             let undisturbed = check(&plan, &Settings::default());
             assert_eq!(checked.outcomes, undisturbed.outcomes, "seed {seed}");
             proven += 1;
@@ -481,22 +487,24 @@ fn pruning_changes_no_finding_with_faults() {
             with_faults(0, 1, true),
             with_false_alarms(1),
         ] {
-            let [pruned, plain] = [true, false].map(|pruned| {
+            let [reduced, plain] = [true, false].map(|reduced| {
                 check(
                     &plan,
                     &Settings {
                         states: 20_000,
-                        pruned,
+                        reduced,
                         ..faults.clone()
                     },
                 )
             });
-            if plain.finding == Finding::Undecided || pruned.finding == Finding::Undecided {
+            if plain.conclusion == Conclusion::Undecided
+                || reduced.conclusion == Conclusion::Undecided
+            {
                 continue;
             }
-            assert_eq!(pruned.finding, plain.finding, "seed {seed}");
-            if pruned.finding == Finding::Converges {
-                assert_eq!(pruned.outcomes, plain.outcomes, "seed {seed}");
+            assert_eq!(reduced.conclusion, plain.conclusion, "seed {seed}");
+            if reduced.conclusion == Conclusion::Converges {
+                assert_eq!(reduced.outcomes, plain.outcomes, "seed {seed}");
             }
             compared += 1;
         }
@@ -516,7 +524,7 @@ fn saved_counterexamples_with_faults_replay_to_the_outcome_that_was_found() {
         with_faults(0, 1, true),
         with_false_alarms(1),
     ] {
-        let has_fault = |checked: &Checked| {
+        let has_fault = |checked: &CheckResult| {
             let mut steps = checked
                 .schedules
                 .iter()
@@ -551,14 +559,18 @@ fn saved_counterexamples_with_faults_replay_to_the_outcome_that_was_found() {
                 .iter()
                 .map(|part| part.nodes)
                 .sum::<usize>();
-            assert_eq!(parts, end.left().count(), "crashed nodes are not judged");
-            let (_, view) = end.left().next().expect("a node is left");
-            match checked.finding {
-                Finding::SeveralOutcomes => {
+            assert_eq!(
+                parts,
+                end.survivors().count(),
+                "crashed nodes are not judged"
+            );
+            let (_, view) = end.survivors().next().expect("a node is left");
+            match checked.conclusion {
+                Conclusion::SeveralOutcomes => {
                     assert_eq!(outcome.verdict, Verdict::Converged);
                     assert_eq!(&outcome.request().components[0].stitching, view);
                 }
-                Finding::Disagreement => assert_eq!(outcome.verdict, Verdict::Disagreement),
+                Conclusion::Disagreement => assert_eq!(outcome.verdict, Verdict::Disagreement),
                 _ => {}
             }
         }
@@ -571,8 +583,8 @@ fn coalition_is_proven_on_for_the_greater_good_although_a_message_is_lost_or_a_n
     let plan = plan_with(&shipped_file("for-the-greater-good"), &[]);
     for faults in [with_faults(1, 0, false), with_faults(0, 1, false)] {
         let checked = check(&plan, &faults);
-        println!("{:?}", checked.explored);
-        assert_eq!(checked.finding, Finding::Converges);
+        println!("{:?}", checked.stats);
+        assert_eq!(checked.conclusion, Conclusion::Converges);
     }
 }
 
@@ -598,11 +610,7 @@ conditions:
         let plan = plan_of_text("five", &text);
         let started = std::time::Instant::now();
         let checked = check(&plan, &Settings::default());
-        println!(
-            "{topology}: {:?} in {:?}",
-            checked.explored,
-            started.elapsed()
-        );
-        assert_eq!(checked.finding, Finding::Converges, "{topology}");
+        println!("{topology}: {:?} in {:?}", checked.stats, started.elapsed());
+        assert_eq!(checked.conclusion, Conclusion::Converges, "{topology}");
     }
 }

@@ -6,9 +6,9 @@ use huddle_sim::agent::{Decision, Description, Footprint, Input, Inspect, Strate
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
 use huddle_sim::parameter::{StrategySpec, WorkKinds};
 use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
-use huddle_sim::runtime::explore::{Finding, Settings};
+use huddle_sim::runtime::explore::{Conclusion, Settings};
 use huddle_sim::runtime::schedule::Replay;
-use huddle_sim::runtime::{AgentFailure, Control, Registry};
+use huddle_sim::runtime::{AgentFailure, Control, Registry, RuntimeError};
 use serde::{Deserialize, Serialize};
 
 /// Nodes pass on rising numbers, and cannot stand 5.
@@ -106,10 +106,11 @@ fn plan() -> Plan {
     plan
 }
 
-fn failure(run: std::io::Result<huddle_sim::outcome::Outcome>) -> AgentFailure {
-    run.expect_err("an agent fails")
-        .downcast()
-        .expect("the error says which agent fails")
+fn failure(run: Result<huddle_sim::outcome::Outcome, RuntimeError>) -> AgentFailure {
+    match run.expect_err("an agent fails") {
+        RuntimeError::AgentFailed(failure) => *failure,
+        other => panic!("the error does not say which agent fails: {other}"),
+    }
 }
 
 #[test]
@@ -138,7 +139,7 @@ fn a_live_run_ends_when_an_agent_fails() {
 fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
     let registry = registry();
     let plan = plan();
-    for states in [Settings::STATES, 1] {
+    for states in [Settings::DEFAULT_STATES, 1] {
         let settings = Settings {
             states,
             ..Settings::default()
@@ -147,8 +148,8 @@ fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
             .check(&plan, &settings, &Control::default())
             .unwrap();
         assert_eq!(
-            (checked.finding, checked.story),
-            (Finding::Fails, vec!["5 is too much".to_owned()])
+            (checked.conclusion, checked.trace),
+            (Conclusion::AgentFails, vec!["5 is too much".to_owned()])
         );
         let replayed =
             failure(registry.replay(&plan, &checked.schedules[0], None, &Control::default()));

@@ -14,7 +14,7 @@ use huddle_sim::plan::faults::{Fault, FaultEvent};
 use huddle_sim::plan::{Bidding, Distribution, Jobs, Nanos, Plan, SECOND, Work};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
-use huddle_sim::runtime::{Control, Threads};
+use huddle_sim::runtime::{Control, ThreadPeers};
 use huddle_sim::workload::outcome::{Execution, JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, Workload};
 
@@ -277,8 +277,8 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
             plan.faults.events.sort_by_key(|event| event.at);
             let outcome = run(&plan, seed);
             if strategy == "contract_net" && seed % 8 == 0 {
-                let shared = Threads::run(2, |process| {
-                    let control = Control::default().among(Arc::new(process));
+                let shared = ThreadPeers::run(2, |process| {
+                    let control = Control::default().with_peers(Arc::new(process));
                     Registry::default()
                         .run(&plan, seed, None, &control)
                         .expect("nobody is lost")

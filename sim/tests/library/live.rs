@@ -21,7 +21,7 @@ use huddle_sim::plan::{
 
 use self::rally::Rally;
 use huddle_sim::runtime::live::run;
-use huddle_sim::runtime::{Control, virtual_time};
+use huddle_sim::runtime::{Control, RuntimeError, virtual_time};
 
 fn plan(instance: Instance) -> Plan {
     Plan {
@@ -69,7 +69,7 @@ fn stitchings(outcome: &Outcome) -> Vec<Stitching> {
         .collect()
 }
 
-fn live(plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome> {
+fn live(plan: &Plan, observer: Option<&mut dyn Observer>) -> Result<Outcome, RuntimeError> {
     let strategy = AnyStrategy::new(Coalition::new(&plan.instance, &plan.bidding));
     run(strategy, plan, 1, observer, &Control::default())
 }
@@ -85,7 +85,11 @@ bidding: {strategy: contract_net}\nevents: [{at: 50ms, crash: a}]\nrun: {runtime
     assert_eq!(outcome.expect("it can be run").verdict, Verdict::Completed);
 }
 
-fn rally(strategy: Rally, plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome> {
+fn rally(
+    strategy: Rally,
+    plan: &Plan,
+    observer: Option<&mut dyn Observer>,
+) -> Result<Outcome, RuntimeError> {
     run(
         AnyStrategy::new(strategy),
         plan,

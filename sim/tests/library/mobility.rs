@@ -18,7 +18,7 @@ use huddle_sim::random::{Purpose, draw, unit};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::explore::{FaultBudget, Finding, Settings};
+use huddle_sim::runtime::explore::{Conclusion, FaultBudget, Settings};
 use huddle_sim::scenario::{Overrides, load, load_text};
 use huddle_sim::workload::Workload;
 use proptest::prelude::*;
@@ -654,18 +654,20 @@ fn every_interleaving_of_a_small_election_ends_alike_also_with_losses_and_crashe
             .check(&elected(container, hops), &settings, &Control::default())
             .expect("it can be explored");
         assert_eq!(
-            checked.finding,
-            Finding::Converges,
+            checked.conclusion,
+            Conclusion::Converges,
             "{hops} hops, {faults:?}: {:?}",
             checked.warnings
         );
         let whole = checked
             .outcomes
             .iter()
-            .find(|end| end.gone().next().is_none())
+            .find(|end| end.crashed().next().is_none())
             .expect("none crashes");
-        let leaders: Vec<Option<ContainerId>> =
-            whole.left().map(|(_, view)| view.entries()[0]).collect();
+        let leaders: Vec<Option<ContainerId>> = whole
+            .survivors()
+            .map(|(_, view)| view.entries()[0])
+            .collect();
         assert_eq!(leaders, expected, "{hops} hops, {faults:?}");
     }
 }

@@ -11,7 +11,7 @@ use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::Plan;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::explore::{Finding, Settings};
+use huddle_sim::runtime::explore::{Conclusion, Settings};
 use huddle_sim::scenario::generate;
 
 use crate::support::{
@@ -212,11 +212,11 @@ fn every_message_order_over_edges_and_shortcuts_is_proven_to_converge() {
         checked.expect("the strategy is registered")
     };
     let checked = check(&plan);
-    assert_eq!(checked.finding, Finding::Converges);
-    assert!(checked.explored.whole);
+    assert_eq!(checked.conclusion, Conclusion::Converges);
+    assert!(checked.stats.is_complete);
     let bare = check(&plan_with(&shipped_file("first-node-cannot-bid"), &[]));
     assert!(
-        checked.explored.states > bare.explored.states,
+        checked.stats.states > bare.stats.states,
         "shortcuts must allow more message orders"
     );
 }

@@ -4,7 +4,6 @@
 //! `HUDDLE_SCENARIO` selects shipped scenarios by a part of their name. `HUDDLE_SCHEDULES` sets the
 //! number of random runs, from `HUDDLE_FIRST_SCHEDULE` on.
 
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -13,7 +12,9 @@ use huddle_sim::Registry;
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Plan, RuntimeKind};
-use huddle_sim::runtime::{Checkpoints, Control, Peers, Saved, Threads};
+use huddle_sim::runtime::{
+    Checkpointed, Checkpoints, Control, PeerError, Peers, RuntimeError, ThreadPeers,
+};
 
 use crate::support::faulty::{Case, case};
 use crate::support::{from_environment, has_workload, plan_with, shipped, shipped_file, stem};
@@ -30,7 +31,7 @@ fn run(
     seed: u64,
     control: &Control,
     is_observed: bool,
-) -> io::Result<(String, Vec<Event>)> {
+) -> Result<(String, Vec<Event>), RuntimeError> {
     let mut events = Vec::new();
     let observer = is_observed.then_some(&mut events as &mut dyn Observer);
     let registry = Registry::default();
@@ -51,12 +52,12 @@ fn run_alone(plan: &Plan, seed: u64) -> (String, Vec<Event>) {
 fn compare(plan: &Plan, seed: u64, name: &str) {
     let alone = run_alone(plan, seed);
     for count in 1..=3 {
-        let all = Threads::run(count, |process| {
+        let all = ThreadPeers::run(count, |process| {
             let is_first = process.own() == 0;
             run(
                 plan,
                 seed,
-                &Control::default().among(Arc::new(process)),
+                &Control::default().with_peers(Arc::new(process)),
                 is_first,
             )
             .expect("nobody is lost")
@@ -120,7 +121,7 @@ fn random_runs_with_faults_end_alike_with_several_processes() {
 
 /// A process that is lost after so many exchanges.
 struct Mortal {
-    process: Threads,
+    process: ThreadPeers,
     left: AtomicU64,
 }
 
@@ -133,9 +134,9 @@ impl Peers for Mortal {
         self.process.count()
     }
 
-    fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
+    fn exchange(&self, given: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, PeerError> {
         match self.left.fetch_sub(1, Ordering::Relaxed) {
-            0 => Err(io::ErrorKind::ConnectionAborted.into()),
+            0 => Err(PeerError::Closed),
             _ => self.process.exchange(given),
         }
     }
@@ -172,12 +173,13 @@ fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
         ("run.until.messages", "3000"),
     ];
     let plan = plan_with(&shipped_file("ten-thousand"), &smaller);
-    let ends = Threads::run(2, |process| {
+    let ends = ThreadPeers::run(2, |process| {
         let peers = Arc::new(Mortal {
             process,
             left: AtomicU64::new(300),
         });
-        run(&plan, 1, &Control::default().among(peers), true).expect("300 exchanges are enough")
+        run(&plan, 1, &Control::default().with_peers(peers), true)
+            .expect("300 exchanges are enough")
     });
     assert!(ends[0].0.contains("delivered: 3000,"));
     assert!(ends[0] == run_alone(&plan, 1));
@@ -189,7 +191,7 @@ fn compare_stopped(plan: &Plan, name: &str) {
     let alone = run_alone(plan, 1);
     let folder = tempfile::tempdir().expect("there is room");
     let attempt = |exchanges: u64| {
-        Threads::run(2, |process| {
+        ThreadPeers::run(2, |process| {
             let own = process.own();
             // The second process is lost first.
             let peers = Arc::new(Mortal {
@@ -201,7 +203,8 @@ fn compare_stopped(plan: &Plan, name: &str) {
                 Duration::ZERO,
                 &*peers,
             )?;
-            let control = Control::default().among(Arc::new(Saved { peers, checkpoints }));
+            let control =
+                Control::default().with_peers(Arc::new(Checkpointed { peers, checkpoints }));
             run(plan, 1, &control, own == 0)
         })
     };
@@ -253,9 +256,9 @@ fn a_run_that_is_cancelled_when_a_checkpoint_is_due_can_be_resumed() {
     let plan = plan_with(&shipped_file("triangle"), &[]);
     let folder = tempfile::tempdir().expect("there is room");
     let attempt = |is_cancelled: bool| {
-        let mut ends = Threads::run(1, |peers| {
+        let mut ends = ThreadPeers::run(1, |peers| {
             let checkpoints = Checkpoints::open(folder.path(), Duration::ZERO, &peers)?;
-            let control = Control::default().among(Arc::new(Saved {
+            let control = Control::default().with_peers(Arc::new(Checkpointed {
                 peers: Arc::new(peers),
                 checkpoints,
             }));

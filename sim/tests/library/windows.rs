@@ -14,7 +14,7 @@ use huddle_sim::model::{
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
 use huddle_sim::runtime::virtual_time::{Windows, obstacle};
-use huddle_sim::runtime::{Control, Peers, Threads};
+use huddle_sim::runtime::{Control, Peers, ThreadPeers};
 use huddle_sim::scenario::attributes::{Overlay, lay};
 use huddle_sim::scenario::generate::{self, Topology, generate};
 use proptest::prelude::*;
@@ -206,12 +206,12 @@ fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(Strin
             collector.events,
         )
     };
-    let in_windows = Threads::run(manner.processes, |peers| {
+    let in_windows = ThreadPeers::run(manner.processes, |peers| {
         let observed = if peers.own() == 0 { manner.observed } else { 0 };
         run(
             &plan,
             Control::default()
-                .among(Arc::new(peers))
+                .with_peers(Arc::new(peers))
                 .in_windows(Some(manner.windows)),
             observed,
         )

@@ -7,7 +7,8 @@ use huddle_sim::model::Stitching;
 use huddle_sim::plan::Plan;
 use huddle_sim::results::violations;
 use huddle_sim::runtime::explore::{
-    Checked, End, Explored, FaultBudget, Finding, LinkOrder, Searched, Settings,
+    CheckResult, Conclusion, FaultBudget, FinalViews, LinkOrder, RandomSearch, SearchStats,
+    Settings,
 };
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -22,15 +23,11 @@ const MAX_STEPS: usize = 40;
 
 /// The result of a check, and what it depends on.
 pub struct Screen<'a> {
-    /// The scenario file.
     pub file: &'a Path,
     /// The options that override the scenario, each preceded by a space.
     pub options: &'a str,
-    /// What was checked.
     pub plan: &'a Plan,
-    /// The result.
-    pub checked: &'a Checked,
-    /// The settings of the check.
+    pub result: &'a CheckResult,
     pub settings: &'a Settings,
     /// The duration of the check in wall-clock seconds.
     pub seconds: f64,
@@ -45,56 +42,67 @@ impl Screen<'_> {
     pub fn json_line(&self) -> String {
         let Screen {
             plan,
-            checked,
+            result,
             settings,
             seconds,
             saved,
             ..
         } = self;
-        let explored = checked.explored;
-        let schedules = checked
-            .schedules
-            .iter()
-            .zip(*saved)
-            .map(|(schedule, file)| {
-                json!({
-                    "file": file.display().to_string(),
-                    "deliveries": schedule.deliveries(),
-                    "steps": schedule.story,
-                    "rounds": schedule.rounds,
-                })
-            });
+        let explored = result.stats;
+        let schedules = result.schedules.iter().zip(*saved).map(|(schedule, file)| {
+            json!({
+                "file": file.display().to_string(),
+                "deliveries": schedule.deliveries(),
+                "steps": schedule.trace,
+                "rounds": schedule.rounds,
+            })
+        });
         let schedules: Vec<Json> = schedules.collect();
-        let outcomes: Vec<Json> = checked
+        let outcomes: Vec<Json> = result
             .outcomes
             .iter()
             .map(|end| self.outcome_json(end))
             .collect();
+        let links = match settings.order {
+            LinkOrder::Any => "any",
+            LinkOrder::Fifo => "fifo",
+        };
+        let random_search = result.random_search.map(|search| {
+            json!({
+                "seed": search.seed,
+                "schedules": search.schedules,
+                "unfinished": search.unfinished,
+            })
+        });
+        let violations = result
+            .outcomes
+            .iter()
+            .flat_map(|end| self.violations(end))
+            .unique()
+            .collect_vec();
         let line = json!({
             "scenario": plan.name,
             "strategy": strategy(plan),
             "seed": self.seed(),
-            "links": match settings.order { LinkOrder::Any => "any", LinkOrder::Fifo => "fifo" },
+            "links": links,
             "losses": settings.faults.losses,
             "crashes": settings.faults.crashes,
             "restarts": settings.faults.restarts,
             "false_alarms": settings.faults.false_alarms,
-            "finding": checked.finding.name(),
-            "proven": checked.finding.is_proof(),
-            "interrupted": checked.interrupted,
-            "whole": explored.whole,
+            "finding": result.conclusion.name(),
+            "proven": result.conclusion.is_proof(),
+            "interrupted": result.interrupted,
+            "whole": explored.is_complete,
             "states": explored.states,
             "expanded": explored.expanded,
             "transitions": explored.transitions,
             "local_states": explored.local_states,
-            "searched": checked.searched.map(|searched| json!({
-                "seed": searched.seed, "schedules": searched.schedules, "unfinished": searched.unfinished,
-            })),
+            "searched": random_search,
             "outcomes": outcomes,
-            "violations": checked.outcomes.iter().flat_map(|end| self.violations(end)).unique().collect_vec(),
+            "violations": violations,
             "schedules": schedules,
-            "story": checked.story,
-            "decision_budget_exhausted": checked.budget_exhausted,
+            "story": result.trace,
+            "decision_budget_exhausted": result.budget_exhausted,
             "notices": self.warnings().collect_vec(),
             "measured": {
                 "wall_seconds": seconds,
@@ -105,7 +113,7 @@ impl Screen<'_> {
         format!("{line}\n")
     }
 
-    /// The seed that has drawn the jobs and their entries; for a request, that of the run.
+    /// The seed that has generated the jobs and their entries; for a request, that of the run.
     fn seed(&self) -> u64 {
         self.plan
             .workload()
@@ -117,60 +125,60 @@ impl Screen<'_> {
     fn seconds_exploring(&self) -> f64 {
         (self.seconds
             - self
-                .checked
-                .searched
-                .map_or(0.0, |searched| searched.took.as_secs_f64()))
+                .result
+                .random_search
+                .map_or(0.0, |searched| searched.duration.as_secs_f64()))
         .max(1e-9)
     }
 
     fn warnings(&self) -> impl Iterator<Item = &String> {
-        self.plan.warnings.iter().chain(&self.checked.warnings)
+        self.plan.warnings.iter().chain(&self.result.warnings)
     }
 
     fn verdict(&self) -> String {
-        let checked = self.checked;
+        let result = self.result;
         let faults = self.settings.faults;
-        let what = match checked.finding {
-            Finding::Converges if faults.crashes > 0 && !faults.restarts => {
+        let what = match result.conclusion {
+            Conclusion::Converges if faults.crashes > 0 && !faults.restarts => {
                 "every run ends, with one outcome for each set of surviving nodes"
             }
-            Finding::Converges => "every run ends, with the same outcome",
-            Finding::Holds if faults.crashes > 0 => {
-                "every job is placed whole and once (once on each side of a split), or not at all; \
-                 a single crash loses no job that was handed over; nodes never give more than they \
-                 have"
+            Conclusion::Converges => "every run ends, with the same outcome",
+            Conclusion::Holds if faults.crashes > 0 => {
+                "every job is placed whole and once (once on each side of a partition), or not at all; \
+                 a single crash loses no job that was handed over; no node exceeds its \
+                 capacity"
             }
-            Finding::Holds => {
-                "every job is placed whole and once, or not at all; nodes never give more than \
-                 they have"
+            Conclusion::Holds => {
+                "every job is placed whole and once, or not at all; no node exceeds its \
+                 capacity"
             }
-            Finding::Disagreement => "a run ends while nodes have different views",
-            Finding::SeveralOutcomes => "two runs end with different outcomes",
-            Finding::Endless => "a run that never ends",
-            Finding::Fails => "the strategy fails",
-            Finding::Broken => checked.story.last().map_or("", String::as_str),
-            Finding::Undecided if checked.interrupted => "interrupted, nothing found so far",
-            Finding::Undecided => "not proven, and no counterexample found",
+            Conclusion::Disagreement => "a run ends while nodes have different views",
+            Conclusion::SeveralOutcomes => "two runs end with different outcomes",
+            Conclusion::Livelock => "a run that never ends",
+            Conclusion::AgentFails => "the strategy fails",
+            Conclusion::Violated => result.trace.last().map_or("", String::as_str),
+            Conclusion::Undecided if result.interrupted => "interrupted, nothing found so far",
+            Conclusion::Undecided => "not proven, and no counterexample found",
         };
-        match checked.finding {
-            Finding::Undecided => styled(REMARKABLE, what),
-            finding if finding.is_proof() => styled(GOOD, format!("proven: {what}")),
+        match result.conclusion {
+            Conclusion::Undecided => styled(REMARKABLE, what),
+            conclusion if conclusion.is_proof() => styled(GOOD, format!("proven: {what}")),
             _ => styled(WRONG, format!("counterexample: {}", printable(what))),
         }
     }
 
     fn explored(&self) -> String {
-        let Explored {
+        let SearchStats {
             states,
             expanded,
             transitions,
-            whole,
+            is_complete,
             ..
-        } = self.checked.explored;
+        } = self.result.stats;
         let rate = (expanded as f64 / self.seconds_exploring()) as u64;
         let [states, expanded, transitions, rate] =
             [states, expanded, transitions, rate].map(count);
-        let states = if whole {
+        let states = if is_complete {
             format!("{states} states (all of them)")
         } else {
             format!("{expanded} of the {states} states found so far, then stopped")
@@ -227,16 +235,16 @@ impl Screen<'_> {
         let alarms = at_most(
             false_alarms,
             ["false alarm", "false alarms"],
-            " about living neighbours",
+            " of a failure detector",
         );
         format!("{order}{lost}{crashed}{alarms}")
     }
 
     /// The views at an end, and the nodes that have them.
-    fn outcome(&self, end: &End) -> String {
+    fn outcome(&self, end: &FinalViews) -> String {
         let container = &self.plan.instance.container;
         let mut views: IndexMap<String, Vec<&str>> = IndexMap::new();
-        for (node, view) in end.left() {
+        for (node, view) in end.survivors() {
             let stitches: Vec<String> = self
                 .stitches(view)
                 .map(|(wanted, at)| format!("{wanted} → {at}"))
@@ -248,11 +256,11 @@ impl Screen<'_> {
             };
             views.entry(view).or_default().push(container.name(node));
         }
-        let texts = views.iter().map(|(view, nodes)| match views.len() {
+        let mut texts = views.iter().map(|(view, nodes)| match views.len() {
             1 => view.clone(),
             _ => format!("{view} (view of {})", nodes.join(", ")),
         });
-        let gone: Vec<&str> = end.gone().map(|node| container.name(node)).collect();
+        let gone: Vec<&str> = end.crashed().map(|node| container.name(node)).collect();
         let without = if gone.is_empty() {
             String::new()
         } else {
@@ -261,14 +269,14 @@ impl Screen<'_> {
         let texts = if views.is_empty() {
             "no node is left".to_owned()
         } else {
-            Vec::from_iter(texts).join("; ")
+            texts.join("; ")
         };
         without + &texts
     }
 
-    /// The rules that the views at an end break. Nodes can agree on a stitching that is not valid.
-    fn violations(&self, end: &End) -> Vec<String> {
-        let views = end.left().filter(|_| self.plan.mobility().is_none());
+    /// The conditions that the final views violate. Nodes can agree on a stitching that is not valid.
+    fn violations(&self, end: &FinalViews) -> Vec<String> {
+        let views = end.survivors().filter(|_| self.plan.mobility().is_none());
         let all = views.flat_map(|(_, view)| violations(&self.plan.instance, view));
         all.map(|it| {
             format!(
@@ -282,9 +290,9 @@ impl Screen<'_> {
         .collect()
     }
 
-    fn outcome_json(&self, end: &End) -> Json {
+    fn outcome_json(&self, end: &FinalViews) -> Json {
         let view = |view| Json::from_iter(self.stitches(view));
-        end.left()
+        end.survivors()
             .map(|(node, stitching)| (self.plan.instance.container.name(node), view(stitching)))
             .collect()
     }
@@ -315,15 +323,15 @@ impl fmt::Display for Screen<'_> {
                 printable(text)
             )
         };
-        if self.checked.explored.states > 0 {
+        if self.result.stats.states > 0 {
             row("explored", &self.explored())?;
         }
-        if let Some(Searched {
+        if let Some(RandomSearch {
             seed,
             schedules,
             unfinished,
             ..
-        }) = self.checked.searched
+        }) = self.result.random_search
         {
             let unfinished =
                 (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
@@ -335,7 +343,7 @@ impl fmt::Display for Screen<'_> {
             )?;
         }
         row("covers", &self.covered())?;
-        for end in &self.checked.outcomes {
+        for end in &self.result.outcomes {
             row("outcome", &self.outcome(end))?;
             for violation in self.violations(end) {
                 row("not valid", &violation)?;
@@ -344,19 +352,19 @@ impl fmt::Display for Screen<'_> {
         for warning in self.warnings() {
             row("warning", warning)?;
         }
-        if self.checked.budget_exhausted {
+        if self.result.budget_exhausted {
             row(
                 "warning",
                 "a decision exhausted its budget, so it may not be the best",
             )?;
         }
-        for (position, line) in self.checked.story.iter().enumerate() {
-            match self.checked.finding {
-                Finding::Fails => row("", line)?,
+        for (position, line) in self.result.trace.iter().enumerate() {
+            match self.result.conclusion {
+                Conclusion::AgentFails => row("", line)?,
                 _ => row("", &format!("{}. {line}", position + 1))?,
             }
         }
-        for (schedule, file) in self.checked.schedules.iter().zip(self.saved) {
+        for (schedule, file) in self.result.schedules.iter().zip(self.saved) {
             let steps = counted(schedule.steps.len() as u64, "step");
             row("schedule", &format!("{steps}, in {}", file.display()))?;
             let scenario = shell::path(self.file);
@@ -367,19 +375,19 @@ impl fmt::Display for Screen<'_> {
                     &format!("huddle run {scenario}{} --schedule {file}", self.options),
                 )?;
             }
-            for (position, line) in schedule.story.iter().take(MAX_STEPS).enumerate() {
+            for (position, line) in schedule.trace.iter().take(MAX_STEPS).enumerate() {
                 let round = schedule.rounds.iter().position(|start| *start == position);
                 let mark = round.map_or(String::new(), |round| {
                     format!(" [round {} begins]", round + 1)
                 });
                 row("", &format!("{}.{mark} {line}", position + 1))?;
             }
-            if schedule.story.len() > MAX_STEPS {
+            if schedule.trace.len() > MAX_STEPS {
                 row(
                     "",
                     &format!(
                         "... and {} more in the file",
-                        schedule.story.len() - MAX_STEPS
+                        schedule.trace.len() - MAX_STEPS
                     ),
                 )?;
             }
@@ -388,7 +396,7 @@ impl fmt::Display for Screen<'_> {
     }
 }
 
-/// The name of what was checked: of entities and clusters, the election of leaders.
+/// The name of what was checked: of entities and clusters, the election of cluster heads.
 pub fn strategy(plan: &Plan) -> &str {
     if plan.mobility().is_some() {
         "election"

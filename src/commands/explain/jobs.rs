@@ -673,7 +673,7 @@ impl<'a> Moment<'a> {
                  not all were compared.\n"
             }
             (None, WhenFull::Wait | WhenFull::Backfill)
-                if central::is_meant(plan) && !workload.overtaking =>
+                if central::is_selected(plan) && !workload.overtaking =>
             {
                 "  Jobs wait in line, so an earlier one may have come first.\n"
             }
@@ -681,7 +681,7 @@ impl<'a> Moment<'a> {
                 "  The scheduler may not have heard of the job, or may have given this room away \
                  already.\n"
             }
-            (None, _) if !is_known && !central::is_meant(plan) => {
+            (None, _) if !is_known && !central::is_selected(plan) => {
                 "  Another job may have taken this room first, or these nodes were out of `reach`, \
                  or their bids were lost.\n"
             }

@@ -13,13 +13,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
-use huddle_peers::{Connection, Fact, Meeting};
+use huddle_peers::{Connection, Fact, Rendezvous, RendezvousError};
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::random::fingerprint;
 use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{SavedRun, run_name};
 use huddle_sim::runtime::central;
-use huddle_sim::runtime::{Checkpoints, Control, Peers, Saved};
+use huddle_sim::runtime::{
+    CheckpointError, Checkpointed, Checkpoints, Control, Peers, RuntimeError,
+};
 use parking_lot::Mutex;
 use tempfile::TempDir;
 
@@ -60,7 +62,7 @@ pub struct Division {
 }
 
 /// The processes of this command.
-pub struct Team {
+pub struct ProcessGroup {
     connection: Arc<Connection>,
     /// Processes 1, 2, ..., if this one has started them.
     started: Vec<Mutex<Started>>,
@@ -83,7 +85,7 @@ impl Division {
         options: &[(&str, Option<String>)],
         output: &Path,
         control: &mut Control,
-    ) -> Result<Option<Team>, Failure> {
+    ) -> Result<Option<ProcessGroup>, Failure> {
         let (own, mut addresses) = self.position()?;
         if self.processes.is_none() && self.hosts.is_none() {
             return Ok(None);
@@ -99,7 +101,7 @@ impl Division {
         }
         for (file, _) in plans
             .iter()
-            .filter(|(_, plan)| own == 0 && central::is_meant(plan))
+            .filter(|(_, plan)| own == 0 && central::is_selected(plan))
         {
             let reason = "`central` sends no messages, so every process simulates the whole run, \
                           and it has no checkpoints";
@@ -109,7 +111,7 @@ impl Division {
             ));
         }
         let listener = (own == 0 && self.hosts.is_none())
-            .then(Meeting::listen_here)
+            .then(Rendezvous::listen_here)
             .transpose()?;
         let mut started = Vec::new();
         if let Some(listener) = &listener {
@@ -119,18 +121,20 @@ impl Division {
             }
         }
         let look = || {
-            let ended = started.iter().zip(1..).find_map(|(process, number)| {
-                Some(format!(
-                    "process {number} ended before the run began ({})",
-                    process.lock().end()?
-                ))
-            });
-            ended.map_or(Ok(()), |why| Err(io::Error::other(why)))
+            for (child, number) in started.iter().zip(1..) {
+                if let Some(status) = child.lock().end() {
+                    return Err(RendezvousError::EndedEarly {
+                        process: format!("process {number}"),
+                        status: Some(status),
+                    });
+                }
+            }
+            Ok(())
         };
         let facts = facts(addresses.len(), plans, options, self.hosts.is_some())?;
         let key = checksum(&facts);
         let wait = self.hosts.is_some().then_some(self.wait);
-        let meeting = Meeting {
+        let rendezvous = Rendezvous {
             own,
             facts,
             addresses,
@@ -138,10 +142,11 @@ impl Division {
             cancelled: control.cancel_flag(),
             look: &look,
         };
-        let connection = Arc::new(match &listener {
-            Some(listener) => meeting.connect_from(listener)?,
-            None => meeting.connect()?,
-        });
+        let connection = match &listener {
+            Some(listener) => rendezvous.connect_from(listener),
+            None => rendezvous.connect(),
+        };
+        let connection = Arc::new(connection.map_err(Failure::system)?);
         let scratch = (own > 0)
             .then(tempfile::tempdir)
             .transpose()
@@ -149,11 +154,11 @@ impl Division {
         if own > 0 {
             *control = control.with_watcher(Arc::new(|_| {}));
         }
-        *control = control.clone().among(connection.clone());
+        *control = control.clone().with_peers(connection.clone());
         let scenarios = plans.iter().map(|(_, plan)| plan.name.clone()).collect();
         let output = output.to_owned();
         let checkpoint = self.checkpoint;
-        Ok(Some(Team {
+        Ok(Some(ProcessGroup {
             connection,
             started,
             scratch,
@@ -183,7 +188,7 @@ impl Division {
             );
             if let Some(error) = addresses
                 .iter()
-                .find_map(|address| Meeting::port(address).err())
+                .find_map(|address| Rendezvous::port(address).err())
             {
                 bail!("{file}: {error}");
             }
@@ -203,7 +208,7 @@ impl Division {
     }
 }
 
-impl Team {
+impl ProcessGroup {
     /// Does one run, which goes on where it was if it was stopped before. It is saved until it is
     /// over.
     pub fn resume(
@@ -232,8 +237,11 @@ impl Team {
             Checkpoints::open(&folder, self.checkpoint, &*peers).inspect_err(|error| {
                 // All refuse such checkpoints. None may leave before the others have found that
                 // out.
-                if error.kind() == io::ErrorKind::InvalidInput {
-                    let _ = self.connection.part(0);
+                if matches!(
+                    error,
+                    RuntimeError::Checkpoint(CheckpointError::Inconsistent { .. })
+                ) {
+                    let _ = self.connection.finish(0);
                 }
             })?;
         let name = &plan.name;
@@ -250,8 +258,8 @@ impl Team {
         // Joining the events of all processes belongs to saving, and takes the longer the more
         // there are.
         let _saving = interrupt::saving();
-        let saved = Arc::new(Saved { peers, checkpoints });
-        let result = run(&control.clone().among(saved.clone()))?;
+        let saved = Arc::new(Checkpointed { peers, checkpoints });
+        let result = run(&control.clone().with_peers(saved.clone()))?;
         // Process 0 writes the results. Until it is done, all must be able to resume.
         let have_all_ended = || {
             saved
@@ -276,7 +284,11 @@ impl Team {
     pub fn finish(self, result: Result<Exit, Failure>, control: &Control) -> Result<Exit, Failure> {
         let result = result.and_then(|exit| {
             control.cancel_together()?;
-            Ok(Exit::of(self.connection.part(exit.code())?))
+            Ok(Exit::of(
+                self.connection
+                    .finish(exit.code())
+                    .map_err(Failure::system)?,
+            ))
         });
         // Processes that were started here end as soon as they notice.
         self.connection.close();
@@ -296,9 +308,10 @@ impl Team {
             .checked_sub(1)
             .and_then(|position| self.started.get(position));
         let end = started.and_then(|process| process.lock().wait());
-        Err(Failure::System(
-            end.map_or(why.to_owned(), |end| format!("{why} ({end})")),
-        ))
+        Err(Failure::System(match end {
+            Some(end) => format!("{why} ({end})"),
+            None => why,
+        }))
     }
 }
 

@@ -16,7 +16,7 @@ use huddle_problem::random::fingerprint;
 use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
 use huddle_runtime::faults::FaultTimeline;
-use huddle_runtime::{Control, Registry};
+use huddle_runtime::{Control, Registry, RuntimeError};
 use huddle_scenario::{Overrides, load_text, parameter, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
 use itertools::Itertools;
@@ -649,7 +649,8 @@ fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     if plan.faults.is_empty() {
         Ok(Arc::clone(&plan.instance))
     } else {
-        Ok(Arc::clone(FaultTimeline::new(plan, seed)?.final_problem()))
+        let faults = FaultTimeline::new(plan, seed).map_err(RuntimeError::Faults)?;
+        Ok(Arc::clone(faults.final_problem()))
     }
 }
 

@@ -13,7 +13,7 @@ use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{Execution, JobState, JobsOutcome, Reservation};
 use huddle_record::jobs::{DisruptionImpact, DisruptionSummary, MOVES, Unplaced};
 use huddle_record::table::Columns;
-use huddle_runtime::faults::{FaultNotice, FaultTimeline, news};
+use huddle_runtime::faults::{FaultAnnotation, FaultTimeline, annotations};
 use huddle_runtime::refusal_at;
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -40,10 +40,10 @@ pub(super) fn summarise(
         .map(|resource| &*resource.name)
         .collect_vec();
     let doubled = doubled(plan, outcome);
-    let mut losses = news(&schedule, &plan.instance.container, &resources);
+    let mut losses = annotations(&schedule, &plan.instance.container, &resources);
     // A node that was drained is not missed when it goes down, unless it is a scheduler.
     let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
-    let stops_server = |news: &FaultNotice| {
+    let stops_server = |news: &FaultAnnotation| {
         news.nodes
             .iter()
             .any(|node| servers.contains(node) && schedule.is_down(*node, news.at))

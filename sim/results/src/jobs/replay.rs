@@ -8,7 +8,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Demand, FreeCapacity, Kind, Workload};
 use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
-use huddle_runtime::faults::{FaultNotice, FaultTimeline, Step, news};
+use huddle_runtime::faults::{FaultAnnotation, FaultTimeline, Step, annotations};
 use itertools::Itertools;
 
 use super::disruption::doubled;
@@ -153,7 +153,7 @@ fn told(
         .iter()
         .filter(|step| !matches!(step.step, Step::Down { .. }));
     let returns = returns.map(|step| (step.node, step.at)).into_group_map();
-    let until = |FaultNotice { at, nodes, .. }: &FaultNotice| -> Option<Nanos> {
+    let until = |FaultAnnotation { at, nodes, .. }: &FaultAnnotation| -> Option<Nanos> {
         if nodes.is_empty() {
             return schedule.links_return(*at);
         }
@@ -161,7 +161,7 @@ fn told(
             Some(last.max(*returns.get(node)?.iter().find(|later| *later > at)?))
         })
     };
-    let mut all = news(schedule, container, resources).into_iter();
+    let mut all = annotations(schedule, container, resources).into_iter();
     let told = all.by_ref().take(MAX_NEWS).map(|news| Incident {
         at: micros(news.at),
         is_loss: news.is_loss,

@@ -10,8 +10,8 @@ use huddle_problem::mobility::ElectionPolicy;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::wording::counted;
 
+use crate::error::RuntimeError;
 use crate::faults::FaultTimeline;
 use crate::{Control, virtual_time};
 
@@ -63,7 +63,7 @@ impl History {
         preference: &ElectionPolicy,
         (schedule, beat): (&FaultTimeline, Beat),
         control: &Control,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, RuntimeError> {
         let container = &plan.instance.container;
         let mut history = Self::default();
         let mut run = |election, plan: &Plan| {
@@ -78,15 +78,12 @@ impl History {
                 |_| {},
             )?;
             if outcome.delivered >= plan.run.until.messages {
-                let messages = counted(outcome.delivered, "message");
-                let message = format!(
-                    "the first election had not ended after {messages}; raise \
-                     `run.until.messages`, or lower `clusters.hops`"
-                );
-                return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+                return Err(RuntimeError::ElectionUnfinished {
+                    delivered: outcome.delivered,
+                });
             }
             history.messages += outcome.messages;
-            io::Result::Ok(log.0)
+            Ok(log.0)
         };
         let mut first = Plan {
             faults: Faults::default(),

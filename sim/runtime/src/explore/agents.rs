@@ -79,7 +79,7 @@ pub struct Agents<'a> {
     pub rules: &'a Rules<'a>,
     /// Whether messages without effect are dropped, and events that commute are explored in one
     /// order only.
-    pub pruned: bool,
+    pub reduced: bool,
     remembers: bool,
     agents: Store<u128, AnyValue, Option<Description>>,
     messages: Store<u128, AnyValue>,
@@ -102,7 +102,7 @@ impl<'a> Agents<'a> {
         let (effects, fresh, memories) = Default::default();
         Self {
             rules,
-            pruned: false,
+            reduced: false,
             remembers: false,
             agents,
             messages,
@@ -114,11 +114,11 @@ impl<'a> Agents<'a> {
     }
 
     /// Agents for a graph. Their steps must not depend on the time.
-    pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
+    pub fn of_graph(rules: &'a Rules<'a>, reduced: bool) -> Self {
         let messages = Store::indexed();
         let in_flight = Store::indexed();
         Self {
-            pruned,
+            reduced,
             remembers: true,
             messages,
             in_flight,
@@ -271,7 +271,7 @@ impl<'a> Agents<'a> {
         let message = &in_flight.message.value;
         let node = in_flight.arrival.node;
         let neighbour = in_flight.neighbour();
-        let effect = if self.pruned && strategy.is_spent(&agent.value, neighbour, message) {
+        let effect = if self.reduced && strategy.is_spent(&agent.value, neighbour, message) {
             let mut after = agent.value.clone();
             strategy.absorb(&mut after, neighbour, message);
             Effect::Absorbed(self.agent(node, after))

@@ -30,7 +30,7 @@ use super::pool::{Bursts, MAX_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
-use super::{Checked, Explored, Finding, LinkOrder, Settings};
+use super::{CheckResult, Conclusion, LinkOrder, SearchStats, Settings};
 use crate::control::Control;
 use crate::schedule::Step;
 
@@ -61,18 +61,18 @@ pub fn check(
     settings: &Settings,
     faults: Option<Faults>,
     control: &Control,
-) -> Checked {
+) -> CheckResult {
     let rules = Rules {
         strategy,
         plan,
         order: settings.order,
         faults,
     };
-    let mut model = Convergence::new(&rules, settings.pruned);
-    let mut checked = search(&mut model, settings, control);
-    checked.budget_exhausted = model.endings.budget_exhausted;
-    checked.warnings.extend(strategy.warnings());
-    checked
+    let mut model = Convergence::new(&rules, settings.reduced);
+    let mut result = search(&mut model, settings, control);
+    result.budget_exhausted = model.endings.budget_exhausted;
+    result.warnings.extend(strategy.warnings());
+    result
 }
 
 pub struct Convergence<'a> {
@@ -94,13 +94,13 @@ pub struct Convergence<'a> {
 }
 
 impl<'a> Convergence<'a> {
-    pub fn new(rules: &'a Rules<'a>, pruned: bool) -> Self {
+    pub fn new(rules: &'a Rules<'a>, reduced: bool) -> Self {
         let Run {
             agents,
             locals,
             steps,
             faults,
-        } = Run::with(Agents::of_graph(rules, pruned)).started();
+        } = Run::with(Agents::of_graph(rules, reduced)).started();
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
         let start = State {
@@ -321,9 +321,9 @@ impl<'a> Convergence<'a> {
     }
 
     /// Adds an end, and the run to it, to a counterexample.
-    fn show(&mut self, way: &[usize], ending: &Ending, checked: &mut Checked) {
-        checked.outcomes.push(self.endings.end(&ending.views));
-        checked
+    fn show(&mut self, way: &[usize], ending: &Ending, result: &mut CheckResult) {
+        result.outcomes.push(self.endings.end(&ending.views));
+        result
             .schedules
             .push(self.run_to(way, ending).schedule(Vec::new()));
     }
@@ -411,34 +411,36 @@ impl<'a> Convergence<'a> {
 
     /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has
     /// proven that there is none.
-    fn may_be_endless(&mut self, graph: &Graph<Open>, checked: &mut Checked) -> bool {
+    fn may_be_endless(&mut self, graph: &Graph<Open>, result: &mut CheckResult) -> bool {
         let mut possible = Vec::new();
-        let whole = checked.explored.whole;
-        checked.unfair_cycles = false;
+        let is_complete = result.stats.is_complete;
+        result.unfair_cycles = false;
         for component in components(graph, &mut self.cycles) {
-            checked.unfair_cycles = true;
+            result.unfair_cycles = true;
             // The proof goes through all states of a component. So large ones wait until the graph
             // is complete.
-            if (whole || component.len() <= MAX_ENTRIES) && !self.may_stay_in(graph, &component) {
+            if (is_complete || component.len() <= MAX_ENTRIES)
+                && !self.may_stay_in(graph, &component)
+            {
                 continue;
             }
             let entries = component.iter().take(MAX_ENTRIES);
             let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
-                checked.finding = Finding::Endless;
-                checked.schedules = vec![run.schedule(rounds)];
+                result.conclusion = Conclusion::Livelock;
+                result.schedules = vec![run.schedule(rounds)];
                 return true;
             }
             possible.push(component[0]);
         }
         // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A
         // run that takes the oldest events has both.
-        for entry in possible.iter().filter(|_| whole).take(MAX_ENTRIES) {
+        for entry in possible.iter().filter(|_| is_complete).take(MAX_ENTRIES) {
             let (mut run, _) = self.follow(&graph.way_to(*entry));
             let source = stream(0, Purpose::Schedule, 0);
             if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
-                checked.finding = Finding::Endless;
-                checked.schedules = vec![run.schedule(rounds)];
+                result.conclusion = Conclusion::Livelock;
+                result.schedules = vec![run.schedule(rounds)];
                 break;
             }
         }
@@ -447,10 +449,10 @@ impl<'a> Convergence<'a> {
 }
 
 /// Enters a run after which an agent cannot go on.
-fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
-    checked.finding = Finding::Fails;
-    checked.schedules = vec![run.schedule(Vec::new())];
-    checked.story = reason.lines().map(str::to_owned).collect();
+fn fail(run: Run<'_>, reason: &str, result: &mut CheckResult) {
+    result.conclusion = Conclusion::AgentFails;
+    result.schedules = vec![run.schedule(Vec::new())];
+    result.trace = reason.lines().map(str::to_owned).collect();
 }
 
 impl Model for Convergence<'_> {
@@ -506,17 +508,19 @@ impl Model for Convergence<'_> {
         self.failed.take()
     }
 
-    fn refute(&mut self, way: &[usize], reason: Self::Violation, checked: &mut Checked) {
+    fn refute(&mut self, way: &[usize], reason: Self::Violation, result: &mut CheckResult) {
         let (run, _) = self.follow(way);
-        checked.explored.local_states = self.pool.locals.len() as u64;
-        fail(run, &reason, checked);
+        result.stats.local_states = self.pool.locals.len() as u64;
+        fail(run, &reason, result);
     }
 
-    fn conclude(&mut self, graph: &Graph<Open>, is_last: bool, checked: &mut Checked) -> bool {
-        checked.explored.local_states = self.pool.locals.len() as u64;
-        let Explored {
-            expanded, whole, ..
-        } = checked.explored;
+    fn conclude(&mut self, graph: &Graph<Open>, is_last: bool, result: &mut CheckResult) -> bool {
+        result.stats.local_states = self.pool.locals.len() as u64;
+        let SearchStats {
+            expanded,
+            is_complete,
+            ..
+        } = result.stats;
         if !self.pool.is_described || self.pool.is_too_large {
             let why = if self.pool.is_described {
                 format!(
@@ -529,21 +533,21 @@ impl Model for Convergence<'_> {
                     self.rules.plan.bidding.strategy
                 )
             };
-            checked
+            result
                 .warnings
                 .push(format!("{why}, so only random schedules are tried"));
-            checked.explored = Explored::default();
+            result.stats = SearchStats::default();
             return true;
         }
         let mut may_be_endless = true;
-        if whole || expanded >= self.next_look {
+        if is_complete || expanded >= self.next_look {
             self.next_look = expanded * 2;
-            may_be_endless = self.may_be_endless(graph, checked);
-            if checked.finding == Finding::Endless {
+            may_be_endless = self.may_be_endless(graph, result);
+            if result.conclusion == Conclusion::Livelock {
                 return true;
             }
         }
-        if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
+        if let Some((conclusion, ends)) = self.endings.counterexample(self.rules) {
             let is_shortest = graph
                 .next_distance()
                 .is_none_or(|next| next >= ends[ends.len() - 1].cost);
@@ -555,26 +559,26 @@ impl Model for Convergence<'_> {
                 if is_patient && !is_last {
                     return false;
                 }
-                checked
+                result
                     .warnings
                     .push("there may be a shorter counterexample".to_owned());
             }
-            checked.finding = finding;
+            result.conclusion = conclusion;
             for end in &ends {
-                self.show(&graph.way_to(end.state), end, checked);
+                self.show(&graph.way_to(end.state), end, result);
             }
-        } else if whole && may_be_endless {
-            checked.warnings.push(NO_FAIR_CYCLE.to_owned());
-        } else if whole && !self.endings.found.is_empty() {
-            checked.finding = Finding::Converges;
-            checked.outcomes = self.endings.outcomes();
+        } else if is_complete && may_be_endless {
+            result.warnings.push(NO_FAIR_CYCLE.to_owned());
+        } else if is_complete && !self.endings.found.is_empty() {
+            result.conclusion = Conclusion::Converges;
+            result.outcomes = self.endings.outcomes();
             let warning = "some nodes keep each other busy for as long as an earlier message or \
                           timer is late, so runs can have any length";
-            checked
+            result
                 .warnings
-                .extend(checked.unfair_cycles.then(|| warning.to_owned()));
+                .extend(result.unfair_cycles.then(|| warning.to_owned()));
         }
-        checked.finding != Finding::Undecided
+        result.conclusion != Conclusion::Undecided
     }
 
     fn sample(
@@ -582,7 +586,7 @@ impl Model for Convergence<'_> {
         index: u64,
         source: ChaCha8Rng,
         control: &Control,
-        checked: &mut Checked,
+        result: &mut CheckResult,
     ) -> bool {
         if index == 0 {
             self.endings.found.clear();
@@ -591,13 +595,13 @@ impl Model for Convergence<'_> {
         let Some(sampled) = sample(&mut run, index, source, control) else {
             return false;
         };
-        checked.outcomes.clear();
+        result.outcomes.clear();
         match sampled {
-            Sampled::Failed(reason) => fail(run, &reason, checked),
+            Sampled::Failed(reason) => fail(run, &reason, result),
             Sampled::Cycle(rounds) => {
-                checked.warnings.retain(|warning| warning != NO_FAIR_CYCLE);
-                checked.finding = Finding::Endless;
-                checked.schedules = vec![run.schedule(rounds)];
+                result.warnings.retain(|warning| warning != NO_FAIR_CYCLE);
+                result.conclusion = Conclusion::Livelock;
+                result.schedules = vec![run.schedule(rounds)];
             }
             Sampled::Silent => {
                 let views = self.views(&run);
@@ -608,13 +612,13 @@ impl Model for Convergence<'_> {
                     state: 0,
                     steps,
                 });
-                if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
-                    checked.finding = finding;
+                if let Some((conclusion, ends)) = self.endings.counterexample(self.rules) {
+                    result.conclusion = conclusion;
                     for end in &ends {
-                        self.show(&[], end, checked);
+                        self.show(&[], end, result);
                     }
                 } else {
-                    checked.outcomes = self.endings.outcomes();
+                    result.outcomes = self.endings.outcomes();
                 }
             }
         }

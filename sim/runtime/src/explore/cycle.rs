@@ -55,7 +55,7 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
 
 /// The states with successors that can be reached from a cycle. Most graphs have none.
 fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> {
-    let states = 0..graph.explored().states as StateId;
+    let states = 0..graph.stats().states as StateId;
     let mut is_seen = vec![false; states.len()];
     let mut is_done = vec![true; states.len()];
     for state in &graph.expanded {
@@ -165,7 +165,7 @@ mod tests {
 
     use super::*;
     use crate::control::Control;
-    use crate::explore::Checked;
+    use crate::explore::CheckResult;
     use crate::explore::graph::{Reached, Strides};
     use crate::explore::search::Model;
 
@@ -223,13 +223,13 @@ mod tests {
             None
         }
 
-        fn refute(&mut self, _: &[usize], (): (), _: &mut Checked) {}
+        fn refute(&mut self, _: &[usize], (): (), _: &mut CheckResult) {}
 
-        fn conclude(&mut self, _: &Graph<u8>, _: bool, _: &mut Checked) -> bool {
+        fn conclude(&mut self, _: &Graph<u8>, _: bool, _: &mut CheckResult) -> bool {
             false
         }
 
-        fn sample(&mut self, _: u64, _: ChaCha8Rng, _: &Control, _: &mut Checked) -> bool {
+        fn sample(&mut self, _: u64, _: ChaCha8Rng, _: &Control, _: &mut CheckResult) -> bool {
             true
         }
     }
@@ -244,7 +244,7 @@ mod tests {
                 let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
                 let mut graph = Graph::new(model.start());
     let mut known = Cycles::default();
-                while !graph.explored().whole {
+                while !graph.stats().is_complete {
                     on_or_behind_cycles(&graph, &mut known);
                     graph.expand(&mut model, stride, |_| false);
                 }

@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 use super::agents::Rules;
 use super::graph::StateId;
 use super::local::Local;
-use super::{End, Finding};
+use super::{Conclusion, FinalViews};
 use crate::schedule::Step;
 
 /// The view of each node, as a position among all views; `None` if the node crashed and did not
@@ -75,7 +75,7 @@ impl Endings {
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that
     /// differ although the same nodes remain. The last of its ends costs most.
-    pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Finding, Vec<Ending>)> {
+    pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Conclusion, Vec<Ending>)> {
         let disagrees = |end: &&Ending| {
             !rules.strategy.views_are_local() && !agree(rules.container(), &end.views)
         };
@@ -83,29 +83,29 @@ impl Endings {
             .found
             .values()
             .filter(disagrees)
-            .map(|end| (Finding::Disagreement, vec![end]));
+            .map(|end| (Conclusion::Disagreement, vec![end]));
         let pairs = self
             .by_nodes_gone()
             .filter(|ends| ends.len() > 1)
             .map(|mut ends| {
                 ends.sort_by_key(|end| end.cost);
-                (Finding::SeveralOutcomes, ends[..2].to_vec())
+                (Conclusion::SeveralOutcomes, ends[..2].to_vec())
             });
-        let (finding, ends) = disagreements
+        let (conclusion, ends) = disagreements
             .chain(pairs)
             .min_by_key(|(_, ends)| ends[ends.len() - 1].cost)?;
-        Some((finding, ends.into_iter().cloned().collect()))
+        Some((conclusion, ends.into_iter().cloned().collect()))
     }
 
     /// The first end for each set of nodes that can be gone.
-    pub fn outcomes(&self) -> Vec<End> {
+    pub fn outcomes(&self) -> Vec<FinalViews> {
         self.by_nodes_gone()
             .map(|ends| self.end(&ends[0].views))
             .collect()
     }
 
-    pub fn end(&self, views: &Views) -> End {
-        End {
+    pub fn end(&self, views: &Views) -> FinalViews {
+        FinalViews {
             views: views
                 .iter()
                 .map(|view| view.map(|view| self.stitchings[view].clone()))

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use super::Explored;
+use super::SearchStats;
 use super::key::Key;
 use super::search::Model;
 use super::table::Table;
@@ -81,13 +81,13 @@ impl<T> Graph<T> {
         graph
     }
 
-    pub fn explored(&self) -> Explored {
-        Explored {
+    pub fn stats(&self) -> SearchStats {
+        SearchStats {
             states: self.vertices.len() as u64,
             expanded: self.expanded.len() as u64,
             transitions: self.edges.len() as u64,
-            whole: self.next_distance().is_none(),
-            ..Explored::default()
+            is_complete: self.next_distance().is_none(),
+            ..SearchStats::default()
         }
     }
 

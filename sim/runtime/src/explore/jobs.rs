@@ -30,7 +30,7 @@ use super::faults::FaultCount;
 use super::graph::{Graph, Reached, StateId, Strides};
 use super::local::other_end;
 use super::search::{MAX_STEPS, Model, search};
-use super::{Checked, FaultBudget, Finding, Settings};
+use super::{CheckResult, Conclusion, FaultBudget, Settings};
 use crate::Control;
 use nodes::{MessageRef, NodeRef, Nodes, hash_of};
 use promises::Promises;
@@ -45,7 +45,7 @@ const LEASES_DOWN: u64 = 2;
 const LEASES_AFTER: u64 = 2;
 
 /// Explores all runs of a plan with a workload, moment by moment.
-pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
+pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> CheckResult {
     check_against(
         plan.workload().expect("the plan has a workload"),
         plan,
@@ -60,7 +60,7 @@ fn check_against(
     plan: &Plan,
     settings: &Settings,
     control: &Control,
-) -> Checked {
+) -> CheckResult {
     let workload = plan.workload().expect("the plan has a workload");
     let container = &plan.instance.container;
     let jobs = workload
@@ -471,7 +471,7 @@ impl<'a> Model for Jobs<'a> {
         violation
     }
 
-    fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {
+    fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, result: &mut CheckResult) {
         let mut state = self.started();
         let mut lines = Vec::new();
         for position in way.iter().chain(&last) {
@@ -486,24 +486,24 @@ impl<'a> Model for Jobs<'a> {
         for alike in lines.chunk_by(|(one, _), (other, _)| one == other) {
             match alike {
                 [(true, first), between @ .., (_, last)] if between.len() > 2 => {
-                    checked.story.extend([
+                    result.trace.extend([
                         first.clone(),
                         format!("{} more timers expire", between.len()),
                         last.clone(),
                     ]);
                 }
-                _ => checked
-                    .story
+                _ => result
+                    .trace
                     .extend(alike.iter().map(|(_, line)| line.clone())),
             }
         }
-        checked.story.push(broken);
-        checked.finding = Finding::Broken;
+        result.trace.push(broken);
+        result.conclusion = Conclusion::Violated;
     }
 
-    fn conclude(&mut self, _: &Graph<Self::State>, _: bool, checked: &mut Checked) -> bool {
-        if checked.explored.whole {
-            checked.finding = Finding::Holds;
+    fn conclude(&mut self, _: &Graph<Self::State>, _: bool, result: &mut CheckResult) -> bool {
+        if result.stats.is_complete {
+            result.conclusion = Conclusion::Holds;
         }
         false
     }
@@ -513,7 +513,7 @@ impl<'a> Model for Jobs<'a> {
         _: u64,
         mut source: ChaCha8Rng,
         _: &Control,
-        checked: &mut Checked,
+        result: &mut CheckResult,
     ) -> bool {
         self.nodes.stop_remembering();
         let mut state = self.started();
@@ -521,7 +521,7 @@ impl<'a> Model for Jobs<'a> {
         let mut broken = None;
         loop {
             if let Some(broken) = broken.or_else(|| state.wrong_end()) {
-                self.refute(&way, (None, broken), checked);
+                self.refute(&way, (None, broken), result);
                 return true;
             }
             let events = self.events(&state);
@@ -588,11 +588,11 @@ mod tests {
             };
             let found = check_against(&promised, &plan, &settings, &Control::default());
             assert_eq!(
-                (found.finding, found.searched.is_none()),
-                (Finding::Broken, states > 1)
+                (found.conclusion, found.random_search.is_none()),
+                (Conclusion::Violated, states > 1)
             );
             assert!(
-                matches!(&found.story[..], [_, .., last] if last.contains("waits for ever")),
+                matches!(&found.trace[..], [_, .., last] if last.contains("waits for ever")),
                 "{found:?}"
             );
         }

@@ -172,10 +172,10 @@ impl<'a> Run<'a> {
     pub fn schedule(self, rounds: Vec<usize>) -> Replay {
         let rules = self.agents.rules;
         let mut again = Self::new(rules);
-        let story = self.steps.iter().map(|step| again.tell(*step)).collect();
+        let trace = self.steps.iter().map(|step| again.tell(*step)).collect();
         Replay {
             resilient: rules.faults.is_some(),
-            ..Replay::new(rules.plan, self.steps, rounds, story)
+            ..Replay::new(rules.plan, self.steps, rounds, trace)
         }
     }
 

@@ -7,7 +7,7 @@ use huddle_problem::random::{Purpose, stream};
 use rand_chacha::ChaCha8Rng;
 
 use super::graph::{Graph, Reached, StateId, Strides};
-use super::{Checked, Explored, Finding, Searched, Settings};
+use super::{CheckResult, Conclusion, RandomSearch, SearchStats, Settings};
 use crate::control::Control;
 
 /// States to expand between two looks at results and limits.
@@ -42,7 +42,7 @@ pub trait Model {
 
     /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads
     /// to.
-    fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);
+    fn refute(&mut self, way: &[usize], violation: Self::Violation, result: &mut CheckResult);
 
     /// Enters what follows from the graph so far. Returns whether more states would be of no use.
     /// If it `is_last`, none will come.
@@ -50,7 +50,7 @@ pub trait Model {
         &mut self,
         graph: &Graph<Self::State>,
         is_last: bool,
-        checked: &mut Checked,
+        result: &mut CheckResult,
     ) -> bool;
 
     /// Tries the random schedule with this index, and enters what follows from it. Returns whether
@@ -60,56 +60,60 @@ pub trait Model {
         index: u64,
         source: ChaCha8Rng,
         control: &Control,
-        checked: &mut Checked,
+        result: &mut CheckResult,
     ) -> bool;
 }
 
 /// Checks a model.
-pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> Checked {
-    let tell = |checked: &Checked| {
+pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> CheckResult {
+    let tell = |result: &CheckResult| {
         if let Some(listener) = &settings.listener {
-            listener(&checked.explored);
+            listener(&result.stats);
         }
     };
-    let mut checked = Checked::default();
+    let mut result = CheckResult::default();
     let mut graph = Graph::new(model.start());
     loop {
-        checked.explored = graph.explored();
-        tell(&checked);
-        let Explored { whole, states, .. } = checked.explored;
-        let is_last = whole || states >= settings.states || control.is_cancelled();
-        if model.conclude(&graph, is_last, &mut checked) || is_last {
+        result.stats = graph.stats();
+        tell(&result);
+        let SearchStats {
+            is_complete,
+            states,
+            ..
+        } = result.stats;
+        let is_last = is_complete || states >= settings.states || control.is_cancelled();
+        if model.conclude(&graph, is_last, &mut result) || is_last {
             break;
         }
         let started = Instant::now();
         let may_go_on =
             |successors| states + successors < settings.states && started.elapsed() < TURN;
         if let Some((state, violation)) = graph.expand(model, STRIDE, may_go_on) {
-            checked.explored = Explored {
-                whole: false,
-                ..graph.explored()
+            result.stats = SearchStats {
+                is_complete: false,
+                ..graph.stats()
             };
-            model.refute(&graph.way_to(state), violation, &mut checked);
+            model.refute(&graph.way_to(state), violation, &mut result);
             break;
         }
     }
     let started = Instant::now();
     for index in 0..settings.schedules {
-        if checked.finding != Finding::Undecided || control.is_cancelled() {
+        if result.conclusion != Conclusion::Undecided || control.is_cancelled() {
             break;
         }
         let source = stream(settings.seed, Purpose::Schedule, index);
-        let has_ended = model.sample(index, source, control, &mut checked);
-        let searched = checked.searched.get_or_insert(Searched {
+        let has_ended = model.sample(index, source, control, &mut result);
+        let searched = result.random_search.get_or_insert(RandomSearch {
             seed: settings.seed,
-            ..Searched::default()
+            ..RandomSearch::default()
         });
         searched.schedules += 1;
-        searched.took = started.elapsed();
+        searched.duration = started.elapsed();
         searched.unfinished += u64::from(!has_ended);
-        checked.explored.schedules += 1;
-        tell(&checked);
+        result.stats.schedules += 1;
+        tell(&result);
     }
-    checked.interrupted = control.is_cancelled() && checked.finding == Finding::Undecided;
-    checked
+    result.interrupted = control.is_cancelled() && result.conclusion == Conclusion::Undecided;
+    result
 }

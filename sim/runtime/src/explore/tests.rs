@@ -24,7 +24,7 @@ use super::key::Key;
 use super::local::Local;
 use super::run::Run;
 use super::search::Model;
-use super::{Checked, Explored, Finding, LinkOrder, Settings};
+use super::{CheckResult, Conclusion, LinkOrder, SearchStats, Settings};
 use crate::control::Control;
 use crate::peers::write;
 use crate::schedule::{Step, StepKind};
@@ -222,15 +222,15 @@ fn gossip_that_never_resends_lost_messages_is_refuted() {
             ..Settings::default()
         };
         let [sound, forgetful] = [sound, forgetful].map(|faults| {
-            check(&faulty, &plan, &settings, Some(faults), &Control::default()).finding
+            check(&faulty, &plan, &settings, Some(faults), &Control::default()).conclusion
         });
         assert!(
-            matches!(sound, Finding::Converges | Finding::Undecided),
+            matches!(sound, Conclusion::Converges | Conclusion::Undecided),
             "seed {seed}: {sound:?}"
         );
         refuted += usize::from(matches!(
             forgetful,
-            Finding::Disagreement | Finding::SeveralOutcomes
+            Conclusion::Disagreement | Conclusion::SeveralOutcomes
         ));
     }
     assert!(refuted >= 4, "only {refuted} of 8 were refuted");
@@ -265,7 +265,7 @@ fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64)
     };
     let mut model = Convergence::new(&rules, true);
     let mut graph = Graph::new(model.start());
-    while !graph.explored().whole && graph.explored().expanded < states {
+    while !graph.stats().is_complete && graph.stats().expanded < states {
         assert!(graph.expand(&mut model, 256, |_| false).is_none());
     }
     let found = model.endings.found.clone();
@@ -342,7 +342,7 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
     ];
     let plan = path(2, 2);
     let makers = [coalition, classic];
-    for (budget, make, order, pruned) in iproduct!(
+    for (budget, make, order, reduced) in iproduct!(
         budgets,
         makers,
         [LinkOrder::Any, LinkOrder::Fifo],
@@ -355,19 +355,19 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             order,
             faults: Some(faults),
         };
-        let mut model = Convergence::new(&rules, pruned);
+        let mut model = Convergence::new(&rules, reduced);
         let mut graph = Graph::new(model.start());
-        while !graph.explored().whole && graph.explored().states < 1_000 {
+        while !graph.stats().is_complete && graph.stats().states < 1_000 {
             assert!(graph.expand(&mut model, 16, |_| false).is_none());
         }
-        for state in 0..graph.explored().states as StateId {
+        for state in 0..graph.stats().states as StateId {
             // This panics if a step cannot happen.
             let (run, _) = model.follow(&graph.way_to(state));
             // A single run keeps the messages without effect, so only a graph that is not pruned
             // has the same keys.
             let key = run.faults.key_of(run.key().expect("it can be described"));
             assert!(
-                pruned || graph.find(key) == Some(state),
+                reduced || graph.find(key) == Some(state),
                 "{budget:?}, {order:?}: {:?}",
                 run.steps
             );
@@ -402,7 +402,7 @@ fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to(
         };
         let mut model = Convergence::new(&rules, true);
         let mut graph = Graph::new(model.start());
-        while !graph.explored().whole && graph.explored().expanded < 300 {
+        while !graph.stats().is_complete && graph.stats().expanded < 300 {
             assert!(graph.expand(&mut model, 256, |_| false).is_none());
         }
         for state in &graph.expanded {
@@ -428,7 +428,8 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
     };
     let mut fair = 0;
     let mut ruled_out = 0;
-    for (seed, budget, pruned) in iproduct!(0..40, [FaultBudget::default(), lasting], [true, false])
+    for (seed, budget, reduced) in
+        iproduct!(0..40, [FaultBudget::default(), lasting], [true, false])
     {
         let plan = tiny(seed);
         let (strategy, faults) = with_faults(classic(&plan), &plan.instance, budget);
@@ -438,14 +439,14 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
             order: LinkOrder::Any,
             faults: Some(faults),
         };
-        let mut model = Convergence::new(&rules, pruned);
+        let mut model = Convergence::new(&rules, reduced);
         let mut graph = Graph::new(model.start());
-        while !graph.explored().whole && graph.explored().states < 1_000 {
+        while !graph.stats().is_complete && graph.stats().states < 1_000 {
             assert!(graph.expand(&mut model, 64, |_| false).is_none());
         }
         for component in components(&graph, &mut Default::default())
             .iter()
-            .filter(|_| graph.explored().whole)
+            .filter(|_| graph.stats().is_complete)
         {
             let is_fair = component
                 .iter()
@@ -496,13 +497,17 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
                 faults,
             };
             let mut model = Convergence::new(&rules, true);
-            let mut checked = Checked::default();
+            let mut result = CheckResult::default();
             let mut graph = Graph::new(model.start());
             loop {
-                checked.explored = graph.explored();
-                let Explored { states, whole, .. } = checked.explored;
-                let is_last = whole || states >= 8_000;
-                if model.conclude(&graph, is_last, &mut checked) || is_last {
+                result.stats = graph.stats();
+                let SearchStats {
+                    states,
+                    is_complete,
+                    ..
+                } = result.stats;
+                let is_last = is_complete || states >= 8_000;
+                if model.conclude(&graph, is_last, &mut result) || is_last {
                     break;
                 }
                 graph.expand(&mut model, 8, |successors| {
@@ -510,7 +515,7 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
                 });
                 turns[usize::from(has_thread)] += 1;
             }
-            findings.insert(checked.finding.name());
+            findings.insert(result.conclusion.name());
             let state = |state: &StateId| {
                 (
                     *state,
@@ -519,7 +524,7 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
                 )
             };
             (
-                format!("{checked:?}"),
+                format!("{result:?}"),
                 Vec::from_iter(graph.expanded.iter().map(state)),
             )
         });

@@ -9,6 +9,8 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribution};
 use itertools::Itertools;
 
+use super::FaultError;
+
 /// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn
 /// partitions.
 pub const MAX_DRAWN: usize = 1_000_000;
@@ -31,16 +33,14 @@ impl Default for Allowance {
 
 impl Allowance {
     /// Counts a fault.
-    fn take(&mut self, fault: &Fault) -> Result<(), String> {
-        let few = |most| format!("`events` draw more than {most}; use a lower rate");
+    fn take(&mut self, fault: &Fault) -> Result<(), FaultError> {
         self.faults = self
             .faults
             .checked_sub(1)
-            .ok_or_else(|| few(format!("{MAX_DRAWN} events")))?;
+            .ok_or(FaultError::TooManyEvents)?;
         if let Fault::Partition(side) = fault {
             let rest = self.cut_off.checked_sub(side.len());
-            self.cut_off =
-                rest.ok_or_else(|| few(format!("{MAX_CUT_OFF} nodes into partitions")))?;
+            self.cut_off = rest.ok_or(FaultError::TooManyPartitionedNodes)?;
         }
         Ok(())
     }
@@ -57,7 +57,7 @@ pub fn faults(
     container: &Container,
     seed: u64,
     allowance: &mut Allowance,
-) -> Result<Vec<FaultEvent>, String> {
+) -> Result<Vec<FaultEvent>, FaultError> {
     let mut events = Vec::new();
     let mut at = churn.from as f64;
     let nodes: Vec<ContainerId> = if churn.nodes.is_empty() {
@@ -173,7 +173,7 @@ mod tests {
         );
     }
 
-    fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, String> {
+    fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, FaultError> {
         let mut builder = ContainerBuilder::default();
         let nodes: Vec<ContainerId> = (0..10)
             .map(|node| builder.node(format!("n{node}")))
@@ -237,10 +237,7 @@ mod tests {
             },
         )
         .unwrap_err();
-        assert_eq!(
-            few,
-            "`events` draw more than 1000000 events; use a lower rate"
-        );
+        assert_eq!(few, FaultError::TooManyEvents);
         let whole = ChurnKind::Partition { hops: 9 };
         let count = drawn(
             whole.clone(),
@@ -258,9 +255,6 @@ mod tests {
             },
         )
         .unwrap_err();
-        assert_eq!(
-            wide,
-            "`events` draw more than 20000000 nodes into partitions; use a lower rate"
-        );
+        assert_eq!(wide, FaultError::TooManyPartitionedNodes);
     }
 }

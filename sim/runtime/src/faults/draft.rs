@@ -15,8 +15,8 @@ use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::churn;
 use super::timeline::{FaultTimeline, NodeStep, Step};
+use super::{FaultError, churn};
 
 /// Most versions of the problem in one run.
 const MAX_PROBLEMS: usize = 1_024;
@@ -30,7 +30,7 @@ const MAX_PROBLEM_NODES: usize = 20_000_000;
 const ABSENT: usize = usize::MAX;
 
 /// See [`FaultTimeline::new`].
-pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
+pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, FaultError> {
     let mut events = plan.faults.events.clone();
     let mut allowance = churn::Allowance::default();
     for (entry, churn) in plan.faults.churn.iter().enumerate() {
@@ -126,7 +126,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn begin(&mut self, number: usize, fault: &Fault) -> Result<(), String> {
+    fn begin(&mut self, number: usize, fault: &Fault) -> Result<(), FaultError> {
         match *fault {
             Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
                 if self.add_cause(Outage::Node(node), number) {
@@ -243,7 +243,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Ends the outage of a fault, unless other faults still cause it, or it was ended earlier.
-    fn end(&mut self, number: usize, fault: &Fault) -> Result<(), String> {
+    fn end(&mut self, number: usize, fault: &Fault) -> Result<(), FaultError> {
         match *fault {
             Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
                 let Some(causes) = self.causes.get_mut(&Outage::Node(node)) else {
@@ -348,7 +348,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Takes all resources from a node.
-    fn drain(&mut self, node: ContainerId) -> Result<(), String> {
+    fn drain(&mut self, node: ContainerId) -> Result<(), FaultError> {
         let resources = self
             .plan
             .workload()
@@ -369,7 +369,7 @@ impl<'a> Draft<'a> {
     }
 
     /// The problem from now on. All changes at one moment make one version.
-    fn problem(&mut self) -> Result<&mut Instance, String> {
+    fn problem(&mut self) -> Result<&mut Instance, FaultError> {
         let FaultTimeline {
             problems,
             changes,
@@ -381,10 +381,7 @@ impl<'a> Draft<'a> {
             // The first problem is not a change.
             let most = (MAX_PROBLEM_NODES / nodes.max(1)).clamp(2, MAX_PROBLEMS) - 1;
             if problems.len() > most {
-                return Err(format!(
-                    "`events` change the problem at more than {most} moments, the limit for \
-                     {nodes} container nodes; drains count, too, so in an upgrade, raise `at_once`"
-                ));
+                return Err(FaultError::TooManyChanges { limit: most, nodes });
             }
             self.told.clear();
             changes.push(*now);
@@ -418,7 +415,7 @@ impl<'a> Draft<'a> {
 
     /// Finds out what is left at the end. Refuses timelines in which a node restarts more often
     /// than its incarnation number can count.
-    fn finish(self) -> Result<FaultTimeline, String> {
+    fn finish(self) -> Result<FaultTimeline, FaultError> {
         let Self {
             plan,
             container,
@@ -439,10 +436,7 @@ impl<'a> Draft<'a> {
             .filter(|(_, count)| *count > most)
             .min()
         {
-            return Err(format!(
-                "`events` restart `{}` without memory more than {most} times",
-                container.name(node)
-            ));
+            return Err(FaultError::TooManyRestarts(container.name(node).to_owned()));
         }
         for problem in timeline.problems.iter_mut().skip(1) {
             Arc::make_mut(problem).find_places();
@@ -464,15 +458,12 @@ impl<'a> Draft<'a> {
         } else {
             last
         };
-        let (judged, left) = what_is_left(last, is_alive, carries);
+        let (judged, left) = surviving_problem(last, is_alive, carries);
         // What becomes of jobs and entities can be said even if no node is left. If that depends on
         // the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
         if judged.all().is_empty() && !container.is_empty() && is_mistake {
-            return Err(
-                "no container node is alive at the end of `events`: there is nothing to judge"
-                    .to_owned(),
-            );
+            return Err(FaultError::NoSurvivor);
         }
         Ok(FaultTimeline {
             judged,
@@ -484,7 +475,7 @@ impl<'a> Draft<'a> {
 
 /// The components of the nodes that are alive and of the links that carry messages, and the problem
 /// that has only these.
-pub fn what_is_left(
+pub fn surviving_problem(
     problem: &Arc<Instance>,
     is_alive: impl Fn(ContainerId) -> bool,
     carries: impl Fn(LinkId) -> bool,

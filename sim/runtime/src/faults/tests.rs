@@ -7,7 +7,7 @@ use huddle_problem::workload::{Resource, Workload};
 use huddle_samples::instances::{self, Mix};
 
 use super::outages::Outages;
-use super::{FaultTimeline, Step, news};
+use super::{FaultTimeline, Step, annotations};
 
 fn path(nodes: usize) -> Plan {
     let mut builder = ContainerBuilder::default();
@@ -339,7 +339,7 @@ fn a_drained_node_has_nothing_for_jobs_until_the_last_drain_ends() {
         versions,
         [[0.0, 0.0], [4.0, 5.0], [0.0, 0.0], [0.0, 5.0], [7.0, 5.0]]
     );
-    let texts: Vec<String> = news(&schedule, &plan.instance.container, &["cpu"])
+    let texts: Vec<String> = annotations(&schedule, &plan.instance.container, &["cpu"])
         .into_iter()
         .map(|news| format!("{} {}", news.at, news.text))
         .collect();
@@ -369,7 +369,7 @@ fn a_schedule_with_more_restarts_than_incarnation_numbers_is_refused() {
     };
     assert!(crash(false, 65_535).is_ok() && crash(true, 65_536).is_ok());
     let error = crash(false, 65_536).unwrap_err();
-    assert_eq!(error.kind(), std::io::ErrorKind::InvalidInput);
+    assert_eq!(error, super::FaultError::TooManyRestarts("n1".to_owned()));
     assert!(error.to_string().contains("`n1`"), "{error}");
 }
 
@@ -378,8 +378,8 @@ fn a_schedule_that_leaves_no_node_alive_is_refused() {
     let mut plan = path(2);
     plan.faults.events = vec![at(1, Fault::Crash(A)), at(1, Fault::Leave(B))];
     assert_eq!(
-        FaultTimeline::new(&plan, 0).unwrap_err().kind(),
-        std::io::ErrorKind::InvalidInput
+        FaultTimeline::new(&plan, 0).unwrap_err(),
+        super::FaultError::NoSurvivor
     );
 }
 

@@ -1,13 +1,13 @@
 //! The faults of one run in time order, with overlapping faults resolved.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::sync::Arc;
 
 use huddle_problem::model::{Components, Container, ContainerId, Instance, LinkId};
 use huddle_problem::plan::{Nanos, Plan};
 use rustc_hash::FxHashMap;
 
+use super::FaultError;
 use super::outages::Outages;
 
 /// Something that happens to a node.
@@ -62,16 +62,18 @@ impl FaultTimeline {
     /// Draws the schedule of a run with this seed.
     ///
     /// # Errors
-    /// `InvalidInput` if too many faults are drawn, if listed faults leave no node to judge a
+    /// If too many faults are drawn, if listed faults leave no node to judge a
     /// request, or if the problem changes or a node restarts too often.
-    pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
-        super::draft::timeline(plan, seed).map_err(|message| {
-            let drawn = if plan.faults.churn.is_empty() {
-                String::new()
+    pub fn new(plan: &Plan, seed: u64) -> Result<Self, FaultError> {
+        super::draft::timeline(plan, seed).map_err(|error| {
+            if plan.faults.churn.is_empty() {
+                error
             } else {
-                format!("with seed {seed}, ")
-            };
-            io::Error::new(io::ErrorKind::InvalidInput, drawn + &message)
+                FaultError::WithSeed {
+                    seed,
+                    error: Box::new(error),
+                }
+            }
         })
     }
 

@@ -211,7 +211,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
 
 /// A warning if the leases of `contract_net` matter in a run, and slow links make them longer than
 /// the strategy says.
-pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
+pub fn extended_lease_warning(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
     let Reliability {
         lease,
         round_trip,

@@ -1,7 +1,6 @@
 //! What the nodes of a run have done, in one order.
 
 use std::any::Any;
-use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -10,6 +9,7 @@ use huddle_problem::plan::Nanos;
 use parking_lot::{Condvar, Mutex};
 
 use crate::ending::Footprints;
+use crate::error::RuntimeError;
 use crate::nodes::Report;
 use crate::traffic::Traffic;
 
@@ -32,7 +32,7 @@ pub struct Log {
 struct State {
     entries: Vec<LoggedReport>,
     status: Status,
-    failure: Option<io::Error>,
+    failure: Option<RuntimeError>,
 }
 
 /// A report that an observer or the tracker must know, and a snapshot of its node if that has
@@ -102,13 +102,14 @@ impl Log {
         let text = panic.downcast_ref::<&str>().copied();
         let text = text.or_else(|| panic.downcast_ref::<String>().map(String::as_str));
         let text = text.unwrap_or("without a message");
-        self.fail(io::Error::other(format!(
-            "the agent of node {node} panicked: {text}"
-        )));
+        self.fail(RuntimeError::AgentPanicked {
+            node: node.to_owned(),
+            message: text.to_owned(),
+        });
     }
 
     /// Ends the run with an error.
-    pub fn fail(&self, failure: io::Error) {
+    pub fn fail(&self, failure: RuntimeError) {
         self.state.lock().failure.get_or_insert(failure);
         self.changed.notify_all();
     }
@@ -117,7 +118,7 @@ impl Log {
     ///
     /// # Errors
     /// Fails if an agent has failed or panicked.
-    pub fn read(&self, patience: Duration) -> io::Result<(Vec<LoggedReport>, Status)> {
+    pub fn read(&self, patience: Duration) -> Result<(Vec<LoggedReport>, Status), RuntimeError> {
         let mut state = self.state.lock();
         if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MAX_WAITING
         {

@@ -16,7 +16,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 
 use super::Run;
-use crate::failure::AgentFailure;
+use crate::error::AgentFailure;
 use crate::faults::{NodeStep, Step};
 use crate::nodes::{Key, Nodes, Pending, Scheduled};
 

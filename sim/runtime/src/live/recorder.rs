@@ -1,7 +1,6 @@
 //! Follows a run on the caller's thread: tells the observer and the tracker what happens, and
 //! decides when the run is over.
 
-use std::io;
 use std::time::{Duration, Instant};
 
 use huddle_agent::{AnyValue, Decision, Inspect, Strategy};
@@ -13,6 +12,7 @@ use super::Run;
 use super::log::{LoggedReport, Status};
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending};
+use crate::error::RuntimeError;
 use crate::follow::PausePoint;
 use crate::nodes::Report;
 use crate::tracker::{ChangedState, Tracker};
@@ -59,7 +59,7 @@ impl<'a> Recorder<'a> {
     ///
     /// # Errors
     /// Fails if the observer fails or an agent panics.
-    pub fn follow(&mut self, control: &Control, looked: impl Fn()) -> io::Result<Ending> {
+    pub fn follow(&mut self, control: &Control, looked: impl Fn()) -> Result<Ending, RuntimeError> {
         let until = &self.run.environment.plan.run.until;
         let mut next_report = 0;
         loop {
@@ -90,7 +90,7 @@ impl<'a> Recorder<'a> {
     ///
     /// # Errors
     /// As [`Recorder::follow`].
-    pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
+    pub fn finish(mut self, ending: Ending) -> Result<Outcome, RuntimeError> {
         let (
             entries,
             Status {
@@ -124,7 +124,7 @@ impl<'a> Recorder<'a> {
         })
     }
 
-    fn record(&mut self, entries: Vec<LoggedReport>) -> io::Result<()> {
+    fn record(&mut self, entries: Vec<LoggedReport>) -> Result<(), RuntimeError> {
         for (
             Report {
                 latest: at,
@@ -139,7 +139,8 @@ impl<'a> Recorder<'a> {
             if let Some(observer) = &mut self.observer {
                 notes
                     .into_iter()
-                    .try_for_each(|event| observer.observe(&Event { at, ..event }))?;
+                    .try_for_each(|event| observer.observe(&Event { at, ..event }))
+                    .map_err(RuntimeError::Observer)?;
             }
             // States that a node holds only between two samples are never decided.
             let is_affordable = self.sampling <= SAMPLING_FREE + at / SAMPLING_SHARE;
@@ -159,7 +160,7 @@ impl<'a> Recorder<'a> {
     }
 
     /// Takes a sample at the time of the last change.
-    fn sample(&mut self) -> io::Result<()> {
+    fn sample(&mut self) -> Result<(), RuntimeError> {
         let begun = Instant::now();
         let (at, traffic) = self.latest;
         self.tracker.sample(at, traffic, &mut |states| {

@@ -6,14 +6,13 @@ use huddle_agent::Timer;
 use huddle_problem::diagnostic::{escaped, escaped_json};
 use huddle_problem::model::Container;
 use huddle_problem::plan::Plan;
-use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
-use super::{Replay, Step, StepKind};
+use super::{Replay, ScheduleError, Step, StepError, StepKind};
 
 /// The version of the format.
-const VERSION: u32 = 1;
+pub const VERSION: u32 = 1;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -86,7 +85,7 @@ impl Replay {
             .unwrap_or(0);
         for (position, step) in written.iter().enumerate() {
             let told = self
-                .story
+                .trace
                 .get(position)
                 .map_or(String::new(), |told| escaped(told));
             let _ = writeln!(text, "  - {step:<width$}  # {}. {told}", position + 1);
@@ -99,27 +98,21 @@ impl Replay {
     /// # Errors
     /// If the text is not a schedule, is for another scenario or strategy, or does not fit the
     /// container.
-    // This way, the reader of YAML is compiled with the caller, and not optimised with this crate:
-    // that takes long, and gains nothing.
-    #[inline]
-    pub fn read(text: &str, plan: &Plan) -> Result<Self, String> {
-        let document: Document = serde_yaml::from_str(text)
-            .map_err(|error| error.to_string().lines().map(escaped).join("\n"))?;
+    pub fn read(text: &str, plan: &Plan) -> Result<Self, ScheduleError> {
+        let document: Document = serde_yaml::from_str(text).map_err(ScheduleError::Syntax)?;
         if document.version != VERSION {
-            return Err(format!(
-                "version {} is unknown; expected version {VERSION}",
-                document.version
-            ));
+            return Err(ScheduleError::UnknownVersion(document.version));
         }
-        for (what, found, own) in [
+        for (key, found, expected) in [
             ("scenario", &document.scenario, &plan.name),
             ("strategy", &document.strategy, &plan.bidding.strategy),
         ] {
-            if found != own {
-                return Err(format!(
-                    "it is for the {what} `{}`, not `{own}`",
-                    escaped(found)
-                ));
+            if found != expected {
+                return Err(ScheduleError::OtherPlan {
+                    key,
+                    found: found.clone(),
+                    expected: expected.clone(),
+                });
             }
         }
         let container = &plan.instance.container;
@@ -128,16 +121,15 @@ impl Replay {
             .iter()
             .enumerate()
             .map(|(position, written)| {
-                read_step(container, written)
-                    .map_err(|message| format!("step {}: {message}", position + 1))
+                read_step(container, written).map_err(|error| ScheduleError::Step {
+                    number: position + 1,
+                    error,
+                })
             });
         let steps: Vec<Step> = steps.collect::<Result<_, _>>()?;
         let rounds = document.rounds;
         if !rounds.is_sorted() || rounds.last().is_some_and(|last| *last > steps.len()) {
-            return Err(format!(
-                "`rounds` must be ascending and at most {}, the number of steps",
-                steps.len()
-            ));
+            return Err(ScheduleError::InvalidRounds { steps: steps.len() });
         }
         Ok(Self {
             rounds,
@@ -185,18 +177,12 @@ fn write_step(container: &Container, step: Step) -> String {
     )
 }
 
-/// The keys that a step can have beside `node`.
-const FITTING: &str = "beside `node`, a step needs one of `start: true`, `timer: N`, `from` with \
-                       `message`, `from` with `message` and `lost: true`, `from` with \
-                       `unacknowledged`, `to` with `timeout`, `notices` with `incarnation`, \
-                       `suspects`, `probes`, `crash: true`, `restart: true`";
-
 /// Finds the step that is written with exactly the given keys.
-fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, String> {
+fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, StepError> {
     let find = |name: &str| {
         container
             .find(name)
-            .ok_or_else(|| format!("the container has no node `{}`", escaped(name)))
+            .ok_or_else(|| StepError::UnknownNode(name.to_owned()))
     };
     let node = find(&written.node)?;
     let WrittenStep {
@@ -216,12 +202,9 @@ fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, Strin
             .neighbours(node)
             .iter()
             .position(|neighbour| *neighbour == id);
-        position.ok_or_else(|| {
-            format!(
-                "`{}` is not a neighbour of `{}`",
-                escaped(other),
-                escaped(&written.node)
-            )
+        position.ok_or_else(|| StepError::NotANeighbour {
+            node: written.node.clone(),
+            other: other.to_owned(),
         })
     });
     let numbers = [
@@ -257,7 +240,7 @@ fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, Strin
         let keys = keys(*kind, other.unwrap_or_default());
         keys.len() + 1 == count && keys.iter().all(|(key, value)| given[key] == *value)
     });
-    let kind = kind.ok_or(FITTING)?;
+    let kind = kind.ok_or(StepError::InvalidKeys)?;
     position.map(|_| Step { node, kind })
 }
 

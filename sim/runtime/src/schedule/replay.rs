@@ -1,7 +1,6 @@
 //! Replays schedules: runs their steps in order, one per millisecond.
 
 use std::collections::BTreeMap;
-use std::io;
 
 use huddle_agent::{AnyStrategy, Inspect, Strategy};
 use huddle_problem::event::{Event, EventKind, Observer, Topic};
@@ -9,11 +8,12 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 
-use super::{Replay, Step, StepKind};
+use super::{Replay, ScheduleError, Step, StepError, StepKind};
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending, Footprints};
+use crate::error::AgentFailure;
+use crate::error::RuntimeError;
 use crate::explore::{Faults, InFlight, Key, LinkOrder, Rules, Run};
-use crate::failure::AgentFailure;
 use crate::tracker::{ChangedState, Tracker, ViewChange};
 use crate::traffic::Traffic;
 
@@ -21,7 +21,7 @@ use crate::traffic::Traffic;
 /// rounds of the schedule begin in equal states), or is unfinished.
 ///
 /// # Errors
-/// Errors of the observer, and `InvalidInput` if a step is not pending when its turn comes.
+/// If the observer or an agent fails, or a step is not pending when its turn comes.
 pub fn replay(
     strategy: &AnyStrategy,
     plan: &Plan,
@@ -29,7 +29,7 @@ pub fn replay(
     faults: Option<Faults>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     let rules = Rules {
         strategy,
         plan,
@@ -102,7 +102,7 @@ struct Replayer<'a> {
 }
 
 impl Replayer<'_> {
-    fn take(&mut self, step: Step, position: usize) -> io::Result<()> {
+    fn take(&mut self, step: Step, position: usize) -> Result<(), RuntimeError> {
         let &Rules { strategy, plan, .. } = self.run.agents.rules;
         let node = step.node;
         self.now = position as Nanos * MILLISECOND;
@@ -158,7 +158,7 @@ impl Replayer<'_> {
         Ok(())
     }
 
-    fn send(&mut self, from: ContainerId, sent: &InFlight) -> io::Result<()> {
+    fn send(&mut self, from: ContainerId, sent: &InFlight) -> Result<(), RuntimeError> {
         let rules = self.run.agents.rules;
         let to = sent.arrival.node;
         let bytes = rules.strategy.wire_bytes(&sent.message.value);
@@ -177,7 +177,7 @@ impl Replayer<'_> {
         }
     }
 
-    fn deliver(&mut self, delivery: Step) -> io::Result<()> {
+    fn deliver(&mut self, delivery: Step) -> Result<(), RuntimeError> {
         let (from, bytes, hops, topic) =
             self.in_flight.remove(&delivery).expect("it was in flight");
         self.traffic
@@ -193,7 +193,7 @@ impl Replayer<'_> {
         )
     }
 
-    fn lose(&mut self, delivery: Step) -> io::Result<()> {
+    fn lose(&mut self, delivery: Step) -> Result<(), RuntimeError> {
         let (from, bytes, ..) = self.in_flight.remove(&delivery).expect("it was in flight");
         self.traffic.lost += 1;
         self.observe(
@@ -205,14 +205,16 @@ impl Replayer<'_> {
         )
     }
 
-    fn observe(&mut self, node: ContainerId, kind: EventKind) -> io::Result<()> {
+    fn observe(&mut self, node: ContainerId, kind: EventKind) -> Result<(), RuntimeError> {
         let at = self.now;
         self.observer.as_mut().map_or(Ok(()), |observer| {
-            observer.observe(&Event { at, node, kind })
+            observer
+                .observe(&Event { at, node, kind })
+                .map_err(RuntimeError::Observer)
         })
     }
 
-    fn finish(self, ending: Ending) -> io::Result<Outcome> {
+    fn finish(self, ending: Ending) -> Result<Outcome, RuntimeError> {
         let Self {
             run,
             tracker,
@@ -243,7 +245,7 @@ fn decide(run: &Run<'_>, states: &[ChangedState]) -> huddle_agent::Decision {
     strategy.decide(&strategy.snapshot(run.agent(states[0].node)))
 }
 
-fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
+fn misfit(container: &Container, step: Step, position: usize) -> ScheduleError {
     let (name, other) = step.names(container);
     let number = step.kind.number();
     let message = match step.kind {
@@ -276,8 +278,11 @@ fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
         StepKind::Crash => format!("`{name}` is already down, or the schedule is not `resilient`"),
         StepKind::Restart => format!("`{name}` is not down"),
     };
-    io::Error::new(
-        io::ErrorKind::InvalidInput,
-        format!("step {}: {message}", position + 1),
-    )
+    ScheduleError::Step {
+        number: position + 1,
+        error: StepError::NotEnabled {
+            step,
+            explanation: message,
+        },
+    }
 }

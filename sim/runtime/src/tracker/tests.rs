@@ -36,7 +36,7 @@ fn silent(at: Nanos) -> Ended {
     }
 }
 
-fn nothing(instance: &Instance) -> io::Result<Decision> {
+fn nothing(instance: &Instance) -> Result<Decision, RuntimeError> {
     Ok(Decision::of(Stitching::empty(instance.request.len())))
 }
 

@@ -4,8 +4,8 @@
 //! A turn ends wherever the engine has to look at the whole run: at a sample, a fault, a limit, or
 //! a comparison of states.
 
+use std::thread;
 use std::time::{Duration, Instant};
-use std::{io, thread};
 
 use fixedbitset::FixedBitSet;
 use huddle_agent::Decision;
@@ -16,13 +16,14 @@ use huddle_problem::plan::{Nanos, Plan};
 
 use super::cycle::{CycleWatch, Recurrence};
 use super::division::{Division, Windows, obstacle};
+use super::process_group::ProcessGroup;
 use super::shards::{Simulation, Turn};
-use super::team::Team;
 use super::workers::Workers;
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending};
 use crate::environment::Environment;
-use crate::failure::AgentFailure;
+use crate::error::AgentFailure;
+use crate::error::RuntimeError;
 use crate::faults::NodeStep;
 use crate::follow::PausePoint;
 use crate::nodes::{Key, Report};
@@ -48,7 +49,7 @@ pub fn prepare(
     windows: Option<Windows>,
     observer: Option<&(dyn Observer + '_)>,
     control: &Control,
-) -> io::Result<(Environment, Division)> {
+) -> Result<(Environment, Division), RuntimeError> {
     let mut environment = Environment::new(plan.clone(), seed)?;
     let container = &plan.instance.container;
     if let Some(observer) = observer {
@@ -75,7 +76,7 @@ pub fn run(
     division: &Division,
     observer: Option<&mut (dyn Observer + '_)>,
     control: &Control,
-) -> io::Result<Outcome> {
+) -> Result<Outcome, RuntimeError> {
     let plan = &environment.plan;
     let is_exact =
         plan.instance.container.len() <= TimeSeries::EXACT_NODES && plan.workload().is_none();
@@ -87,9 +88,9 @@ pub fn run(
             control,
             observer: observer.map(|observer| observer as &mut dyn Observer),
             workers: Workers::new(scope, division.own.len().min(plan.run.threads as usize)),
-            team: control
+            group: control
                 .peers()
-                .map(|peers| Team::new(peers, simulation, environment, division)),
+                .map(|peers| ProcessGroup::new(peers, simulation, environment, division)),
             reports_moments: is_exact && control.peers().is_some() && division.windows.is_none(),
             tracker: environment.tracker(),
             recurrence: Recurrence::new(environment),
@@ -116,7 +117,7 @@ struct Engine<'a> {
     observer: Option<&'a mut dyn Observer>,
     workers: Workers<'a>,
     /// Present if several processes simulate the run, or if it is saved now and then.
-    team: Option<Team<'a>>,
+    group: Option<ProcessGroup<'a>>,
     /// Small containers are sampled after every change. So that this needs no exchange, a team
     /// reports each moment of each node by itself, and the samples are taken afterwards.
     reports_moments: bool,
@@ -142,7 +143,7 @@ struct Engine<'a> {
 }
 
 impl Engine<'_> {
-    fn drive(&mut self) -> io::Result<Ending> {
+    fn drive(&mut self) -> Result<Ending, RuntimeError> {
         let limits = self.environment.plan.run.until;
         let mut is_cut_short = false;
         let simulation = self.simulation;
@@ -155,9 +156,9 @@ impl Engine<'_> {
         loop {
             self.report_progress();
             if self
-                .team
+                .group
                 .as_ref()
-                .map_or(self.control.is_cancelled(), |team| team.is_cancelled)
+                .map_or(self.control.is_cancelled(), |group| group.is_cancelled)
             {
                 self.control.cancel();
                 return Ok(Ending::Cancelled);
@@ -201,7 +202,7 @@ impl Engine<'_> {
 
     fn report_progress(&mut self) {
         if self.unreported_events >= EVENTS_PER_REPORT
-            || self.team.is_some()
+            || self.group.is_some()
             || self.division.windows.is_some()
         {
             self.unreported_events = 0;
@@ -218,20 +219,22 @@ impl Engine<'_> {
     }
 
     /// How far shards in time order may go from the next event.
-    fn turn(&self, next: Key) -> io::Result<Turn> {
+    fn turn(&self, next: Key) -> Result<Turn, RuntimeError> {
         let plan = &self.environment.plan;
         let (left, is_limit_near) = self.messages_left();
-        let lookahead = match &self.team {
+        let lookahead = match &self.group {
             None => Nanos::MAX,
             // A message counts once it is processed. If that takes time, the queue does not tell
             // which will be the last.
-            Some(team) if team.lookahead == 0 || is_limit_near && plan.network.has_processing() => {
+            Some(group)
+                if group.lookahead == 0 || is_limit_near && plan.network.has_processing() =>
+            {
                 return Ok(Turn {
                     last: next,
                     events_max: 1,
                 });
             }
-            Some(team) => team.lookahead,
+            Some(group) => group.lookahead,
         };
         let is_sampled = !self.reports_moments && plan.workload().is_none();
         let ends = [
@@ -248,7 +251,7 @@ impl Engine<'_> {
             .fold(next.at.saturating_add(lookahead), Nanos::min)
             - 1;
         let last = Key::last_at(last.clamp(next.at, plan.run.until.time));
-        match self.team {
+        match self.group {
             Some(_) => self.turn_until(last),
             None => Ok(Turn {
                 last,
@@ -259,7 +262,7 @@ impl Engine<'_> {
 
     /// The turn that ends at `last`, or earlier with the last message that may be delivered. It
     /// must not be longer than the least latency.
-    fn turn_until(&self, mut last: Key) -> io::Result<Turn> {
+    fn turn_until(&self, mut last: Key) -> Result<Turn, RuntimeError> {
         if let (left, true) = self.messages_left() {
             let own = || self.simulation.deliveries(last);
             let mut keys = match self.control.peers() {
@@ -279,7 +282,7 @@ impl Engine<'_> {
     /// The shards that this process simulates now. A run that is resumed first goes through its
     /// log.
     fn simulated(&self) -> std::ops::Range<usize> {
-        if self.team.as_ref().is_some_and(Team::is_replaying) {
+        if self.group.as_ref().is_some_and(ProcessGroup::is_replaying) {
             0..0
         } else {
             self.division.own.clone()
@@ -342,15 +345,15 @@ impl Engine<'_> {
 
     fn take_report(&mut self, shard: usize) -> Report {
         let report = self.simulation.take_report(shard);
-        if let Some(team) = self.team.as_mut().filter(|_| self.reports_moments) {
-            team.decide_ahead(&report);
+        if let Some(group) = self.group.as_mut().filter(|_| self.reports_moments) {
+            group.decide_ahead(&report);
         }
         report
     }
 
     /// Enters what has happened in a turn, here and at other processes. The reports are in node
     /// order.
-    fn end_turn(&mut self, mut reports: Vec<Report>) -> io::Result<()> {
+    fn end_turn(&mut self, mut reports: Vec<Report>) -> Result<(), RuntimeError> {
         let windows = self.division.windows;
         if let Some(steps) = &mut self.steps {
             for report in &mut reports {
@@ -369,9 +372,9 @@ impl Engine<'_> {
             }
         }
         self.next = self.simulation.next(0..self.division.shards());
-        if let Some(team) = &mut self.team {
+        if let Some(group) = &mut self.group {
             (self.next, reports) =
-                team.exchange(self.next, reports, self.control.is_cancelled())?;
+                group.exchange(self.next, reports, self.control.is_cancelled())?;
             if self.reports_moments {
                 reports.sort_by_cached_key(|report| report.latest);
             } else {
@@ -405,7 +408,7 @@ impl Engine<'_> {
         ))
     }
 
-    fn enter(&mut self, report: Report) -> io::Result<()> {
+    fn enter(&mut self, report: Report) -> Result<(), RuntimeError> {
         self.now = self.now.max(report.latest);
         self.unreported_events += report.events;
         let peak = report.peak.map_or(0, |peak| {
@@ -419,14 +422,14 @@ impl Engine<'_> {
         let Some(observer) = &mut self.observer else {
             return Ok(());
         };
-        report
-            .notes
-            .iter()
-            .try_for_each(|event| observer.observe(event))
+        for event in &report.notes {
+            observer.observe(event).map_err(RuntimeError::Observer)?;
+        }
+        Ok(())
     }
 
     /// Takes a sample, if one is due before the next event.
-    fn sample_before(&mut self, next: Nanos) -> io::Result<()> {
+    fn sample_before(&mut self, next: Nanos) -> Result<(), RuntimeError> {
         if self.tracker.is_due(self.now, next) {
             self.sample()?;
             self.control
@@ -435,18 +438,18 @@ impl Engine<'_> {
         Ok(())
     }
 
-    fn sample(&mut self) -> io::Result<()> {
+    fn sample(&mut self) -> Result<(), RuntimeError> {
         self.tracker.sample(
             self.now,
             self.traffic,
-            &mut decider(self.simulation, &mut self.team),
+            &mut decider(self.simulation, &mut self.group),
         )?;
         self.traffic.most_in_flight = self.traffic.in_flight();
         Ok(())
     }
 
     /// Looks for a cycle at the end of a moment. Returns whether one period of it is over.
-    fn has_gone_round(&mut self) -> io::Result<bool> {
+    fn has_gone_round(&mut self) -> Result<bool, RuntimeError> {
         let period = if self.watch.is_none() {
             self.period()?
         } else {
@@ -473,7 +476,7 @@ impl Engine<'_> {
 
     /// The time since the run had the same state, if it is time to compare states and views have
     /// changed in between.
-    fn period(&mut self) -> io::Result<Option<Nanos>> {
+    fn period(&mut self) -> Result<Option<Nanos>, RuntimeError> {
         let now = self.now;
         let delivered = self.traffic.delivered;
         let Some(recurrence) = self
@@ -483,8 +486,8 @@ impl Engine<'_> {
         else {
             return Ok(None);
         };
-        let state = match &self.team {
-            Some(team) => team.state(now)?,
+        let state = match &self.group {
+            Some(group) => group.state(now)?,
             None => self.simulation.state(now, None)?,
         };
         let Some((state, pending)) = state else {
@@ -495,9 +498,9 @@ impl Engine<'_> {
         Ok(recurrence.enter(state, now, self.tracker.view_changes()))
     }
 
-    fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
-        let footprints = match &mut self.team {
-            Some(team) => team.finish(self.now, self.observer)?,
+    fn finish(mut self, ending: Ending) -> Result<Outcome, RuntimeError> {
+        let footprints = match &mut self.group {
+            Some(group) => group.finish(self.now, self.observer)?,
             None => self.simulation.footprints(self.now),
         };
         let plan = &self.environment.plan;
@@ -521,17 +524,17 @@ impl Engine<'_> {
             warnings,
         };
         self.tracker
-            .finish(ended, &mut decider(self.simulation, &mut self.team))
+            .finish(ended, &mut decider(self.simulation, &mut self.group))
     }
 }
 
 /// Decides the view of any node, also if another process simulates it.
 fn decider(
     simulation: &dyn Simulation,
-    team: &mut Option<Team<'_>>,
-) -> impl FnMut(&[ChangedState]) -> io::Result<Decision> {
-    move |states: &[ChangedState]| match team {
-        Some(team) => team.decide(states),
+    group: &mut Option<ProcessGroup<'_>>,
+) -> impl FnMut(&[ChangedState]) -> Result<Decision, RuntimeError> {
+    move |states: &[ChangedState]| match group {
+        Some(group) => group.decide(states),
         None => Ok(simulation.decide(states[0].node)),
     }
 }

@@ -10,11 +10,11 @@
 //! together for those who observe it.
 
 use std::collections::BTreeMap;
-use std::io;
 
 use huddle_problem::event::{Event, Observer};
 
 use crate::checkpoints::Checkpoints;
+use crate::error::RuntimeError;
 use crate::log::{Entries, Log};
 use crate::peers::{Peers, gather, read, write};
 
@@ -38,13 +38,12 @@ impl Segment {
     }
 
     /// Ends a turn, which had these events.
-    pub fn end_turn(&mut self, events: Vec<Event>) -> io::Result<()> {
+    pub fn end_turn(&mut self, events: Vec<Event>) -> Result<(), RuntimeError> {
         self.turn += 1;
-        if events.is_empty() {
-            Ok(())
-        } else {
-            self.log.add(&write(&(self.turn, events)))
+        if !events.is_empty() {
+            self.log.add(&write(&(self.turn, events)))?;
         }
+        Ok(())
     }
 
     /// Puts the segments of all processes together, and tells the observer all events in the order
@@ -54,7 +53,7 @@ impl Segment {
         peers: &dyn Peers,
         has_windows: bool,
         mut observer: Option<&mut (dyn Observer + '_)>,
-    ) -> io::Result<()> {
+    ) -> Result<(), RuntimeError> {
         let observing = gather(peers, || observer.is_some())?;
         let mut entries = self.log.entries()?;
         // By process, the last turn that it has told. By turn and process, the events that wait
@@ -102,9 +101,9 @@ impl Segment {
                 // sender.
                 let mut events = turn.remove().concat();
                 events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
-                events
-                    .iter()
-                    .try_for_each(|event| observer.observe(event))?;
+                for event in &events {
+                    observer.observe(event).map_err(RuntimeError::Observer)?;
+                }
             }
         }
         Ok(())
@@ -113,7 +112,7 @@ impl Segment {
 
 /// The next turns of a segment, and the number of the last one; the highest number if the segment
 /// is over.
-fn page(entries: &mut Entries) -> io::Result<(u64, Vec<u8>)> {
+fn page(entries: &mut Entries) -> Result<(u64, Vec<u8>), RuntimeError> {
     let mut until = 0;
     let mut turns = Vec::new();
     while turns.len() < PAGE && !entries.is_over() {

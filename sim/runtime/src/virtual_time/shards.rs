@@ -2,7 +2,6 @@
 //! mailboxes, on several threads at once.
 
 use std::hash::BuildHasher;
-use std::io;
 use std::ops::Range;
 
 use huddle_agent::{Decision, Hints};
@@ -20,7 +19,7 @@ use crate::ending::Footprints;
 use crate::environment::Environment;
 use crate::faults::NodeStep;
 use crate::nodes::{Key, Nodes, Pending, Report, Scheduled};
-use crate::peers::{read, write};
+use crate::peers::{PeerError, read, write};
 
 /// Buckets of the queue within the typical latency, unless buckets are windows.
 const BUCKETS: Nanos = 2;
@@ -67,13 +66,13 @@ pub trait Simulation: Sync {
     fn take_mail(&self, shards: Range<usize>) -> Vec<u8>;
 
     /// Reads the messages for all own shards from the front of these bytes.
-    fn receive_mail(&self, bytes: &mut &[u8]) -> io::Result<()>;
+    fn receive_mail(&self, bytes: &mut &[u8]) -> Result<(), PeerError>;
 
     /// Writes down the whole state of a shard.
     fn save(&self, shard: usize) -> Vec<u8>;
 
     /// Lets a shard go on from where it was saved.
-    fn restore(&self, shard: usize, saved: &[u8]) -> io::Result<()>;
+    fn restore(&self, shard: usize, saved: &[u8]) -> Result<(), PeerError>;
 
     /// Whether the strategy can run in cycles.
     fn can_recur(&self) -> bool;
@@ -81,7 +80,11 @@ pub trait Simulation: Sync {
     /// A hash of the state of the whole run, and the number of pending events. If the hash is the
     /// same again, the run continues as it did before. If several processes simulate the run, the
     /// shards of all must be given as `saved`.
-    fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>>;
+    fn state(
+        &self,
+        now: Nanos,
+        saved: Option<Vec<Vec<u8>>>,
+    ) -> Result<Option<(u64, usize)>, PeerError>;
 
     fn footprints(&self, now: Nanos) -> Footprints;
 
@@ -393,7 +396,7 @@ impl<S: Hints> Simulation for Shards<'_, S> {
         write(&self.mailboxes[shards].iter().map(take).collect::<Vec<_>>())
     }
 
-    fn receive_mail(&self, bytes: &mut &[u8]) -> io::Result<()> {
+    fn receive_mail(&self, bytes: &mut &[u8]) -> Result<(), PeerError> {
         let mail: Vec<Vec<_>> = read(bytes)?;
         for (mut messages, mailbox) in mail
             .into_iter()
@@ -408,7 +411,7 @@ impl<S: Hints> Simulation for Shards<'_, S> {
         self.visit(shard, |shard| write(shard))
     }
 
-    fn restore(&self, shard: usize, mut saved: &[u8]) -> io::Result<()> {
+    fn restore(&self, shard: usize, mut saved: &[u8]) -> Result<(), PeerError> {
         self.visit(shard, |shard| read(&mut saved).map(|saved| *shard = saved))
     }
 
@@ -416,14 +419,18 @@ impl<S: Hints> Simulation for Shards<'_, S> {
         self.strategy.recurrence(&[], &[]).is_some()
     }
 
-    fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>> {
+    fn state(
+        &self,
+        now: Nanos,
+        saved: Option<Vec<Vec<u8>>>,
+    ) -> Result<Option<(u64, usize)>, PeerError> {
         let Some(saved) = saved else {
             return Ok(self.state_of(&[&self.lock(0)], now));
         };
         let shards = saved
             .iter()
             .map(|saved| read(&mut &saved[..]))
-            .collect::<io::Result<Vec<Shard<S>>>>()?;
+            .collect::<Result<Vec<Shard<S>>, PeerError>>()?;
         Ok(self.state_of(&shards.iter().collect::<Vec<_>>(), now))
     }
 

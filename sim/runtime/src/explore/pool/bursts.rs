@@ -278,7 +278,7 @@ impl Pool<'_> {
         let after = self.bare(local);
         let done = &self.actions[action as usize];
         // A failure ends a burst, so that the search comes to the nearest one first.
-        let ends_burst = !self.agents.pruned
+        let ends_burst = !self.agents.reduced
             || !done.sent.is_empty()
             || self.bare[after as usize].failure.is_some();
         let kind = match done.steps[0].kind {

@@ -9,19 +9,19 @@ use serde::{Deserialize, Serialize};
 
 use super::journal::Entry;
 use super::protocol::{Message, Node};
-use super::{Outside, SlotChange};
+use super::{JobContext, SlotChange};
 use crate::frameworks::{Order, Scheduler};
 
 /// The timers of frameworks have this bit, which those of jobs never reach.
-const OWN: u32 = 1 << 31;
+const FRAMEWORK_TIMER: u32 = 1 << 31;
 
 /// Whether an input is for the frameworks of a node, and not for the node itself.
-pub fn is_own<M>(input: &Input<M>) -> bool {
-    matches!(input, Input::Timer(Timer(bits)) if bits & OWN != 0)
+pub fn is_framework_timer<M>(input: &Input<M>) -> bool {
+    matches!(input, Input::Timer(Timer(bits)) if bits & FRAMEWORK_TIMER != 0)
 }
 
 #[derive(Clone, Serialize, Deserialize)]
-pub struct Seat {
+pub struct LocalFrameworks {
     /// Whether the node has ever stopped.
     pub has_stopped: bool,
     schedulers: Vec<Scheduler>,
@@ -29,7 +29,7 @@ pub struct Seat {
     wakes: Nanos,
 }
 
-impl Seat {
+impl LocalFrameworks {
     pub fn new(incarnation: u16) -> Self {
         Self {
             has_stopped: incarnation > 0,
@@ -45,9 +45,9 @@ impl Seat {
 
     /// The node starts, or goes on after a pause. What its frameworks had before a pause is not
     /// safe any more, so they begin anew.
-    pub fn open<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
-        let auctions = outside.auctions;
-        let now = outside.now;
+    pub fn open<W: World<Message>>(&mut self, node: &mut Node, context: &mut JobContext<'_, W>) {
+        let auctions = context.auctions;
+        let now = context.now;
         let is_first = !self.has_stopped && now == 0;
         let here = auctions.frameworks.all.iter().enumerate();
         let here = here
@@ -61,19 +61,19 @@ impl Seat {
             for host in former.hosts() {
                 auctions
                     .net
-                    .step(node, JobInput::GiveBack(host), now, outside);
+                    .step(node, JobInput::GiveBack(host), now, context);
             }
         }
     }
 
     /// Passes on the news, and lets frameworks take and give back hosts until they want nothing
     /// more for now.
-    pub fn act<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
+    pub fn act<W: World<Message>>(&mut self, node: &mut Node, context: &mut JobContext<'_, W>) {
         if !self.is_open() {
-            return outside.news.clear();
+            return context.slot_changes.clear();
         }
-        let auctions = outside.auctions;
-        let now = outside.now;
+        let auctions = context.auctions;
+        let now = context.now;
         let numbers = auctions.frameworks.numbers();
         let id = node.id();
         let mut note =
@@ -82,12 +82,12 @@ impl Seat {
             own.serve(&auctions.frameworks);
         }
         loop {
-            for (host, news) in std::mem::take(&mut outside.news) {
+            for (host, slot_changes) in std::mem::take(&mut context.slot_changes) {
                 let own = self
                     .schedulers
                     .iter_mut()
                     .find(|own| own.number() as u32 == host % numbers);
-                match (own.filter(|own| own.knows(host)), news) {
+                match (own.filter(|own| own.knows(host)), slot_changes) {
                     (Some(own), SlotChange::Granted(at)) => own.granted(host, at, now),
                     (Some(own), SlotChange::Refused) => own.refused(host, now),
                     (Some(own), SlotChange::Lost) => own.lost(host, now, &mut note),
@@ -95,7 +95,7 @@ impl Seat {
                     (None, SlotChange::Granted(_)) => {
                         auctions
                             .net
-                            .step(node, JobInput::GiveBack(host), now, outside);
+                            .step(node, JobInput::GiveBack(host), now, context);
                     }
                     (None, _) => {}
                 }
@@ -112,15 +112,15 @@ impl Seat {
                             let number = scheduler.number();
                             let host = auctions.taken.fetch_add(1, Ordering::Relaxed) * numbers
                                 + number as u32;
-                            outside.report(Entry::Taken(number as u32));
+                            context.report(Entry::Taken(number as u32));
                             scheduler.asks(host);
                             JobInput::Take(host)
                         }
                     };
-                    auctions.net.step(node, input, now, outside);
+                    auctions.net.step(node, input, now, context);
                 }
             }
-            if is_done && outside.news.is_empty() {
+            if is_done && context.slot_changes.is_empty() {
                 break;
             }
         }
@@ -139,7 +139,7 @@ impl Seat {
         });
         if let Some(next) = next.filter(|next| *next < self.wakes || self.wakes <= now) {
             self.wakes = next;
-            outside.world.wake_after(next - now, Timer(OWN));
+            context.world.wake_after(next - now, Timer(FRAMEWORK_TIMER));
         }
     }
 }

@@ -33,8 +33,86 @@ const SILENCE: Duration = Duration::from_secs(10);
 /// Something that must be the same for all processes: what it is, and its value.
 pub type Fact = (String, String);
 
+/// Why the processes of a run do not get connected. Processes are named with number and address.
+#[derive(Debug, thiserror::Error)]
+pub enum RendezvousError {
+    /// An address has no port.
+    #[error("invalid address `{0}`: expected a host and a port, such as node1:7400")]
+    InvalidAddress(String),
+    /// The own address is in use, or belongs to another machine.
+    #[error("cannot listen on {address}: {error}")]
+    Listen {
+        /// The address of this process.
+        address: String,
+        /// What the operating system said.
+        error: io::Error,
+    },
+    /// Some processes have not contacted process 0 in time.
+    #[error("{} did not connect within {wait:?}", .processes.join(", "))]
+    Missing {
+        /// Those that process 0 still waits for.
+        processes: Vec<String>,
+        /// How long it has waited.
+        wait: Duration,
+    },
+    /// This process cannot connect to one with a lower number.
+    #[error(
+        "{process} cannot be reached{}: {error}",
+        .wait.map_or(String::new(), |wait| format!(" within {wait:?}"))
+    )]
+    Unreachable {
+        /// The other process.
+        process: String,
+        /// How long it was given to start listening.
+        wait: Option<Duration>,
+        /// The error of the last attempt.
+        error: io::Error,
+    },
+    /// A process with a higher number cannot connect to this one.
+    #[error("{0} cannot reach this one")]
+    NotReachedBy(String),
+    /// A process has ended during the rendezvous.
+    #[error(
+        "{process} ended before the run began{}",
+        .status.as_ref().map_or(String::new(), |status| format!(" ({status})"))
+    )]
+    EndedEarly {
+        /// The other process.
+        process: String,
+        /// Its exit status and last output, if it is a child of this one.
+        status: Option<String>,
+    },
+    /// Two processes were started with the same number.
+    #[error("two processes have the number {0}")]
+    DuplicateNumber(usize),
+    /// A process would run something else than process 0.
+    #[error("processes 0 and {process} differ in {fact}: {expected} and {found}")]
+    Mismatch {
+        /// The number of the other process.
+        process: usize,
+        /// The name of the first [`Fact`] that differs.
+        fact: String,
+        /// Its value at process 0.
+        expected: String,
+        /// Its value at the other process.
+        found: String,
+    },
+    /// Process 0 has aborted the rendezvous, and sent the message of its own error.
+    #[error("{0}")]
+    Aborted(String),
+    /// Whatever listens at the address of process 0 does not speak this protocol.
+    #[error("another program uses the port of {0}")]
+    ForeignProgram(String),
+    /// This process was cancelled.
+    #[error("interrupted")]
+    Interrupted,
+    /// The operating system refused an operation on a socket, or a thread.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
 /// The processes that are to meet, as one of them knows them.
-pub struct Meeting<'a> {
+pub struct Rendezvous<'a> {
     /// The number of this process, from 0.
     pub own: usize,
     /// The addresses of all processes, `HOST:PORT`, in their order. Port 0 lets any process but the
@@ -44,11 +122,11 @@ pub struct Meeting<'a> {
     pub facts: Vec<Fact>,
     /// How long to wait for the others; `None` to wait until `look` fails.
     pub wait: Option<Duration>,
-    /// Ends the meeting, and later an exchange that waits for others. Is also set when a process is
+    /// Ends the rendezvous, and later an exchange that waits for others. Is also set when a process is
     /// lost, so that the others stop what they do between two exchanges.
     pub cancelled: Arc<AtomicBool>,
-    /// Is called several times per second while this process waits; an error ends the meeting.
-    pub look: &'a dyn Fn() -> io::Result<()>,
+    /// Is called several times per second while this process waits; an error ends the rendezvous.
+    pub look: &'a dyn Fn() -> Result<(), RendezvousError>,
 }
 
 /// What a process says to process 0.
@@ -81,7 +159,7 @@ struct Introduction {
 /// A socket for each other process, with its name for messages.
 pub type Sockets = Vec<Option<(TcpStream, String)>>;
 
-impl Meeting<'_> {
+impl Rendezvous<'_> {
     /// A socket where process 0 can listen on this machine, on a free port.
     ///
     /// # Errors
@@ -93,34 +171,29 @@ impl Meeting<'_> {
     /// The port of an address such as `node1:7400`.
     ///
     /// # Errors
-    /// `InvalidInput` if it is no address.
-    pub fn port(address: &str) -> io::Result<u16> {
+    /// If the address has no port.
+    pub fn port(address: &str) -> Result<u16, RendezvousError> {
         address
             .rsplit_once(':')
             .and_then(|(_, port)| port.parse().ok())
-            .ok_or_else(|| {
-                let why = format!(
-                    "`{address}` is no address: expected a host and a port, such as node1:7400"
-                );
-                io::Error::new(io::ErrorKind::InvalidInput, why)
-            })
+            .ok_or_else(|| RendezvousError::InvalidAddress(address.to_owned()))
     }
 
     /// Waits for the other processes, and connects to them.
     ///
     /// # Errors
-    /// `InvalidInput` if an address is none. Otherwise the port is in use, a process does not come
+    /// If an address is invalid or in use, a process does not come
     /// or ends, or one runs something else.
-    pub fn connect(self) -> io::Result<Connection> {
+    pub fn connect(self) -> Result<Connection, RendezvousError> {
         let listener = listen(&self.addresses[self.own])?;
         self.connect_from(&listener)
     }
 
-    /// As [`Meeting::connect`], with a socket that listens already.
+    /// As [`Rendezvous::connect`], with a socket that listens already.
     ///
     /// # Errors
-    /// As for [`Meeting::connect`].
-    pub fn connect_from(self, listener: &TcpListener) -> io::Result<Connection> {
+    /// As for [`Rendezvous::connect`].
+    pub fn connect_from(self, listener: &TcpListener) -> Result<Connection, RendezvousError> {
         listener.set_nonblocking(true)?;
         let sockets = if self.own == 0 {
             self.host(listener)?
@@ -130,7 +203,7 @@ impl Meeting<'_> {
         for (socket, _) in sockets.iter().flatten() {
             watch(socket)?;
         }
-        Connection::new(self.own, sockets, self.cancelled)
+        Ok(Connection::new(self.own, sockets, self.cancelled)?)
     }
 
     /// The name of a process for messages.
@@ -142,15 +215,15 @@ impl Meeting<'_> {
         }
     }
 
-    fn look_around(&self) -> io::Result<()> {
+    fn look_around(&self) -> Result<(), RendezvousError> {
         if self.cancelled.load(Ordering::Relaxed) {
-            return Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"));
+            return Err(RendezvousError::Interrupted);
         }
         (self.look)()
     }
 
     /// Process 0 waits for all others.
-    fn host(&self, listener: &TcpListener) -> io::Result<Sockets> {
+    fn host(&self, listener: &TcpListener) -> Result<Sockets, RendezvousError> {
         let mut sockets: Sockets = self.addresses.iter().map(|_| None).collect();
         let come = self.hear_greetings(listener, &mut sockets);
         let answer = match &come {
@@ -174,7 +247,7 @@ impl Meeting<'_> {
         &self,
         listener: &TcpListener,
         sockets: &mut Sockets,
-    ) -> io::Result<Vec<u16>> {
+    ) -> Result<Vec<u16>, RendezvousError> {
         let until = self.wait.map(|wait| Instant::now() + wait);
         let mut ports = vec![0; sockets.len()];
         for _ in 1..sockets.len() {
@@ -182,27 +255,30 @@ impl Meeting<'_> {
                 self.next_caller::<Greeting>(listener, sockets, until)?
             else {
                 let missing = (1..sockets.len()).filter(|number| sockets[*number].is_none());
-                let missing = missing
-                    .map(|number| self.name(number))
-                    .collect::<Vec<_>>()
-                    .join(", ");
-                return Err(timed_out(format!(
-                    "{missing} did not come within {:?}",
-                    self.wait.unwrap_or_default()
-                )));
+                return Err(RendezvousError::Missing {
+                    processes: missing.map(|number| self.name(number)).collect(),
+                    wait: self.wait.unwrap_or_default(),
+                });
             };
             send(&socket, &Answer::Wait)?;
             let number = greeting.process;
             let difference = self.difference(&greeting);
             if number == 0 || sockets.get(number).is_none_or(Option::is_some) {
                 // It is told here, since it has no place among the others.
-                let why = format!("two processes have the number {number}");
-                let _ = send(&socket, &Answer::End { why: why.clone() });
-                return Err(io::Error::other(difference.unwrap_or(why)));
+                let duplicate = RendezvousError::DuplicateNumber(number);
+                let _ = send(
+                    &socket,
+                    &Answer::End {
+                        why: duplicate.to_string(),
+                    },
+                );
+                return Err(difference.unwrap_or(duplicate));
             }
             ports[number] = greeting.port;
             sockets[number] = Some((socket, self.name(number)));
-            difference.map_or(Ok(()), |difference| Err(io::Error::other(difference)))?;
+            if let Some(difference) = difference {
+                return Err(difference);
+            }
         }
         Ok(ports)
     }
@@ -214,7 +290,7 @@ impl Meeting<'_> {
         listener: &TcpListener,
         here: &Sockets,
         until: Option<Instant>,
-    ) -> io::Result<Option<(TcpStream, T)>> {
+    ) -> Result<Option<(TcpStream, T)>, RendezvousError> {
         loop {
             match listener.accept() {
                 Ok((socket, _)) => {
@@ -224,7 +300,7 @@ impl Meeting<'_> {
                     return Ok(Some((socket, text)));
                 }
                 Err(error) if is_pause(&error) => self.look_around()?,
-                Err(error) => return Err(error),
+                Err(error) => return Err(error.into()),
             }
             if let Some((_, name)) = here.iter().flatten().find(|(socket, _)| is_closed(socket)) {
                 return Err(ended_early(name));
@@ -237,7 +313,7 @@ impl Meeting<'_> {
     }
 
     /// What another process would run differently.
-    fn difference(&self, greeting: &Greeting) -> Option<String> {
+    fn difference(&self, greeting: &Greeting) -> Option<RendezvousError> {
         let other = &greeting.facts;
         let position = (0..self.facts.len().max(other.len()))
             .find(|at| self.facts.get(*at) != other.get(*at))?;
@@ -247,15 +323,16 @@ impl Meeting<'_> {
                 .map_or("none".to_owned(), |(_, value)| value.clone())
         };
         let (what, _) = self.facts.get(position).or(other.get(position))?;
-        let [own, other] = [value(&self.facts), value(other)];
-        Some(format!(
-            "processes 0 and {} differ in {what}: {own} and {other}",
-            greeting.process
-        ))
+        Some(RendezvousError::Mismatch {
+            process: greeting.process,
+            fact: what.clone(),
+            expected: value(&self.facts),
+            found: value(other),
+        })
     }
 
     /// Any other process tells process 0 what it runs, and then connects to those between.
-    fn join(&self, listener: &TcpListener) -> io::Result<Sockets> {
+    fn join(&self, listener: &TcpListener) -> Result<Sockets, RendezvousError> {
         let first = self.reach(0, &self.addresses[0], self.wait)?;
         let port = listener.local_addr()?.port();
         send(
@@ -270,10 +347,10 @@ impl Meeting<'_> {
         let mut until = Some(Instant::now() + self.wait.unwrap_or(LAST_STEPS));
         let (ports, secret) = loop {
             self.wait_for_text(&first, until)?;
-            match receive(&first).map_err(|_| self.is_stranger())? {
+            match receive(&first).map_err(|_| RendezvousError::ForeignProgram(self.name(0)))? {
                 Answer::Wait => until = None,
                 Answer::Begin { ports, secret } => break (ports, secret),
-                Answer::End { why } => return Err(io::Error::other(why)),
+                Answer::End { why } => return Err(RendezvousError::Aborted(why)),
             }
         };
         let mut sockets: Sockets = (0..self.addresses.len()).map(|_| None).collect();
@@ -298,9 +375,8 @@ impl Meeting<'_> {
             (self.own + 1..sockets.len()).find(|number| sockets[*number].is_none())
         {
             let caller = self.next_caller::<Introduction>(listener, &sockets, Some(until))?;
-            let (socket, other) = caller.ok_or_else(|| {
-                timed_out(format!("{} cannot reach this one", self.name(missing)))
-            })?;
+            let (socket, other) =
+                caller.ok_or_else(|| RendezvousError::NotReachedBy(self.name(missing)))?;
             if other.secret == secret && other.process > self.own {
                 sockets[other.process] = Some((socket, self.name(other.process)));
             }
@@ -308,13 +384,12 @@ impl Meeting<'_> {
         Ok(sockets)
     }
 
-    fn is_stranger(&self) -> io::Error {
-        let why = format!("another program uses the port of {}", self.name(0));
-        io::Error::new(io::ErrorKind::InvalidData, why)
-    }
-
     /// Waits until process 0 says something.
-    fn wait_for_text(&self, first: &TcpStream, until: Option<Instant>) -> io::Result<()> {
+    fn wait_for_text(
+        &self,
+        first: &TcpStream,
+        until: Option<Instant>,
+    ) -> Result<(), RendezvousError> {
         first.set_read_timeout(Some(LOOK))?;
         loop {
             self.look_around()?;
@@ -322,7 +397,7 @@ impl Meeting<'_> {
                 Ok(1..) => return Ok(()),
                 Err(error) if is_pause(&error) => {
                     if until.is_some_and(|until| Instant::now() >= until) {
-                        return Err(self.is_stranger());
+                        return Err(RendezvousError::ForeignProgram(self.name(0)));
                     }
                 }
                 _ => return Err(ended_early(&self.name(0))),
@@ -331,7 +406,12 @@ impl Meeting<'_> {
     }
 
     /// Connects to a process. With `wait`, it may not listen yet.
-    fn reach(&self, number: usize, address: &str, wait: Option<Duration>) -> io::Result<TcpStream> {
+    fn reach(
+        &self,
+        number: usize,
+        address: &str,
+        wait: Option<Duration>,
+    ) -> Result<TcpStream, RendezvousError> {
         let until = Instant::now() + wait.unwrap_or(LAST_STEPS);
         loop {
             self.look_around()?;
@@ -339,39 +419,33 @@ impl Meeting<'_> {
                 Ok(socket) => return Ok(socket),
                 Err(error) => error,
             };
-            let why = match wait {
-                None if error.kind() == io::ErrorKind::ConnectionRefused => {
-                    return Err(ended_early(&self.name(number)));
-                }
-                Some(wait) => format!(
-                    "{} cannot be reached within {wait:?}: {error}",
-                    self.name(number)
-                ),
-                None => format!("{} cannot be reached: {error}", self.name(number)),
-            };
+            // Without `wait`, the process is known to have listened before.
+            if wait.is_none() && error.kind() == io::ErrorKind::ConnectionRefused {
+                return Err(ended_early(&self.name(number)));
+            }
             if Instant::now() >= until {
-                return Err(timed_out(why));
+                return Err(RendezvousError::Unreachable {
+                    process: self.name(number),
+                    wait,
+                    error,
+                });
             }
             thread::sleep(LOOK * 5);
         }
     }
 }
 
-fn timed_out(why: String) -> io::Error {
-    io::Error::new(io::ErrorKind::TimedOut, why)
-}
-
-fn ended_early(name: &str) -> io::Error {
-    io::Error::new(
-        io::ErrorKind::ConnectionAborted,
-        format!("{name} ended before the run began"),
-    )
+fn ended_early(name: &str) -> RendezvousError {
+    RendezvousError::EndedEarly {
+        process: name.to_owned(),
+        status: None,
+    }
 }
 
 /// Listens on an address: on this address alone if it is a number, otherwise on all, since the own
 /// name of a machine often stands for an address that others cannot reach.
-fn listen(address: &str) -> io::Result<TcpListener> {
-    let port = Meeting::port(address)?;
+fn listen(address: &str) -> Result<TcpListener, RendezvousError> {
+    let port = Rendezvous::port(address)?;
     let own = match address.parse::<SocketAddr>() {
         Ok(address) => vec![address],
         // The first one takes IPv4 as well, where the system has both.
@@ -380,8 +454,9 @@ fn listen(address: &str) -> io::Result<TcpListener> {
             (Ipv4Addr::UNSPECIFIED, port).into(),
         ],
     };
-    TcpListener::bind(&own[..]).map_err(|error| {
-        io::Error::new(error.kind(), format!("cannot listen on {address}: {error}"))
+    TcpListener::bind(&own[..]).map_err(|error| RendezvousError::Listen {
+        address: address.to_owned(),
+        error,
     })
 }
 

@@ -10,8 +10,6 @@
 //! enters all of it in the order of the whole run. So every process knows the same of the run, and
 //! works out for itself when to sample, and when the run ends.
 
-use std::io;
-
 use huddle_agent::Decision;
 use huddle_problem::event::Observer;
 use huddle_problem::plan::Nanos;
@@ -24,12 +22,13 @@ use super::shards::Simulation;
 use crate::checkpoints::Checkpoints;
 use crate::ending::Footprints;
 use crate::environment::Environment;
+use crate::error::RuntimeError;
 use crate::nodes::{Key, Report};
-use crate::peers::{Peers, gather, read, told, write};
+use crate::peers::{PeerError, Peers, gather, read, told, write};
 use crate::tracker::{ChangedState, MAX_DECISIONS, SAMPLE_STEPS, ViewChange};
 
 /// This process, as one of several.
-pub struct Team<'a> {
+pub struct ProcessGroup<'a> {
     peers: &'a dyn Peers,
     simulation: &'a dyn Simulation,
     division: &'a Division,
@@ -59,7 +58,7 @@ struct TurnReport {
     is_saved: bool,
 }
 
-impl<'a> Team<'a> {
+impl<'a> ProcessGroup<'a> {
     pub fn new(
         peers: &'a dyn Peers,
         simulation: &'a dyn Simulation,
@@ -104,7 +103,7 @@ impl<'a> Team<'a> {
         next: Option<Key>,
         mut reports: Vec<Report>,
         is_cancelled: bool,
-    ) -> io::Result<(Option<Key>, Vec<Report>)> {
+    ) -> Result<(Option<Key>, Vec<Report>), RuntimeError> {
         self.segment.end_turn(
             reports
                 .iter_mut()
@@ -148,7 +147,7 @@ impl<'a> Team<'a> {
     }
 
     /// Gives every process its mail and the same report. Returns the reports of all.
-    fn exchange_with_mail(&self, report: &[u8]) -> io::Result<Vec<Vec<u8>>> {
+    fn exchange_with_mail(&self, report: &[u8]) -> Result<Vec<Vec<u8>>, PeerError> {
         let give = |process| {
             let shards = if process == self.peers.own() {
                 0..0
@@ -173,15 +172,16 @@ impl<'a> Team<'a> {
 
     /// Saves the shards and what was recorded so far, or goes on from what was saved after the same
     /// turn.
-    fn save_or_restore(&mut self, checkpoints: &Checkpoints) -> io::Result<()> {
-        let mut shards = self.division.own.clone();
+    fn save_or_restore(&mut self, checkpoints: &Checkpoints) -> Result<(), RuntimeError> {
+        let shards = self.division.own.clone();
         if !checkpoints.is_replaying() {
             let recorded = write(&self.segment.log.save()?);
-            return checkpoints.save(
+            checkpoints.save(
                 [recorded]
                     .into_iter()
                     .chain(shards.map(|shard| self.simulation.save(shard))),
-            );
+            )?;
+            return Ok(());
         }
         let Some(mut saved) = checkpoints.restore()? else {
             return Ok(());
@@ -193,7 +193,10 @@ impl<'a> Team<'a> {
         while !events.is_over() {
             events.read()?;
         }
-        shards.try_for_each(|shard| self.simulation.restore(shard, &saved.read()?))
+        for shard in shards {
+            self.simulation.restore(shard, &saved.read()?)?;
+        }
+        Ok(())
     }
 
     /// Decides the view that a node has after this report, for a sample that is taken when the node
@@ -212,7 +215,7 @@ impl<'a> Team<'a> {
     /// The view that follows from the first of these states. If it is new, every process decides as
     /// many of its own as a sample can use, and tells the others. So all must ask for the same
     /// states, as they do: their trackers are equal.
-    pub fn decide(&mut self, states: &[ChangedState]) -> io::Result<Decision> {
+    pub fn decide(&mut self, states: &[ChangedState]) -> Result<Decision, RuntimeError> {
         if !self.known.contains_key(&states[0].fingerprint) {
             if self.known.len() > MAX_DECISIONS {
                 self.known.clear();
@@ -221,7 +224,7 @@ impl<'a> Team<'a> {
             self.known.extend(all.into_iter().flatten());
         }
         let decision = self.known.get(&states[0].fingerprint).cloned();
-        decision.ok_or_else(|| io::Error::other("no process simulates a node"))
+        Ok(decision.ok_or(PeerError::Diverged)?)
     }
 
     fn decide_own(&self, states: &[ChangedState]) -> FxHashMap<u64, Decision> {
@@ -244,7 +247,7 @@ impl<'a> Team<'a> {
 
     /// See [`Simulation::state`]. States are large, so they are exchanged only if the strategy can
     /// run in cycles.
-    pub fn state(&self, now: Nanos) -> io::Result<Option<(u64, usize)>> {
+    pub fn state(&self, now: Nanos) -> Result<Option<(u64, usize)>, RuntimeError> {
         if !self.simulation.can_recur() {
             return Ok(None);
         }
@@ -255,8 +258,8 @@ impl<'a> Team<'a> {
                 .map(|shard| self.simulation.save(shard))
                 .collect::<Vec<_>>()
         };
-        self.simulation
-            .state(now, Some(gather(self.peers, save)?.concat()))
+        let saved = gather(self.peers, save)?.concat();
+        Ok(self.simulation.state(now, Some(saved))?)
     }
 
     /// Tells the observer all events of the run, which is over. Returns the memory of all agents.
@@ -264,7 +267,7 @@ impl<'a> Team<'a> {
         &mut self,
         now: Nanos,
         observer: Option<&mut (dyn Observer + '_)>,
-    ) -> io::Result<Footprints> {
+    ) -> Result<Footprints, RuntimeError> {
         self.segment
             .tell(self.peers, self.division.windows.is_some(), observer)?;
         let all = gather(self.peers, || self.simulation.footprints(now))?;

@@ -11,7 +11,7 @@ use super::timeline::{FaultTimeline, Step};
 
 /// What happens to some nodes or links at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FaultNotice {
+pub struct FaultAnnotation {
     /// When.
     pub at: Nanos,
     /// What happens, such as `zone a crashes (4 nodes)`.
@@ -62,11 +62,11 @@ impl NodeChange {
 }
 
 /// All that happens in a run, by time. `resources` are the attributes that jobs use.
-pub fn news(
+pub fn annotations(
     schedule: &FaultTimeline,
     container: &Container,
     resources: &[&str],
-) -> Vec<FaultNotice> {
+) -> Vec<FaultAnnotation> {
     let mut known = vec![0; container.len()];
     let mut down: BTreeSet<ContainerId> = container
         .nodes()
@@ -138,7 +138,7 @@ pub fn news(
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
             let text = format!("{who} {}{count}", if is_one { one } else { many });
-            all.push(FaultNotice {
+            all.push(FaultAnnotation {
                 at,
                 text,
                 is_loss: change.is_loss(),
@@ -156,7 +156,7 @@ pub fn news(
                     1 => format!("1 link {}", words[0]),
                     _ => format!("{links} links {}", words[1]),
                 };
-                all.push(FaultNotice {
+                all.push(FaultAnnotation {
                     at,
                     text,
                     is_loss,
@@ -165,7 +165,7 @@ pub fn news(
             }
         }
     }
-    all.sort_by_key(|news| news.at);
+    all.sort_by_key(|annotation| annotation.at);
     all
 }
 

@@ -1,0 +1,225 @@
+//! Combinations of work, strategy and runtime that cannot be run or checked.
+
+use huddle_agent::contract_net::ContractNet;
+use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::mobility::ClusterHeads;
+use huddle_problem::plan::{Plan, RuntimeKind};
+use huddle_problem::workload::{WhenFull, Workload};
+
+use crate::central;
+use crate::explore::{LinkOrder, Settings};
+
+/// What a plan asks for that cannot be done. Each message says what to change.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum Unsupported {
+    /// The named node has more neighbours than a message about a job can address.
+    #[error(
+        "{0} has more than 65,535 neighbours, too many for messages about jobs; use `central` \
+         without `at`"
+    )]
+    TooManyNeighbours(String),
+    /// Mobility without jobs in the live runtime.
+    #[error(
+        "entities and their elections only run in virtual time, and there are no jobs to run \
+         live; use --runtime virtual"
+    )]
+    LiveElection,
+    /// The oracle `central` in the live runtime.
+    #[error(
+        "`central` sends no messages, so there is nothing to run live; use --runtime virtual, or \
+         `at: NODE`"
+    )]
+    LiveOracle,
+    /// The named parameter of the control plane, without a control plane.
+    #[error("`{0}` needs `at`: without it, `central` knows everything at once")]
+    ParameterNeedsControlPlane(String),
+    /// The failure detector of the control plane would time out between two heartbeats.
+    #[error(
+        "`not_ready_after` must be longer than `heartbeat`, or every node is given up between two \
+         heartbeats"
+    )]
+    HeartbeatTooSlow,
+    /// Frameworks under a control plane.
+    #[error(
+        "frameworks take hosts from a scheduler that sees everything, or from `contract_net`; or \
+         leave out `at`"
+    )]
+    ControlPlaneWithFrameworks,
+    /// Gang scheduling under a control plane.
+    #[error(
+        "a scheduler on a node places jobs of one task, as Kubernetes places pods; or leave out \
+         `at`"
+    )]
+    ControlPlaneWithSeveralTasks,
+    /// Backfilling under a control plane.
+    #[error("a scheduler on a node does not plan ahead; use `when_full: wait`; or leave out `at`")]
+    ControlPlaneWithBackfill,
+    /// Jobs under the named strategy, which only stitches requests.
+    #[error("the strategy `{0}` places no jobs")]
+    StrategyWithoutJobs(String),
+    /// Affinities between the jobs of moving entities under `contract_net`.
+    #[error(
+        "under `contract_net`, jobs that depend on where others run must enter at one node, but \
+         those of entities enter at their cluster heads; use `central`"
+    )]
+    AffinityWithMobility,
+    /// Backfilling under `contract_net`.
+    #[error("`contract_net` cannot plan ahead: there is no common queue; use `when_full: wait`")]
+    AuctionsWithBackfill,
+    /// A replay of a plan with jobs.
+    #[error("this works on a request, and not on the jobs of a `workload`")]
+    ReplayOfJobs,
+    /// A check or a replay of the named scenario, which would ignore its faults.
+    #[error(
+        "`{0}` has faults (`events`, or losses in `network`), which cannot be explored or \
+         replayed from a schedule. Remove them, and explore faults at any time with `huddle check \
+         --losses N --crashes N`"
+    )]
+    TimedFaults(String),
+    /// A check of mobility with fixed cluster heads.
+    #[error("there is no election to explore: `clusters.leaders` says who leads")]
+    CheckWithoutElection,
+    /// A check of a request under `contract_net` with permanent crashes.
+    #[error(
+        "under `contract_net`, all nodes must answer a request, so `--crashes` needs `--restarts`"
+    )]
+    CheckWithoutRestarts,
+    /// A check of frameworks.
+    #[error("frameworks wait for their jobs, which takes too many steps to explore")]
+    CheckOfFrameworks,
+    /// A check of jobs under the named strategy.
+    #[error("jobs can only be checked under `contract_net`, not `{0}`")]
+    CheckOfJobsUnder(String),
+    /// A check of jobs with FIFO links.
+    #[error("messages about jobs are explored in any order, which includes that of `--links fifo`")]
+    CheckOfJobsWithFifo,
+    /// A check of jobs with false suspicions.
+    #[error(
+        "false alarms are not explored for jobs; try `huddle run` with an event `partition` or \
+         `link_down`"
+    )]
+    CheckOfJobsWithFalseAlarms,
+}
+
+impl Unsupported {
+    /// The field of the scenario that a diagnostic should point to.
+    pub fn field(&self) -> &'static str {
+        match self {
+            Self::LiveElection | Self::LiveOracle => "run.runtime",
+            Self::ControlPlaneWithBackfill | Self::AuctionsWithBackfill => "workload.when_full",
+            Self::ReplayOfJobs => "workload",
+            Self::TimedFaults(_) => "events",
+            Self::CheckWithoutElection => "clusters.leaders",
+            Self::CheckOfFrameworks => "frameworks",
+            _ => "bidding.strategy",
+        }
+    }
+}
+
+/// Whether the strategy and the runtime of a plan can place its jobs, if it has any.
+pub fn can_run(plan: &Plan) -> Result<(), Unsupported> {
+    let Some(workload) = plan.workload() else {
+        return Ok(());
+    };
+    let container = &plan.instance.container;
+    if workload.kinds.is_empty() {
+        if plan.run.runtime == RuntimeKind::Live {
+            return Err(Unsupported::LiveElection);
+        }
+    } else if !central::is_selected(plan) {
+        // The route of a message is a list of positions among neighbours, of two bytes each.
+        let hub = container
+            .nodes()
+            .find(|node| container.neighbours(*node).len() > usize::from(u16::MAX));
+        if let Some(hub) = hub {
+            return Err(Unsupported::TooManyNeighbours(
+                container.name(hub).to_owned(),
+            ));
+        }
+    }
+
+    let strategy = &plan.bidding.strategy;
+    if central::is_selected(plan) {
+        oracle_can_run(plan)
+    } else if *strategy == central::spec().name {
+        control_plane_can_run(plan, workload)
+    } else if *strategy == ContractNet::spec().name {
+        auctions_can_run(plan, workload)
+    } else {
+        Err(Unsupported::StrategyWithoutJobs(strategy.clone()))
+    }
+}
+
+fn oracle_can_run(plan: &Plan) -> Result<(), Unsupported> {
+    if let Some(parameter) = ControlPlane::given_time(&plan.bidding.parameters) {
+        Err(Unsupported::ParameterNeedsControlPlane(
+            parameter.to_owned(),
+        ))
+    } else if plan.run.runtime == RuntimeKind::Live {
+        Err(Unsupported::LiveOracle)
+    } else {
+        Ok(())
+    }
+}
+
+fn control_plane_can_run(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    if !ControlPlane::hears_in_time(&plan.bidding.parameters) {
+        Err(Unsupported::HeartbeatTooSlow)
+    } else if !plan.frameworks().is_empty() {
+        Err(Unsupported::ControlPlaneWithFrameworks)
+    } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
+        Err(Unsupported::ControlPlaneWithSeveralTasks)
+    } else if workload.when_full == WhenFull::Backfill {
+        Err(Unsupported::ControlPlaneWithBackfill)
+    } else {
+        Ok(())
+    }
+}
+
+fn auctions_can_run(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
+        Err(Unsupported::AffinityWithMobility)
+    } else if workload.when_full == WhenFull::Backfill {
+        Err(Unsupported::AuctionsWithBackfill)
+    } else {
+        Ok(())
+    }
+}
+
+/// Checks and replays have no time, so they would ignore the faults of a plan, and their result
+/// would say nothing about it.
+pub fn reject_timed_faults(plan: &Plan) -> Result<(), Unsupported> {
+    if plan.needs_resilience() {
+        return Err(Unsupported::TimedFaults(plan.name.clone()));
+    }
+    Ok(())
+}
+
+/// Whether the model checker can explore a plan with these settings.
+pub fn can_check(plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
+    reject_timed_faults(plan)?;
+    if let Some(mobility) = plan.mobility() {
+        return match mobility.heads {
+            ClusterHeads::Elected(_) => Ok(()),
+            ClusterHeads::Given(_) => Err(Unsupported::CheckWithoutElection),
+        };
+    }
+
+    let is_contract_net = plan.bidding.strategy == ContractNet::spec().name;
+    if plan.workload().is_none() {
+        if is_contract_net && settings.faults.crashes > 0 && !settings.faults.restarts {
+            return Err(Unsupported::CheckWithoutRestarts);
+        }
+        Ok(())
+    } else if !plan.frameworks().is_empty() {
+        Err(Unsupported::CheckOfFrameworks)
+    } else if !is_contract_net {
+        Err(Unsupported::CheckOfJobsUnder(plan.bidding.strategy.clone()))
+    } else if settings.order == LinkOrder::Fifo {
+        Err(Unsupported::CheckOfJobsWithFifo)
+    } else if settings.faults.false_alarms > 0 {
+        Err(Unsupported::CheckOfJobsWithFalseAlarms)
+    } else {
+        Ok(())
+    }
+}
