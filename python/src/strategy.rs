@@ -170,7 +170,7 @@ impl PythonStrategy {
                 .delayed
                 .remove(&number)
                 .map(|message| (agent.id, message)),
-            Input::Start | Input::Disturbed(_) => None,
+            Input::Start | Input::Disrupted(_) => None,
         };
         if let Some((sender, message)) = heard {
             let content = copied(message.content.bind(py))?;

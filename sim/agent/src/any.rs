@@ -1,8 +1,8 @@
-//! Strategies behind a pointer: one type for all of them.
+//! Type erasure for strategies: one type for all of them.
 //!
 //! A runtime is compiled again for every strategy type that it is used with, which takes much
 //! longer than compiling the strategy. With [`AnyStrategy`] it is compiled once. Each message then
-//! costs an allocation and each step a dynamic call, a few per cent of a run; where that matters,
+//! costs an allocation and each step a dynamic call; where that matters,
 //! use the strategy's own type.
 
 use std::any::Any;
@@ -24,7 +24,7 @@ use crate::strategy::{
 pub struct AnyStrategy(Arc<dyn Object>);
 
 impl AnyStrategy {
-    /// Hides the type of a strategy.
+    /// Erases the type of a strategy.
     pub fn new(strategy: impl Inspect) -> Self {
         Arc::new(strategy).into()
     }
@@ -41,40 +41,40 @@ impl<S: Inspect> From<Arc<S>> for AnyStrategy {
 pub struct AnyValue(Box<dyn Value>);
 
 impl AnyValue {
-    /// Hides the type of a value.
+    /// Erases the type of a value.
     pub fn new(value: impl Serializable) -> Self {
         Self(Box::new(value))
     }
 
-    /// The value.
+    /// Downcasts the value, and deserializes it first if necessary.
     ///
     /// # Panics
     /// If it has another type.
     pub fn get<T: Serializable>(&self) -> &T {
         let value: &dyn Any = &*self.0;
         value.downcast_ref().unwrap_or_else(|| {
-            let written: &Serialized = value.downcast_ref().expect(FOREIGN);
-            let value: &dyn Any = &**written.value.get_or_init(|| written.read::<T>());
-            value.downcast_ref().expect(FOREIGN)
+            let serialized: &Serialized = value.downcast_ref().expect(WRONG_TYPE);
+            let value: &dyn Any = &**serialized.value.get_or_init(|| serialized.read::<T>());
+            value.downcast_ref().expect(WRONG_TYPE)
         })
     }
 
     fn get_mut<T: Serializable>(&mut self) -> &mut T {
-        if let Some(written) = (&*self.0 as &dyn Any).downcast_ref::<Serialized>() {
-            self.0 = written.read::<T>();
+        if let Some(serialized) = (&*self.0 as &dyn Any).downcast_ref::<Serialized>() {
+            self.0 = serialized.read::<T>();
         }
         let value: &mut dyn Any = &mut *self.0;
-        value.downcast_mut().expect(FOREIGN)
+        value.downcast_mut().expect(WRONG_TYPE)
     }
 
     fn take<T: Serializable>(mut self) -> T {
         self.get_mut::<T>();
         let value: Box<dyn Any> = self.0;
-        *value.downcast().expect(FOREIGN)
+        *value.downcast().expect(WRONG_TYPE)
     }
 }
 
-const FOREIGN: &str = "a value returns only to the strategy that made it";
+const WRONG_TYPE: &str = "a value returns only to the strategy that made it";
 
 impl Clone for AnyValue {
     fn clone(&self) -> Self {
@@ -113,7 +113,7 @@ impl<T: Serializable> Value for T {
     }
 }
 
-/// Writes a value in the format of postcard, with each set of bids [only once](sets_once). All
+/// Serializes a value with postcard, with each set of bids [only once](sets_once). All
 /// callers share it, so that each serializer is compiled only once.
 ///
 /// # Errors
@@ -122,7 +122,7 @@ pub fn to_bytes<T: Serialize>(value: &T) -> postcard::Result<Vec<u8>> {
     sets_once(|| postcard::to_extend(value, Vec::new()))
 }
 
-/// A value that was written down. It is read when its strategy needs it, since nobody else knows
+/// A value that was serialized. It is read when its strategy needs it, since nobody else knows
 /// its type.
 struct Serialized {
     bytes: Vec<u8>,
@@ -131,7 +131,7 @@ struct Serialized {
 
 impl Serialized {
     fn read<T: Serializable>(&self) -> Box<dyn Value> {
-        Box::new(sets_once(|| postcard::from_bytes::<T>(&self.bytes)).expect(FOREIGN))
+        Box::new(sets_once(|| postcard::from_bytes::<T>(&self.bytes)).expect(WRONG_TYPE))
     }
 }
 
@@ -148,7 +148,7 @@ impl Value for Serialized {
     }
 }
 
-/// A strategy whose values have hidden types.
+/// A strategy whose values have erased types.
 struct Erased<S>(Arc<S>);
 
 /// Such a strategy, with a step that can be called through a pointer.
@@ -177,9 +177,9 @@ impl<S: Inspect> Object for Erased<S> {
                 message: message.take(),
             },
             Input::Timer(timer) => Input::Timer(timer),
-            Input::Disturbed(disturbance) => Input::Disturbed(disturbance),
+            Input::Disrupted(disturbance) => Input::Disrupted(disturbance),
         };
-        let mut world: &mut dyn World<S::Message> = &mut Outside(world);
+        let mut world: &mut dyn World<S::Message> = &mut ErasingWorld(world);
         self.0.step(agent.get_mut(), input, now, &mut world);
     }
 }
@@ -255,11 +255,11 @@ impl<S: Inspect> Inspect for Erased<S> {
 
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &AnyValue,
         state: &mut Description,
     ) {
-        self.0.describe_content(way, message.get(), state);
+        self.0.describe_content(link, message.get(), state);
     }
 
     fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool {
@@ -303,10 +303,10 @@ impl<S: Inspect> Inspect for Erased<S> {
     }
 }
 
-/// Hides the type of the messages that an agent sends.
-struct Outside<'w>(&'w mut dyn World<AnyValue>);
+/// Erases the type of the messages that an agent sends.
+struct ErasingWorld<'w>(&'w mut dyn World<AnyValue>);
 
-impl<M: Serializable> World<M> for Outside<'_> {
+impl<M: Serializable> World<M> for ErasingWorld<'_> {
     fn send(&mut self, neighbour: usize, message: M) {
         self.0.send(neighbour, AnyValue::new(message));
     }
@@ -393,11 +393,11 @@ impl Inspect for AnyStrategy {
 
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &AnyValue,
         state: &mut Description,
     ) {
-        self.0.describe_content(way, message, state);
+        self.0.describe_content(link, message, state);
     }
 
     fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool {

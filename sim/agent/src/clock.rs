@@ -3,13 +3,14 @@
 
 use huddle_problem::model::Credits;
 use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
+use itertools::Itertools;
 
 /// A price that falls linearly.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DutchClock {
-    /// Credits at the start.
+    /// The price at the start.
     pub highest: Credits,
-    /// Credits at the end.
+    /// The price at the end: the lowest possible bid.
     pub lowest: Credits,
     /// When it begins to fall: as soon as a node can start.
     pub begins: Nanos,
@@ -24,19 +25,16 @@ impl DutchClock {
         let Auction::Dutch { duration, start } = bidding.auction else {
             return None;
         };
-        let range = possible.fold(None, |range: Option<(Credits, Credits)>, credits| {
-            let (lowest, highest) = range.unwrap_or((credits, credits));
-            Some((lowest.min(credits), highest.max(credits)))
-        });
-        let (lowest, computed) = range.unwrap_or_default();
+        let (lowest, highest_bid) = possible.minmax().into_option().unwrap_or_default();
+        // A scenario may choose where the clock starts. The price must not rise, though.
         let highest = start
             .and_then(Credits::from_f64)
-            .unwrap_or(computed)
+            .unwrap_or(highest_bid)
             .max(lowest);
-        let begins = if let Start::All(time) = &bidding.start {
-            time.least()
-        } else {
-            0
+        let begins = match &bidding.start {
+            // If it fell before any node can start, the highest bids would all be made at once.
+            Start::All(time) => time.least(),
+            Start::Nodes(_) => 0,
         };
         Some(Self {
             highest,
@@ -49,12 +47,13 @@ impl DutchClock {
     /// When the price reaches these credits: at the start if they are above the range, at the end
     /// if they are below it.
     pub fn reaches(&self, credits: Credits) -> Nanos {
+        // If all bids are equal, the span is empty, and all are reached at the start.
         let span = (self.highest - self.lowest).micros().max(1) as u128;
         let fallen = (self.highest - credits).micros().max(0) as u128;
         self.begins + (u128::from(self.duration) * fallen.min(span) / span) as Nanos
     }
 
-    /// One sentence for the recording.
+    /// Tells the user the range and duration, which are mostly computed and not in the scenario.
     pub fn warning(&self) -> String {
         let milliseconds = self.duration as f64 / 1e6;
         format!(

@@ -1,34 +1,34 @@
-//! Jobs find their nodes without a scheduler: one auction for each job, among the nodes around the
-//! one that looks after it.
+//! Jobs find their nodes without a scheduler: one auction for each job, among the nodes around its
+//! holder.
 //!
 //! After R. G. Smith, "The contract net protocol", IEEE Transactions on Computers 29(12), 1980,
 //! with gossip in place of a manager who knows all contractors:
 //!
 //! 1. **Announce.** The node where a job arrives is its first *holder*. It announces the job to its
 //!    neighbours. They pass it on until `reach` hops are used up.
-//! 2. **Bid.** Nodes with room answer with bids. Answers go back the way the question came, and are
-//!    merged on the way.
+//! 2. **Bid.** Nodes with free capacity answer with bids. Answers retrace the route of the
+//!    announcement, and are merged on the way.
 //! 3. **Award.** When all have answered, the holder hands the job over to the best node. If that
-//!    one has no room any more, it tries the next best one. When no bid is left, it announces the
-//!    job again.
-//! 4. **Run.** The new holder starts the job, and looks after it until its end. One with several
-//!    tasks first reserves room for the others.
+//!    one has no free capacity any more, it tries the next best one. When no bid is left, it
+//!    announces the job again.
+//! 4. **Run.** The new holder starts the job, and is responsible for it until its end. One with
+//!    several tasks first reserves capacity for the others.
 //!
 //! Many auctions run at the same time. They meet only in what a node has free.
 //!
-//! If nodes or links can fail, neighbours watch each other, and *claim* the jobs of one that falls
-//! silent. A claim is a question to the whole network: whoever still runs the job objects, and
-//! keeps it. `docs/design/jobs.md` explains the protocol, and why no job is lost.
+//! If nodes or links can fail, neighbours exchange heartbeats, and *claim* the jobs of one that
+//! falls silent. A claim is a question to the whole network: whoever still runs the job objects,
+//! and keeps it. `docs/design/jobs.md` explains the protocol, and why no job is lost.
 //!
 //! | module | what it has |
 //! |---|---|
 //! | `auction` | how all nodes in reach are asked, exactly as often as needed |
 //! | `holding` | what the holder of a job does |
-//! | `worker` | room for the tasks of a job, reserved and given |
-//! | `claim_log` | who holds which job, as far as nodes have told each other |
-//! | `neighbour` | how neighbours watch each other, and claim jobs |
+//! | `worker` | reservation and release of capacity for the tasks of a job |
+//! | `claim_log` | who holds which job: a state-based CRDT |
+//! | `heartbeat` | failure detection, anti-entropy, and claims on the jobs of lost neighbours |
 //! | `coordinator` | jobs whose nodes depend on each other |
-//! | `permit` | jobs that must never run twice |
+//! | `on_lease_request` | jobs that must never run twice |
 //! | `packet` | messages between nodes that are not neighbours |
 //! | `ask_all` | the same for one request, among all nodes |
 
@@ -37,10 +37,10 @@ mod auction;
 mod bids;
 mod claim_log;
 mod coordinator;
+mod heartbeat;
 mod holding;
-mod neighbour;
 mod packet;
-mod permit;
+mod quorum_lease;
 mod shared;
 mod table;
 #[cfg(test)]
@@ -67,20 +67,20 @@ use crate::arrivals::Arrivals;
 use crate::strategy::Timer;
 pub use ask_all::AskAll;
 use auction::Auctions;
-pub use auction::Outlook;
+pub use auction::RetryHint;
 pub use bids::Bid;
 use bids::Bids;
 pub use claim_log::{Claim, Phase};
 use claim_log::{ClaimLog, Finished};
 use coordinator::Group;
+pub use heartbeat::Heartbeat;
+use heartbeat::Neighbour;
 use holding::Holding;
-pub use neighbour::Hello;
-use neighbour::Neighbour;
 pub use packet::{Content, Packet, Route, Serial};
-use permit::Grant;
+use quorum_lease::Grant;
 use shared::Shared;
 use table::{Ring, Table};
-use worker::{Return, Tenancy};
+use worker::{PendingRelease, Tenancy};
 
 /// An auction. Every announcement of a job is one of its own, so that late answers to an earlier
 /// one change nothing.
@@ -90,18 +90,18 @@ pub struct AuctionId {
     pub job: u32,
     /// The node that holds it.
     pub by: ContainerId,
-    /// Tells the auctions of that node apart. Its highest bits are [`Self::BY_LOT`] and
-    /// [`Self::TIES_BY_LOT`].
+    /// Tells the auctions of that node apart. Its highest bits are [`Self::RANDOM_BIDS`] and
+    /// [`Self::RANDOM_TIES`].
     pub number: u32,
 }
 
 impl AuctionId {
-    /// Says that a few bids are drawn by lot, and the best of them wins. As a field of its own, it
-    /// would make all messages larger.
-    pub const BY_LOT: u32 = 1 << 31;
-    /// Says that a lot decides which of equal bids are kept.
-    pub const TIES_BY_LOT: u32 = 1 << 30;
-    const LOTS: u32 = Self::BY_LOT | Self::TIES_BY_LOT;
+    /// Says that a few bids are sampled at random, and the best of them wins. As a field of its
+    /// own, it would make all messages larger.
+    pub const RANDOM_BIDS: u32 = 1 << 31;
+    /// Says that ties between equal bids are broken at random.
+    pub const RANDOM_TIES: u32 = 1 << 30;
+    const RANDOM_FLAGS: u32 = Self::RANDOM_BIDS | Self::RANDOM_TIES;
 }
 
 /// What nodes send each other. Nearly all messages are announcements and answers, so the rest is
@@ -110,26 +110,26 @@ impl AuctionId {
 pub enum Message {
     /// Asks for bids. `hops` is how much further the job may be announced.
     Announce {
-        /// The auction.
+        /// Identifies the job and this attempt to place it.
         auction: AuctionId,
         /// Hops that are left behind the receiver.
         hops: u8,
     },
     /// Answers an announcement with these `hops`.
     Answer {
-        /// The auction.
+        /// Identifies the job and this attempt to place it.
         auction: AuctionId,
         /// The hops of the announcement.
         hops: u8,
         /// The bids worth knowing.
         bids: Box<[Bid]>,
         /// Whether another auction may find more.
-        outlook: Outlook,
+        retry_hint: RetryHint,
     },
     /// Answers a repeated announcement: the sender is there, but still waits for others.
     Wait(AuctionId),
-    /// What neighbours tell each other at regular times, if nodes or links can fail.
-    Hello(Box<Hello>),
+    /// Sent to each neighbour at regular times, if nodes or links can fail.
+    Heartbeat(Box<Heartbeat>),
     /// Goes to a node that is not a neighbour.
     Packet(Box<Packet>),
     /// One of several copies of a packet, on a link that loses many messages.
@@ -139,9 +139,9 @@ pub enum Message {
         /// What it says.
         packet: Box<Packet>,
     },
-    /// Looks for a node on all ways at once, since no way to it is known.
+    /// Looks for a node by flooding, since no route to it is known.
     Search {
-        /// The node.
+        /// The node that is searched for.
         to: ContainerId,
         /// Tells searches apart.
         serial: Serial,
@@ -157,7 +157,7 @@ impl Message {
             Self::Announce { auction, .. } => (MessageKind::Announce, Some(auction.job)),
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
             Self::Wait(_) => (MessageKind::Acknowledgement, None),
-            Self::Hello(_) => (MessageKind::Heartbeat, None),
+            Self::Heartbeat(_) => (MessageKind::Heartbeat, None),
             Self::Packet(packet) | Self::Copy { packet, .. } | Self::Search { packet, .. } => {
                 (packet.content.kind(), Some(packet.job))
             }
@@ -183,8 +183,8 @@ pub enum JobInput<M = Message> {
     Timer(Timer),
     /// A framework, whose entry is here, takes another host: a job that arrives on demand.
     Take(u32),
-    /// A framework gives a host back.
-    GiveBack(u32),
+    /// A framework releases a host.
+    Release(u32),
 }
 
 impl<M> JobInput<M> {
@@ -198,7 +198,7 @@ impl<M> JobInput<M> {
             Self::Message(from, given) => JobInput::Message(from, message(given)?),
             Self::Timer(timer) => JobInput::Timer(timer),
             Self::Take(job) => JobInput::Take(job),
-            Self::GiveBack(job) => JobInput::GiveBack(job),
+            Self::Release(job) => JobInput::Release(job),
         })
     }
 }
@@ -208,28 +208,28 @@ impl<M> JobInput<M> {
 pub enum JobEvent {
     /// It arrived here.
     Arrived,
-    /// All of its tasks have room, here.
+    /// All of its tasks have reservations, at these places.
     Started(Vec<Place>),
     /// It ran as long as it should.
     Finished,
     /// It has lost a node, or must leave it.
     Interrupted,
-    /// No node in reach had room, and it does not wait.
+    /// No node in reach had free capacity, and it does not wait.
     Refused,
-    /// It is about to be refused, since the nodes that bid in its last attempt have no room any
+    /// It is about to be refused, since the nodes that bid in its last attempt have no capacity any
     /// more.
     Outbid,
-    /// It waits for room, and this node looks after it.
-    Waits,
-    /// This node does not look after it any more.
-    LetGo,
-    /// This node gave room to tasks of it.
+    /// It waits for free capacity, and this node is its holder.
+    Pending,
+    /// This node is not its holder any more.
+    Relinquished,
+    /// This node has reserved capacity for these of its tasks.
     Reserved(Tasks),
-    /// This node has no room for it any more.
+    /// This node has no free capacity for it any more.
     Denied,
-    /// This node has the room of these tasks back.
-    Returned(Tasks),
-    /// The room that it has just given back here goes to a job of a higher priority.
+    /// This node has released the capacity of these tasks.
+    Released(Tasks),
+    /// The capacity that it has just released here goes to a job of a higher priority.
     Preempted,
 }
 
@@ -272,7 +272,7 @@ pub struct Reliability {
     pub has_queues: bool,
     /// Whether links lose any messages, even so few that two questions are enough.
     pub drops_any: bool,
-    /// Whether links may deliver a message twice.
+    /// Whether links may duplicate a message.
     pub has_duplicates: bool,
     /// Whether a node may return in the very moment in which it stops.
     pub restarts_at_once: bool,
@@ -282,7 +282,7 @@ pub struct Reliability {
     /// more, and the run can end.
     pub until: Nanos,
     /// Until when a silent neighbour counts as lost. It may only seem so, and there must be time
-    /// left for hellos that put this right.
+    /// left for heartbeats that put this right.
     pub suspects_until: Nanos,
 }
 
@@ -304,11 +304,11 @@ impl Reliability {
         self.attempts > 2
     }
 
-    /// Within this time a packet reaches a node on a way, and its answer returns. Searches take
+    /// Within this time a packet reaches a node on a route, and its answer returns. Searches take
     /// long, as they are costly.
-    fn within(&self, way: Option<&Route>) -> Nanos {
-        way.map_or(self.lease / 16, |way| {
-            self.round_trip.saturating_mul(way.len() as u64 + 1)
+    fn within(&self, route: Option<&Route>) -> Nanos {
+        route.map_or(self.lease / 16, |route| {
+            self.round_trip.saturating_mul(route.len() as u64 + 1)
         })
     }
 }
@@ -326,7 +326,7 @@ pub struct ContractNet {
     /// Jobs that run when the run starts, and where.
     settled: BTreeMap<u32, Place>,
     /// By node, those of them that it knows of: it runs them, or is a neighbour of their node, or a
-    /// voter.
+    /// quorum member.
     known_at_start: FxHashMap<ContainerId, Vec<u32>>,
     /// For each node, the number of its zone. Losing a zone must lose no job.
     zones: Vec<u32>,
@@ -341,9 +341,9 @@ pub struct ContractNet {
     crossing: Nanos,
     attempts: u16,
     lease: Nanos,
-    /// The first pause before a job without room is announced again.
+    /// The first pause before a job that found no free capacity is announced again.
     pause: Nanos,
-    /// Jobs of this priority drive no others away.
+    /// Jobs of this priority preempt no others.
     lowest_priority: i64,
     /// Until when jobs may have to leave for others of a higher priority.
     last_eviction: Nanos,
@@ -365,12 +365,12 @@ enum Rule {
     Guard,
     /// Lists of jobs are passed on towards other zones.
     PassOn,
-    /// A neighbour confirms the list of a deeper one when it has passed it on.
+    /// A neighbour acknowledges the list of a deeper one when it has passed it on.
     ConfirmLater,
-    /// A job without permits stops.
+    /// A job without a quorum lease stops.
     Fence,
-    /// The leases of a job with permits count from a time that the worker has told, and not from
-    /// the arrival of a message.
+    /// The leases of a job with a quorum lease count from a time that the worker has told, and not
+    /// from the arrival of a message.
     Time,
     /// Jobs that nobody has mentioned for long are asked for.
     Ask,
@@ -384,9 +384,9 @@ struct Problem {
     scorer: Scorer,
 }
 
-/// The last version with which a node took room back or denied it, whether the job had it until
-/// then, and when that was.
-type GivenBack = ((u32, bool), Nanos);
+/// The last version with which a node released or denied a reservation, whether the job had it
+/// until then, and when that was.
+type ReleaseRecord = ((u32, bool), Nanos);
 
 /// The state of a node.
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -400,25 +400,25 @@ pub struct Node {
     /// How many of the jobs that enter here have arrived.
     arrived: usize,
     /// What it has free.
-    room: FreeCapacity,
+    free_capacity: FreeCapacity,
     /// The position of the present problem.
     problem: u32,
     /// Auctions that it takes part in.
     auctions: Auctions,
     /// The number of the next one that it opens.
     next_auction: u32,
-    /// Jobs that it looks after.
+    /// Jobs that it holds.
     held: Shared<BTreeMap<u32, Holding>>,
     /// Rises with each change of what it holds.
     list: u32,
-    /// Jobs that have room here.
+    /// The reservations of jobs on this node.
     tenancies: Shared<Table<u32, Tenancy>>,
-    /// Room on other nodes that it gives back.
-    returns: Vec<Return>,
-    returns_at: Nanos,
-    /// The room that it has taken back or denied, by job and holder. A late request for that room
-    /// is void.
-    given_back: Shared<Ring<(u32, ContainerId), GivenBack>>,
+    /// Releases that other nodes have yet to acknowledge.
+    releases: Vec<PendingRelease>,
+    releases_at: Nanos,
+    /// The reservations that it has released or denied, by job and holder. A late request for one
+    /// of them is void.
+    released: Shared<Ring<(u32, ContainerId), ReleaseRecord>>,
     /// Awards that it has answered, by job and version, and whether it took the job.
     answered: Shared<Ring<(u32, u32), bool>>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.
@@ -430,15 +430,15 @@ pub struct Node {
     /// How far it is from another zone, and the list of jobs since which it is so far.
     depth: u8,
     deeper_since: u32,
-    /// The last regular hello, and when it looks after its neighbours next.
-    last_beat: Nanos,
-    beats_at: Nanos,
+    /// The last regular heartbeat, and when it checks on its neighbours next.
+    last_heartbeat: Nanos,
+    tick_at: Nanos,
     /// Groups of jobs that it places one after the other.
     groups: BTreeMap<u32, Group>,
-    /// The nodes that it has permitted to run jobs that must never run twice.
-    permits: BTreeMap<u32, Grant>,
-    /// When it gave back its own permits for a job, as long as they could count.
-    waived: BTreeMap<u32, Nanos>,
+    /// The leases that it has granted as a quorum member, by job.
+    grants: BTreeMap<u32, Grant>,
+    /// When it released its own quorum lease for a job, as long as that could count.
+    lease_released_at: BTreeMap<u32, Nanos>,
     /// Messages of which more copies may arrive.
     seen: Shared<Ring<Serial, ()>>,
     last_serial: u32,
@@ -457,10 +457,10 @@ impl Node {
 enum Alarm {
     /// The next job arrives.
     Arrival,
-    /// Neighbours expect a hello.
-    Beat,
-    /// Nobody has confirmed that room was given back.
-    Returns,
+    /// Neighbours expect a heartbeat.
+    HeartbeatTick,
+    /// Nobody has acknowledged a release.
+    Releases,
     /// The holder of a job goes on.
     Job(u32),
     /// The lease of a job may have ended.
@@ -473,8 +473,8 @@ impl From<Alarm> for Timer {
     fn from(alarm: Alarm) -> Self {
         let (kind, number) = match alarm {
             Alarm::Arrival => (0, 0),
-            Alarm::Beat => (0, 1),
-            Alarm::Returns => (0, 2),
+            Alarm::HeartbeatTick => (0, 1),
+            Alarm::Releases => (0, 2),
             Alarm::Job(job) => (1, job),
             Alarm::Tenancy(job) => (2, job),
             Alarm::Auction(number) => (3, number),
@@ -488,8 +488,8 @@ impl From<Timer> for Alarm {
         let number = bits >> 2;
         match (bits & 3, number) {
             (0, 0) => Self::Arrival,
-            (0, 1) => Self::Beat,
-            (0, _) => Self::Returns,
+            (0, 1) => Self::HeartbeatTick,
+            (0, _) => Self::Releases,
             (1, _) => Self::Job(number),
             (2, _) => Self::Tenancy(number),
             _ => Self::Auction(number),
@@ -506,7 +506,7 @@ const LEASE: &str = "lease";
 
 /// A number of hops within which all connected nodes lie: twice as many as from one node to the
 /// furthest.
-fn hops_max(container: &Container) -> usize {
+fn diameter_bound(container: &Container) -> usize {
     let reached = container
         .components()
         .iter()
@@ -536,9 +536,9 @@ impl ContractNet {
                 ),
                 parameter(
                     ATTEMPTS,
-                    "how often a job is announced before it is refused, if others take the room \
-                     that was offered; in the later attempts, bids are drawn by lot; for a job \
-                     that may wait, only equal ones",
+                    "how often a job is announced before it is refused, if others take the \
+                     capacity that was offered; in the later attempts, bids are sampled at \
+                     random; for a job that may wait, only equal ones",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
@@ -594,11 +594,11 @@ impl ContractNet {
         let last_arrival = arrivals.last();
         // A node waits for answers as long as they may take from so many hops away.
         let hops = match reliability {
-            // The way around a broken link can be long.
+            // The route around a broken link can be long.
             Some(Reliability {
                 has_outages: true, ..
             }) => usize::from(MAX_HOPS),
-            _ => hops_max(&problems[0].instance.container),
+            _ => diameter_bound(&problems[0].instance.container),
         };
         let mut net = Self {
             known_at_start: FxHashMap::default(),
@@ -644,15 +644,14 @@ impl ContractNet {
         };
         net.known_at_start = net.who_knows_settled_jobs();
         if net.has_outages() {
-            net.deepest = neighbour::deepest(net.container(0), &net.zones);
+            net.deepest = heartbeat::deepest(net.container(0), &net.zones);
         }
         net
     }
 
     /// The same for a network on which a message takes up to `usual` without queues, rarely longer
     /// than `slow`, and never longer than `longest`. Nodes remember an auction for as long as its
-    /// announcements may be on their way. If they forget it right then, runs with many jobs are
-    /// faster by about a tenth.
+    /// announcements may be on their way.
     #[must_use]
     pub fn with_delays(self, usual: Nanos, slow: Nanos, longest: Option<Nanos>) -> Self {
         let [crossing, slow, longest] = [usual, slow, longest.unwrap_or(Nanos::MAX)]
@@ -704,15 +703,15 @@ impl ContractNet {
             started: 0,
             arrived: 0,
             problem: 0,
-            room: self.workload.capacity(self.container(0), id),
+            free_capacity: self.workload.capacity(self.container(0), id),
             auctions: Auctions::new(neighbours),
-            next_auction: u32::from(incarnation) << 20 & !AuctionId::LOTS,
+            next_auction: u32::from(incarnation) << 20 & !AuctionId::RANDOM_FLAGS,
             held: Shared::default(),
             list: 1,
             tenancies: Shared::default(),
-            returns: Vec::new(),
-            returns_at: 0,
-            given_back: Shared::default(),
+            releases: Vec::new(),
+            releases_at: 0,
+            released: Shared::default(),
             answered: Shared::default(),
             unconfirmed: Vec::new(),
             over: Shared::default(),
@@ -720,11 +719,11 @@ impl ContractNet {
             neighbours: vec![Neighbour::default(); watched],
             depth: self.deepest + 1,
             deeper_since: 0,
-            last_beat: 0,
-            beats_at: 0,
+            last_heartbeat: 0,
+            tick_at: 0,
             groups: BTreeMap::new(),
-            permits: BTreeMap::new(),
-            waived: BTreeMap::new(),
+            grants: BTreeMap::new(),
+            lease_released_at: BTreeMap::new(),
             seen: Shared::default(),
             // Others remember the numbers that it gave before it lost its memory.
             last_serial: u32::from(incarnation) << 24,
@@ -751,9 +750,9 @@ impl ContractNet {
             JobInput::ProblemChanged(problem) => step.adapt(problem),
             JobInput::Timer(timer) => match timer.into() {
                 Alarm::Arrival => step.arrive(),
-                Alarm::Beat => step.beat(),
-                Alarm::Returns => step.repeat_returns(),
-                Alarm::Job(job) => step.go_on(job),
+                Alarm::HeartbeatTick => step.heartbeat_tick(),
+                Alarm::Releases => step.retransmit_releases(),
+                Alarm::Job(job) => step.on_job_timer(job),
                 Alarm::Tenancy(job) => step.check_lease(job),
                 Alarm::Auction(number) => step.ask_again(number),
             },
@@ -762,10 +761,10 @@ impl ContractNet {
                 step.world.tell(job, JobEvent::Arrived);
                 step.take_charge(job);
             }
-            JobInput::GiveBack(job) => step.give_back_host(job),
+            JobInput::Release(job) => step.release_host(job),
         }
         step.next_turns();
-        step.hello_soon();
+        step.heartbeat_soon();
     }
 
     /// The size of a message on the wire, in bytes.
@@ -783,7 +782,7 @@ impl ContractNet {
                 AUCTION + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>()
             }
             Message::Wait(_) => AUCTION,
-            Message::Hello(hello) => hello.wire_bytes(),
+            Message::Heartbeat(heartbeat) => heartbeat.wire_bytes(),
             Message::Packet(packet) => AUCTION + packet.wire_bytes(),
             Message::Copy { packet, .. } => AUCTION + 8 + packet.wire_bytes(),
             Message::Search { packet, .. } => AUCTION + 12 + packet.wire_bytes(),
@@ -830,7 +829,7 @@ impl ContractNet {
                     name(auction.by)
                 )
             }
-            Message::Hello(hello) => hello.summarise(name),
+            Message::Heartbeat(heartbeat) => heartbeat.summarise(name),
             Message::Packet(packet) | Message::Copy { packet, .. } => say(packet),
             Message::Search { to, packet, .. } => format!("for {}: {}", name(*to), say(packet)),
         }
@@ -848,14 +847,14 @@ impl ContractNet {
 
     /// Sends a message to a neighbour, unless the link has a long queue. Where nodes can fail, what
     /// gets lost is repeated anyway. If all copies were queued, they would hold up the answer, and
-    /// the queue would grow for ever.
+    /// the queue would grow forever.
     #[inline]
     fn send_or_drop(&self, world: &mut dyn JobWorld, now: Nanos, neighbour: u16, message: Message) {
         let longest_wait = match &message {
             _ if !self.has_outages() => return world.send(neighbour, message),
-            Message::Hello(hello) if hello.leaves => Nanos::MAX,
-            // Other messages must not keep hellos out, or the node would count as lost.
-            Message::Hello(_) => self.lease / 4,
+            Message::Heartbeat(heartbeat) if heartbeat.leaves => Nanos::MAX,
+            // Other messages must not keep heartbeats out, or the node would count as lost.
+            Message::Heartbeat(_) => self.lease / 4,
             _ => self.lease / 8,
         };
         if world.busy_until(neighbour).saturating_sub(now) <= longest_wait {
@@ -863,8 +862,8 @@ impl ContractNet {
         }
     }
 
-    /// Whether a job may have to wait for room: a new one, or one that has lost its node or was
-    /// evicted.
+    /// Whether a job may have to wait for free capacity: a new one, or one that has lost its node
+    /// or was evicted.
     fn has_waiting_jobs(&self) -> bool {
         self.has_outages() || self.workload.when_full == WhenFull::Wait || self.last_eviction > 0
     }
@@ -874,8 +873,8 @@ impl ContractNet {
         self.workload.when_full == WhenFull::Refuse && !self.is_host(job)
     }
 
-    /// Whether a job is the host of a framework. Its entry holds it until the framework gives it
-    /// back. If the entry is lost, so is the framework, and nobody claims its hosts.
+    /// Whether a job is the host of a framework. Its entry holds it until the framework releases
+    /// it. If the entry is lost, so is the framework, and nobody claims its hosts.
     fn is_host(&self, job: u32) -> bool {
         self.job(job).arrives == Job::ON_DEMAND
     }
@@ -896,13 +895,13 @@ impl ContractNet {
     /// What a node bids on the items of a job.
     fn own_bids(&self, node: &Node, job: u32) -> Bids {
         let id = node.id;
-        let room = &node.room;
+        let free_capacity = &node.free_capacity;
         let scorer = self.scorer(node.problem);
         let kind = self.job(job).kind as usize;
         let shape = &self.shapes[kind];
         let is_alone = self.workload.kinds[kind].demands.len() == 1;
         let is_related = !scorer.affinities().is_plain(kind);
-        let shared = (!is_alone).then(|| Arc::new(room.clone()));
+        let shared = (!is_alone).then(|| Arc::new(free_capacity.clone()));
         let mut bids = Bids::new();
         for (item, tasks) in shape.items.iter().enumerate() {
             if shape.alike[item] < item {
@@ -912,7 +911,7 @@ impl ContractNet {
                 .iter()
                 .all(|task| scorer.may_run(kind, usize::from(*task), id))
             {
-                let usual = scorer.bid(job as usize, kind, tasks, id, room);
+                let usual = scorer.bid(job as usize, kind, tasks, id, free_capacity);
                 usual.or_else(|| {
                     self.victims(node, job)
                         .map(|victims| self.last_resort(&victims))
@@ -933,8 +932,8 @@ impl ContractNet {
                     node: id,
                     incarnation: node.incarnation,
                     credits,
-                    way: Route::new(),
-                    room: shared.clone(),
+                    route: Route::new(),
+                    free_capacity: shared.clone(),
                 });
             }
         }
@@ -1036,7 +1035,7 @@ impl Step<'_> {
         if let Some((job, _)) = self.next_arrival().filter(|(_, at)| *at <= self.now) {
             self.node.arrived += 1;
             self.world.tell(job, JobEvent::Arrived);
-            self.found_group(job);
+            self.create_group(job);
             if !self.net.settled.contains_key(&job) {
                 self.take_charge(job);
             }
@@ -1052,12 +1051,12 @@ impl Step<'_> {
                 auction,
                 hops,
                 bids,
-                outlook,
+                retry_hint,
             } => {
-                self.collect(from, (auction, hops), bids, outlook);
+                self.collect(from, (auction, hops), bids, retry_hint);
             }
             Message::Wait(auction) => self.wait_longer(from, auction),
-            Message::Hello(hello) => self.greeted(from, *hello),
+            Message::Heartbeat(heartbeat) => self.on_heartbeat(from, *heartbeat),
             Message::Packet(packet) => self.carry(from, packet),
             Message::Copy { serial, packet } => {
                 if self.is_new(serial) {

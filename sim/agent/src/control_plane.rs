@@ -10,13 +10,13 @@
 //!   `server`.
 //! - Every node reports to the leader: jobs that arrived there, jobs that ended, and that it is
 //!   alive. It runs what it is told, also while it is cut off, until it hears otherwise.
-//! - Messages find their way along *beacons*, which servers send through the whole network. The
-//!   neighbour from which a node first hears the latest one is next on the way to that server. So a
-//!   way around a broken link is found with the next beacon.
+//! - Messages are routed along *beacons*, which servers send through the whole network. The
+//!   neighbour from which a node first hears the latest one is the next hop to that server. So a
+//!   route around a broken link is found with the next beacon.
 //!
-//! Whatever is not confirmed is sent again. Times and their names are those of Kubernetes 1.34:
-//! nodes report every 10 s (`nodeStatusUpdateFrequency`), one that is silent for 50 s is not ready
-//! (`node-monitor-grace-period`), and after another 300 s its jobs are started elsewhere
+//! Whatever is not acknowledged is retransmitted. Times and their names are those of Kubernetes
+//! 1.34: nodes report every 10 s (`nodeStatusUpdateFrequency`), one that is silent for 50 s is not
+//! ready (`node-monitor-grace-period`), and after another 300 s its jobs are started elsewhere
 //! (`tolerationSeconds` of `node.kubernetes.io/unreachable`).
 
 mod server;
@@ -42,7 +42,7 @@ use server::{Change, LostNodes, Server};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    /// Shows every node the way to a server. `term` is above 0 if that one leads.
+    /// Shows every node the route to a server. `term` is above 0 if that one leads.
     Beacon {
         /// The position of the server in `at`.
         server: u8,
@@ -55,15 +55,15 @@ pub enum Message {
     Up {
         /// Its position in `at`.
         server: u8,
-        /// The way back from the receiver.
+        /// The route back from the receiver.
         back: Route,
         /// What it says.
         content: Content,
     },
     /// Goes from the leader to a node.
     Down {
-        /// The rest of the way.
-        way: Route,
+        /// The rest of the route.
+        route: Route,
         /// What the node must do.
         orders: Orders,
     },
@@ -123,7 +123,7 @@ pub enum Content {
 /// How a node is.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Report {
-    /// The node.
+    /// The node that reports.
     node: ContainerId,
     /// How often it restarted without memory.
     incarnation: u16,
@@ -135,7 +135,7 @@ pub struct Report {
     orders: (u32, u32),
     /// Whether it is about to stop.
     leaves: bool,
-    /// What the leader has not confirmed yet.
+    /// What the leader has not acknowledged yet.
     news: Vec<JobUpdate>,
 }
 
@@ -144,14 +144,14 @@ pub struct Report {
 struct JobUpdate {
     number: u32,
     job: u32,
-    what: What,
+    status: JobStatus,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-enum What {
+enum JobStatus {
     Arrived,
     Ended,
-    /// There is too little room for it here.
+    /// There is insufficient capacity for it here.
     Refused,
     /// It stopped when the node went down, and could start here again.
     Stopped,
@@ -175,7 +175,7 @@ pub struct Orders {
     heard: u32,
 }
 
-/// The scheduler and the nodes that obey it, for one run.
+/// The scheduler and the nodes that it controls, for one run.
 pub struct ControlPlane {
     workload: Arc<Workload>,
     /// The problem at the start, and after each change.
@@ -214,26 +214,26 @@ pub struct Node {
     arrived: usize,
     problem: u32,
     /// What it has free.
-    room: FreeCapacity,
+    free_capacity: FreeCapacity,
     /// The jobs that run here, what they hold, and since when.
     running: BTreeMap<u32, (HeldUnits, Nanos)>,
     news: Vec<JobUpdate>,
-    /// Since when it has waited for the leader to confirm any news.
+    /// Since when it has waited for the leader to acknowledge any news.
     unanswered_since: Nanos,
     /// The number of the last news.
     told: u32,
     /// The number of the last report.
     reported: u32,
-    /// For each server, the next neighbour on the way, and the number of the last beacon.
-    ways: Vec<(Option<u16>, u64)>,
+    /// For each server, the next hop, and the number of the last beacon.
+    routes: Vec<(Option<u16>, u64)>,
     /// The highest term that it has heard of, and who leads in it.
     term: u32,
     leader: Option<u8>,
     orders: (u32, u32),
     /// When the next regular report is due.
-    beats_at: Nanos,
-    /// When it reports again because of unconfirmed news, and how often it has.
-    repeats: (Nanos, u32),
+    heartbeat_at: Nanos,
+    /// When it reports again because of unacknowledged news, and how often it has.
+    retransmissions: (Nanos, u32),
     server: Option<Box<Server>>,
 }
 
@@ -248,10 +248,10 @@ impl Node {
 #[derive(Clone, Copy)]
 enum Alarm {
     Arrival,
-    Beat,
+    Heartbeat,
     /// News may not have been heard.
-    Repeat,
-    /// The server looks after nodes and other servers.
+    Retransmit,
+    /// The server monitors nodes and other servers.
     Watch,
     /// A job may have run long enough.
     End(u32),
@@ -261,8 +261,8 @@ impl From<Alarm> for Timer {
     fn from(alarm: Alarm) -> Self {
         Self(match alarm {
             Alarm::Arrival => 0,
-            Alarm::Beat => 1,
-            Alarm::Repeat => 2,
+            Alarm::Heartbeat => 1,
+            Alarm::Retransmit => 2,
             Alarm::Watch => 3,
             Alarm::End(job) => job + 4,
         })
@@ -273,8 +273,8 @@ impl From<Timer> for Alarm {
     fn from(Timer(bits): Timer) -> Self {
         match bits {
             0 => Self::Arrival,
-            1 => Self::Beat,
-            2 => Self::Repeat,
+            1 => Self::Heartbeat,
+            2 => Self::Retransmit,
             3 => Self::Watch,
             job => Self::End(job - 4),
         }
@@ -287,21 +287,21 @@ const NOT_READY_AFTER: &str = "not_ready_after";
 const EVICT_AFTER: &str = "evict_after";
 const TAKEOVER_AFTER: &str = "takeover_after";
 
-/// The first pause before news are told again. It doubles up to the time between two heartbeats.
-const REPEAT: Nanos = SECOND;
+/// The first pause before news is retransmitted. It doubles up to the time between two heartbeats.
+const RETRANSMIT_AFTER: Nanos = SECOND;
 
-/// Some time after the last fault, what nobody confirms after so many times is given up, so that
-/// the run can end.
-const MAX_REPEATS: u32 = 30;
+/// Some time after the last fault, what nobody acknowledges after so many times is given up, so
+/// that the run can end.
+const MAX_RETRANSMISSIONS: u32 = 30;
 
-/// Each report has all updates that are not confirmed. With more than these, a node reports less
+/// Each report has all updates that are not acknowledged. With more than these, a node reports less
 /// often while it gets no answer.
 const FEW_UPDATES: usize = 64;
 
 /// Each incarnation of a server has so many numbers for its beacons.
 const BEACONS: u64 = 1 << 32;
 
-/// A way has at most so many hops more than there are nodes. Beacons that change could otherwise
+/// A route has at most so many hops more than there are nodes. Beacons that change could otherwise
 /// send a message round in circles.
 const SPARE_HOPS: usize = 255;
 
@@ -365,7 +365,7 @@ impl ControlPlane {
     }
 
     /// Whether these parameters put the scheduler on a node.
-    pub fn is_meant(parameters: &Parameters) -> bool {
+    pub fn is_selected(parameters: &Parameters) -> bool {
         parameters.contains_key(AT)
     }
 
@@ -441,18 +441,18 @@ impl ControlPlane {
             farewell: 0,
             arrived: 0,
             problem: 0,
-            room: self.workload.capacity(self.container(0), id),
+            free_capacity: self.workload.capacity(self.container(0), id),
             running: BTreeMap::new(),
             news: Vec::new(),
             unanswered_since: 0,
             told: 0,
             reported: 0,
-            ways: vec![(None, 0); self.servers.len()],
+            routes: vec![(None, 0); self.servers.len()],
             term: 0,
             leader: None,
             orders: (0, 0),
-            beats_at: 0,
-            repeats: (0, 0),
+            heartbeat_at: 0,
+            retransmissions: (0, 0),
             server: None,
         };
         for (job, place) in self
@@ -460,7 +460,7 @@ impl ControlPlane {
             .iter()
             .filter(|(_, place)| place.node == id && incarnation == 0)
         {
-            node.room.take_held(self.demand(*job), &place.held);
+            node.free_capacity.take_held(self.demand(*job), &place.held);
             node.running.insert(*job, (place.held.clone(), 0));
         }
         node
@@ -492,14 +492,14 @@ impl ControlPlane {
             JobInput::ProblemChanged(problem) => step.adapt(problem),
             JobInput::Timer(timer) => match timer.into() {
                 Alarm::Arrival => step.arrive(),
-                Alarm::Beat => step.beat(),
-                Alarm::Repeat => step.repeat(),
+                Alarm::Heartbeat => step.heartbeat_tick(),
+                Alarm::Retransmit => step.retransmit(),
                 Alarm::Watch => step.watch(),
                 Alarm::End(job) => step.end(job),
             },
             JobInput::Message(from, message) => step.receive(from, message),
             // The program refuses frameworks with a scheduler on a node.
-            JobInput::Take(_) | JobInput::GiveBack(_) => {}
+            JobInput::Take(_) | JobInput::Release(_) => {}
         }
     }
 
@@ -520,7 +520,7 @@ impl ControlPlane {
                 let content = match content {
                     Content::Report(report) => {
                         let news = |news: &JobUpdate| {
-                            9 + if news.what == What::Arrived {
+                            9 + if news.status == JobStatus::Arrived {
                                 spec(news.job)
                             } else {
                                 0
@@ -536,12 +536,12 @@ impl ControlPlane {
                 };
                 HEADER + back.len() * 2 + content
             }
-            Message::Down { way, orders } => {
+            Message::Down { route, orders } => {
                 let start = orders
                     .start
                     .iter()
                     .map(|(job, held)| 4 + held.len() * 3 + spec(*job));
-                HEADER + way.len() * 2 + 19 + start.sum::<usize>() + orders.stop.len() * 4
+                HEADER + route.len() * 2 + 19 + start.sum::<usize>() + orders.stop.len() * 4
             }
         };
         bytes as u32
@@ -553,8 +553,10 @@ impl ControlPlane {
         match message {
             Message::Beacon {
                 server, term: 0, ..
-            } => format!("the way to {}", name(*server)),
-            Message::Beacon { server, .. } => format!("the way to {}, which leads", name(*server)),
+            } => format!("the route to {}", name(*server)),
+            Message::Beacon { server, .. } => {
+                format!("the route to {}, which leads", name(*server))
+            }
             Message::Up { content, .. } => match content {
                 Content::Report(Report { node, news, .. }) => {
                     format!(
@@ -595,10 +597,10 @@ impl ControlPlane {
     /// [`FreeCapacity::refill`] with jobs and what they hold.
     fn refill<'h>(
         &'h self,
-        room: &mut FreeCapacity,
+        free_capacity: &mut FreeCapacity,
         jobs: impl Iterator<Item = (u32, &'h HeldUnits)>,
     ) -> Vec<u32> {
-        room.refill(jobs.map(|(job, held)| {
+        free_capacity.refill(jobs.map(|(job, held)| {
             (
                 job,
                 self.kind(job).priority,
@@ -687,7 +689,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if self.is_watchful() {
             // Nodes do not all report at once.
             let phase = self.net.times.heartbeat / 64 * (u64::from(self.node.id.0) % 64);
-            self.set(self.now + phase, Alarm::Beat);
+            self.set(self.now + phase, Alarm::Heartbeat);
         }
     }
 
@@ -697,10 +699,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.skip_arrivals();
         self.expect_arrival();
         // The leader may not have heard that it left.
-        let what = if std::mem::take(&mut self.node.has_left) {
-            What::Refused
+        let status = if std::mem::take(&mut self.node.has_left) {
+            JobStatus::Refused
         } else {
-            What::Stopped
+            JobStatus::Stopped
         };
         let stopped: Vec<u32> = self.node.running.keys().copied().collect();
         for job in &stopped {
@@ -708,10 +710,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         self.reopen_server();
         for job in stopped {
-            self.tell_leader(job, what);
+            self.tell_leader(job, status);
         }
         if self.is_watchful() {
-            self.set(self.now, Alarm::Beat);
+            self.set(self.now, Alarm::Heartbeat);
         }
     }
 
@@ -736,14 +738,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.node.arrived += 1;
             self.world.tell(job, JobEvent::Arrived);
             if !self.net.settled.contains_key(&job) {
-                self.world.tell(job, JobEvent::Waits);
-                self.tell_leader(job, What::Arrived);
+                self.world.tell(job, JobEvent::Pending);
+                self.tell_leader(job, JobStatus::Arrived);
             }
         }
         self.expect_arrival();
     }
 
-    /// A job is not lost as long as some node looks after it: its entry until a leader confirms it,
+    /// A job is not lost as long as some node holds it: its entry until a leader acknowledges it,
     /// and every server that knows it.
     fn tell_whether_held(&mut self, job: u32) {
         let is_listed = self
@@ -756,36 +758,36 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 .node
                 .news
                 .iter()
-                .any(|it| it.job == job && it.what == What::Arrived);
+                .any(|it| it.job == job && it.status == JobStatus::Arrived);
         self.world.tell(
             job,
             if is_held {
-                JobEvent::Waits
+                JobEvent::Pending
             } else {
-                JobEvent::LetGo
+                JobEvent::Relinquished
             },
         );
     }
 
-    fn beat(&mut self) {
-        if self.is_watchful() && self.now >= self.node.beats_at {
-            self.node.beats_at = self.now + self.net.times.heartbeat;
-            self.set(self.node.beats_at, Alarm::Beat);
+    fn heartbeat_tick(&mut self) {
+        if self.is_watchful() && self.now >= self.node.heartbeat_at {
+            self.node.heartbeat_at = self.now + self.net.times.heartbeat;
+            self.set(self.node.heartbeat_at, Alarm::Heartbeat);
             self.send_beacon();
             self.report(false);
         }
     }
 
-    fn tell_leader(&mut self, job: u32, what: What) {
-        self.note(job, what);
-        let will_repeat = self.node.repeats.0 > self.now;
-        if !(will_repeat && self.has_backlog(REPEAT)) {
+    fn tell_leader(&mut self, job: u32, status: JobStatus) {
+        self.note(job, status);
+        let will_retransmit = self.node.retransmissions.0 > self.now;
+        if !(will_retransmit && self.has_backlog(RETRANSMIT_AFTER)) {
             self.report(false);
         }
     }
 
     /// Keeps news for the next report.
-    fn note(&mut self, job: u32, what: What) {
+    fn note(&mut self, job: u32, status: JobStatus) {
         if self.node.news.is_empty() {
             self.node.unanswered_since = self.now;
         }
@@ -793,12 +795,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.node.news.push(JobUpdate {
             number: self.node.told,
             job,
-            what,
+            status,
         });
-        self.node.repeats.1 = 0;
+        self.node.retransmissions.1 = 0;
     }
 
-    /// Whether it has many updates, and the leader has confirmed none for this long.
+    /// Whether it has many updates, and the leader has acknowledged none for this long.
     fn has_backlog(&self, time: Nanos) -> bool {
         self.node.news.len() > FEW_UPDATES
             && self.now >= self.node.unanswered_since.saturating_add(time)
@@ -810,8 +812,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.is_watchful() && self.has_backlog(self.net.times.not_ready)
     }
 
-    fn repeat(&mut self) {
-        if self.node.repeats.0 <= self.now && !self.node.news.is_empty() {
+    fn retransmit(&mut self) {
+        if self.node.retransmissions.0 <= self.now && !self.node.news.is_empty() {
             self.report(false);
         }
     }
@@ -840,22 +842,22 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             };
             self.post(leader, Route::new(), Content::Report(report));
         }
-        let (at, times) = self.node.repeats;
+        let (at, times) = self.node.retransmissions;
         let may_be_lost =
-            self.is_watchful() || self.net.reliability.is_some() && times < MAX_REPEATS;
+            self.is_watchful() || self.net.reliability.is_some() && times < MAX_RETRANSMISSIONS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
-            let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
-            self.node.repeats = (self.now + pause, times + u32::from(!is_put_off));
-            self.set(self.now + pause, Alarm::Repeat);
+            let pause = (RETRANSMIT_AFTER << times.min(10)).min(self.net.times.heartbeat);
+            self.node.retransmissions = (self.now + pause, times + u32::from(!is_put_off));
+            self.set(self.now + pause, Alarm::Retransmit);
         }
     }
 
-    /// Sends something on its way to a server.
+    /// Sends something to a server.
     fn post(&mut self, server: u8, back: Route, content: Content) {
         if self.net.servers[usize::from(server)] == self.node.id {
             return self.read(back, content);
         }
-        if let (Some(next), _) = self.node.ways[usize::from(server)]
+        if let (Some(next), _) = self.node.routes[usize::from(server)]
             && back.len() < self.net.container(0).len() + SPARE_HOPS
         {
             self.world.send(
@@ -884,22 +886,22 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 back.push(from);
                 self.post(server, back, content);
             }
-            Message::Down { mut way, orders } => match way.pop() {
-                Some(next) => self.world.send(next, Message::Down { way, orders }),
-                None => self.obey(orders),
+            Message::Down { mut route, orders } => match route.pop() {
+                Some(next) => self.world.send(next, Message::Down { route, orders }),
+                None => self.carry_out(orders),
             },
         }
     }
 
-    /// A beacon shows the way to a server, and who leads.
+    /// A beacon shows the route to a server, and who leads.
     fn see(&mut self, from: u16, (server, term, number): (u8, u32, u64)) {
-        let way = &mut self.node.ways[usize::from(server)];
-        if number <= way.1 || self.net.servers[usize::from(server)] == self.node.id {
+        let route = &mut self.node.routes[usize::from(server)];
+        if number <= route.1 || self.net.servers[usize::from(server)] == self.node.id {
             return;
         }
-        let is_first = way.0.is_none();
-        let has_restarted = number / BEACONS > way.1 / BEACONS;
-        *way = (Some(from), number);
+        let is_first = route.0.is_none();
+        let has_restarted = number / BEACONS > route.1 / BEACONS;
+        *route = (Some(from), number);
         self.spread_beacon(Some(from), (server, term, number));
         if has_restarted {
             self.welcome(server);
@@ -938,7 +940,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     /// Runs what the leader wants.
-    fn obey(&mut self, orders: Orders) {
+    fn carry_out(&mut self, orders: Orders) {
         let Orders {
             incarnation,
             reported,
@@ -964,18 +966,21 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if !known.is_empty() {
             self.node.unanswered_since = self.now;
         }
-        for news in known.iter().filter(|news| news.what == What::Arrived) {
+        for news in known
+            .iter()
+            .filter(|news| news.status == JobStatus::Arrived)
+        {
             self.tell_whether_held(news.job);
         }
         let is_new = (term, version) > self.node.orders;
         self.node.orders = (term, version);
-        let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();
+        let is_selected = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();
         let others = self
             .node
             .running
             .keys()
             .copied()
-            .filter(|job| is_complete && !is_meant(job));
+            .filter(|job| is_complete && !is_selected(job));
         // The leader may have evicted a job while it did not hear this node, and then have given it
         // other units here.
         let has_moved = |(job, held): &&(u32, HeldUnits)| {
@@ -990,13 +995,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         for job in others.chain(stop).chain(moved).collect::<Vec<_>>() {
             self.stop(job);
         }
-        // A late copy of the last orders may still list a job whose end the leader has confirmed.
+        // A late copy of the last orders may still list a job whose end the leader has
+        // acknowledged.
         for (job, held) in start.into_iter().filter(|_| is_new) {
             let has_ended = self
                 .node
                 .news
                 .iter()
-                .any(|news| news.job == job && news.what != What::Arrived);
+                .any(|news| news.job == job && news.status != JobStatus::Arrived);
             if !has_ended && !self.node.running.contains_key(&job) {
                 self.begin(job, held);
             }
@@ -1024,11 +1030,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if !self.admits(job)
             || !self
                 .node
-                .room
+                .free_capacity
                 .keep(std::iter::once((self.net.demand(job), &held)))
         {
             self.world.tell(job, JobEvent::Denied);
-            return self.tell_leader(job, What::Refused);
+            return self.tell_leader(job, JobStatus::Refused);
         }
         self.world.tell(job, JobEvent::Reserved(tasks(&held)));
         self.world.tell(
@@ -1044,8 +1050,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn stop(&mut self, job: u32) {
         if let Some((held, _)) = self.node.running.remove(&job) {
-            self.node.room.release(self.net.demand(job), &held);
-            self.world.tell(job, JobEvent::Returned(tasks(&held)));
+            self.node.free_capacity.release(self.net.demand(job), &held);
+            self.world.tell(job, JobEvent::Released(tasks(&held)));
         }
     }
 
@@ -1068,14 +1074,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if self.is_due(job) {
             self.world.tell(job, JobEvent::Finished);
             self.stop(job);
-            self.tell_leader(job, What::Ended);
+            self.tell_leader(job, JobStatus::Ended);
         }
     }
 
     /// The node has other amounts from now on. Jobs for which they are too small must go.
     fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
-        let mut room = self
+        let mut free_capacity = self
             .net
             .workload
             .capacity(self.net.container(problem), self.node.id);
@@ -1088,21 +1094,21 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.world.tell(**job, JobEvent::Finished);
         }
         let too_many = self.net.refill(
-            &mut room,
+            &mut free_capacity,
             running.into_iter().map(|(job, (held, _))| (*job, held)),
         );
-        let ended = ended.into_iter().map(|(job, _)| (*job, What::Ended));
+        let ended = ended.into_iter().map(|(job, _)| (*job, JobStatus::Ended));
         let leaving: Vec<_> = ended
-            .chain(too_many.into_iter().map(|job| (job, What::Refused)))
+            .chain(too_many.into_iter().map(|job| (job, JobStatus::Refused)))
             .collect();
         for (job, _) in &leaving {
             self.stop(*job);
         }
-        self.node.room = room;
+        self.node.free_capacity = free_capacity;
         // If the leader is on this node, its orders come at once. So the leader must hear of all
         // these jobs together.
-        for (job, what) in leaving {
-            self.note(job, what);
+        for (job, status) in leaving {
+            self.note(job, status);
         }
         self.report(false);
     }

@@ -29,9 +29,9 @@ pub struct Description {
 /// The value of a counter.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Reading {
-    /// The counter.
+    /// Which counter this is, as made by [`counter`].
     pub counter: u64,
-    /// Its value.
+    /// Only its order among the other readings of the counter matters.
     pub value: u64,
     /// Whether this only marks other readings with this value: see [`Description::mark`].
     pub mark: bool,

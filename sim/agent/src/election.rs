@@ -1,19 +1,19 @@
-//! Nodes elect leaders by gossip. In the end each node has a leader at most so many hops away, and
-//! no two leaders are that near.
+//! Nodes elect cluster heads by gossip. In the end each node has a cluster head at most so many
+//! hops away, and no two cluster heads are that near.
 //!
 //! After S. Basagni, "Distributed clustering for ad hoc networks", I-SPAN 1999: a node leads unless
-//! it hears of a leader with more weight. He has leaders and their neighbours; over several hops
+//! it hears of a cluster head with more weight. There, a cluster has one hop; over several hops
 //! this is G. Chen et al., "Connectivity based k-hop clustering in wireless networks",
-//! HICSS-35, 2002. A node obeys the nearest leader; of equally near ones, that with more weight. So
-//! every cluster is connected.
+//! HICSS-35, 2002. A node joins the nearest cluster head; of equally near ones, that with more
+//! weight. So every cluster is connected.
 //!
-//! Nodes tell their neighbours which leaders they know, and how far away these are, whenever that
-//! changes. There is one outcome: the node with the most weight leads, then the next one that is
-//! too far from it, and so on. What nodes say of a leader that has gone dies out, since distances
-//! are limited.
+//! Nodes tell their neighbours which cluster heads they know, and how far away these are, whenever
+//! that changes. There is one outcome: the node with the most weight leads, then the next one that
+//! is too far from it, and so on. What nodes say of a cluster head that has gone dies out, since
+//! distances are limited.
 //!
-//! If nodes or links fail, nodes also repeat at every [`Beat`] what they know. A neighbour that
-//! falls silent takes along what it said.
+//! If nodes or links fail, nodes also repeat at every [`Heartbeat`] what they know. A neighbour
+//! that falls silent takes along what it said.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,11 +26,11 @@ use itertools::{EitherOrBoth, Itertools};
 use serde::{Deserialize, Serialize};
 
 use crate::description::{Description, counter};
-use crate::strategy::{Decision, Disturbance, Footprint, Input, Inspect, Strategy, Timer, World};
+use crate::strategy::{Decision, Disruption, Footprint, Input, Inspect, Strategy, Timer, World};
 
 /// When nodes repeat what they know, and give up neighbours that do not.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Beat {
+pub struct Heartbeat {
     /// The time between two messages. All nodes send at its multiples.
     pub interval: Nanos,
     /// A neighbour that was silent for so long is gone.
@@ -40,7 +40,7 @@ pub struct Beat {
     pub spans: Vec<(Nanos, Nanos)>,
 }
 
-impl Beat {
+impl Heartbeat {
     /// The first span that ends after a time.
     fn span(&self, at: Nanos) -> Option<(Nanos, Nanos)> {
         self.spans
@@ -56,20 +56,20 @@ pub struct Election {
     /// The place of each node when all are ordered by weight; 0 has the most.
     ranks: Vec<u32>,
     hops: u8,
-    beat: Option<Beat>,
+    heartbeat: Option<Heartbeat>,
     /// What each node knows from an earlier election, and which links worked in it. Both are empty
     /// in the first one.
-    earlier: (Vec<KnownLeaders>, Vec<bool>),
+    earlier: (Vec<KnownHeads>, Vec<bool>),
 }
 
-/// Leaders, and how far they are, in the order of nodes. All are nearer than `hops`, so they are in
-/// reach of the neighbours too.
-type KnownLeaders = Arc<[(ContainerId, u8)]>;
+/// Cluster heads, and how far they are, in the order of nodes. All are nearer than `hops`, so they
+/// are in reach of the neighbours too.
+type KnownHeads = Arc<[(ContainerId, u8)]>;
 
 /// What a node tells its neighbours.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Announcement {
-    known: KnownLeaders,
+    known: KnownHeads,
     /// How often the sender has restarted, and how often it said something since. Older news never
     /// replaces newer news.
     number: (u16, u32),
@@ -81,23 +81,23 @@ pub struct Announcement {
 pub struct Elector {
     node: ContainerId,
     has_started: bool,
-    /// A node that starts late says nothing until it has heard one beat. Otherwise it would lead
-    /// for a moment, because it knows nobody.
+    /// A node that starts late says nothing until it has heard one heartbeat. Otherwise it would
+    /// lead for a moment, because it knows nobody.
     listens_until: Option<Nanos>,
     number: (u16, u32),
     /// The latest news of each neighbour, and when it came.
     heard: Vec<Option<(Announcement, Nanos)>>,
     mentions: Mentions,
-    known: KnownLeaders,
-    leader: Option<ContainerId>,
+    known: KnownHeads,
+    head: Option<ContainerId>,
 }
 
 /// What all neighbours say together. Most messages only repeat what some neighbour has said, and
-/// then the leaders need no update. That saves more than half of the time of a first election on
+/// then the heads need no update. That saves more than half of the time of a first election on
 /// 1,000 nodes.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Mentions {
-    /// For a leader and a distance, how many neighbours name them; never 0.
+    /// For a cluster head and a distance, how many neighbours name them; never 0.
     counts: BTreeMap<(ContainerId, u8), u32>,
     /// Whether the keys are still those of the last update.
     is_seen: bool,
@@ -128,10 +128,10 @@ impl Mentions {
 }
 
 /// The time to repeat what is known.
-const TELL: Timer = Timer(0);
+const SEND_HEARTBEAT: Timer = Timer(0);
 
 /// The time to look for neighbours that are silent.
-const LISTEN: Timer = Timer(1);
+const DETECT_FAILURES: Timer = Timer(1);
 
 /// The counter for the news of a node.
 const NEWS: u64 = 30;
@@ -163,37 +163,35 @@ impl Election {
             container: container.clone(),
             ranks,
             hops: preference.hops,
-            beat: None,
+            heartbeat: None,
             earlier: Default::default(),
         }
     }
 
     /// Goes on after the first election, while nodes and links can fail. It has ended with these
-    /// `leaders`, in ascending order. `is_open` says for each link whether it worked then.
+    /// `heads`, in ascending order. `is_open` says for each link whether it worked then.
     pub fn after(
         self,
-        leaders: impl Iterator<Item = ContainerId>,
+        heads: impl Iterator<Item = ContainerId>,
         is_open: Vec<bool>,
-        beat: Beat,
+        heartbeat: Heartbeat,
     ) -> Self {
         let mut known = vec![Vec::new(); self.container.len()];
-        for leader in leaders {
-            let near = self
-                .container
-                .by_hops(leader, |link| is_open[link as usize]);
+        for head in heads {
+            let near = self.container.by_hops(head, |link| is_open[link as usize]);
             for (node, hops) in near.take_while(|(_, hops)| *hops < self.hops.into()) {
-                known[node.index()].push((leader, hops as u8));
+                known[node.index()].push((head, hops as u8));
             }
         }
         Self {
-            beat: Some(beat),
+            heartbeat: Some(heartbeat),
             earlier: (known.into_iter().map(Arc::from).collect(), is_open),
             ..self
         }
     }
 
-    /// Concludes from what neighbours have said which leaders are in reach, and which one to obey.
-    /// Tells the neighbours if they must know.
+    /// Concludes from what neighbours have said which cluster heads are in reach, and which one to
+    /// join. Tells the neighbours if they must know.
     fn update(&self, elector: &mut Elector, world: &mut impl World<Announcement>) {
         if std::mem::replace(&mut elector.mentions.is_seen, true) {
             return;
@@ -202,28 +200,26 @@ impl Election {
             .mentions
             .counts
             .keys()
-            .filter(|(leader, _)| *leader != elector.node);
-        let mut known = Vec::from_iter(others.map(|(leader, hops)| (*leader, hops + 1)));
-        // The least distance of each leader comes first.
-        known.dedup_by_key(|(leader, _)| *leader);
+            .filter(|(head, _)| *head != elector.node);
+        let mut known = Vec::from_iter(others.map(|(head, hops)| (*head, hops + 1)));
+        // The least distance of each cluster head comes first.
+        known.dedup_by_key(|(head, _)| *head);
         let rank = |node: ContainerId| self.ranks[node.index()];
         if known
             .iter()
-            .all(|(leader, _)| rank(*leader) > rank(elector.node))
+            .all(|(head, _)| rank(*head) > rank(elector.node))
         {
             known.insert(
-                known.partition_point(|(leader, _)| *leader < elector.node),
+                known.partition_point(|(head, _)| *head < elector.node),
                 (elector.node, 0),
             );
         }
-        let nearest = known
-            .iter()
-            .min_by_key(|(leader, hops)| (*hops, rank(*leader)));
-        let leader = nearest.map(|(leader, _)| *leader);
-        if leader != std::mem::replace(&mut elector.leader, leader) {
+        let nearest = known.iter().min_by_key(|(head, hops)| (*hops, rank(*head)));
+        let head = nearest.map(|(head, _)| *head);
+        if head != std::mem::replace(&mut elector.head, head) {
             world.note(EventKind::Assigned {
                 request: Self::ROLE,
-                holder: leader,
+                holder: head,
                 credits: Credits::ZERO,
             });
         }
@@ -234,15 +230,21 @@ impl Election {
         }
     }
 
-    /// Sets the timers for the next beat. All nodes keep time together, also after a restart.
+    /// Sets the timers for the next heartbeat. All nodes keep time together, also after a restart.
     fn expect(&self, now: Nanos, timer: Timer, world: &mut impl World<Announcement>) {
-        let Some(beat) = &self.beat else { return };
-        let interval = beat.interval;
-        // They listen in the middle between two beats. So they have elected a new leader when its
-        // followers, who wait for the whole time of the detector, give up the old one.
-        let shift = if timer == LISTEN { interval / 2 } else { 0 };
+        let Some(heartbeat) = &self.heartbeat else {
+            return;
+        };
+        let interval = heartbeat.interval;
+        // They listen in the middle between two heartbeats. So they have elected a new cluster head
+        // when its followers, who wait for the whole time of the detector, give up the old one.
+        let shift = if timer == DETECT_FAILURES {
+            interval / 2
+        } else {
+            0
+        };
         let after = |at: Nanos| (at + interval - shift) / interval * interval + shift;
-        let next = beat
+        let next = heartbeat
             .span(after(now))
             .map(|(start, _)| after(now).max(after(start)));
         if let Some(next) = next {
@@ -251,11 +253,13 @@ impl Election {
     }
 
     fn drop_silent(&self, elector: &mut Elector, now: Nanos) {
-        let Some(beat) = &self.beat else { return };
-        let began = beat.span(now).map_or(0, |(start, _)| start.min(now));
+        let Some(heartbeat) = &self.heartbeat else {
+            return;
+        };
+        let began = heartbeat.span(now).map_or(0, |(start, _)| start.min(now));
         for heard in &mut elector.heard {
-            if let Some((news, _)) =
-                heard.take_if(|(_, at)| now - began.max(*at) + beat.interval > beat.lost_after)
+            if let Some((news, _)) = heard
+                .take_if(|(_, at)| now - began.max(*at) + heartbeat.interval > heartbeat.lost_after)
             {
                 elector.mentions.replace(Some(&news), None);
             }
@@ -264,12 +268,17 @@ impl Election {
 }
 
 impl Elector {
-    /// Tells its neighbours what it knows. A mere `beat` at this time skips links that are busy,
-    /// since their queues would grow for ever.
-    fn tell(&mut self, leaves: bool, beat: Option<Nanos>, world: &mut impl World<Announcement>) {
+    /// Tells its neighbours what it knows. A mere `heartbeat` at this time skips links that are
+    /// busy, since their queues would grow forever.
+    fn tell(
+        &mut self,
+        leaves: bool,
+        heartbeat: Option<Nanos>,
+        world: &mut impl World<Announcement>,
+    ) {
         self.number.1 += 1;
         for neighbour in 0..self.heard.len() {
-            if beat.is_none_or(|now| world.busy_until(neighbour) <= now) {
+            if heartbeat.is_none_or(|now| world.busy_until(neighbour) <= now) {
                 world.send(
                     neighbour,
                     Announcement {
@@ -326,7 +335,7 @@ impl Strategy for Election {
             heard,
             mentions,
             known: known(node).unwrap_or_default(),
-            leader: None,
+            head: None,
         }
     }
 
@@ -337,21 +346,21 @@ impl Strategy for Election {
         now: Nanos,
         world: &mut W,
     ) {
-        if let Input::Disturbed(Disturbance::Leaving) = input {
+        if let Input::Disrupted(Disruption::Leaving) = input {
             return elector.tell(true, None, world);
         }
         if !std::mem::replace(&mut elector.has_started, true) {
             world.note(EventKind::Started);
-            if let Some(beat) = self.beat.as_ref().filter(|_| now > 0) {
-                elector.listens_until = Some(now + beat.interval / 2);
+            if let Some(heartbeat) = self.heartbeat.as_ref().filter(|_| now > 0) {
+                elector.listens_until = Some(now + heartbeat.interval / 2);
                 world.note(EventKind::Assigned {
                     request: Self::ROLE,
                     holder: None,
                     credits: Credits::ZERO,
                 });
             }
-            self.expect(now, TELL, world);
-            self.expect(now, LISTEN, world);
+            self.expect(now, SEND_HEARTBEAT, world);
+            self.expect(now, DETECT_FAILURES, world);
         }
         match input {
             Input::Message { neighbour, message } if !elector.is_old(neighbour, &message) => {
@@ -362,19 +371,19 @@ impl Strategy for Election {
                     .replace(heard.as_ref().map(|(old, _)| old), news.as_ref());
                 *heard = news.map(|news| (news, now));
             }
-            Input::Timer(TELL) => {
+            Input::Timer(SEND_HEARTBEAT) => {
                 if elector.listens_until.is_none() {
                     elector.tell(false, Some(now), world);
                 }
-                self.expect(now, TELL, world);
+                self.expect(now, SEND_HEARTBEAT, world);
             }
             Input::Timer(_) => {
                 elector.listens_until.take_if(|until| now >= *until);
                 self.drop_silent(elector, now);
-                self.expect(now, LISTEN, world);
+                self.expect(now, DETECT_FAILURES, world);
             }
             // It has heard nobody during the pause, which says nothing about them.
-            Input::Disturbed(Disturbance::Resumed) => {
+            Input::Disrupted(Disruption::Resumed) => {
                 for (_, at) in elector.heard.iter_mut().flatten() {
                     *at = now;
                 }
@@ -387,19 +396,19 @@ impl Strategy for Election {
     }
 
     fn fingerprint(&self, elector: &Elector) -> u64 {
-        elector.leader.map_or(0, |leader| u64::from(leader.0) + 1)
+        elector.head.map_or(0, |head| u64::from(head.0) + 1)
     }
 
     fn snapshot(&self, elector: &Elector) -> Option<ContainerId> {
-        elector.leader
+        elector.head
     }
 
-    fn decide(&self, leader: &Option<ContainerId>) -> Decision {
-        Decision::of(Stitching::from(vec![*leader]))
+    fn decide(&self, head: &Option<ContainerId>) -> Decision {
+        Decision::of(Stitching::from(vec![*head]))
     }
 
     fn wire_bytes(&self, news: &Announcement) -> u32 {
-        // Each leader with its weight and its distance.
+        // Each cluster head with its weight and its distance.
         8 + news.known.len() as u32 * 13
     }
 
@@ -419,7 +428,7 @@ impl Strategy for Election {
 }
 
 impl Inspect for Election {
-    /// This does not work with beats, because steps then depend on the time.
+    /// This does not work with heartbeats, because steps then depend on the time.
     fn describe(&self, node: ContainerId, elector: &Elector, state: &mut Description) -> bool {
         state.word(u64::from(elector.has_started));
         state.reading(counter(NEWS, u64::from(node.0), 0), number(elector.number));
@@ -429,7 +438,7 @@ impl Inspect for Election {
                 None => state.word(u64::MAX),
             }
         }
-        self.beat.is_none()
+        self.heartbeat.is_none()
     }
 
     fn describe_message(
@@ -444,11 +453,11 @@ impl Inspect for Election {
 
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         news: &Announcement,
         state: &mut Description,
     ) {
-        news.describe(way.0, state);
+        news.describe(link.0, state);
     }
 
     fn is_spent(&self, receiver: &Elector, neighbour: usize, news: &Announcement) -> bool {
@@ -466,12 +475,10 @@ impl Inspect for Election {
     fn summarise(&self, news: &Announcement) -> String {
         let known = news.known.iter();
         let known: Vec<String> = known
-            .map(|(leader, hops)| {
-                format!("{} leads, {hops} hops away", self.container.name(*leader))
-            })
+            .map(|(head, hops)| format!("{} leads, {hops} hops away", self.container.name(*head)))
             .collect();
         if known.is_empty() {
-            "knows no leader".to_owned()
+            "knows no cluster head".to_owned()
         } else {
             known.join("; ")
         }
@@ -481,8 +488,8 @@ impl Inspect for Election {
 impl Announcement {
     fn describe(&self, sender: ContainerId, state: &mut Description) {
         state.word(self.known.len() as u64 * 2 + u64::from(self.leaves));
-        for (leader, hops) in self.known.iter() {
-            state.word(u64::from(leader.0) << 8 | u64::from(*hops));
+        for (head, hops) in self.known.iter() {
+            state.word(u64::from(head.0) << 8 | u64::from(*hops));
         }
         state.reading(counter(NEWS, u64::from(sender.0), 0), number(self.number));
     }

@@ -9,25 +9,27 @@
 //! makes both true. Runs without faults do without it and send neither acknowledgements nor probes.
 //!
 //! - **Lost and duplicated messages.** Messages are numbered per directed link, acknowledged, and
-//!   sent again after a time-out that backs off. Each one reaches the strategy once. An agent is
+//!   retransmitted after a time-out that backs off. Each one reaches the strategy once. An agent is
 //!   silent once everything is acknowledged.
-//! - **Lost neighbours.** While faults can still happen, neighbours probe each other. A neighbour
+//! - **Failure detection.** While faults can still happen, neighbours probe each other. A neighbour
 //!   counts as lost if for some time none of its packets has said that it hears this node, as found
 //!   when one does again, and as restarted when its incarnation rises.
-//! - **Epochs.** A node that loses or finds a neighbour, or sees it restart, raises its [`Tag`].
-//!   Tags merge by maximum: a node that sees a later tag replaces its inner agent by a new one for
-//!   the problem of that tag, and starts it. Messages with earlier tags do not reach the strategy.
+//! - **Epochs.** A node that loses or finds a neighbour, or sees it restart, raises its [`Epoch`].
+//!   Epochs merge by maximum: a node that sees a later epoch replaces its inner agent by a new one
+//!   for the problem of that epoch, and starts it. Messages with earlier epochs do not reach the
+//!   strategy.
 //!
 //! Why only reachable, living bidders count at the end: suppose a bid of a node that is now dead or
-//! cut off survived under the last tag. It reached the remaining nodes over a link whose far end
-//! had not failed yet. When the near end noticed the failure, it raised its tag above the one under
-//! which it had received the bid, so that tag was not the last. If two nodes raise their tags to
-//! the same value, the inner protocol runs among both, as both intended.
+//! cut off survived in the last epoch. It reached the remaining nodes over a link whose far end had
+//! not failed yet. When the near end noticed the failure, it raised its epoch above the one in
+//! which it had received the bid, so that epoch was not the last. If two nodes raise their epochs
+//! to the same value, the inner protocol runs among both, as both intended.
 
+mod epoch;
 mod explored;
-mod line;
 mod node;
 mod packet;
+mod retransmission;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId};
@@ -36,23 +38,24 @@ use huddle_problem::random::combine;
 
 use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
+pub use epoch::Epoch;
 pub use explored::TIMELESS;
 pub use node::ResilientAgent;
-pub use packet::{HEADER_BYTES, Packet, Received, Tag};
+pub use packet::{HEADER_BYTES, Packet, Received};
 
 /// Time-outs of resilient agents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timing {
-    /// Time until a message is sent again for the first time.
-    pub retry: Nanos,
-    /// Longest time between two attempts. The time doubles up to this.
-    pub retry_most: Nanos,
+    /// The time until the first retransmission of a message.
+    pub initial_timeout: Nanos,
+    /// The limit of the exponential back-off between two retransmissions.
+    pub max_timeout: Nanos,
     /// A neighbour that answers none of so many attempts is lost, even if it sent something after
     /// its time: a message may have been on its way for long. The number doubles for a neighbour
     /// each time.
-    pub attempts_most: u32,
-    /// The most messages that are sent again at once on one link.
-    pub resent_most: usize,
+    pub max_attempts: u32,
+    /// The maximum number of messages that are retransmitted at once on one link.
+    pub max_retransmissions: usize,
     /// Time between two probes.
     pub probe_interval: Nanos,
     /// A neighbour is lost if for this long none of its packets has said that it hears this node.
@@ -126,7 +129,7 @@ impl<S: Inspect> Strategy for Resilient<S> {
     }
 
     fn fingerprint(&self, agent: &ResilientAgent<S>) -> u64 {
-        let problem = agent.tag().problem;
+        let problem = agent.epoch().problem;
         let inner = self.strategy(problem).fingerprint(agent.inner());
         if problem == 0 {
             inner
@@ -136,7 +139,7 @@ impl<S: Inspect> Strategy for Resilient<S> {
     }
 
     fn snapshot(&self, agent: &ResilientAgent<S>) -> Snapshot<S> {
-        let problem = agent.tag().problem;
+        let problem = agent.epoch().problem;
         (problem, self.strategy(problem).snapshot(agent.inner()))
     }
 
@@ -146,13 +149,15 @@ impl<S: Inspect> Strategy for Resilient<S> {
 
     fn wire_bytes(&self, packet: &Packet<S::Message>) -> u32 {
         let body = packet.body.as_ref();
-        let strategy = self.strategy(packet.tag.problem);
+        let strategy = self.strategy(packet.epoch.problem);
         packet::HEADER_BYTES + body.map_or(0, |(_, message)| strategy.wire_bytes(message))
     }
 
     fn footprint(&self, agent: &ResilientAgent<S>) -> Footprint {
-        let inner = self.strategy(agent.tag().problem).footprint(agent.inner());
-        let own = size_of_val(agent) - size_of_val(&agent.inner) + size_of_val(&*agent.lines);
+        let inner = self
+            .strategy(agent.epoch().problem)
+            .footprint(agent.inner());
+        let own = size_of_val(agent) - size_of_val(&agent.inner) + size_of_val(&*agent.links);
         Footprint {
             bytes: inner.bytes + own,
             ..inner
@@ -163,7 +168,7 @@ impl<S: Inspect> Strategy for Resilient<S> {
 impl<S: Inspect> Inspect for Resilient<S> {
     fn topic(&self, packet: &Packet<S::Message>) -> Topic {
         match &packet.body {
-            Some((_, message)) => self.strategy(packet.tag.problem).topic(message),
+            Some((_, message)) => self.strategy(packet.epoch.problem).topic(message),
             None => Topic {
                 kind: MessageKind::Acknowledgement,
                 about: None,
@@ -174,16 +179,17 @@ impl<S: Inspect> Inspect for Resilient<S> {
     fn warnings(&self) -> Vec<String> {
         let mut warnings = self.strategies[self.strategies.len() - 1].warnings();
         let Timing {
-            retry,
+            initial_timeout,
             probe_interval,
             probe_until,
             lost_after,
             ..
         } = self.timing;
-        let [retry, every, until, silence] =
-            [retry, probe_interval, probe_until, lost_after].map(|time| time.div_ceil(MILLISECOND));
+        let [initial_timeout, every, until, silence] =
+            [initial_timeout, probe_interval, probe_until, lost_after]
+                .map(|time| time.div_ceil(MILLISECOND));
         warnings.push(format!(
-            "Messages that are not acknowledged are sent again after {retry} ms or more."
+            "Unacknowledged messages are retransmitted after {initial_timeout} ms or more."
         ));
         warnings.extend((probe_until > 0).then(|| {
             format!(
@@ -199,7 +205,7 @@ impl<S: Inspect> Inspect for Resilient<S> {
     }
 
     fn failure(&self, agent: &ResilientAgent<S>) -> Option<String> {
-        self.strategy(agent.tag().problem).failure(agent.inner())
+        self.strategy(agent.epoch().problem).failure(agent.inner())
     }
 }
 

@@ -14,7 +14,7 @@
 //!   endless cycles.
 //! - [`Hints`]: optional. It makes large runs faster.
 //!
-//! `sim/examples/own_strategy.rs` is a complete strategy in 80 lines.
+//! `sim/examples/own_strategy.rs` is a complete strategy in one file.
 
 pub mod cbba;
 pub mod classic;
@@ -52,8 +52,8 @@ fn ignored(
     let names = names.join(", ");
     (!names.is_empty()).then(|| {
         format!(
-            "{strategy} ignores {names}, so the stitching may break what they say; `coalition` \
-             knows them."
+            "{strategy} ignores {names}, so the stitching may violate these conditions; \
+             `coalition` supports them."
         )
     })
 }
@@ -67,23 +67,23 @@ pub enum Input<M> {
     Message {
         /// Position of the sender among this node's neighbours.
         neighbour: usize,
-        /// The message.
+        /// What the sender passed to [`World::send`].
         message: M,
     },
     /// A timer that the agent set expires.
     Timer(Timer),
-    /// A disturbance. Only [`Resilient`](crate::Resilient) agents receive these; other strategies
-    /// can ignore them.
-    Disturbed(Disturbance),
+    /// A fault or a change of the problem. Only [`Resilient`](crate::Resilient) agents receive
+    /// these; other strategies can ignore them.
+    Disrupted(Disruption),
 }
 
 /// Identifies a timer of an agent; the strategy gives it its meaning.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Timer(pub u32);
 
-/// What can disturb a node.
+/// A fault or a change of the problem, as it reaches a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Disturbance {
+pub enum Disruption {
     /// The node continues after a pause, with its memory. Messages sent to it during the pause are
     /// lost.
     Resumed,
@@ -98,7 +98,7 @@ pub trait World<M> {
     /// Sends a message to a neighbour, given by its position among this node's neighbours.
     fn send(&mut self, neighbour: usize, message: M);
 
-    /// Sets a timer.
+    /// Sets a timer, which comes back as [`Input::Timer`]. Timers cannot be cancelled.
     fn wake_after(&mut self, delay: Nanos, timer: Timer);
 
     /// When everything sent to a neighbour so far has left, if bandwidth is limited. A link that is
@@ -143,7 +143,7 @@ impl<M> World<M> for &mut dyn World<M> {
 /// What a node decides from its state.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Decision {
-    /// The stitching: the node's view.
+    /// The node's view. It may be incomplete.
     pub stitching: Stitching,
     /// Whether the search used up its budget, so that the stitching may not be the best.
     pub budget_exhausted: bool,
@@ -176,7 +176,7 @@ pub struct Footprint {
     pub bytes: usize,
 }
 
-/// What can be written down, so that several processes can simulate a run together, and continue it
+/// What can be serialized, so that several processes can simulate a run together, and continue it
 /// later. Derive `Clone` and serde's `Serialize` and `Deserialize` for it.
 pub trait Serializable: Clone + Send + Serialize + DeserializeOwned + 'static {}
 
@@ -242,7 +242,7 @@ pub trait Inspect: Strategy {
         None
     }
 
-    /// Writes down everything in a node's state that can influence what it ever does or decides.
+    /// Describes everything in a node's state that can influence what it ever does or decides.
     /// Numbers that only rise are written as readings of counters. Returns `false` if the strategy
     /// cannot do this, or if its steps depend on the time.
     fn describe(&self, node: ContainerId, agent: &Self::Agent, state: &mut Description) -> bool {
@@ -250,7 +250,7 @@ pub trait Inspect: Strategy {
         false
     }
 
-    /// Writes down the effect that a message in flight can still have on its receiver. `neighbour`
+    /// Describes the effect that a message in flight can still have on its receiver. `neighbour`
     /// is the position of the sender among the receiver's neighbours. By default, messages count as
     /// equal only if they are serialized alike.
     fn describe_message(
@@ -264,15 +264,15 @@ pub trait Inspect: Strategy {
         state.serialized(message);
     }
 
-    /// Writes down the whole content of a message, whatever its receiver knows. `way` is its sender
+    /// Describes the whole content of a message, whatever its receiver knows. `link` is its sender
     /// and its receiver. The default is that of [`describe_message`](Self::describe_message).
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &Self::Message,
         state: &mut Description,
     ) {
-        let _ = way;
+        let _ = link;
         state.serialized(message);
     }
 

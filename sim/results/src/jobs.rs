@@ -256,18 +256,18 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
     let time_up = is_time_up.then(|| huddle_runtime::time_limit_warning(plan));
     let has_unused_priorities =
-        ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
+        ControlPlane::is_selected(&plan.bidding.parameters) && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities.then(|| {
         "A scheduler on a node serves jobs by priority, but lets none take the room of another."
             .to_owned()
     });
-    let is_silent = ControlPlane::is_meant(&plan.bidding.parameters) && !plan.needs_resilience();
+    let is_silent = ControlPlane::is_selected(&plan.bidding.parameters) && !plan.needs_resilience();
     let no_heartbeats = is_silent.then(|| {
         "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would \
          add to the traffic."
             .to_owned()
     });
-    let has_long_tail = ControlPlane::is_meant(&plan.bidding.parameters)
+    let has_long_tail = ControlPlane::is_selected(&plan.bidding.parameters)
         && !is_silent
         && outcome.quiescent_at() / 2 > outcome.ended_at;
     let long_tail = has_long_tail.then(|| {
@@ -400,7 +400,7 @@ fn unseen_by_clusters(plan: &Plan) -> Option<String> {
 /// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and
 /// elections, which a real one never does.
 fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    if !ControlPlane::is_meant(&plan.bidding.parameters)
+    if !ControlPlane::is_selected(&plan.bidding.parameters)
         || plan.network.impairment.worst_loss() == 0.0
     {
         return None;

@@ -17,7 +17,7 @@ use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
 use huddle_agent::{
-    Decision, Disturbance, Footprint, Hints, Input, Inspect, Strategy, Timer, World,
+    Decision, Disruption, Footprint, Hints, Input, Inspect, Strategy, Timer, World,
 };
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
 use huddle_problem::model::{ContainerId, Instance, LinkId, Stitching};
@@ -341,7 +341,7 @@ impl Strategy for Auctions {
             return local.act(node, &mut context);
         }
         // After a pause, a node resumes and is then started. Its frameworks must begin only once.
-        let starts = matches!(input, Input::Disturbed(Disturbance::Resumed))
+        let starts = matches!(input, Input::Disrupted(Disruption::Resumed))
             || matches!(input, Input::Start) && !local.is_open();
         let input = match input {
             Input::Start => JobInput::Start,
@@ -352,17 +352,17 @@ impl Strategy for Auctions {
                 JobInput::Message(neighbour as u16, message)
             }
             Input::Timer(timer) => JobInput::Timer(timer),
-            Input::Disturbed(Disturbance::Resumed) => {
+            Input::Disrupted(Disruption::Resumed) => {
                 local.has_stopped = true;
                 JobInput::Resumed
             }
-            Input::Disturbed(Disturbance::Leaving) => {
+            Input::Disrupted(Disruption::Leaving) => {
                 // Its jobs end before its last messages, which may already look for other places
                 // for them.
                 context.report(Entry::Stopped);
                 JobInput::Leaving
             }
-            Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
+            Input::Disrupted(Disruption::ProblemChanged(problem)) => {
                 JobInput::ProblemChanged(problem)
             }
         };

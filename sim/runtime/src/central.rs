@@ -82,7 +82,7 @@ pub fn spec() -> StrategySpec {
 /// Whether a plan asks for this scheduler, which sends no messages, and not for one that runs on a
 /// node.
 pub fn is_selected(plan: &Plan) -> bool {
-    plan.bidding.strategy == spec().name && !ControlPlane::is_meant(&plan.bidding.parameters)
+    plan.bidding.strategy == spec().name && !ControlPlane::is_selected(&plan.bidding.parameters)
 }
 
 /// Places the jobs of a plan with a workload.

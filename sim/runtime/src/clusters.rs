@@ -13,8 +13,8 @@ mod entries;
 mod hearing;
 mod history;
 
-use huddle_agent::election::{Beat, Election};
-use huddle_agent::obey::{Listener, relay};
+use huddle_agent::election::{Election, Heartbeat};
+use huddle_agent::handover::{HandoverModel, relay};
 use huddle_agent::{AnyStrategy, Timing};
 use huddle_problem::mobility::{Attachment, ClusterHeads, Mobility, MobilityOutcome};
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
@@ -62,7 +62,7 @@ pub fn run(
             } else {
                 restless(&faults, margin)
             };
-            let beat = Beat {
+            let beat = Heartbeat {
                 interval,
                 lost_after,
                 spans,
@@ -76,12 +76,12 @@ pub fn run(
         }
     };
     let clusters = hear(&history, &schedule, (interval, lost_after), ends);
-    let listener = Listener::new(&mobility.places, &mobility.handover);
+    let listener = HandoverModel::new(&mobility.places, &mobility.handover);
     let terms: Vec<Vec<Attachment>> = mobility
         .entities
         .iter()
         .take_while(|_| !control.is_cancelled())
-        .map(|entity| listener.obey(entity, &clusters))
+        .map(|entity| listener.attachments(entity, &clusters))
         .collect();
     let terms = match mobility.handover.relay {
         Some(metres) => relay(&mobility.entities[..terms.len()], &terms, metres),

@@ -139,17 +139,17 @@ impl JobTracker {
         }
         match event {
             JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
-            JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
+            JobEvent::Released(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,
             JobEvent::Outbid => return self.awards.outbid += 1,
             JobEvent::Preempted => return self.preempted(job, node),
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
-            JobEvent::Waits => {
+            JobEvent::Pending => {
                 self.waiting.insert((job as u32, node));
                 return;
             }
-            JobEvent::LetGo => {
+            JobEvent::Relinquished => {
                 self.waiting.remove(&(job as u32, node));
                 return;
             }

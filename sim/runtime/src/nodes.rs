@@ -15,7 +15,7 @@
 mod inbox;
 mod links;
 
-use huddle_agent::{Disturbance, Input, Inspect, Timer, World};
+use huddle_agent::{Disruption, Input, Inspect, Timer, World};
 use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
@@ -431,12 +431,12 @@ impl<S: Inspect> Nodes<S> {
         let key = environment.own_key(now, node);
         let index = self.index(key.slot);
         let disturb =
-            |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disturbed(how));
+            |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disrupted(how));
         match step {
-            Step::ProblemChanged(problem) => disturb(self, Disturbance::ProblemChanged(problem)),
+            Step::ProblemChanged(problem) => disturb(self, Disruption::ProblemChanged(problem)),
             Step::Down { leaves } => {
                 if leaves {
-                    disturb(self, Disturbance::Leaving);
+                    disturb(self, Disruption::Leaving);
                 }
                 self.nodes[index].1.is_down = true;
                 strategy.report_stop(node, now);
@@ -476,7 +476,7 @@ impl<S: Inspect> Nodes<S> {
                     for timer in timers.unwrap_or_default() {
                         self.schedule(key, Pending::Timer(timer, incarnation));
                     }
-                    disturb(self, Disturbance::Resumed);
+                    disturb(self, Disruption::Resumed);
                 }
                 // A node must not bid on an old problem. Hearing of the new one starts it, too.
                 let faults = environment

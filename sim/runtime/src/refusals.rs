@@ -108,7 +108,7 @@ pub fn refusals(
             .filter(|_| !waits[kind] && may_have_gained(kind))
         {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
-            refusal.with_open_nodes(if ControlPlane::is_meant(&plan.bidding.parameters) {
+            refusal.with_open_nodes(if ControlPlane::is_selected(&plan.bidding.parameters) {
                 "with room when the last was refused, which the scheduler may have given away \
                  already"
             } else {

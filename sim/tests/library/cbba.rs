@@ -62,7 +62,7 @@ fn plain() -> Mix {
 
 /// The sequential greedy assignment: repeatedly takes the highest bid on a free request node. Of
 /// equal bids it takes the lower node's, then the one on the earlier request node. A node is full
-/// once it has no room for one of these.
+/// once it has no capacity for one of these.
 fn greedy(instance: &Instance, nodes: &[ContainerId]) -> Stitching {
     let mut stitching = Stitching::empty(instance.request.len());
     let mut bids: Vec<(Credits, ContainerId, RequestId)> = Vec::new();

@@ -337,7 +337,7 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
 }
 
 #[test]
-fn no_node_holds_more_than_it_has_room_for_once_all_agree() {
+fn no_node_holds_more_than_it_has_capacity_for_once_all_agree() {
     let mix = Mix {
         requests: 3..=5,
         capacity: 0.8,

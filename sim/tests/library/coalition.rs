@@ -1,5 +1,5 @@
 //! Compares `coalition` with the exhaustive solver, which shares no code with it, and checks its
-//! invariant: at rest, every node holds what is retained of all bids of its part.
+//! invariant: at quiescence, every node holds what is retained of all bids of its part.
 //!
 //! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per
 //! instance. A failure names the seed and the order.
@@ -57,7 +57,11 @@ fn run(plan: &Plan, order: u64, case: &str) -> Outcome {
                 let wanted = strategy.retained_of_part(part);
                 for node in nodes {
                     let held = agents[node.index()].retained();
-                    assert_eq!(held.ids(), wanted.ids(), "{case}: node {node} at rest");
+                    assert_eq!(
+                        held.ids(),
+                        wanted.ids(),
+                        "{case}: node {node} at quiescence"
+                    );
                 }
             }
         },
@@ -177,7 +181,7 @@ fn every_message_order_ends_in_the_best_stitching_with_tightly_coupled_condition
 }
 
 #[test]
-fn every_message_order_ends_in_the_best_stitching_with_parts_room_limits_and_credits_expressions() {
+fn every_message_order_ends_in_the_best_stitching_with_components_capacities_and_formulas() {
     check_random(&Mix::everything(), 3_000_000, 1_000, 6);
 }
 
@@ -577,8 +581,8 @@ fn a_gossip_delay_beyond_the_range_of_time_ends_the_run_at_its_limit() {
     assert_eq!(outcome.verdict, Verdict::Exhausted);
 }
 
-/// Runs a plan and checks that at rest all nodes of a part hold one set, which contains everything
-/// that the ceilings would leave.
+/// Runs a plan and checks that at quiescence all nodes of a part hold one set, which contains
+/// everything that the ceilings would leave.
 fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
     let unlimited = Coalition::new(&plan.instance, &Bidding::default());
@@ -599,11 +603,11 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
                 );
                 for node in nodes {
                     let held = agents[node.index()].retained();
-                    assert_eq!(held.ids(), set.ids(), "{case}: node {node} at rest");
+                    assert_eq!(held.ids(), set.ids(), "{case}: node {node} at quiescence");
                     assert_eq!(
                         held.fingerprint(),
                         set.fingerprint(),
-                        "{case}: node {node} at rest"
+                        "{case}: node {node} at quiescence"
                     );
                 }
             }
@@ -612,8 +616,8 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     outcome.expect("the run is possible")
 }
 
-/// `count` request nodes that all prefer the same of 100 hosts, which have room for one each. `ALL`
-/// in a condition lists them.
+/// `count` request nodes that all prefer the same of 100 hosts, which have capacity for one each.
+/// `ALL` in a condition lists them.
 fn crowd(count: usize, condition: &str, strategy: &str) -> Plan {
     let names = (0..count)
         .map(|number| format!("t{number}"))

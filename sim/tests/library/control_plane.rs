@@ -99,7 +99,7 @@ fn resumed(outcome: &JobsOutcome) -> Nanos {
         .expect("a job lost its node, and ran again")
 }
 
-/// How long a job had room on two nodes at once.
+/// How long a job had reservations on two nodes at once.
 fn doubled(outcome: &JobsOutcome, job: u32) -> Nanos {
     let mut executions: Vec<(Nanos, Nanos)> = outcome
         .reservations
@@ -282,7 +282,7 @@ fn another_server_takes_over_from_a_leader_that_is_lost() {
     assert!(started.len() > 40, "{}", started.len());
 }
 
-/// Jobs that need little, and run for ever.
+/// Jobs that need little, and run forever.
 fn small_jobs(servers: &[&str], jobs: u64) -> Plan {
     let mut plan = plan(servers, jobs);
     plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 10])];
@@ -381,7 +381,7 @@ fn a_leader_that_was_paused_does_not_give_its_old_list_to_a_server_without_a_dis
 }
 
 #[test]
-fn nodes_obey_servers_that_have_all_lost_their_disks() {
+fn nodes_follow_servers_that_have_all_lost_their_disks() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 100);
     happens(
         &mut plan,
@@ -634,7 +634,7 @@ fn under_random_faults_every_job_runs_once_in_the_end() {
 }
 
 #[test]
-fn a_spread_over_the_nodes_that_have_reported_breaks_no_property() {
+fn a_spread_over_the_nodes_that_have_reported_violates_no_invariant() {
     let text = "version: 1\nname: spread\ncontainer: {nodes: {a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 4}}, edges: [[a, b], [a, c]]}
 resources: {cpu: {}}\nbidding: {strategy: {central: {at: c}}}\nnetwork: {loss: 0.3}
 workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}]}}, order: listed}";
@@ -645,7 +645,7 @@ workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}
 }
 
 #[test]
-fn a_job_without_a_condition_that_overtakes_one_with_it_breaks_no_property() {
+fn a_job_without_a_condition_that_overtakes_one_with_it_violates_no_invariant() {
     // `late` starts first, on the node of the scheduler.
     for (condition, zone) in [
         ("at_most: {count: 1, ", "x"),
@@ -671,7 +671,7 @@ workload:
 }
 
 #[test]
-fn an_eviction_after_a_lost_heartbeat_breaks_no_property() {
+fn an_eviction_after_a_lost_heartbeat_violates_no_invariant() {
     let text = "version: 1\nname: hasty\ncontainer: {pools: {n: {count: 4, cpu: 4}}, generate: \
                 {topology: ring}}
 resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0, heartbeat: 40, evict_after: \
@@ -715,7 +715,7 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {job
 }
 
 #[test]
-fn a_run_says_if_jobs_wait_although_nodes_have_room() {
+fn a_run_says_if_jobs_wait_although_nodes_have_free_capacity() {
     // Jobs of three cores fill the nodes; those of one core do not.
     let waits_and_says_so = |cores: u32, servers: &str, seed| {
         let text = format!(

@@ -155,7 +155,7 @@ fn bandwidth_without_end_changes_nothing() {
 }
 
 #[test]
-fn messages_are_not_sent_again_before_they_have_left() {
+fn messages_are_not_retransmitted_before_they_have_left() {
     let ring = "{nodes: {A: {type: a}, B: {type: a}, C: {type: a}, D: {type: a}, E: {type: a}}, \
                 edges: [[A, B], [B, C], [C, D], [D, E], [E, A], [A, C]]}";
     let request = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\nconditions: \
@@ -273,7 +273,7 @@ fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
 }
 
 #[test]
-fn a_limit_of_latency_is_not_met_over_a_way_that_is_gone() {
+fn a_limit_of_latency_is_not_met_over_a_route_that_is_gone() {
     let container = "{nodes: {A: {type: a}, H: {type: hub}, B: {type: a}}, edges: [{from: A, to: \
                      H, d: 1ms}, {from: H, to: B, d: 1ms}, {from: A, to: B, d: 50ms}]}";
     for (fault, is_valid) in [

@@ -19,7 +19,7 @@ use huddle_sim::solver::exhaustive;
 use crate::support::faulty::{Case, case};
 use crate::support::{from_environment, outcome_of_seed, plan_of_text, shipped_file, summed_up};
 
-/// Runs a plan and checks all properties that the strategy promises.
+/// Runs a plan and checks \1 invariants that the strategy guarantees.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let registry = Registry::default();
     let spec = registry
@@ -68,7 +68,7 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
 }
 
 #[test]
-fn every_strategy_keeps_its_promised_properties_under_faults() {
+fn every_strategy_keeps_its_invariants_under_faults() {
     for seed in 0..60 {
         for strategy in ["cbba", "classic", "classic_sync", "coalition"] {
             let Case { mut plan, .. } = case(70_000 + seed);
@@ -271,7 +271,7 @@ fn the_time_series_before_a_change_is_that_of_the_problem_of_its_time() {
 }
 
 #[test]
-fn a_learned_way_avoids_links_and_nodes_that_are_down() {
+fn a_learned_route_avoids_links_and_nodes_that_are_down() {
     let way = |event: &str| {
         let text = std::fs::read_to_string(shipped_file("way-to-the-goal")).expect("it is shipped");
         let plan = plan_of_text("way", &format!("{text}\nevents: [{{at: 1s, {event}}}]"));

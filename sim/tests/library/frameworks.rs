@@ -176,7 +176,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
 }
 
 #[test]
-fn every_job_finishes_or_is_too_large_and_every_host_is_given_back() {
+fn every_job_finishes_or_is_too_large_and_every_host_is_released() {
     for strategy in ["central", "contract_net"] {
         for seed in 0..80 {
             let plan = random_plan(&mut Dice { seed, thrown: 0 }, strategy);
@@ -682,7 +682,7 @@ fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
 }
 
 #[test]
-fn room_on_a_node_that_is_cut_off_is_no_leak_while_its_lease_lasts() {
+fn capacity_on_a_node_that_is_cut_off_is_no_leak_while_its_lease_lasts() {
     let judged = |limit| {
         let plan = plan_of_text(
             "leak",

@@ -324,7 +324,8 @@ fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
 }
 
 #[test]
-fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_nothing_behind() {
+fn jobs_that_want_the_same_capacity_at_once_never_get_more_than_there_is_and_leave_nothing_behind()
+{
     let mut refused = 0;
     let mut finished = 0;
     for seed in 0..200 {
@@ -364,7 +365,8 @@ fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_n
     );
 }
 
-/// A plan in which jobs with several parts want the same room, on a network that loses messages.
+/// A plan in which jobs with several parts want the same capacity, on a network that loses
+/// messages.
 fn disturbed(dice: &mut Dice, loss: f64) -> Plan {
     let nodes = 10 + dice.below(40);
     let container = container(dice, nodes);
@@ -412,7 +414,7 @@ fn schedules() -> u64 {
 }
 
 #[test]
-fn crashes_and_lost_messages_break_no_promise() {
+fn crashes_and_lost_messages_violate_no_invariant() {
     let mut interrupted = 0;
     let mut finished = 0;
     for seed in 0..schedules() {
@@ -540,7 +542,7 @@ fn zones_that_fail_one_after_the_other_move_only_the_jobs_that_ran_there() {
 }
 
 #[test]
-fn actors_in_real_time_keep_the_promises_too() {
+fn actors_in_real_time_keep_the_invariants_too() {
     for seed in 0..3 {
         let mut dice = Dice {
             seed,

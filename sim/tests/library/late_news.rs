@@ -48,7 +48,7 @@ fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
     assert_count(SPREAD, 5, |jobs| jobs.finished, 200);
 }
 
-/// Jobs of another kind take the room of a zone while an award is on its way there.
+/// Jobs of another kind take the capacity of a zone while an award is on its way there.
 #[test]
 fn a_zone_whose_node_refuses_an_award_still_counts_for_a_spread() {
     let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: \
@@ -74,7 +74,7 @@ fn a_node_that_moves_to_another_zone_counts_there_for_a_spread() {
     assert_eq!(run(&text, 1).0.verdict, "completed");
 }
 
-/// Once more hellos were in the queue than a node remembered, none was ever confirmed again.
+/// Once more heartbeats were in the queue than a node remembered, none was ever acknowledged again.
 #[test]
 fn nodes_fall_silent_again_after_a_slow_link_was_overloaded() {
     let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: \
@@ -91,7 +91,7 @@ run: {until: {time: 10h, messages: 100000}}
 }
 
 #[test]
-fn hellos_with_long_lists_do_not_pile_up_on_a_slow_link() {
+fn heartbeats_with_long_lists_do_not_pile_up_on_a_slow_link() {
     let text = "container: {generate: {topology: star, nodes: 3}, attributes: {cpu: {constant: \
                 2}}}
 resources: {cpu: {}}
@@ -105,10 +105,10 @@ run: {until: {time: 100h, messages: 8000}}
     assert_completes(text, 5);
 }
 
-/// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not
-/// excuse.
+/// The links are so slow that some jobs lose their quorum leases on the way, which `stays_put` does
+/// not excuse.
 #[test]
-fn repeated_questions_for_permits_do_not_keep_the_answers_from_arriving() {
+fn repeated_lease_requests_do_not_keep_the_answers_from_arriving() {
     let text = "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: \
                 {constant: 3}}}
 resources: {cpu: {}}
@@ -310,7 +310,7 @@ workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking
 }
 
 #[test]
-fn a_waiting_job_finds_the_room_that_a_late_preemption_leaves() {
+fn a_waiting_job_finds_the_capacity_that_a_late_preemption_leaves() {
     let text = "container: {nodes: {n0: {cpu: 4}, n1: {cpu: 0}}, edges: [[n0, n1]]}
 resources: {cpu: {}}
 workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: \
@@ -334,7 +334,7 @@ bidding: {strategy: {central: {at: n0}}}
     assert_count(text, 1, |jobs| jobs.running, 2);
 }
 
-/// The news of a preemption takes both ways around the ring.
+/// The news of a preemption takes both routes around the ring.
 #[test]
 fn a_preempted_job_of_a_group_does_not_run_twice() {
     let text = "container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: \
@@ -456,9 +456,9 @@ bidding: {strategy: {central: {at: n0}}}
     assert_completes(text, 5);
 }
 
-/// The only node with room is up to 15 hops away.
+/// The only node with capacity is up to 15 hops away.
 #[test]
-fn losses_on_a_long_way_hide_no_node_from_an_auction() {
+fn losses_on_a_long_route_hide_no_node_from_an_auction() {
     let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: \
                 1}, number: {cycle: NUMBERS}}}
 resources: {cpu: {}}
@@ -606,7 +606,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
     assert_eq!(stops, 0);
 }
 
-/// Only the last of 30 nodes in a row has room, and a fifth of the messages get lost on each link.
+/// Only the last of 30 nodes in a row has capacity, and a fifth of the messages get lost on each
+/// link.
 const FAR: &str = "container: {pools: {n: {count: 29, cpu: 0}, far: {count: 1, cpu: 1}}, \
                    generate: {topology: path}}
 resources: {cpu: {}}
@@ -632,7 +633,7 @@ fn an_award_gets_over_many_links_that_lose_messages_within_a_lease() {
 }
 
 #[test]
-fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
+fn a_job_finds_its_quorum_over_many_links_that_lose_messages() {
     let text = FAR.replace("lifetime:", "at_most_once: true, lifetime:")
         + "events: [{at: 90s, link_down: [n-0, n-1], lasts: 1ms}]";
     for seed in 0..5 {
@@ -646,7 +647,7 @@ fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
 }
 
 #[test]
-fn jobs_that_arrive_together_find_room_although_all_prefer_the_same_nodes() {
+fn jobs_that_arrive_together_find_capacity_although_all_prefer_the_same_nodes() {
     let text = "container: {generate: {topology: random_regular, degree: 4, nodes: 60}, \
                 attributes: {cpu: {constant: 4}}}
 resources: {cpu: {}}
@@ -766,7 +767,7 @@ bidding: {strategy: contract_net}
 }
 
 #[test]
-fn of_two_copies_that_both_had_permits_one_stops_after_nodes_have_stopped_renewing_them() {
+fn of_two_copies_that_both_had_quorum_leases_one_stops_after_nodes_have_stopped_renewing_them() {
     let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}, D: {cpu: 1}}, edges: \
                 [[A, B], [A, C], [B, C], [C, D], [B, D]]}
 resources: {cpu: {}}
@@ -821,7 +822,7 @@ run: {{until: {{time: 3s}}}}
 }
 
 #[test]
-fn a_neighbour_that_is_gone_is_noticed_although_its_last_hello_waits_in_a_long_queue() {
+fn a_neighbour_that_is_gone_is_noticed_although_its_last_heartbeat_waits_in_a_long_queue() {
     for fault in ["crash", "partition"] {
         let text = format!(
             "container: {{nodes: {{A: {{cpu: 9000}}, B: {{cpu: 9000}}}}, edges: [[A, B]]}}
@@ -840,7 +841,7 @@ run: {{until: {{time: 1h}}}}
 }
 
 #[test]
-fn jobs_that_may_run_at_most_once_and_race_for_a_node_do_not_wait_for_permits_to_end() {
+fn jobs_that_may_run_at_most_once_and_race_for_a_node_do_not_wait_for_quorum_leases_to_end() {
     let text = "container: {generate: {topology: random_regular, nodes: 24, degree: 6}, \
                 attributes: {cpu: {constant: 4}}}
 resources: {cpu: {}}

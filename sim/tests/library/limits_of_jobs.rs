@@ -41,7 +41,7 @@ workload: {order: listed, jobs: {web: {replicas: 4, demand: {cpu: 1}, where: [{s
 }
 
 #[test]
-fn jobs_that_a_limit_of_messages_has_stopped_do_not_last_as_long_as_the_ways_of_entities() {
+fn jobs_that_a_limit_of_messages_has_stopped_do_not_last_as_long_as_the_trajectories_of_entities() {
     let rest = "entities: {car: {way: [[0s, 0, 0], [600s, 10, 0]]}}\nclusters: {leaders: all}
 workload: {order: listed, jobs: {web: {demand: {cpu: 1}, lifetime: 100s}}}\nevents: [{at: 5s, \
                 partition: [a], lasts: 40s}]";

@@ -1,5 +1,5 @@
-//! Entities and the leaders that they obey, against formulas, brute force and an independent
-//! program.
+//! Entities and the cluster heads to which they attach, against formulas, brute force and an
+//! independent program.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -390,7 +390,7 @@ fn hand_offs_are_those_that_small_steps_find() {
 }
 
 #[test]
-fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a_cluster() {
+fn an_entity_out_of_range_has_a_cluster_head_exactly_while_another_one_near_it_hears_a_cluster() {
     let mut relayed = 0;
     let mut alone = 0;
     for seed in 0..40 {
@@ -523,7 +523,7 @@ fn elected(container: Container, hops: u8) -> Plan {
 }
 
 #[test]
-fn the_nodes_elect_the_leaders_that_the_definition_names() {
+fn the_nodes_elect_the_cluster_heads_that_the_definition_names() {
     for seed in 0..200 {
         let count = 2 + (random(seed, 99) * 60.0) as usize;
         let container = graph(seed, count);
@@ -541,7 +541,7 @@ fn the_nodes_elect_the_leaders_that_the_definition_names() {
 }
 
 #[test]
-fn two_time_outs_after_a_partition_heals_each_cluster_has_one_leader() {
+fn two_time_outs_after_a_partition_heals_each_cluster_has_one_cluster_head() {
     for seed in 0..60 {
         let count = 4 + (random(seed, 99) * 30.0) as usize;
         let container = graph(seed, count);
@@ -583,7 +583,7 @@ fn two_time_outs_after_a_partition_heals_each_cluster_has_one_leader() {
 }
 
 #[test]
-fn a_dead_leader_is_obeyed_for_400_to_500_ms() {
+fn a_dead_cluster_head_keeps_its_entities_for_400_to_500_ms() {
     let mut times = Vec::new();
     for seed in 0..200 {
         // A path: n0 leads all.
@@ -783,7 +783,7 @@ fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::Mo
 }
 
 #[test]
-fn a_point_on_a_straight_way_changes_no_relay() {
+fn a_point_on_a_straight_trajectory_changes_no_relay() {
     let hand_offs = |point: &str| {
         let entities = format!(
             "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, \
@@ -800,7 +800,7 @@ fn a_point_on_a_straight_way_changes_no_relay() {
 }
 
 #[test]
-fn a_limit_while_an_entity_is_away_adds_nothing_to_its_way() {
+fn a_limit_while_an_entity_is_away_adds_nothing_to_its_trajectory() {
     let trajectory = [(0, 0.0), (60, 10.0), (700, 10_000.0)];
     let trajectory = trajectory
         .map(|(at, x)| Waypoint {
@@ -976,8 +976,8 @@ fn what_does_not_fit_is_reported_where_it_stands() {
     }
 }
 
-/// The straight drive with a recorded way in its place. The first file is the trace, and a second
-/// XML file that of a person. The texts are more fields of the trace and of the scenario.
+/// The straight drive with a recorded trajectory in its place. The first file is the trace, and a
+/// second XML file that of a person. The texts are more fields of the trace and of the scenario.
 fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is room");
     for (name, text) in files {
@@ -1010,7 +1010,7 @@ fn entities_in(file: &str, text: &str) -> Vec<Entity> {
 }
 
 #[test]
-fn sumos_export_gives_the_same_ways_as_a_table() {
+fn sumos_export_gives_the_same_trajectories_as_a_table() {
     let table =
         "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n";
     let export = "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" \
@@ -1063,7 +1063,7 @@ fn export(times: &[&str]) -> String {
 }
 
 #[test]
-fn the_other_forms_of_sumos_export_give_the_same_ways() {
+fn the_other_forms_of_sumos_export_give_the_same_trajectories() {
     let plain = entities_in("a.xml", &export(&["86399", "86400.5"]));
     assert_eq!(
         entities_in("a.out", &export(&["23:59:59", "1:00:00:00.50"])),
@@ -1283,7 +1283,7 @@ fn a_short_outage_of_a_follower_causes_no_hand_off() {
 }
 
 #[test]
-fn a_way_in_degrees_is_short_on_both_sides_of_the_earth() {
+fn a_trajectory_in_degrees_is_short_on_both_sides_of_the_earth() {
     let folder = tempfile::tempdir().expect("there is a place for temporary files");
     for ([a, b, c], [from, to]) in [([179, -179, 178], [179, -179]), ([-88, 0, 140], [91, 93])] {
         let trace = format!("time,latitude,longitude\n0,0,{from}\n9,0,{to}\n");
@@ -1332,7 +1332,7 @@ events: [{at: 30s, crash: c, lasts: 1s}]",
 }
 
 #[test]
-fn an_entity_rests_after_a_change_also_if_it_had_lost_its_leader() {
+fn an_entity_rests_after_a_change_also_if_it_had_lost_its_cluster_head() {
     let places = [point(0.0, 0.0), point(160.0, 0.0), point(240.0, 0.0)];
     let car = entity(&[(0.0, point(0.0, 0.0)), (33.0, point(330.0, 0.0))]);
     let changes = |rest: u64| {
@@ -1428,7 +1428,7 @@ proptest! {
 }
 
 #[test]
-fn a_node_that_is_up_only_between_two_beats_is_not_heard() {
+fn a_node_that_is_up_only_between_two_heartbeats_is_not_heard() {
     let plan = of_text(
         "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: \
          [[a, b]]}

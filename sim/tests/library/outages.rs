@@ -18,7 +18,7 @@ resources: {cpu: {}}
 bidding: {strategy: contract_net}
 ";
 
-/// Runs a scenario that must keep all properties.
+/// Runs a scenario that must keep \1 invariants.
 pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let (summary, outcome) = run_unchecked(text, seed);
     let broken: Vec<_> = summary
@@ -30,7 +30,7 @@ pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     (summary, outcome)
 }
 
-/// Runs a scenario, whatever properties it breaks.
+/// Runs a scenario, \1 invariants it breaks.
 pub fn run_unchecked(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let plan = plan_of_text("outages", &format!("version: 1\nname: outages\n{text}"));
     let outcome = Registry::default().run(&plan, seed, None, &Control::default());
@@ -225,7 +225,7 @@ fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
 }
 
 #[test]
-fn a_drained_node_tells_of_a_job_that_waits_there_for_permits() {
+fn a_drained_node_tells_of_a_job_that_waits_there_for_a_quorum() {
     let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: \
                 1}}}
 resources: {cpu: {}}
@@ -267,7 +267,7 @@ events: [{{at: 2s, crash: NODE, lasts: 10s}}]\nrun: {{until: {{time: 100h}}}}\n"
 }
 
 #[test]
-fn a_job_that_loses_its_node_waits_for_room_even_where_new_jobs_are_refused() {
+fn a_job_that_loses_its_node_waits_for_capacity_even_where_new_jobs_are_refused() {
     for strategy in ["contract_net", "central", "{central: {at: C}}"] {
         let text = format!(
             "{}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, running: [A, B, C], replicas: 3}}}}, \
@@ -309,7 +309,7 @@ fn a_node_that_joins_at_time_0_is_there_from_the_start() {
 }
 
 #[test]
-fn jobs_wait_for_room_without_a_common_queue() {
+fn jobs_wait_for_capacity_without_a_common_queue() {
     let text = "container: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 2}, lifetime: 20s}}, arrivals: {interval: 1s}, until: {jobs: \
@@ -334,7 +334,7 @@ fn a_job_that_may_run_at_most_once_stands_still_on_the_smaller_side_of_a_cut() {
             "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, \
              until: {{jobs: 3}}}}\nevents: [{{at: 20s, partition: A, lasts: 100s}}]\n"
         );
-        // The properties of the run say that no two copies ran at the same time.
+        // \1 invariants of the run say that no two copies ran at the same time.
         assert_eq!(run(&text, seed).0.jobs().counts.running, 3, "seed {seed}");
     }
 }
@@ -396,7 +396,7 @@ events: [{{at: 20s, partition: A, lasts: 1s}}]\nrun: {{until: {{time: 10h}}}}\n"
 }
 
 #[test]
-fn a_job_that_may_run_at_most_once_and_runs_from_the_start_is_not_stopped_for_its_first_permits() {
+fn a_job_that_may_run_at_most_once_and_runs_from_the_start_does_not_wait_for_a_quorum() {
     let text = format!(
         "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true, running: \
          [A]}}}}, until: {{jobs: 1}}}}
@@ -459,7 +459,7 @@ events: [{{at: 0ms, crash: A, lasts: 50ms}}]\n",
 }
 
 #[test]
-fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
+fn faults_in_the_moment_of_a_start_or_an_arrival_violate_no_invariant() {
     for strategy in ["contract_net", "{central: {at: A}}"] {
         let triangle = TRIANGLE.replace("contract_net", strategy);
         let running =
@@ -496,7 +496,7 @@ fn a_run_of_jobs_may_end_without_any_node() {
     }
 }
 
-/// A small cluster with two kinds of jobs, and a few faults. Half of the faults last for ever.
+/// A small cluster with two kinds of jobs, and a few faults. Half of the faults last forever.
 fn random_scenario(seed: u64, strategy: &str) -> String {
     let mut dice = Dice { seed, thrown: 0 };
     let count = 4 + dice.below(5);
@@ -554,7 +554,7 @@ run: {{until: {{time: 10h, messages: 1000000}}}}
 }
 
 #[test]
-fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
+fn random_runs_end_and_keep_all_invariants_also_if_faults_last_forever() {
     // In case 1736, a list of all jobs overtakes an earlier one on its way to a server.
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
     for seed in (first..first + from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
@@ -676,7 +676,7 @@ bidding: {strategy: contract_net}\nevents: [{at: 20s, crash: A}]";
 }
 
 #[test]
-fn a_node_that_returns_and_stops_again_at_once_keeps_no_room() {
+fn a_node_that_returns_and_stops_again_at_once_keeps_no_reservation() {
     for memory in [false, true] {
         let text = format!(
             "container: {{nodes: {{S: {{cpu: 0}}, A: {{cpu: 1}}}}, edges: [[S, A]]}}
@@ -707,7 +707,7 @@ bidding: {{strategy: contract_net}}
             .jobs()
             .kbit_per_s
             .as_ref()
-            .expect("nodes say hello")
+            .expect("nodes send heartbeats")
             .per_node
     };
     // The job never gets to its end, but its timer does.
@@ -789,7 +789,7 @@ network: {loss: 0.4}";
 
 #[test]
 fn a_job_that_may_run_at_most_once_leaves_a_drained_node_within_a_second() {
-    // The first of these times is also one at which it renews its permits.
+    // The first of these times is also one at which it renews its quorum lease.
     for at in ["20s", "21s"] {
         let text = format!(
             "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A], at_most_once: \

@@ -165,7 +165,7 @@ fn replicas_spread_over_zones_and_stop_where_a_full_zone_holds_them_up() {
         counts.sort_unstable();
         assert_eq!(counts, [2, 2, 3], "{strategy}");
 
-        // Zone 0 has room for one job. The others may have two each, and no more.
+        // Zone 0 has capacity for one job. The others may have two each, and no more.
         let mut builder = ContainerBuilder::default();
         for number in 0..6 {
             let node = builder.node(format!("n{number}"));
@@ -524,7 +524,7 @@ fn when_a_zone_is_lost_with_the_home_of_its_jobs_only_those_that_ran_there_move(
 }
 
 #[test]
-fn related_jobs_keep_their_promises_when_nodes_come_and_go() {
+fn related_jobs_keep_their_invariants_when_nodes_come_and_go() {
     let mut moved = 0;
     let mut running = 0;
     for seed in 0..schedules() {

@@ -1,5 +1,5 @@
 //! Superseded messages: at a slow node, the live runtime replaces an unread message by a later one
-//! of the same neighbour. At rest, every node must still hold the same set as without that.
+//! of the same neighbour. At quiescence, every node must still hold the same set as without that.
 //!
 //! The test has its own runtime, which delivers messages late and in random order, so that many are
 //! superseded.
@@ -69,9 +69,9 @@ impl SlowRuntime<'_> {
             .iter()
             .position(|node| *node == from)
             .unwrap();
-        // What matters at rest is the last message on each link.
+        // What matters at quiescence is the last message on each link.
         let supersedes =
-            |later: &Message, earlier: &Message| later.stamp.number > earlier.stamp.number;
+            |later: &Message, earlier: &Message| later.header.sequence > earlier.header.sequence;
         let unread = &mut self.unread[target.index()];
         match unread
             .iter_mut()
@@ -159,7 +159,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
             assert_eq!(
                 held.ids(),
                 wanted.ids(),
-                "seed {seed}, order {order}: node {node} at rest"
+                "seed {seed}, order {order}: node {node} at quiescence"
             );
         }
     }
@@ -167,7 +167,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
 }
 
 #[test]
-fn superseded_messages_do_not_change_the_set_that_nodes_hold_at_rest() {
+fn superseded_messages_do_not_change_the_set_that_nodes_hold_at_quiescence() {
     let mut superseded = 0;
     for seed in 0..400 {
         for mix in [Mix::small(), Mix::coupled(), Mix::everything()] {

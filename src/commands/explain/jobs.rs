@@ -677,7 +677,7 @@ impl<'a> Moment<'a> {
             {
                 "  Jobs wait in line, so an earlier one may have come first.\n"
             }
-            (None, _) if ControlPlane::is_meant(&plan.bidding.parameters) => {
+            (None, _) if ControlPlane::is_selected(&plan.bidding.parameters) => {
                 "  The scheduler may not have heard of the job, or may have given this room away \
                  already.\n"
             }

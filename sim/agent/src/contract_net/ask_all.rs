@@ -146,7 +146,7 @@ impl AskAll {
         agent
             .outcome
             .as_ref()
-            .unwrap_or(self.rules.problem().nothing_retained())
+            .unwrap_or(self.rules.problem().empty_set())
     }
 }
 
@@ -184,7 +184,7 @@ impl Strategy for AskAll {
                 self.ask(agent, world);
                 self.answer(agent, world);
             }
-            Input::Start | Input::Timer(_) | Input::Disturbed(_) => {}
+            Input::Start | Input::Timer(_) | Input::Disrupted(_) => {}
             Input::Message {
                 neighbour,
                 message: Message::Ask,
@@ -308,7 +308,7 @@ impl Inspect for AskAll {
     }
 
     fn summarise(&self, message: &Message) -> String {
-        let tell = |bids: &Retained| bids.tell(self.rules.problem());
+        let tell = |bids: &Retained| bids.summarise(self.rules.problem());
         match message {
             Message::Ask => "asks for bids".to_owned(),
             Message::Bids(bids) => format!("the best bids so far: {}", tell(bids)),

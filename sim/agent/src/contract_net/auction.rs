@@ -26,9 +26,9 @@ use huddle_problem::random::{Purpose, draw};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bids::{Bids, Lot, keep_best};
+use super::bids::{Bids, Sampling, keep_best};
 use super::coordinator::keep_best_of_places;
-use super::neighbour::Neighbour;
+use super::heartbeat::Neighbour;
 use super::{Alarm, AuctionId, Bid, Message, Node, Ring, Step, Table};
 
 /// For so long a node remembers an auction, unless it knows more about the network. An announcement
@@ -60,7 +60,7 @@ struct Auction {
     /// How often open questions were repeated.
     tries: u32,
     bids: Bids,
-    outlook: Outlook,
+    retry_hint: RetryHint,
     /// Whether its holder has all answers.
     is_over: bool,
 }
@@ -98,16 +98,16 @@ impl Auctions {
 
 /// Whether another auction may find a place that this one has not.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum Outlook {
+pub enum RetryHint {
     /// Nothing will change.
-    Same,
+    Pointless,
     /// A node has not answered, but may be there.
     MoreAnswers,
-    /// A node may have more room later, such as when a job there ends.
-    MoreRoom,
+    /// A node may have more free capacity later, such as when a job there ends.
+    MoreCapacity,
 }
 
-impl Outlook {
+impl RetryHint {
     /// The outlook without the answer of a neighbour. Where nothing fails, neighbours are not
     /// watched, and are surely there.
     fn without(self, watched: Option<&Neighbour>) -> Self {
@@ -143,12 +143,12 @@ impl Step<'_> {
             }
             None => self.net.own_bids(self.node, id.job),
         };
-        // Even a node that bids may have too little room for all tasks, or be ruled out by other
-        // jobs.
-        let outlook = if self.may_get_room() {
-            Outlook::MoreRoom
+        // Even a node that bids may have insufficient capacity for all tasks, or be ruled out by
+        // other jobs.
+        let retry_hint = if self.may_gain_capacity() {
+            RetryHint::MoreCapacity
         } else {
-            Outlook::Same
+            RetryHint::Pointless
         };
         let auctions = &mut self.node.auctions;
         let auction = Auction {
@@ -159,15 +159,15 @@ impl Step<'_> {
             waiting: 0,
             tries: 0,
             bids,
-            outlook,
+            retry_hint,
             is_over: false,
         };
         auctions.all.push(self.now, id, auction)
     }
 
-    /// Whether there may be more room here later, since a job ends or does not start after all.
-    /// Only jobs that wait for room need to know.
-    fn may_get_room(&self) -> bool {
+    /// Whether there may be more free capacity here later, since a job ends or does not start after
+    /// all. Only jobs that wait for free capacity need to know.
+    fn may_gain_capacity(&self) -> bool {
         self.net.has_waiting_jobs()
             && self.node.tenancies.iter().any(|(job, tenancy)| {
                 self.net.job(*job).runs.is_some() || tenancy.unsure_until > self.now
@@ -194,7 +194,7 @@ impl Step<'_> {
             if link.is_asked {
                 link.is_asked = !auctions.is_gone[neighbour];
                 if !link.is_asked {
-                    auction.outlook = auction.outlook.without(neighbours.get(neighbour));
+                    auction.retry_hint = auction.retry_hint.without(neighbours.get(neighbour));
                 }
                 auction.waiting += u32::from(link.is_asked);
                 let question = Message::Announce {
@@ -205,7 +205,7 @@ impl Step<'_> {
                     .send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
-        // If messages are only doubled, every answer arrives, however long it takes.
+        // If messages are only duplicated, every answer arrives, however long it takes.
         if auction.waiting > 0
             && self
                 .net
@@ -268,7 +268,7 @@ impl Step<'_> {
                 link.is_asked = false;
                 auction.waiting -= 1;
                 auctions.is_gone[neighbour] = true;
-                auction.outlook = auction.outlook.without(neighbours.get(neighbour));
+                auction.retry_hint = auction.retry_hint.without(neighbours.get(neighbour));
             } else {
                 let question = Message::Announce {
                     auction: id,
@@ -302,15 +302,15 @@ impl Step<'_> {
                         auction: id,
                         hops: auction.level,
                         bids: Box::default(),
-                        outlook: Outlook::Same,
+                        retry_hint: RetryHint::Pointless,
                     },
                 );
             }
             return self.ask(position, Some(from), hops);
         }
         if hops == auction.level && auction.parent == Some(from) {
-            // A repeated question. The answer follows when it is complete. Losses on a long way add
-            // up, and may take longer than the parent waits.
+            // A repeated question. The answer follows when it is complete. Losses on a long route
+            // add up, and may take longer than the parent waits.
             if self
                 .net
                 .reliability
@@ -323,14 +323,14 @@ impl Step<'_> {
         }
         if hops == auction.level && auction.answered == Some(from) {
             let bids = auction.bids[..].into();
-            let outlook = auction.outlook;
+            let retry_hint = auction.retry_hint;
             return self.world.send(
                 from,
                 Message::Answer {
                     auction: id,
                     hops,
                     bids,
-                    outlook,
+                    retry_hint,
                 },
             );
         }
@@ -341,7 +341,7 @@ impl Step<'_> {
                     auction: id,
                     hops,
                     bids: Box::default(),
-                    outlook: Outlook::Same,
+                    retry_hint: RetryHint::Pointless,
                 },
             );
         }
@@ -370,7 +370,7 @@ impl Step<'_> {
         from: u16,
         (id, hops): (AuctionId, u8),
         bids: Box<[Bid]>,
-        outlook: Outlook,
+        retry_hint: RetryHint,
     ) {
         let Some(position) = self.node.auctions.all.position(&id) else {
             return;
@@ -382,7 +382,7 @@ impl Step<'_> {
         }
         link.is_asked = false;
         auction.waiting -= 1;
-        auction.outlook = auction.outlook.max(outlook);
+        auction.retry_hint = auction.retry_hint.max(retry_hint);
         if !bids.is_empty() {
             auction
                 .bids
@@ -391,9 +391,9 @@ impl Step<'_> {
             let shape = &self.net.shapes[kind];
             let container = self.net.container(self.node.problem);
             let affinities = self.net.scorer(self.node.problem).affinities();
-            let lot = (id.number & AuctionId::LOTS != 0).then(|| Lot {
+            let sampling = (id.number & AuctionId::RANDOM_FLAGS != 0).then(|| Sampling {
                 seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
-                is_for_ties: id.number & AuctionId::TIES_BY_LOT != 0,
+                is_for_ties: id.number & AuctionId::RANDOM_TIES != 0,
             });
             if affinities.is_plain(kind) {
                 keep_best(
@@ -401,10 +401,10 @@ impl Step<'_> {
                     &self.net.workload.kinds[kind],
                     shape,
                     container,
-                    lot,
+                    sampling,
                 );
             } else {
-                keep_best_of_places(&mut auction.bids, kind, affinities, lot);
+                keep_best_of_places(&mut auction.bids, kind, affinities, sampling);
             }
         }
         self.answer_if_complete(position);
@@ -419,20 +419,20 @@ impl Step<'_> {
             auction.answered = Some(parent);
             let hops = auction.level;
             let bids = auction.bids[..].into();
-            let outlook = auction.outlook;
+            let retry_hint = auction.retry_hint;
             self.world.send(
                 parent,
                 Message::Answer {
                     auction: id,
                     hops,
                     bids,
-                    outlook,
+                    retry_hint,
                 },
             );
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
             let bids = std::mem::take(&mut auction.bids).into_vec();
-            let outlook = auction.outlook;
-            self.award(id.job, id.number, bids, outlook);
+            let retry_hint = auction.retry_hint;
+            self.award(id.job, id.number, bids, retry_hint);
         }
     }
 }

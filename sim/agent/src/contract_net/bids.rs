@@ -20,38 +20,38 @@ use super::worker::BEST_LAST_RESORT;
 pub struct Bid {
     /// The item; of several that are alike, the first.
     pub item: u16,
-    /// The node.
+    /// The node that bids.
     pub node: ContainerId,
     /// How often it has restarted without memory.
     pub incarnation: u16,
     /// What it bids. `None` if it cannot take the job, but counts for conditions between jobs.
     pub credits: Option<Credits>,
-    /// The way to the node; the next step is last.
-    pub way: Route,
+    /// The route to the node; the next step is last.
+    pub route: Route,
     /// What the node has free; only for jobs with several tasks, which may share a node.
-    pub room: Option<Arc<FreeCapacity>>,
+    pub free_capacity: Option<Arc<FreeCapacity>>,
 }
 
-/// The bids that a node has in an auction. Most nodes are the last on their way, and have only
+/// The bids that a node has in an auction. Most nodes are the last on their route, and have only
 /// their own.
 pub(super) type Bids = SmallVec<[Bid; 1]>;
 
 impl Bid {
-    /// The bid, as seen from the next node on its way.
+    /// The bid, as seen from the next node on its route.
     pub(super) fn through(mut self, neighbour: u16) -> Self {
-        self.way.push(neighbour);
+        self.route.push(neighbour);
         self
     }
 
     pub(super) fn wire_bytes(&self) -> usize {
         const RESOURCE: usize = 8;
-        16 + self.way.len() * 2 + usize::from(self.room.is_some()) * 4 * RESOURCE
+        16 + self.route.len() * 2 + usize::from(self.free_capacity.is_some()) * 4 * RESOURCE
     }
 }
 
-/// A draw that decides which bids are kept.
+/// A random choice of the bids to keep.
 #[derive(Clone, Copy)]
-pub(super) struct Lot {
+pub(super) struct Sampling {
     pub seed: u64,
     /// Whether it only decides between equal bids.
     pub is_for_ties: bool,
@@ -63,7 +63,7 @@ pub(super) struct Lot {
 /// best in each of the R best values. One more is kept, for the case that a node refuses. Where the
 /// node itself counts, all are kept.
 ///
-/// With a `lot`, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow:
+/// With `sampling`, bids are kept at random, as in K. Ousterhout et al., "Sparrow:
 /// distributed, low latency scheduling", SOSP 2013. Those for which other jobs would have to leave
 /// still come last.
 pub(super) fn keep_best(
@@ -71,12 +71,12 @@ pub(super) fn keep_best(
     kind: &Kind,
     shape: &Shape,
     container: &Container,
-    lot: Option<Lot>,
+    sampling: Option<Sampling>,
 ) {
     let most = shape.items.len() + 1;
     bids.sort_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
-    rank(bids, lot);
+    rank(bids, sampling);
     // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);
@@ -108,12 +108,12 @@ pub(super) fn keep_best(
     });
 }
 
-/// Orders the bids on each item, the best first, or by lot.
+/// Orders the bids on each item, the best first, or at random.
 #[inline]
-pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
-    match lot {
+pub(super) fn rank(bids: &mut Bids, sampling: Option<Sampling>) {
+    match sampling {
         None => bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
-        Some(Lot { seed, is_for_ties }) => bids.sort_by_key(|bid| {
+        Some(Sampling { seed, is_for_ties }) => bids.sort_by_key(|bid| {
             let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
             (
                 bid.item,

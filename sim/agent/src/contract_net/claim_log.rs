@@ -1,10 +1,14 @@
-//! Who holds which job, as far as nodes have told each other.
+//! The claim log: a state-based CRDT that says who holds which job.
 //!
-//! Every job has one *holder*: the node that runs it, or where it waits for room. Most jobs keep
-//! their first one, and only its neighbours know it. A job enters the log when somebody *claims*
-//! it, since its holder seems to be gone. Each node has a copy of the log. Of two claims to a job
-//! the greater one stays, so it does not matter in which order they come, or how often: copies that
-//! have heard the same are equal.
+//! Every job has one *holder*: the node that runs it, or where it is pending. Most jobs keep their
+//! first one, and only its neighbours know it. A job enters the log when somebody *claims* it,
+//! since its holder seems to be gone.
+//!
+//! Each node has a replica of the log. Merging keeps the greater of two claims to a job, which is
+//! commutative, associative and idempotent. So replicas that have received the same claims are
+//! equal, in whatever order and however often these came (M. Shapiro et al., "Conflict-free
+//! replicated data types", SSS 2011). Replicas are synchronised by anti-entropy: each heartbeat
+//! carries the claims that its receiver has not acknowledged.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -21,12 +25,12 @@ use super::table::Table;
 /// What becomes of a job.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Phase {
-    /// It waits for room.
-    Waits,
-    /// It has a place, and waits for permits to run there.
-    Asks,
+    /// It waits for free capacity.
+    Pending,
+    /// It has a place, and waits for a quorum to run there.
+    AwaitingQuorum,
     /// It runs.
-    Runs,
+    Running,
     /// It has run as long as it should.
     Done,
 }
@@ -40,7 +44,7 @@ pub struct Claim {
     pub phase: Phase,
     /// The version with which this holder began.
     pub born: u32,
-    /// The node that looks after it.
+    /// The node that is responsible for it.
     pub holder: ContainerId,
 }
 
@@ -61,15 +65,15 @@ impl Claim {
 
     /// Of two holders the one with the lower rank keeps the job: it runs there, and has for longer.
     pub fn rank(&self) -> (bool, u32, ContainerId) {
-        (self.phase != Phase::Runs, self.born, self.holder)
+        (self.phase != Phase::Running, self.born, self.holder)
     }
 }
 
 /// All claims that a node knows.
 ///
-/// After a partition, every node knows thousands, and each hello repeats those that are not
-/// confirmed. So they lie in one list, in the order in which hellos read them. With trees, the GPU
-/// cluster with a partition took several times as long.
+/// After a partition, every node knows thousands, and each heartbeat repeats those that are not
+/// acknowledged. So they lie in one list, in the order in which heartbeats read them. Trees would
+/// take several times as long.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct ClaimLog {
     /// The oldest first. Void ones are dropped when the list is full.
@@ -244,8 +248,7 @@ impl ClaimLog {
 #[derive(Clone, Default, Hash, Serialize, Deserialize)]
 pub struct Finished {
     jobs: Table<u32, ()>,
-    /// The same jobs by the time at which it heard so. Each beat looks for old ones; searching all
-    /// took a sixth of a long run.
+    /// The same jobs by the time at which it heard so. Each heartbeat interval looks for old ones.
     by_time: BTreeSet<(Nanos, u32)>,
 }
 
@@ -287,7 +290,8 @@ mod tests {
                 let mut log = ClaimLog::default();
     let mut list = Vec::<Entry>::new();
                 for ((action, job, version, from), now) in steps.into_iter().zip(0..) {
-                    let claim = Claim { version, phase: Phase::Runs, born: 1, holder: ContainerId(1) };
+                    let holder = ContainerId(1);
+                    let claim = Claim { version, phase: Phase::Running, born: 1, holder };
                     if action == 0 {
                         log.forget(job);
                         list.retain(|entry| entry.job != job);

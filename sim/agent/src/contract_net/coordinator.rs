@@ -5,12 +5,12 @@
 //! other, so that it knows where the others run. Were they placed at the same time, two could each
 //! find a zone without the other.
 //!
-//! With outages, coordinating is a job itself. It needs no room, and is always in the claim log, so
-//! that everybody knows the coordinator. If its node is lost, another one claims it, and all nodes
-//! tell which jobs of the group they hold. After a cut, both sides have a coordinator; the older
-//! one stays. If two running jobs then exclude each other, it looks for another place for the
-//! younger one. Jobs that have run side by side rightly stay, even if a condition would now keep
-//! one of them from starting there.
+//! With outages, coordinating is a job itself. It needs no capacity, and is always in the claim
+//! log, so that everybody knows the coordinator. If its node is lost, another one claims it, and
+//! all nodes tell which jobs of the group they hold. After a cut, both sides have a coordinator;
+//! the older one stays. If two running jobs then exclude each other, it looks for another place for
+//! the younger one. Jobs that have run side by side rightly stay, even if a condition would now
+//! keep one of them from starting there.
 //!
 //! Jobs that run already when the run starts are here, too.
 
@@ -25,11 +25,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bids::{Bids, Lot, rank};
+use super::bids::{Bids, Sampling, rank};
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
 use super::packet::Content;
-use super::permit::Grant;
+use super::quorum_lease::Grant;
 use super::worker::Tenancy;
 use super::{Bid, ContractNet, Node, Reliability, Rule, Step};
 
@@ -131,13 +131,13 @@ impl ContractNet {
                 .iter()
                 .copied()
                 .filter(|_| self.has_outages());
-            let voters = self
-                .is_once(job)
-                .then(|| self.voters(job))
+            let quorum_members = self
+                .is_at_most_once(job)
+                .then(|| self.quorum_members(job))
                 .into_iter()
                 .flatten();
             for node in guards
-                .chain(voters)
+                .chain(quorum_members)
                 .chain([place.node])
                 .collect::<BTreeSet<_>>()
             {
@@ -147,8 +147,8 @@ impl ContractNet {
         known
     }
 
-    /// Jobs that run when the run starts have their room, their guards and their permits, as if
-    /// they had been placed before.
+    /// Jobs that run when the run starts have their reservations, their guards and their quorum
+    /// leases, as if they had been placed before.
     pub(super) fn settle(&self, node: &mut Node) {
         for job in self
             .known_at_start
@@ -168,8 +168,8 @@ impl ContractNet {
             {
                 neighbour.holds_at_start(job, holding.claim);
             }
-            if self.is_once(job) && self.voters(job).contains(&node.id) {
-                node.permits.insert(
+            if self.is_at_most_once(job) && self.quorum_members(job).contains(&node.id) {
+                node.grants.insert(
                     job,
                     Grant {
                         to: (place.node, 0),
@@ -179,7 +179,8 @@ impl ContractNet {
                 );
             }
             if place.node == node.id {
-                node.room.take_held(&self.kind(job).demands[0], &place.held);
+                node.free_capacity
+                    .take_held(&self.kind(job).demands[0], &place.held);
                 let tasks = SmallVec::from_elem((0, place.held.clone()), 1);
                 node.tenancies.insert(job, Tenancy::own(node.id, tasks));
                 node.held.insert(job, holding);
@@ -188,16 +189,16 @@ impl ContractNet {
     }
 }
 
-/// Keeps the two best bids in each combination of places, and of those without room one. With a
-/// `lot`, chance decides which.
+/// Keeps the two best bids in each combination of places, and of those without capacity one. With
+/// `sampling`, they are chosen at random.
 pub(super) fn keep_best_of_places(
     bids: &mut Bids,
     kind: usize,
     affinities: &Affinities,
-    lot: Option<Lot>,
+    sampling: Option<Sampling>,
 ) {
-    const MOST: usize = 2;
-    rank(bids, lot);
+    const MAX_BIDS: usize = 2;
+    rank(bids, sampling);
     let mut counts: FxHashMap<SmallVec<[u32; 8]>, usize> = FxHashMap::default();
     let mut known: FxHashSet<ContainerId> = FxHashSet::default();
     bids.retain(|bid| {
@@ -208,14 +209,14 @@ pub(super) fn keep_best_of_places(
             .entry(affinities.sort_of_node(kind, bid.node).collect())
             .or_default();
         *count += 1;
-        *count <= if bid.credits.is_some() { MOST } else { 1 }
+        *count <= if bid.credits.is_some() { MAX_BIDS } else { 1 }
     });
 }
 
 impl Step<'_> {
     /// The first job of a group has arrived here, so this node coordinates them, unless another one
     /// does since this node was lost.
-    pub(super) fn found_group(&mut self, job: u32) {
+    pub(super) fn create_group(&mut self, job: u32) {
         let Some(group) = self.net.group(job) else {
             return;
         };
@@ -229,7 +230,7 @@ impl Step<'_> {
         if let Some(place) = self.net.settled.get(&job) {
             let claim = Claim {
                 version: 1,
-                phase: Phase::Runs,
+                phase: Phase::Running,
                 born: 1,
                 holder: place.node,
             };
@@ -451,9 +452,10 @@ impl Step<'_> {
                 learn(*other, &holding.claim);
             }
         }
-        // A job that waits for permits starts as soon as it has them, without asking the
+        // A job that waits for a quorum starts as soon as it has one, without asking the
         // coordinator again.
-        let has_place = |claim: &Claim| matches!(claim.phase, Phase::Asks | Phase::Runs);
+        let has_place =
+            |claim: &Claim| matches!(claim.phase, Phase::AwaitingQuorum | Phase::Running);
         places.retain(|other, claim| has_place(claim) && !self.node.over.contains(other));
         places
     }
@@ -628,7 +630,7 @@ impl Step<'_> {
         }
         let id = self.node.id;
         let waiting = self.node.claims.iter().filter(|(job, claim)| {
-            claim.phase == Phase::Waits
+            claim.phase == Phase::Pending
                 && claim.holder != id
                 && self.net.group(*job).is_some()
                 && !self.node.held.contains_key(job)

@@ -2,13 +2,16 @@
 //! job over to them, or runs it itself.
 //!
 //! ```text
-//!  claimed, or evicted       arrives
-//!          │                    │
-//!          ▼                    ▼            no bids
-//!       Listens ──────────▶ Collects ◀──────────────▶ Pauses
-//!          ▲                    │
-//!          │ no answer          ▼
-//!          ╰──────────────── Awards ──▶ the new holder: Asks, Reserves ──▶ Runs ──▶ the end
+//!  claimed, or evicted            arrives
+//!          │                         │
+//!          ▼                         ▼            no bids
+//!  AwaitingObjections ───────▶ CollectingBids ◀───────────▶ BackingOff
+//!          ▲                         │
+//!          │ no answer               ▼
+//!          ╰───────────────────── Awarding
+//!                                    │ at the new holder
+//!                                    ▼
+//!                              AwaitingQuorum ──▶ Reserving ──▶ Running ──▶ Ending
 //! ```
 //!
 //! A holder forgets the job only when the next one has enough guards, or when claims show that
@@ -26,13 +29,13 @@ use smallvec::SmallVec;
 
 use super::claim_log::{Claim, Phase};
 use super::coordinator::Urgency;
-use super::neighbour::GUARDS;
+use super::heartbeat::GUARDS;
 use super::packet::{Content, Route};
-use super::permit::Permits;
+use super::quorum_lease::QuorumLease;
 use super::worker::Worker;
 use super::{Alarm, Bid, ContractNet, JobEvent, Rule, Step};
 
-/// A job, as the node sees it that looks after it.
+/// A job, as its holder sees it.
 #[derive(Clone, Hash, Serialize, Deserialize)]
 pub struct Holding {
     pub claim: Claim,
@@ -56,7 +59,7 @@ pub struct Holding {
     bids: Vec<Bid>,
     /// The nodes that should run it, or do.
     workers: SmallVec<[Worker; 1]>,
-    /// The version with which they reserved room.
+    /// The version with which they reserved capacity.
     reserved: u32,
     /// Who handed it over and waits for the news that it is safe, and the list of jobs that first
     /// had it.
@@ -64,29 +67,29 @@ pub struct Holding {
     ends: Option<Nanos>,
     /// Whether somebody ever claimed it.
     is_claimed: bool,
-    pub(super) permits: Permits,
+    pub(super) quorum_lease: QuorumLease,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 enum State {
     /// Waits until another job of its group is placed.
-    Queues,
+    Queued,
     /// Waits for objections to its claim.
-    Listens,
+    AwaitingObjections,
     /// Waits before it announces the job again.
-    Pauses,
+    BackingOff,
     /// Waits for the bids of the auction with this number.
-    Collects(u32),
+    CollectingBids(u32),
     /// Waits until another node has taken the job.
-    Awards,
-    /// Waits for permits to run the job here.
-    Asks,
-    /// Waits for room on its workers.
-    Reserves,
+    Awarding,
+    /// Waits for a quorum to run the job here.
+    AwaitingQuorum,
+    /// Waits until its workers have reserved capacity.
+    Reserving,
     /// The job runs.
-    Runs,
+    Running,
     /// It has run as long as it should, if all nodes say that they lasted.
-    Ends,
+    Ending,
 }
 
 impl Holding {
@@ -108,7 +111,7 @@ impl Holding {
             giver: None,
             ends: None,
             is_claimed: false,
-            permits: Permits::default(),
+            quorum_lease: QuorumLease::default(),
         }
     }
 
@@ -116,13 +119,13 @@ impl Holding {
     fn arrives(holder: ContainerId, now: Nanos) -> Self {
         let claim = Claim {
             version: 1,
-            phase: Phase::Waits,
+            phase: Phase::Pending,
             born: 1,
             holder,
         };
         Self {
             is_new: true,
-            ..Self::new(claim, State::Pauses, now)
+            ..Self::new(claim, State::BackingOff, now)
         }
     }
 
@@ -131,7 +134,7 @@ impl Holding {
         let worker = Worker {
             node: place.node,
             incarnation: 0,
-            way: Some(Route::new()),
+            route: Some(Route::new()),
             tasks: SmallVec::from_elem(0, 1),
             preempts: false,
             held: SmallVec::from_elem(place.held.clone(), 1),
@@ -149,13 +152,13 @@ impl Holding {
     pub(super) fn coordinates(holder: ContainerId, version: u32, now: Nanos) -> Self {
         let claim = Claim {
             version,
-            phase: Phase::Runs,
+            phase: Phase::Running,
             born: version,
             holder,
         };
         Self {
             reserved: version,
-            ..Self::new(claim, State::Runs, now)
+            ..Self::new(claim, State::Running, now)
         }
     }
 
@@ -169,26 +172,26 @@ impl Holding {
     }
 
     pub(super) fn runs(&self) -> bool {
-        matches!(self.state, State::Runs | State::Ends)
+        matches!(self.state, State::Running | State::Ending)
     }
 
     /// Whether it runs, and this is its last moment. If that has passed, this node was paused
     /// meanwhile.
     pub(super) fn ends_at(&self, now: Nanos) -> bool {
-        self.state == State::Runs && self.ends == Some(now)
+        self.state == State::Running && self.ends == Some(now)
     }
 
     /// Whether it looks for a place right now, so that no other job of its group may.
     pub(super) fn is_placing(&self) -> bool {
         match self.state {
-            State::Queues | State::Runs | State::Ends => false,
-            State::Pauses => !self.bids.is_empty(),
+            State::Queued | State::Running | State::Ending => false,
+            State::BackingOff => !self.bids.is_empty(),
             _ => true,
         }
     }
 
     pub(super) fn queues(&self) -> bool {
-        self.state == State::Queues
+        self.state == State::Queued
     }
 
     /// Why it needs a turn in its group.
@@ -202,21 +205,21 @@ impl Holding {
 
     /// Whether it found no place, and waits for its next try.
     pub(super) fn has_no_place(&self) -> bool {
-        self.state == State::Pauses && self.bids.is_empty()
+        self.state == State::BackingOff && self.bids.is_empty()
     }
 
     /// Whether it found no place, and nothing but other jobs can change that.
     pub(super) fn waits_for_ever(&self) -> bool {
-        self.state == State::Pauses && self.due == Nanos::MAX
+        self.state == State::BackingOff && self.due == Nanos::MAX
     }
 
     /// It is looked at again once it has its turn.
     pub(super) fn queue(&mut self, now: Nanos) {
-        self.turn(State::Queues, now);
+        self.transition(State::Queued, now);
     }
 
-    /// Its workers with the room that they gave. It has none of it any more.
-    fn take_room(&mut self) -> SmallVec<[Worker; 1]> {
+    /// Takes out its workers with their reservations.
+    fn take_reservations(&mut self) -> SmallVec<[Worker; 1]> {
         let workers = self.workers.clone();
         for worker in &mut self.workers {
             worker.held = SmallVec::new();
@@ -227,7 +230,7 @@ impl Holding {
     }
 
     /// Begins another state. A timer that was set in the last one has no meaning in it.
-    fn turn(&mut self, state: State, now: Nanos) {
+    fn transition(&mut self, state: State, now: Nanos) {
         self.state = state;
         self.since = now;
         self.due = Nanos::MAX;
@@ -275,7 +278,7 @@ impl Step<'_> {
     }
 
     /// A timer of a job expires.
-    pub(super) fn go_on(&mut self, job: u32) {
+    pub(super) fn on_job_timer(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self
             .node
@@ -286,17 +289,17 @@ impl Step<'_> {
             return;
         };
         match holding.state {
-            State::Queues | State::Collects(_) => {}
-            State::Listens | State::Pauses => self.look_for_place(job),
-            State::Awards => self.repeat_award(job),
-            State::Asks => self.ask_for_permits(job),
-            State::Reserves => self.remind_workers(job),
-            State::Runs if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
-            State::Runs => {
-                self.ask_for_permits(job);
+            State::Queued | State::CollectingBids(_) => {}
+            State::AwaitingObjections | State::BackingOff => self.look_for_place(job),
+            State::Awarding => self.retransmit_award(job),
+            State::AwaitingQuorum => self.request_quorum_lease(job),
+            State::Reserving => self.remind_workers(job),
+            State::Running if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
+            State::Running => {
+                self.request_quorum_lease(job);
                 self.renew_if_due(job);
             }
-            State::Ends => self.ask_if_lasted(job),
+            State::Ending => self.ask_if_lasted(job),
         }
     }
 
@@ -329,7 +332,7 @@ impl Step<'_> {
             .iter()
             .filter(|(job, holding)| stays(**job, holding))
         {
-            if matches!(holding.state, State::Pauses | State::Queues)
+            if matches!(holding.state, State::BackingOff | State::Queued)
                 || holding.announced_at + patience <= now
             {
                 self.node.claims.enter(*job, holding.claim, None, now);
@@ -346,15 +349,15 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        holding.turn(State::Pauses, self.now);
+        holding.transition(State::BackingOff, self.now);
         holding.bids.clear();
-        self.world.tell(job, JobEvent::Waits);
+        self.world.tell(job, JobEvent::Pending);
         self.wake(job, Nanos::MAX);
     }
 
     /// A running job has lost a node, and needs another place.
     pub(super) fn place_again(&mut self, job: u32) {
-        self.waive_permits(job);
+        self.release_quorum_lease(job);
         let now = self.now;
         let id = self.node.id;
         let Some(holding) = self.node.held.get_mut(&job) else {
@@ -366,21 +369,21 @@ impl Step<'_> {
         let is_running = holding.runs();
         let claim = Claim {
             version: born,
-            phase: Phase::Waits,
+            phase: Phase::Pending,
             born,
             holder: id,
         };
         let giver = holding.giver.take();
         *holding = Holding {
             giver,
-            ..Holding::new(claim, State::Pauses, now)
+            ..Holding::new(claim, State::BackingOff, now)
         };
         self.node.list += 1;
-        self.release(job, reserved, workers);
+        self.release_all(job, reserved, workers);
         if is_running {
             self.world.tell(job, JobEvent::Interrupted);
         }
-        self.world.tell(job, JobEvent::Waits);
+        self.world.tell(job, JobEvent::Pending);
         self.publish_if_known(job, claim);
         match self
             .net
@@ -388,7 +391,7 @@ impl Step<'_> {
             .filter(|coordinator| *coordinator != id)
         {
             Some(coordinator) => {
-                self.let_go(job);
+                self.relinquish(job);
                 self.post(coordinator, None, job, born, Content::TakeBack);
             }
             None => {
@@ -402,20 +405,20 @@ impl Step<'_> {
     pub(super) fn take_back(&mut self, job: u32, version: u32) {
         let claim = Claim {
             version,
-            phase: Phase::Waits,
+            phase: Phase::Pending,
             born: version,
             holder: self.node.id,
         };
         self.node
             .held
-            .insert(job, Holding::new(claim, State::Pauses, self.now));
+            .insert(job, Holding::new(claim, State::BackingOff, self.now));
         self.node.list += 1;
         self.forget_member(job);
         self.look_for_place(job);
     }
 
-    /// Forgets a job that others look after, or that is over.
-    pub(super) fn let_go(&mut self, job: u32) {
+    /// Forgets a job that others hold, or that is over.
+    pub(super) fn relinquish(&mut self, job: u32) {
         let Some(holding) = self.node.held.remove(&job) else {
             return;
         };
@@ -424,15 +427,15 @@ impl Step<'_> {
             // A copy of the award must not make its giver believe that the job runs here.
             self.remember_answer(job, holding.reserved, false);
         }
-        self.release(job, holding.reserved, holding.workers);
+        self.release_all(job, holding.reserved, holding.workers);
         if self.net.has_outages() {
-            self.world.tell(job, JobEvent::LetGo);
+            self.world.tell(job, JobEvent::Relinquished);
         }
     }
 
-    /// The framework whose host this is gives it back. A host that looks for a place must first
+    /// The framework whose host this is releases it. A host that looks for a place must first
     /// find one.
-    pub(super) fn give_back_host(&mut self, job: u32) {
+    pub(super) fn release_host(&mut self, job: u32) {
         if self.node.held.get(&job).is_some_and(Holding::runs) {
             self.finish(job);
         }
@@ -466,7 +469,7 @@ impl Step<'_> {
                 still_runs.map(|time| self.now.saturating_add(time)),
             );
         }
-        self.let_go(job);
+        self.relinquish(job);
     }
 
     /// Tells others that jobs which they handed over are safe.
@@ -478,7 +481,7 @@ impl Step<'_> {
             let Some((_, _, list)) = holding.giver else {
                 continue;
             };
-            let is_settled = holding.runs() || self.net.is_once(job);
+            let is_settled = holding.runs() || self.net.is_at_most_once(job);
             if !is_settled || !self.is_safe(list) {
                 self.node.unconfirmed.push(job);
                 continue;
@@ -487,7 +490,7 @@ impl Step<'_> {
                 continue;
             };
             let ends = holding.ends.map(|ends| ends.saturating_sub(self.now));
-            // If it still waits for permits, its coordinator will hear from the log that it has
+            // If it still waits for a quorum, its coordinator will hear from the log that it has
             // started.
             holding.is_claimed |= !holding.runs() && self.net.group(job).is_some();
             let claim = holding.claim;
@@ -509,7 +512,7 @@ impl Step<'_> {
         !self.is_watched() || self.is_guarded(list, GUARDS, None) || !self.net.follows(Rule::Guard)
     }
 
-    /// This node looks after a job whose holder seems to be gone. Whoever runs it objects.
+    /// This node is responsible for a job whose holder seems to be gone. Whoever runs it objects.
     pub(super) fn claim(&mut self, job: u32, last: Claim) {
         if self.node.over.contains(&job) {
             return self.publish(
@@ -529,16 +532,17 @@ impl Step<'_> {
         }
         let claim = Claim {
             version,
-            phase: Phase::Waits,
+            phase: Phase::Pending,
             born: version,
             holder: self.node.id,
         };
-        self.node
-            .held
-            .insert(job, Holding::new(claim, State::Listens, self.now));
+        self.node.held.insert(
+            job,
+            Holding::new(claim, State::AwaitingObjections, self.now),
+        );
         self.node.list += 1;
         if !ContractNet::is_coordinator(job) {
-            self.world.tell(job, JobEvent::Waits);
+            self.world.tell(job, JobEvent::Pending);
         }
         self.publish(job, claim);
         let patience = if self.net.follows(Rule::Listen) {
@@ -562,7 +566,7 @@ impl Step<'_> {
             if let Some(group) = self.net.group(job).filter(|_| self.may_place(job)) {
                 self.try_others_again(job, group);
             }
-            return self.let_go(job);
+            return self.relinquish(job);
         }
         if self.node.over.contains(&job) {
             return self.publish(
@@ -579,7 +583,8 @@ impl Step<'_> {
                 // This node has lost its memory.
                 self.claim(job, claim);
             }
-            // A coordinator takes over jobs at its beats, and there are no regular ones any more.
+            // A coordinator takes over jobs at its heartbeats, and there are no regular ones any
+            // more.
             if self.is_late() && self.coordinator(job) == Some(id) {
                 self.watch_again();
             }
@@ -587,20 +592,20 @@ impl Step<'_> {
         };
         // A waiting job goes to whom it was given, and if it belongs to a group, to the
         // coordinator.
-        let is_given = holding.state == State::Awards
+        let is_given = holding.state == State::Awarding
             && holding
                 .workers
                 .first()
                 .is_some_and(|worker| worker.node == claim.holder)
             && claim.version > holding.claim.version;
         let is_wanted = is_given || !holding.runs() && self.coordinator(job) == Some(claim.holder);
-        // With permits, no other copy can run now, whatever the claims say. Long after the last
-        // fault, they are not renewed any more.
-        let is_permitted = self.net.is_once(job) && holding.runs() && !self.is_late();
+        // With a quorum lease, no other copy can run now, whatever the claims say. Long after the
+        // last fault, it is not renewed any more.
+        let has_quorum_lease = self.net.is_at_most_once(job) && holding.runs() && !self.is_late();
         let is_older = holding.claim.rank() < claim.rank() && self.net.follows(Rule::Object);
-        let stays = claim.holder == id || is_permitted || is_older && !is_wanted;
+        let stays = claim.holder == id || has_quorum_lease || is_older && !is_wanted;
         if !stays {
-            return self.let_go(job);
+            return self.relinquish(job);
         }
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -618,14 +623,14 @@ impl Step<'_> {
         let hosts: Vec<u32> = self.node.held.keys().copied().filter(is_host).collect();
         for job in hosts {
             // Its framework begins anew, too.
-            self.give_back_host(job);
-            self.let_go(job);
+            self.release_host(job);
+            self.relinquish(job);
         }
         self.stop_all();
         for (job, holding) in std::mem::take(&mut *self.node.held) {
             // Its tasks here had ended before the pause. After a short one, the other nodes still
             // know whether theirs lasted.
-            if holding.state == State::Ends && self.now < holding.since + self.net.lease / 2 {
+            if holding.state == State::Ending && self.now < holding.since + self.net.lease / 2 {
                 self.node.held.insert(job, holding);
             } else {
                 self.claim(job, holding.claim);

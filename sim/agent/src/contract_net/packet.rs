@@ -1,9 +1,9 @@
-//! Messages between nodes that are not neighbours. They go the way on which a bid came, and their
-//! answers go back.
+//! Messages between nodes that are not neighbours. They follow the route on which a bid came, and
+//! their answers go back.
 //!
-//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with
-//! the hops. On a long way, each node therefore sends several copies, and the next one passes on
-//! the first that arrives.
+//! Only the sender retransmits a packet. So the chance that it gets through falls exponentially
+//! with the hops. On a long route, each node therefore sends several copies, and the next one
+//! passes on the first that arrives.
 
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
@@ -16,7 +16,7 @@ use super::claim_log::Claim;
 use super::worker::Worker;
 use super::{Message, Step};
 
-/// The way to a node: at each node on it, the position of the next one among its neighbours. The
+/// The route to a node: at each node on it, the position of the next one among its neighbours. The
 /// first step is last.
 pub type Route = SmallVec<[u16; 6]>;
 
@@ -27,7 +27,7 @@ pub type Serial = (ContainerId, u32);
 /// carry little else.
 const MAX_COPIES: usize = 8;
 
-/// How many copies should cross a link that loses this share of all messages, on a way of so many
+/// How many copies should cross a link that loses this share of all messages, on a route of so many
 /// hops. It is the number with which an answer costs the fewest messages, if all links are like
 /// this one.
 fn copies(loss: f64, hops: usize) -> usize {
@@ -38,8 +38,7 @@ fn copies(loss: f64, hops: usize) -> usize {
     };
     let mut best = (1, cost(1));
     for copies in 2..=MAX_COPIES {
-        // No answer costs less than its copies. Stopping here saves a tenth of the time of runs
-        // with losses.
+        // No answer costs less than its copies. So more copies cannot be cheaper.
         if copies as f64 >= best.1 {
             break;
         }
@@ -53,7 +52,7 @@ fn copies(loss: f64, hops: usize) -> usize {
 /// What one node tells another about a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub struct Packet {
-    /// The sender.
+    /// The node at which its route began.
     pub from: ContainerId,
     /// The position of the job.
     pub job: u32,
@@ -61,52 +60,53 @@ pub struct Packet {
     pub version: u32,
     /// What it says.
     pub content: Content,
-    /// The rest of its way; empty in a search.
-    pub way: Route,
-    /// The way back from the receiver to the sender.
+    /// The rest of its route; empty in a search.
+    pub route: Route,
+    /// The route back from the receiver to the sender.
     pub back: Route,
 }
 
 impl Packet {
     pub(super) fn wire_bytes(&self) -> usize {
-        (self.way.len() + self.back.len()) * 2 + self.content.wire_bytes()
+        (self.route.len() + self.back.len()) * 2 + self.content.wire_bytes()
     }
 }
 
 /// What a [`Packet`] says.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub enum Content {
-    /// The receiver should run the job, and look after it from now on.
+    /// The receiver should run the job, and hold it from now on.
     Award(Box<Award>),
-    /// The sender looks after the job now, and its neighbours know. Also says for how long the job
-    /// still runs.
+    /// The sender is responsible for the job now, and its neighbours know. Also says for how long
+    /// the job still runs.
     Accepted(Claim, Option<Nanos>),
-    /// This node has no room for the job, or not any more.
+    /// This node has no free capacity for the job, or not any more.
     Refused(ContainerId),
     /// The holder of a job that must never run twice asks what the receiver's clock shows, so that
     /// it can say until when a lease lasts.
     AskTime,
     /// What the sender's clock shows.
     Time(Nanos),
-    /// The holder of the job asks for room for some of its tasks, or renews the lease.
+    /// The holder of the job asks for capacity for some of its tasks, or renews the lease.
     Reserve(Reserve),
-    /// Gives room to the tasks, with the units that each got. Also tells the time, if the lease
-    /// counts from one.
+    /// Confirms a reservation for the tasks, with the units that each got. Also tells the time, if
+    /// the lease counts from one.
     Reserved(SmallVec<[HeldUnits; 1]>, Option<Nanos>),
-    /// Gives back all that the job has on the receiver.
-    GiveBack,
-    /// Confirms that the job has nothing on the sender any more.
-    Returned {
-        /// Whether it had its room until it gave it back.
+    /// Releases all that the job has on the receiver.
+    Release,
+    /// Acknowledges that the job has nothing on the sender any more.
+    Released {
+        /// Whether the reservation lasted until the release.
         lasted: bool,
     },
-    /// Asks for a permit to run a job that must never run twice. Says when.
-    Ask(Nanos),
-    /// Permits the receiver to run the job. Repeats the time of the question.
-    Permit(Nanos),
-    /// Gives back the permits that the sender has asked for up to this time.
-    Waive(Nanos),
-    /// Tells a voter that the job has finished.
+    /// Asks a quorum member for a lease on a job that must never run twice. Has the time of the
+    /// request, by the sender's clock.
+    RequestLease(Nanos),
+    /// Grants that lease. Repeats the time of the request.
+    GrantLease(Nanos),
+    /// Releases the leases that the sender has requested up to this time.
+    ReleaseLease(Nanos),
+    /// Tells a quorum member that the job has finished.
     Done(Claim),
     /// The job must leave this node, since one that excludes it was there before.
     Move,
@@ -122,12 +122,12 @@ pub struct Award {
     pub incarnation: u16,
     /// Whether the job is in the claim log.
     pub is_claimed: bool,
-    /// The nodes for all tasks, in ascending order; the first one is the receiver. Ways begin at
+    /// The nodes for all tasks, in ascending order; the first one is the receiver. Routes begin at
     /// the sender.
     pub workers: SmallVec<[Worker; 1]>,
 }
 
-/// Asks for room.
+/// Asks for capacity.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub struct Reserve {
     /// The positions of the tasks.
@@ -139,9 +139,9 @@ pub struct Reserve {
     /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of
     /// this message.
     pub counts_from: Option<Nanos>,
-    /// Whether jobs of lower priorities must make room.
+    /// Whether jobs of lower priorities are preempted.
     pub preempts: bool,
-    /// Whether the job runs; otherwise its holder still looks for room for other tasks.
+    /// Whether the job runs; otherwise its holder still looks for capacity for other tasks.
     pub is_running: bool,
 }
 
@@ -151,11 +151,11 @@ impl Content {
             Self::Award(_) | Self::Reserve(_) => MessageKind::Reserve,
             Self::Accepted(..) | Self::Reserved(..) => MessageKind::Reserved,
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
-            Self::GiveBack => MessageKind::Release,
-            Self::Returned { .. } => MessageKind::Released,
-            Self::Ask(_)
-            | Self::Permit(_)
-            | Self::Waive(_)
+            Self::Release => MessageKind::Release,
+            Self::Released { .. } => MessageKind::Released,
+            Self::RequestLease(_)
+            | Self::GrantLease(_)
+            | Self::ReleaseLease(_)
             | Self::Done(_)
             | Self::AskTime
             | Self::Time(_) => MessageKind::QuorumLease,
@@ -166,22 +166,22 @@ impl Content {
     pub(super) fn summarise<'n>(&self, name: impl Fn(ContainerId) -> &'n str) -> String {
         match self {
             Self::Award(award) => {
-                format!("run it, and look after it; {} nodes", award.workers.len())
+                format!("run it, and hold it; {} nodes", award.workers.len())
             }
-            Self::Accepted(claim, _) => format!("{} looks after it", name(claim.holder)),
-            Self::Refused(node) => format!("{} has no room", name(*node)),
+            Self::Accepted(claim, _) => format!("{} holds it", name(claim.holder)),
+            Self::Refused(node) => format!("{} has no free capacity", name(*node)),
             Self::AskTime => "what time is it?".to_owned(),
             Self::Time(_) => "tells the time".to_owned(),
             Self::Reserve(reserve) if reserve.is_running => {
                 format!("keep tasks {:?}", reserve.tasks)
             }
-            Self::Reserve(reserve) => format!("room for tasks {:?}?", reserve.tasks),
-            Self::Reserved(..) => "has reserved room".to_owned(),
-            Self::GiveBack => "take back the room".to_owned(),
-            Self::Returned { .. } => "has its room back".to_owned(),
-            Self::Ask(_) => "may it run here?".to_owned(),
-            Self::Permit(_) => "it may run".to_owned(),
-            Self::Waive(_) => "it may run elsewhere".to_owned(),
+            Self::Reserve(reserve) => format!("capacity for tasks {:?}?", reserve.tasks),
+            Self::Reserved(..) => "has reserved capacity".to_owned(),
+            Self::Release => "release the capacity".to_owned(),
+            Self::Released { .. } => "has released the capacity".to_owned(),
+            Self::RequestLease(_) => "may it run here?".to_owned(),
+            Self::GrantLease(_) => "it may run".to_owned(),
+            Self::ReleaseLease(_) => "it may run elsewhere".to_owned(),
             Self::Done(_) => "it has finished".to_owned(),
             Self::Move => "it must leave".to_owned(),
             Self::TakeBack => "it had to leave, place it again".to_owned(),
@@ -202,23 +202,23 @@ impl Content {
                 1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>()
                     + time.map_or(0, |_| 8)
             }
-            Self::Ask(_) | Self::Permit(_) | Self::Waive(_) | Self::Time(_) => 9,
-            Self::AskTime
-            | Self::GiveBack
-            | Self::Returned { .. }
-            | Self::Move
-            | Self::TakeBack => 1,
+            Self::RequestLease(_) | Self::GrantLease(_) | Self::ReleaseLease(_) | Self::Time(_) => {
+                9
+            }
+            Self::AskTime | Self::Release | Self::Released { .. } | Self::Move | Self::TakeBack => {
+                1
+            }
         }
     }
 }
 
 impl Step<'_> {
-    /// Sends a packet to a node: on this way, or on all ways at once. One to the node itself is
+    /// Sends a packet to a node: on this route, or by flooding. One to the node itself is
     /// read at once.
     pub(super) fn post(
         &mut self,
         to: ContainerId,
-        way: Option<Route>,
+        route: Option<Route>,
         job: u32,
         version: u32,
         content: Content,
@@ -228,15 +228,15 @@ impl Step<'_> {
             job,
             version,
             content,
-            way: Route::new(),
+            route: Route::new(),
             back: Route::new(),
         };
         if to == self.node.id {
             return self.read(packet);
         }
-        match way {
-            Some(way) if way.is_empty() => {}
-            Some(way) => self.pass_on(Box::new(Packet { way, ..packet })),
+        match route {
+            Some(route) if route.is_empty() => {}
+            Some(route) => self.pass_on(Box::new(Packet { route, ..packet })),
             None => {
                 let serial = self.next_serial();
                 self.is_new(serial);
@@ -251,10 +251,10 @@ impl Step<'_> {
         self.pass_on(packet);
     }
 
-    /// Sends a packet to the next node on its way, or reads it if the way ends here.
+    /// Sends a packet to the next node on its route, or reads it if the route ends here.
     fn pass_on(&mut self, mut packet: Box<Packet>) {
-        let hops = packet.way.len() + packet.back.len();
-        let Some(next) = packet.way.pop() else {
+        let hops = packet.route.len() + packet.back.len();
+        let Some(next) = packet.route.pop() else {
             return self.read(*packet);
         };
         match self.copies(next, hops) {
@@ -311,7 +311,7 @@ impl Step<'_> {
         }
     }
 
-    /// How many copies of a packet a neighbour must get, on a way of so many hops. A link that is
+    /// How many copies of a packet a neighbour must get, on a route of so many hops. A link that is
     /// busy has no time for more than one.
     fn copies(&self, neighbour: u16, hops: usize) -> usize {
         let loss = self.world.loss(neighbour);
@@ -364,11 +364,11 @@ impl Step<'_> {
             Content::Time(time) => self.told_time(from, job, version, time),
             Content::Reserve(reserve) => self.reserve((from, back), job, version, &reserve),
             Content::Reserved(held, time) => self.reserved((from, back), job, version, held, time),
-            Content::GiveBack => self.give_back((from, back), job, version),
-            Content::Returned { lasted } => self.returned(from, job, version, lasted),
-            Content::Ask(sent) => self.permit((from, back), job, version, sent),
-            Content::Permit(sent) => self.permitted((from, back), job, version, sent),
-            Content::Waive(sent) => self.waived(from, job, sent),
+            Content::Release => self.on_release((from, back), job, version),
+            Content::Released { lasted } => self.on_released(from, job, version, lasted),
+            Content::RequestLease(sent) => self.on_lease_request((from, back), job, version, sent),
+            Content::GrantLease(sent) => self.on_lease_grant((from, back), job, version, sent),
+            Content::ReleaseLease(sent) => self.on_lease_release(from, job, sent),
             Content::Done(claim) => self.told_of_end(job, claim),
             Content::Move => self.must_move(job, version),
             Content::TakeBack => self.take_back(job, version),

@@ -1,8 +1,7 @@
 //! Parts of a node that most steps leave alone.
 //!
 //! `huddle check` copies and hashes a node for each of its steps. So copies share these parts until
-//! they change them, and the hash of a part is computed only once. Together with the shortcuts in
-//! `Node::renumber`, that saves a fifth of `benches/check-jobs.yaml`.
+//! they change them, and the hash of a part is computed only once.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Deref, DerefMut};

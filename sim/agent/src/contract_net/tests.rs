@@ -3,7 +3,7 @@
 //! `just jobs 1000000` tries as many schedules; `HUDDLE_SCHEDULE=cuts:17` shows one.
 
 mod case;
-mod permits;
+mod quorum_leases;
 mod world;
 
 use std::time::Instant;
@@ -121,7 +121,7 @@ fn the_checker_notices_each_rule_that_is_switched_off() {
         println!("{rule:?}: {found:?}");
         assert!(
             found.is_some(),
-            "without {rule:?}, {ENOUGH} schedules are as promised"
+            "without {rule:?}, {ENOUGH} schedules are correct"
         );
     };
     std::thread::scope(|scope| {

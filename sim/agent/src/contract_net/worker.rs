@@ -1,9 +1,9 @@
-//! Room for the tasks of a job, seen from both sides: the holder of the job reserves it, and the
-//! nodes that give it note what they gave.
+//! Capacity for the tasks of a job, seen from both sides: the holder of the job reserves it, and
+//! the nodes that give it note what they gave.
 //!
-//! The holder runs the first tasks itself. Nodes that run the others lease their room: the holder
-//! renews the lease, and they have their room back if it falls silent. If one of them is lost, the
-//! job has stopped, and its holder looks for new nodes.
+//! The holder runs the first tasks itself. Nodes that run the others lease their capacity: the
+//! holder renews the lease, and they free their capacity if it falls silent. If one of them is
+//! lost, the job has stopped, and its holder looks for new nodes.
 //!
 //! All holders ask nodes in ascending order. In any other order, two jobs could refuse each other
 //! until both give up. Only if that takes so long that leases could run out, a holder asks all
@@ -32,48 +32,47 @@ pub(super) const BEST_LAST_RESORT: Credits =
 /// A node that runs tasks of a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub struct Worker {
-    /// The node.
     pub node: ContainerId,
     /// Its incarnation when it bid.
     pub incarnation: u16,
-    /// The way to it; `None` if it must be searched for.
-    pub way: Option<Route>,
+    /// The route to it; `None` if it must be searched for.
+    pub route: Option<Route>,
     /// The positions of the tasks.
     pub tasks: SmallVec<[u16; 1]>,
-    /// Whether other jobs may have to leave for them. Otherwise the node refuses if the room that
+    /// Whether they may preempt other jobs. Otherwise the node refuses if the capacity that
     /// it bid with is gone.
     pub preempts: bool,
     /// The units that each task got.
     pub held: SmallVec<[HeldUnits; 1]>,
     /// Since when it owes an answer.
     pub since: Option<Nanos>,
-    /// The last time that it told, and when that was heard. Only jobs with permits need it.
+    /// The last time that it told, and when that was heard. Only jobs with a quorum lease need it.
     pub clock: Option<(Nanos, Nanos)>,
 }
 
 impl Worker {
     pub(super) fn wire_bytes(&self) -> usize {
-        7 + self.way.as_ref().map_or(0, SmallVec::len) * 2 + self.tasks.len() * 2
+        7 + self.route.as_ref().map_or(0, SmallVec::len) * 2 + self.tasks.len() * 2
     }
 }
 
-/// Room that a node gives to a job.
+/// Capacity that a node has reserved for a job.
 #[derive(Clone, Hash, Serialize, Deserialize)]
 pub struct Tenancy {
     pub tasks: Tasks,
-    /// The holder of the job, and the way to it.
+    /// The holder of the job, and the route to it.
     holder: (ContainerId, Route),
-    /// The version of the job with which its holder began to reserve room.
+    /// The version of the job with which its holder began to reserve capacity.
     version: u32,
     until: Nanos,
     is_running: bool,
-    /// Until then, the other tasks of its job may fail to get room, and this room is given back. 0
-    /// for a job of one task.
+    /// Until then, the other tasks of its job may fail to get capacity, and this capacity is
+    /// released. 0 for a job of one task.
     pub unsure_until: Nanos,
 }
 
 impl Tenancy {
-    /// Room for a job that its own node holds.
+    /// A reservation for a job that its own node holds.
     pub fn own(holder: ContainerId, tasks: Tasks) -> Self {
         Self {
             tasks,
@@ -86,37 +85,41 @@ impl Tenancy {
     }
 }
 
-/// Room that must be given back, until the node confirms it.
+/// Capacity that must be released, until the node acknowledges it.
 #[derive(Clone, Hash, Serialize, Deserialize)]
-pub struct Return {
+pub struct PendingRelease {
     job: u32,
     version: u32,
     node: ContainerId,
-    way: Option<Route>,
+    route: Option<Route>,
     since: Nanos,
     /// It is not repeated before this time.
     quiet_until: Nanos,
 }
 
 impl ContractNet {
-    /// Whether a job may take the room of any others.
+    /// Whether a job may preempt any others.
     pub(super) fn may_preempt(&self, job: u32) -> bool {
         self.kind(job).preempts && self.kind(job).priority > self.lowest_priority
     }
 
-    /// The jobs of lower priorities that must leave a node so that it can take a job of one task.
-    /// `None` if there is room, or if that is no help. A node does not know how many jobs of a kind
-    /// run elsewhere, and takes it that all `replicas` do, or else only those that it runs itself.
+    /// The jobs of lower priorities that must be preempted on a node so that it can take a job of
+    /// one task. `None` if there is capacity, or if that is no help. A node does not know how many
+    /// jobs of a kind run elsewhere, and takes it that all `replicas` do, or else only those that
+    /// it runs itself.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
         let has_place = || {
-            self.scorer(node.problem)
-                .has_place(self.job(job).kind as usize, node.id, &node.room)
+            self.scorer(node.problem).has_place(
+                self.job(job).kind as usize,
+                node.id,
+                &node.free_capacity,
+            )
         };
         if kind.demands.len() != 1 || !self.may_preempt(job) || has_place() {
             return None;
         }
-        // Whoever must run near others, or may not break a spread, does not drive them away.
+        // Whoever must run near others, or may not break a spread, does not preempt them.
         let hard = || {
             kind.relations.iter().filter(|relation| {
                 relation.enforce == Enforce::Hard
@@ -135,19 +138,19 @@ impl ContractNet {
             .map(|job| (job, self.job(job).kind as usize))
             .collect();
         lower.sort_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
-        let mut room = Candidate {
+        let mut free_capacity = Candidate {
             net: self,
             node,
-            room: node.room.clone(),
+            free_capacity: node.free_capacity.clone(),
             kind: self.job(job).kind as usize,
         };
         let here = |kind: usize| lower.iter().filter(|(_, other)| *other == kind).count() as u32;
-        Victims::among(&mut room, &lower, &self.workload, |kind| {
+        Victims::among(&mut free_capacity, &lower, &self.workload, |kind| {
             self.workload.kinds[kind].replicas.max(here(kind))
         })
     }
 
-    /// A bid for which jobs must leave. It is lower than all others, and the lower the more is
+    /// A bid that preempts jobs. It is lower than all others, and the lower the more is
     /// lost: one step for each of their number, more for their highest priority, and most for those
     /// that their kind would miss.
     pub(super) fn last_resort(&self, victims: &Victims) -> Credits {
@@ -163,11 +166,11 @@ impl ContractNet {
     }
 }
 
-/// A node that may have to let jobs go for one of this kind.
+/// A node that may have to preempt jobs for one of this kind.
 struct Candidate<'n> {
     net: &'n ContractNet,
     node: &'n Node,
-    room: FreeCapacity,
+    free_capacity: FreeCapacity,
     kind: usize,
 }
 
@@ -176,9 +179,9 @@ impl PreemptibleNode for Candidate<'_> {
         let demand = &self.net.kind(job).demands[0];
         for (_, held) in &self.node.tenancies[&job].tasks {
             if is_aside {
-                self.room.release(demand, held);
+                self.free_capacity.release(demand, held);
             } else {
-                self.room.take_held(demand, held);
+                self.free_capacity.take_held(demand, held);
             }
         }
     }
@@ -186,12 +189,12 @@ impl PreemptibleNode for Candidate<'_> {
     fn has_place(&self) -> bool {
         self.net
             .scorer(self.node.problem)
-            .has_place(self.kind, self.node.id, &self.room)
+            .has_place(self.kind, self.node.id, &self.free_capacity)
     }
 }
 
 impl Step<'_> {
-    /// Gives room to tasks if there is room for all of them, or renews the lease.
+    /// Reserves capacity for tasks if all of them fit, or renews the lease.
     pub(super) fn reserve(
         &mut self,
         (from, back): (ContainerId, Route),
@@ -206,12 +209,12 @@ impl Step<'_> {
             .get(&job)
             .filter(|tenancy| tenancy.holder.0 != from);
         let earlier = earlier.map(|tenancy| (tenancy.holder.clone(), tenancy.version));
-        let answer = match self.room_for((from, &back), job, version, reserve) {
+        let answer = match self.capacity_for((from, &back), job, version, reserve) {
             Some(held) => Content::Reserved(held, reserve.counts_from.map(|_| self.now)),
             None => Content::Refused(id),
         };
         self.post(from, Some(back), job, version, answer);
-        let Some(((holder, way), version)) = earlier else {
+        let Some(((holder, route), version)) = earlier else {
             return;
         };
         if self
@@ -220,13 +223,13 @@ impl Step<'_> {
             .get(&job)
             .is_none_or(|tenancy| tenancy.holder.0 != holder)
         {
-            // After a cut, two holders can want the same room. The first one must not believe that
-            // it still has it.
-            self.post(holder, Some(way), job, version, Content::Refused(id));
+            // After a cut, two holders can want the same capacity. The first one must not believe
+            // that it still has it.
+            self.post(holder, Some(route), job, version, Content::Refused(id));
         }
     }
 
-    fn room_for(
+    fn capacity_for(
         &mut self,
         (from, back): (ContainerId, &Route),
         job: u32,
@@ -250,15 +253,15 @@ impl Step<'_> {
             if tenancy.version > version || tenancy.is_running && !is_same_holder {
                 return None;
             }
-            // The message that gives back the room may still be on its way.
+            // The message that releases the capacity may still be on its way.
             self.free(job);
         }
-        let is_given_back = self
+        let is_released = self
             .node
-            .given_back
+            .released
             .get(&(job, from))
             .is_some_and(|((last, _), _)| *last >= version);
-        let is_late = is_given_back || until <= self.now;
+        let is_late = is_released || until <= self.now;
         if is_late || reserve.is_running || reserve.incarnation != self.node.incarnation {
             return None;
         }
@@ -274,17 +277,24 @@ impl Step<'_> {
             .flatten();
         let victims = victims.into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
-        // A node that keeps room for better jobs may have won other auctions since its bid.
+        // A node that keeps capacity for better jobs may have won other auctions since its bid.
         let is_alone = reserve.tasks.len() == 1 && self.net.kind(job).demands.len() == 1;
-        let is_willing =
-            may_run && (!is_alone || scorer.has_place(kind, self.node.id, &self.node.room));
-        let held = is_willing
-            .then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
+        let is_willing = may_run
+            && (!is_alone || scorer.has_place(kind, self.node.id, &self.node.free_capacity));
+        let held = is_willing.then(|| {
+            scorer.take_all(
+                kind,
+                &reserve.tasks,
+                self.node.id,
+                &mut self.node.free_capacity,
+            )
+        });
         let Some(held) = held.flatten() else {
             self.world.tell(job, JobEvent::Denied);
-            // If a copy of the question got room, this refusal could arrive last and stop the job.
+            // If a copy of the question got capacity, this refusal could arrive last and stop the
+            // job.
             if self.net.reliability.is_some() && from != self.node.id {
-                self.note_return((job, from), (version, false));
+                self.note_release((job, from), (version, false));
             }
             return None;
         };
@@ -292,7 +302,7 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        // The holder may give this room back after it has asked the nodes of all other tasks, one
+        // The holder may release this capacity after it has asked the nodes of all other tasks, one
         // after the other.
         let count = self.net.kind(job).demands.len() as u64;
         let unsure_for = self
@@ -344,8 +354,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job of another holder is about to lose its room here. If a late copy of the first question
-    /// got the room again, the job would seem never to have lost it.
+    /// A job of another holder is about to lose its reservation here. If a late copy of the first
+    /// question got the reservation again, the job would seem never to have lost it.
     fn note_loss(&mut self, job: u32) {
         let Some(&Tenancy {
             holder: (holder, _),
@@ -356,25 +366,30 @@ impl Step<'_> {
             return;
         };
         if self.net.reliability.is_some() && holder != self.node.id {
-            self.note_return((job, holder), (version, false));
+            self.note_release((job, holder), (version, false));
         }
     }
 
-    /// Remembers with which version a holder's room was given back or denied, and whether the job
-    /// had it until then. An earlier entry is replaced, and its time starts again.
-    fn note_return(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
+    /// Remembers with which version a holder's reservation was released or denied, and whether the
+    /// job had it until then. An earlier entry is replaced, and its time starts again.
+    fn note_release(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
         let now = self.now;
         let span = self.net.recalls_for(2);
         self.node
-            .given_back
+            .released
             .forget(now, span, |(_, at)| now.saturating_sub(*at) <= span);
         self.node
-            .given_back
+            .released
             .insert(now, Nanos::MAX, key, (value, now));
     }
 
-    /// The holder of a job gives back its room.
-    pub(super) fn give_back(&mut self, (from, back): (ContainerId, Route), job: u32, version: u32) {
+    /// The holder of a job releases its capacity.
+    pub(super) fn on_release(
+        &mut self,
+        (from, back): (ContainerId, Route),
+        job: u32,
+        version: u32,
+    ) {
         let is_its = |tenancy: &Tenancy| tenancy.holder.0 == from && tenancy.version <= version;
         let mut lasted = self.node.tenancies.get(&job).is_some_and(is_its);
         if lasted {
@@ -383,18 +398,18 @@ impl Step<'_> {
         if self.net.reliability.is_some() && from != self.node.id {
             let known = self
                 .node
-                .given_back
+                .released
                 .get(&(job, from))
                 .map(|(known, _)| *known);
             // A repeated message gets the same answer.
             lasted |= known == Some((version, true));
             let latest = known.max(Some((version, lasted))).unwrap_or_default();
-            self.note_return((job, from), latest);
-            self.post(from, Some(back), job, version, Content::Returned { lasted });
+            self.note_release((job, from), latest);
+            self.post(from, Some(back), job, version, Content::Released { lasted });
         }
     }
 
-    /// Has back what a job held.
+    /// Frees what a job held.
     fn free(&mut self, job: u32) {
         let Some(tenancy) = self.node.tenancies.remove(&job) else {
             return;
@@ -402,20 +417,20 @@ impl Step<'_> {
         let kind = self.net.kind(job);
         for (task, held) in &tenancy.tasks {
             self.node
-                .room
+                .free_capacity
                 .release(&kind.demands[usize::from(*task)], held);
         }
-        self.world.tell(job, JobEvent::Returned(tenancy.tasks));
+        self.world.tell(job, JobEvent::Released(tenancy.tasks));
     }
 
     /// The node has other amounts from now on. Jobs for which they are too small must go.
     pub(super) fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
-        let mut room = self
+        let mut free_capacity = self
             .net
             .workload
             .capacity(self.net.container(problem), self.node.id);
-        let too_many = room.refill(self.tenants().into_iter().map(|job| {
+        let too_many = free_capacity.refill(self.tenants().into_iter().map(|job| {
             let kind = self.net.kind(job);
             let tasks = self.node.tenancies[&job].tasks.iter();
             (
@@ -424,18 +439,18 @@ impl Step<'_> {
                 tasks.map(|(task, held)| (&kind.demands[usize::from(*task)], held)),
             )
         }));
-        self.node.room = room;
+        self.node.free_capacity = free_capacity;
         let mut stopped = Vec::new();
         for job in too_many {
             self.note_loss(job);
-            // Its room is gone already.
+            // Its reservation is gone already.
             let Some(tenancy) = self.node.tenancies.remove(&job) else {
                 continue;
             };
-            self.world.tell(job, JobEvent::Returned(tenancy.tasks));
+            self.world.tell(job, JobEvent::Released(tenancy.tasks));
             stopped.push((job, tenancy.holder, tenancy.version));
         }
-        // They look for places only now, so that none counts on the room of another.
+        // They look for places only now, so that none counts on the capacity of another.
         for (job, holder, version) in stopped {
             self.evict(job, holder, version);
         }
@@ -444,7 +459,7 @@ impl Step<'_> {
         }
     }
 
-    /// Stops a job for one of a higher priority. It must then be evicted: returns its holder and
+    /// Preempts a job for one of a higher priority. It must then be evicted: returns its holder and
     /// its version.
     fn stop(&mut self, job: u32) -> Option<(u32, (ContainerId, Route), u32)> {
         let tenancy = self.node.tenancies.get(&job)?;
@@ -462,15 +477,15 @@ impl Step<'_> {
         }
     }
 
-    /// The jobs that have room here, those that arrived first first.
+    /// The jobs that have reservations here, those that arrived first first.
     fn tenants(&self) -> Vec<u32> {
         let mut jobs: Vec<u32> = self.node.tenancies.keys().copied().collect();
         jobs.sort();
         jobs
     }
 
-    /// A job that had room here must go.
-    fn evict(&mut self, job: u32, (holder, way): (ContainerId, Route), version: u32) {
+    /// A job that had a reservation here must go.
+    fn evict(&mut self, job: u32, (holder, route): (ContainerId, Route), version: u32) {
         if holder == self.node.id && !self.net.is_host(job) {
             let is_due = self
                 .node
@@ -485,15 +500,15 @@ impl Step<'_> {
         }
         self.post(
             holder,
-            Some(way),
+            Some(route),
             job,
             version,
             Content::Refused(self.node.id),
         );
     }
 
-    /// Gives back what a job has on other nodes, and here.
-    pub(super) fn release(
+    /// Releases what a job has on other nodes, and here.
+    pub(super) fn release_all(
         &mut self,
         job: u32,
         version: u32,
@@ -505,47 +520,47 @@ impl Step<'_> {
             }
             self.post(
                 worker.node,
-                worker.way.clone(),
+                worker.route.clone(),
                 job,
                 version,
-                Content::GiveBack,
+                Content::Release,
             );
             if self.net.reliability.is_some() && worker.node != self.node.id {
-                let Worker { node, way, .. } = worker;
-                self.node.returns.push(Return {
+                let Worker { node, route, .. } = worker;
+                self.node.releases.push(PendingRelease {
                     job,
                     version,
                     node,
-                    way,
+                    route,
                     since: self.now,
                     quiet_until: 0,
                 });
-                self.expect_returns();
+                self.expect_releases();
             }
         }
     }
 
-    fn expect_returns(&mut self) {
+    fn expect_releases(&mut self) {
         let Some(reliability) = self.net.reliability else {
             return;
         };
-        let ways = self
+        let routes = self
             .node
-            .returns
+            .releases
             .iter()
-            .map(|it| reliability.within(it.way.as_ref()));
-        if let Some(next) = ways.min().filter(|_| self.node.returns_at <= self.now) {
-            self.node.returns_at = self.now + next;
-            self.set(self.node.returns_at, Alarm::Returns);
+            .map(|it| reliability.within(it.route.as_ref()));
+        if let Some(next) = routes.min().filter(|_| self.node.releases_at <= self.now) {
+            self.node.releases_at = self.now + next;
+            self.set(self.node.releases_at, Alarm::Releases);
         }
     }
 
-    /// Repeats what nobody has confirmed.
-    pub(super) fn repeat_returns(&mut self) {
+    /// Retransmits the releases that nobody has acknowledged.
+    pub(super) fn retransmit_releases(&mut self) {
         let Some(reliability) = self
             .net
             .reliability
-            .filter(|_| self.node.returns_at <= self.now)
+            .filter(|_| self.node.releases_at <= self.now)
         else {
             return;
         };
@@ -557,11 +572,11 @@ impl Step<'_> {
         } else {
             0
         };
-        self.node.returns.retain(|it| it.since >= since);
+        self.node.releases.retain(|it| it.since >= since);
         let mut due = Vec::new();
         for one in self
             .node
-            .returns
+            .releases
             .iter_mut()
             .filter(|it| it.quiet_until <= self.now)
         {
@@ -573,23 +588,23 @@ impl Step<'_> {
             }
             due.push(one.clone());
         }
-        for Return {
+        for PendingRelease {
             job,
             version,
             node,
-            way,
+            route,
             ..
         } in due
         {
-            self.post(node, way, job, version, Content::GiveBack);
+            self.post(node, route, job, version, Content::Release);
         }
-        self.expect_returns();
+        self.expect_releases();
     }
 
-    /// A node has back what it gave.
-    pub(super) fn returned(&mut self, from: ContainerId, job: u32, version: u32, lasted: bool) {
+    /// A node acknowledges a release.
+    pub(super) fn on_released(&mut self, from: ContainerId, job: u32, version: u32, lasted: bool) {
         self.node
-            .returns
+            .releases
             .retain(|it| (it.node, it.job, it.version) != (from, job, version));
         self.ended(job, version, from, lasted);
     }

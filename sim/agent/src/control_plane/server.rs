@@ -1,7 +1,7 @@
 //! The servers of a control plane: they keep the list of all jobs, and the one that leads chooses
 //! nodes.
 //!
-//! With several servers, a change counts once most of them know it, as in etcd; until then the
+//! With several servers, a change counts once a quorum of them knows it, as in etcd; until then the
 //! leader tells no node. A leader that hears from too few others steps down. Who has not heard from
 //! a leader for some time asks for votes, and gets them only from servers that know no more than it
 //! does (after Raft: Ongaro and Ousterhout, "In search of an understandable consensus algorithm",
@@ -23,24 +23,27 @@ use huddle_problem::workload::{FreeCapacity, HeldUnits, WhenFull};
 use serde::{Deserialize, Serialize};
 
 use super::tracked::Tracked;
-use super::{Alarm, BEACONS, Content, MAX_REPEATS, Message, Orders, REPEAT, Report, Step, What};
+use super::{
+    Alarm, BEACONS, Content, JobStatus, MAX_RETRANSMISSIONS, Message, Orders, RETRANSMIT_AFTER,
+    Report, Step,
+};
 use crate::contract_net::{JobEvent, JobWorld, Route};
 use placing::Cache;
 
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
 pub const MONITOR: Nanos = 5 * SECOND;
 
-/// Servers look after each other this often (`leader-elect-retry-period`). A leader speaks at least
+/// Servers monitor each other this often (`leader-elect-retry-period`). A leader speaks at least
 /// twice before others would replace it.
 const WATCH: Nanos = 2 * SECOND;
 
-/// A leader that most servers have not answered for this long steps down
+/// A leader that no quorum has answered for this long steps down
 /// (`leader-elect-renew-deadline`).
 const RENEW: Nanos = 10 * SECOND;
 
 /// A server that lacks more changes than this gets them again only when it has answered, or after
-/// [`REPEAT`].
-const MAX_UNCONFIRMED: u32 = 64;
+/// [`RETRANSMIT_AFTER`].
+const MAX_UNACKNOWLEDGED: u32 = 64;
 
 /// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus
 /// its position.
@@ -77,14 +80,14 @@ struct View {
     heard: Option<Nanos>,
     /// Since when it counts as lost.
     lost: Option<Nanos>,
-    way: Route,
+    route: Route,
     /// What it has free when all orders are carried out.
-    room: FreeCapacity,
+    free_capacity: FreeCapacity,
     /// The jobs that it should run, each with the version of that order.
     jobs: BTreeMap<u32, u32>,
     /// Jobs that it should stop, likewise.
     stops: Vec<(u32, u32)>,
-    /// What there is to tell it, and what it may be told because most servers know it.
+    /// What there is to tell it, and what it may be told because a quorum knows it.
     latest: Mark,
     agreed: Option<Mark>,
     /// An earlier `latest` that will be agreed next. If changes never pause, `latest` itself never
@@ -94,7 +97,7 @@ struct View {
     sent: (Mark, Nanos),
     /// The last version that it has carried out.
     carried_out: u32,
-    /// Whether it waits for a confirmation of its news.
+    /// Whether it waits for an acknowledgement of its news.
     waits: bool,
 }
 
@@ -105,7 +108,7 @@ struct Mark {
     version: u32,
     /// The number of the last news from it.
     told: u32,
-    /// The version that most servers must know before the node may hear of these two.
+    /// The version that a quorum must know before the node may hear of these two.
     needs: u32,
 }
 
@@ -152,7 +155,7 @@ pub struct Server {
     changed: Vec<u32>,
     /// The term and the version of the last change that it knows.
     last: (u32, u32),
-    /// The version that most servers know.
+    /// The version that a quorum knows.
     agreed: u32,
     peers: Vec<Peer>,
     views: Tracked<View>,
@@ -162,7 +165,7 @@ pub struct Server {
     /// The jobs that wait, as (kind, job).
     waiting: BTreeSet<(u32, u32)>,
     beacon: u64,
-    /// When it looks after others next, and how often it may still do so without an answer.
+    /// When it monitors others next, and how often it may still do so without an answer.
     watches_at: Nanos,
     spare: u32,
     monitors_at: Nanos,
@@ -223,7 +226,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
             watches_at: 0,
-            spare: MAX_REPEATS,
+            spare: MAX_RETRANSMISSIONS,
             monitors_at: 0,
         }));
         for job in self.net.settled.keys().filter(|_| is_first) {
@@ -240,7 +243,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         };
         // After a long pause, another server may lead.
-        if !server.hears_most(self.now, RENEW.min(self.net.times.takeover)) {
+        if !server.hears_quorum(self.now, RENEW.min(self.net.times.takeover)) {
             self.step_down();
         }
         let Some(server) = &mut self.node.server else {
@@ -259,7 +262,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.expect_watch();
     }
 
-    /// As long as something can fail, or is not confirmed, the server looks after others.
+    /// As long as something can fail, or is not acknowledged, the server monitors others.
     fn expect_watch(&mut self) {
         let now = self.now;
         let is_watchful = self.is_watchful();
@@ -294,8 +297,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.spread_beacon(None, (own, term, number));
     }
 
-    /// Another server is back without its disk. It needs the way to this one, and all jobs, before
-    /// the next server goes down.
+    /// Another server is back without its disk. It needs the route to this one, and all jobs,
+    /// before the next server goes down.
     pub(super) fn welcome(&mut self, other: u8) {
         self.send_beacon();
         let Some(server) = self.node.server.as_mut().filter(|server| server.leads) else {
@@ -309,8 +312,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.append(false);
     }
 
-    /// The way to another server, or back from it, is known at last. Earlier messages may have been
-    /// dropped, and without faults no timer would send them again.
+    /// The route to another server, or back from it, is known at last. Earlier messages may have
+    /// been dropped, and without faults no timer would retransmit them.
     pub(super) fn meet(&mut self, other: usize) {
         if let Some(server) = self.node.server.as_mut().filter(|server| server.leads) {
             server.peers[other].asked = None;
@@ -332,8 +335,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             problem: 0,
             heard: (now > 0).then_some(now),
             lost: None,
-            way: Route::new(),
-            room: net.workload.capacity(container, node),
+            route: Route::new(),
+            free_capacity: net.workload.capacity(container, node),
             jobs: BTreeMap::new(),
             stops: Vec::new(),
             latest: Mark {
@@ -372,7 +375,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 Some((node, units)) => {
                     let view = &mut server.views[node.index()];
                     // The node may have grown since the start. Its first report will say so.
-                    view.room.keep(std::iter::once((net.demand(*job), units)));
+                    view.free_capacity
+                        .keep(std::iter::once((net.demand(*job), units)));
                     view.jobs.insert(*job, record.version);
                 }
                 None => {
@@ -384,7 +388,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.pass_on();
     }
 
-    /// Looks after nodes and other servers.
+    /// Monitors nodes and other servers.
     pub(super) fn watch(&mut self) {
         let now = self.now;
         let is_watchful = self.is_watchful();
@@ -417,7 +421,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     last,
                 });
             }
-        } else if is_watchful && !server.hears_most(now, RENEW) {
+        } else if is_watchful && !server.hears_quorum(now, RENEW) {
             self.step_down();
         } else {
             self.append(false);
@@ -504,7 +508,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.remove(net, node, job);
     }
 
-    /// Something for a server has arrived. `back` is the way to its sender.
+    /// Something for a server has arrived. `back` is the route to its sender.
     pub(super) fn read(&mut self, back: Route, content: Content) {
         let now = self.now;
         let Some(server) = &mut self.node.server else {
@@ -594,7 +598,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 if before.is_silent(now) && version < server.last.1 {
                     self.append(false);
                 }
-                // Without news, leader and server would answer each other for ever.
+                // Without news, leader and server would answer each other forever.
                 if before.version != version {
                     self.pass_on();
                 }
@@ -653,7 +657,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         };
         // Its term is over, so that no late message makes it seem to lead still.
         server.term += 1;
-        // Ways between servers may lead through its node, so new beacons get a moment first.
+        // Routes between servers may lead through its node, so new beacons get a moment first.
         server.trusts_until = now;
         server.waits_until = now + SECOND;
         server.watches_at = now;
@@ -677,7 +681,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Tells other servers what they do not know yet, and that this one leads or `resigns`.
     ///
     /// As in etcd, a server that is silent gets no changes until it answers again, unless it is
-    /// needed for a majority. Otherwise one that is down would be sent all that it has missed with
+    /// needed for a quorum. Otherwise one that is down would be sent all that it has missed with
     /// every change.
     fn append(&mut self, resigns: bool) {
         let now = self.now;
@@ -696,8 +700,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         for number in (0..server.peers.len() as u8).filter(|number| *number != own) {
             let peer = server.peers[usize::from(number)];
             let is_busy = peer.asked.is_some()
-                && now < peer.sent + REPEAT
-                && server.last.1 > peer.version + MAX_UNCONFIRMED;
+                && now < peer.sent + RETRANSMIT_AFTER
+                && server.last.1 > peer.version + MAX_UNACKNOWLEDGED;
             if is_busy && !resigns {
                 continue;
             }
@@ -771,11 +775,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .retain(|(_, version)| *version > view.carried_out);
         view.heard = Some(now);
         view.lost = None;
-        view.way = back;
-        server.spare = MAX_REPEATS;
+        view.route = back;
+        server.spare = MAX_RETRANSMISSIONS;
         if problem > view.problem {
             view.problem = problem;
-            server.count_room(self.net, node);
+            server.update_free_capacity(self.net, node);
         } else if !was_ready {
             server.update_cache(self.net, node);
         }
@@ -787,7 +791,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let told = view.latest.told;
         for news in news.into_iter().filter(|news| news.number > told) {
             server.views[node.index()].latest.told = news.number;
-            self.learn(node, news.job, news.what);
+            self.learn(node, news.job, news.status);
             let Some(again) = self.node.server.as_mut() else {
                 return;
             };
@@ -816,18 +820,18 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    fn learn(&mut self, node: ContainerId, job: u32, what: What) {
+    fn learn(&mut self, node: ContainerId, job: u32, status: JobStatus) {
         let Some(server) = &mut self.node.server else {
             return;
         };
-        match (server.records.get_mut(&job), what) {
-            (None, What::Arrived) => {
+        match (server.records.get_mut(&job), status) {
+            (None, JobStatus::Arrived) => {
                 server.records.insert(job, Record::default());
                 server.views[node.index()].latest.needs = server.change(job);
                 server.waiting.insert((self.net.job(job).kind, job));
                 self.tell_whether_held(job);
             }
-            (Some(record), What::Ended) if !record.is_over => {
+            (Some(record), JobStatus::Ended) if !record.is_over => {
                 record.is_over = true;
                 let place = record.place.take_if(|(at, _)| *at == node);
                 let version = server.change(job);
@@ -842,13 +846,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
                 self.tell_whether_held(job);
             }
-            (Some(record), What::Refused)
+            (Some(record), JobStatus::Refused)
                 if record.place.as_ref().is_some_and(|(at, _)| *at == node) =>
             {
                 self.take_back(job);
             }
             // With a new version, it is part of the next orders.
-            (Some(record), What::Stopped)
+            (Some(record), JobStatus::Stopped)
                 if record.place.as_ref().is_some_and(|(at, _)| *at == node) =>
             {
                 let version = server.change(job);
@@ -933,7 +937,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                         .and_modify(|record| record.is_over = true);
                     server.change(job);
                     self.world.tell(job, JobEvent::Refused);
-                    self.world.tell(job, JobEvent::LetGo);
+                    self.world.tell(job, JobEvent::Relinquished);
                 }
                 continue;
             };
@@ -957,7 +961,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         may_fit_now
     }
 
-    /// Tells nodes what to run, as soon as most servers know it.
+    /// Tells nodes what to run, as soon as a quorum knows it.
     fn send_orders(&mut self) {
         let Some(server) = &mut self.node.server else {
             return;
@@ -972,7 +976,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             };
             let (sent, at) = view.sent;
             let is_new = mark.version > view.carried_out
-                && (mark.version > sent.version || now >= at + REPEAT);
+                && (mark.version > sent.version || now >= at + RETRANSMIT_AFTER);
             let is_all = mark.told == view.latest.told;
             let confirms = view.waits && (is_all || mark.told > sent.told);
             if !is_new && !confirms {
@@ -1004,12 +1008,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 stop: stop.collect(),
                 heard: mark.told,
             };
-            letters.push((ContainerId::at(number), view.way.clone(), orders));
+            letters.push((ContainerId::at(number), view.route.clone(), orders));
         });
-        for (node, mut way, orders) in letters {
-            match way.pop() {
-                Some(next) => self.world.send(next, Message::Down { way, orders }),
-                None if node == self.node.id => self.obey(orders),
+        for (node, mut route, orders) in letters {
+            match route.pop() {
+                Some(next) => self.world.send(next, Message::Down { route, orders }),
+                None if node == self.node.id => self.carry_out(orders),
                 None => {}
             }
         }
@@ -1025,20 +1029,20 @@ impl View {
         self.is_ready() && self.latest.version > self.carried_out
     }
 
-    /// Whether there is nothing to send until this view changes, or the version that most servers
-    /// know falls.
+    /// Whether there is nothing to send until this view changes, or the version that a quorum knows
+    /// falls.
     fn is_idle(&self) -> bool {
         !(self.next.is_some() || self.has_open_orders() || self.is_ready() && self.waits)
     }
 
-    /// The node must start a job once most servers know this version.
+    /// The node must start a job once a quorum knows this version.
     fn order_start(&mut self, job: u32, version: u32) {
         self.jobs.insert(job, version);
         self.latest.version = version;
         self.latest.needs = version;
     }
 
-    /// Most servers now know everything up to this version. Returns what the node may be told.
+    /// A quorum now knows everything up to this version. Returns what the node may be told.
     fn advance(&mut self, version: u32) -> Option<Mark> {
         let earlier = self.next.take_if(|next| next.needs <= version);
         if self.latest.needs <= version {
@@ -1086,8 +1090,8 @@ impl Server {
         }
     }
 
-    /// Whether most servers, with this one, have answered within this time.
-    fn hears_most(&self, now: Nanos, within: Nanos) -> bool {
+    /// Whether a quorum, with this server, has answered within this time.
+    fn hears_quorum(&self, now: Nanos, within: Nanos) -> bool {
         let is_near = |(number, peer): &(usize, &Peer)| {
             *number == usize::from(self.own) || now < peer.heard + within
         };

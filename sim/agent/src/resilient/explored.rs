@@ -3,7 +3,7 @@
 //! The check explores orders of events, not durations. It replaces time-outs by their effects:
 //!
 //! - A time-out that fires too early only duplicates a message, and duplicates are dropped. So a
-//!   node only sends again what was lost, or whose acknowledgement was lost. Everything else counts
+//!   node only retransmits what was lost, or whose acknowledgement was lost. Everything else counts
 //!   as acknowledged when it is sent ([`ResilientAgent::settle`]).
 //! - A neighbour is given up at any moment after it has crashed. If it stays away, that happens
 //!   again whenever a late packet has made it look alive. A living one is given up when the check
@@ -12,8 +12,9 @@
 use huddle_problem::model::ContainerId;
 use itertools::Itertools;
 
+use super::epoch::Epoch;
 use super::node::{AgentStep, ResilientAgent, TICK};
-use super::packet::{Packet, Tag};
+use super::packet::Packet;
 use super::{Resilient, Timing};
 use crate::Input;
 use crate::description::{Description, counter};
@@ -21,10 +22,10 @@ use crate::strategy::{Inspect, Strategy, Timer, World};
 
 /// Time-outs for runs without time.
 pub const TIMELESS: Timing = Timing {
-    retry: 1,
-    retry_most: 1,
-    attempts_most: u32::MAX,
-    resent_most: usize::MAX,
+    initial_timeout: 1,
+    max_timeout: 1,
+    max_attempts: u32::MAX,
+    max_retransmissions: usize::MAX,
     probe_interval: 1,
     lost_after: 1,
     declare_until: 0,
@@ -34,14 +35,14 @@ pub const TIMELESS: Timing = Timing {
 impl<S: Inspect> ResilientAgent<S> {
     /// Treats everything sent as acknowledged.
     pub fn settle(&mut self) {
-        for line in &mut self.lines {
-            line.settle();
+        for link in &mut self.links {
+            link.settle();
         }
         self.tick_at = None;
     }
 
-    /// Sends a packet again that was lost, or whose acknowledgement was lost, unless its tag is out
-    /// of date.
+    /// Retransmits a packet that was lost, or whose acknowledgement was lost, unless its epoch is
+    /// out of date.
     pub fn time_out<W: World<Packet<S::Message>>>(
         &mut self,
         resilient: &Resilient<S>,
@@ -49,8 +50,8 @@ impl<S: Inspect> ResilientAgent<S> {
         packet: Packet<S::Message>,
         world: &mut W,
     ) {
-        if packet.tag == self.tag && packet.incarnation == self.incarnation {
-            self.lines[neighbour].unsettle(packet.body);
+        if packet.epoch == self.epoch && packet.incarnation == self.incarnation {
+            self.links[neighbour].unsettle(packet.body);
             resilient.step(self, Input::Timer(TICK), 0, world);
         }
     }
@@ -77,19 +78,19 @@ impl<S: Inspect> ResilientAgent<S> {
         } else {
             // A node that has not started has sent nothing that would have to be repeated. It
             // starts now, because nobody else may be left to wake it.
-            self.lines[neighbour].usable = false;
+            self.links[neighbour].usable = false;
             resilient.step(self, Input::Start, 0, world);
         }
     }
 
     /// Records whether a neighbour that has crashed stays away.
     pub fn note_crash(&mut self, neighbour: usize, lasts: bool) {
-        self.lines[neighbour].is_gone = lasts;
+        self.links[neighbour].is_gone = lasts;
     }
 
     /// Whether this agent takes a neighbour for alive again that has crashed for good.
     pub fn trusts_the_dead(&self, neighbour: usize) -> bool {
-        self.lines[neighbour].is_gone && self.lines[neighbour].usable
+        self.links[neighbour].is_gone && self.links[neighbour].usable
     }
 
     /// Takes a living neighbour for dead.
@@ -112,13 +113,13 @@ impl<S: Inspect> ResilientAgent<S> {
 
     /// Whether this agent can take a neighbour for dead.
     pub fn may_suspect(&self, neighbour: usize) -> bool {
-        self.started && self.lines[neighbour].usable
+        self.started && self.links[neighbour].usable
     }
 
     /// A packet that asks a neighbour for an answer.
     pub fn probe(&self, resilient: &Resilient<S>, neighbour: usize) -> Packet<S::Message> {
         Packet {
-            asks: true,
+            wants_acknowledgement: true,
             ..self.packet(neighbour, &resilient.timing, 0)
         }
     }
@@ -135,10 +136,11 @@ impl<S: Inspect> ResilientAgent<S> {
         pending.map(|(number, _)| Timer(*number)).min()
     }
 
-    /// Whether an answer would tell a neighbour nothing new. A node that restarts or raises its tag
-    /// announces this to all neighbours that are not lost, and repeats it until it is acknowledged.
-    pub fn answer_is_idle(&self, neighbour: usize) -> bool {
-        self.started && self.lines[neighbour].usable
+    /// Whether an acknowledgement would tell a neighbour nothing new. A node that restarts or
+    /// raises its epoch announces this to all neighbours that are not lost, and repeats it until it
+    /// is acknowledged.
+    pub fn acknowledgement_is_redundant(&self, neighbour: usize) -> bool {
+        self.started && self.links[neighbour].usable
     }
 
     /// Whether a packet has no effect on this agent, whenever it arrives.
@@ -148,22 +150,23 @@ impl<S: Inspect> ResilientAgent<S> {
         neighbour: usize,
         packet: &Packet<S::Message>,
     ) -> bool {
-        let line = &self.lines[neighbour];
-        if packet.incarnation < line.incarnation {
+        let link = &self.links[neighbour];
+        if packet.incarnation < link.incarnation {
             return true;
         }
         if packet.heard_incarnation < self.incarnation {
             // Sent to this node before it restarted. The restart is announced anyway, unless the
             // neighbour was given up.
-            return line.usable && packet.incarnation == line.incarnation;
+            return link.usable && packet.incarnation == link.incarnation;
         }
-        let is_known = self.answer_is_idle(neighbour) && packet.incarnation == line.incarnation;
+        let is_known =
+            self.acknowledgement_is_redundant(neighbour) && packet.incarnation == link.incarnation;
         is_known
-            && packet.tag <= self.tag
-            && (packet.tag < self.tag
+            && packet.epoch <= self.epoch
+            && (packet.epoch < self.epoch
                 || packet.body.as_ref().is_none_or(|(number, message)| {
-                    line.received.contains(*number)
-                        || resilient.strategy(self.tag.problem).is_spent(
+                    link.received.contains(*number)
+                        || resilient.strategy(self.epoch.problem).is_spent(
                             &self.inner,
                             neighbour,
                             message,
@@ -173,35 +176,35 @@ impl<S: Inspect> ResilientAgent<S> {
 
     /// Records the number of a packet that has no other effect.
     pub fn note_number(&mut self, neighbour: usize, packet: &Packet<S::Message>) {
-        if packet.tag == self.tag
-            && packet.incarnation == self.lines[neighbour].incarnation
+        if packet.epoch == self.epoch
+            && packet.incarnation == self.links[neighbour].incarnation
             && packet.heard_incarnation == self.incarnation
             && let Some((number, _)) = &packet.body
         {
-            self.lines[neighbour].received.insert(*number);
+            self.links[neighbour].received.insert(*number);
         }
     }
 
     /// Whether the time-out of a packet that this agent sent no longer has an effect.
     pub fn is_moot(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
-        packet.tag < self.tag
+        packet.epoch < self.epoch
             || packet.incarnation < self.incarnation
-            || !self.lines[neighbour].usable
+            || !self.links[neighbour].usable
     }
 
-    /// Whether a probe must take the place of a lost packet that is not sent again. After a restart
-    /// at either end, the neighbour may have waited for it to find this node.
+    /// Whether a probe must take the place of a lost packet that is not retransmitted. After a
+    /// restart at either end, the neighbour may have waited for it to find this node.
     pub fn must_probe(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
-        let has_restarted = self.incarnation > 0 || self.lines[neighbour].incarnation > 0;
+        let has_restarted = self.incarnation > 0 || self.links[neighbour].incarnation > 0;
         has_restarted && packet.incarnation == self.incarnation && self.is_moot(neighbour, packet)
     }
 
     /// Whether noticing this crash of a neighbour no longer has an effect.
     pub fn has_given_up(&self, neighbour: usize, incarnation: u16) -> bool {
-        !self.lines[neighbour].usable || self.lines[neighbour].incarnation > incarnation
+        !self.links[neighbour].usable || self.links[neighbour].incarnation > incarnation
     }
 
-    /// Writes down everything that can influence the agent in a run without time. Everything sent
+    /// Describes everything that can influence the agent in a run without time. Everything sent
     /// must be settled.
     pub fn describe(
         &self,
@@ -212,34 +215,34 @@ impl<S: Inspect> ResilientAgent<S> {
         state.words([
             self.incarnation.into(),
             self.started.into(),
-            self.tag.problem,
-            self.tag.epoch,
+            self.epoch.problem,
+            self.epoch.number,
         ]);
-        for (position, line) in self.lines.iter().enumerate() {
+        for (position, link) in self.links.iter().enumerate() {
             state.words([
-                line.incarnation,
-                line.usable.into(),
-                line.confirmed.into(),
-                line.is_gone.into(),
+                link.incarnation,
+                link.usable.into(),
+                link.confirmed.into(),
+                link.is_gone.into(),
             ]);
             let here = (node, self.incarnation);
-            let there = (neighbours[position], line.incarnation);
+            let there = (neighbours[position], link.incarnation);
             // A received number matters only while a copy of that message is, or may still be, in
             // flight.
-            let numbers = numbers_on(there, here, self.tag);
-            state.aside(u64::from(line.sent));
-            for number in line.received.numbers() {
+            let numbers = numbers_on(there, here, self.epoch);
+            state.aside(u64::from(link.sent));
+            for number in link.received.numbers() {
                 state.mark(numbers, u64::from(number));
             }
         }
         state.words(self.timers.iter().map(|(_, timer)| timer.0).sorted());
         state.word(u64::MAX);
         resilient
-            .strategy(self.tag.problem)
+            .strategy(self.epoch.problem)
             .describe(node, &self.inner, state)
     }
 
-    /// Writes down the effect that a packet in flight from `sender` to `node`, this agent's node,
+    /// Describes the effect that a packet in flight from `sender` to `node`, this agent's node,
     /// can still have.
     pub fn describe_packet(
         &self,
@@ -253,30 +256,34 @@ impl<S: Inspect> ResilientAgent<S> {
         let Some((number, message)) = &packet.body else {
             return;
         };
-        let line = &self.lines[neighbour];
+        let link = &self.links[neighbour];
         let incarnations = (packet.incarnation, packet.heard_incarnation);
-        let numbers = numbers_on((sender, incarnations.0), (node, incarnations.1), packet.tag);
+        let numbers = numbers_on(
+            (sender, incarnations.0),
+            (node, incarnations.1),
+            packet.epoch,
+        );
         state.reading(numbers, u64::from(*number));
         let sender_is_gone =
-            !line.usable && packet.incarnation == line.incarnation && packet.tag <= self.tag;
-        if sender_is_gone || packet.incarnation < line.incarnation {
-            // The message neither reaches the strategy nor is sent again. One of the sender's next
-            // incarnation can: another may make this node find it before.
+            !link.usable && packet.incarnation == link.incarnation && packet.epoch <= self.epoch;
+        if sender_is_gone || packet.incarnation < link.incarnation {
+            // The message neither reaches the strategy nor is retransmitted. One of the sender's
+            // next incarnation can: another may make this node find it before.
             return;
         }
-        let strategy = resilient.strategy(packet.tag.problem);
-        if packet.tag == self.tag && incarnations == (line.incarnation, self.incarnation) {
+        let strategy = resilient.strategy(packet.epoch.problem);
+        if packet.epoch == self.epoch && incarnations == (link.incarnation, self.incarnation) {
             strategy.describe_message((node, &self.inner), neighbour, message, state);
-        } else if packet.tag >= self.tag {
+        } else if packet.epoch >= self.epoch {
             strategy.describe_content((sender, node), message, state);
         }
     }
 
-    /// Writes down a packet that this agent will send again.
+    /// Describes a packet that this agent will retransmit.
     pub fn describe_overdue(
         &self,
         resilient: &Resilient<S>,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         packet: &Packet<S::Message>,
         state: &mut Description,
     ) {
@@ -284,31 +291,31 @@ impl<S: Inspect> ResilientAgent<S> {
         let Some((number, message)) = &packet.body else {
             return;
         };
-        let here = (way.0, packet.incarnation);
-        let there = (way.1, packet.heard_incarnation);
-        state.reading(numbers_on(here, there, packet.tag), u64::from(*number));
-        if packet.tag < self.tag || packet.incarnation < self.incarnation {
-            // It is out of date and will not be sent again.
+        let here = (link.0, packet.incarnation);
+        let there = (link.1, packet.heard_incarnation);
+        state.reading(numbers_on(here, there, packet.epoch), u64::from(*number));
+        if packet.epoch < self.epoch || packet.incarnation < self.incarnation {
+            // It is out of date and will not be retransmitted.
             return;
         }
         resilient
-            .strategy(packet.tag.problem)
-            .describe_content(way, message, state);
+            .strategy(packet.epoch.problem)
+            .describe_content(link, message, state);
     }
 }
 
 /// A node and its incarnation.
 type Incarnation = (ContainerId, u16);
 
-/// The counter of message numbers between two incarnations under a tag.
-fn numbers_on(from: Incarnation, to: Incarnation, tag: Tag) -> u64 {
-    let kind = 3 + (u64::from(tag.problem) << 32 | u64::from(tag.epoch));
+/// The counter of message numbers between two incarnations in an epoch.
+fn numbers_on(from: Incarnation, to: Incarnation, epoch: Epoch) -> u64 {
+    let kind = 3 + (u64::from(epoch.problem) << 32 | u64::from(epoch.number));
     let [from, to] = [from, to].map(|(node, number)| u64::from(number) << 32 | u64::from(node.0));
     counter(kind, from, to)
 }
 
 fn describe_head<M>(packet: &Packet<M>, state: &mut Description) {
     state.word(u64::from(packet.incarnation) << 16 | u64::from(packet.heard_incarnation));
-    state.words([packet.asks, packet.body.is_some()]);
-    state.word(u64::from(packet.tag.problem) << 32 | u64::from(packet.tag.epoch));
+    state.words([packet.wants_acknowledgement, packet.body.is_some()]);
+    state.word(u64::from(packet.epoch.problem) << 32 | u64::from(packet.epoch.number));
 }

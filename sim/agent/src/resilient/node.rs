@@ -1,17 +1,18 @@
-//! The resilient agent of one node: the strategy's agent for the current tag, and one
-//! [`ReliableLine`] per neighbour.
+//! The resilient agent of one node: the strategy's agent for the current epoch, and one
+//! [`ReliableLink`] per neighbour.
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Credits};
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
-use super::line::ReliableLine;
-use super::packet::{Packet, Tag};
+use super::epoch::Epoch;
+use super::packet::Packet;
+use super::retransmission::ReliableLink;
 use super::{Resilient, Timing};
-use crate::strategy::{Disturbance, Input, Inspect, Strategy, Timer, World};
+use crate::strategy::{Disruption, Input, Inspect, Strategy, Timer, World};
 
-/// The timer for sending again and probing. Timers of the inner agent have numbers from 1.
+/// The timer for retransmissions and probes. Timers of the inner agent have numbers from 1.
 pub(super) const TICK: Timer = Timer(0);
 
 /// The state of one node.
@@ -20,11 +21,11 @@ pub(super) const TICK: Timer = Timer(0);
 pub struct ResilientAgent<S: Strategy> {
     node: ContainerId,
     pub(super) incarnation: u16,
-    pub(super) tag: Tag,
+    pub(super) epoch: Epoch,
     pub(super) inner: S::Agent,
     pub(super) started: bool,
     /// One per neighbour.
-    pub(super) lines: Box<[ReliableLine<S::Message>]>,
+    pub(super) links: Box<[ReliableLink<S::Message>]>,
     /// Pending timers of the inner agent, by the number under which they were set.
     pub(super) timers: Vec<(u32, Timer)>,
     timers_set: u32,
@@ -37,7 +38,7 @@ impl<S: Strategy> Clone for ResilientAgent<S> {
     fn clone(&self) -> Self {
         Self {
             inner: self.inner.clone(),
-            lines: self.lines.clone(),
+            links: self.links.clone(),
             timers: self.timers.clone(),
             ..*self
         }
@@ -56,14 +57,14 @@ impl<S: Inspect> ResilientAgent<S> {
     pub(super) fn new(resilient: &Resilient<S>, node: ContainerId, incarnation: u16) -> Self {
         // A neighbour that is silent at the start has not started yet. A node that restarts must
         // announce itself.
-        let line = ReliableLine::new(&resilient.timing, incarnation == 0);
+        let link = ReliableLink::new(&resilient.timing, incarnation == 0);
         Self {
             node,
             incarnation,
-            tag: Tag::default(),
+            epoch: Epoch::default(),
             inner: resilient.strategy(0).agent(node, 0),
             started: false,
-            lines: vec![line; resilient.degrees[node.index()] as usize].into_boxed_slice(),
+            links: vec![link; resilient.degrees[node.index()] as usize].into_boxed_slice(),
             timers: Vec::new(),
             timers_set: 0,
             tick_at: None,
@@ -77,9 +78,9 @@ impl<S: Inspect> ResilientAgent<S> {
         &self.inner
     }
 
-    /// The current tag.
-    pub fn tag(&self) -> Tag {
-        self.tag
+    /// The current epoch.
+    pub fn epoch(&self) -> Epoch {
+        self.epoch
     }
 
     /// A packet for a neighbour, without a message.
@@ -89,15 +90,15 @@ impl<S: Inspect> ResilientAgent<S> {
         timing: &Timing,
         now: Nanos,
     ) -> Packet<S::Message> {
-        let line = &self.lines[neighbour];
+        let link = &self.links[neighbour];
         Packet {
             incarnation: self.incarnation,
-            heard_incarnation: line.incarnation,
-            tag: self.tag,
-            hears_you: line.is_heard(timing, now),
-            asks: line.usable && !line.confirmed,
+            heard_incarnation: link.incarnation,
+            epoch: self.epoch,
+            hears_you: link.is_heard(timing, now),
+            wants_acknowledgement: link.usable && !link.confirmed,
             leaves: false,
-            received: line.received,
+            received: link.received,
             body: None,
         }
     }
@@ -120,7 +121,7 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                 self.hear(neighbour, message);
             }
             Input::Timer(TICK) => self.tick(),
-            // Timers of earlier tags are ignored.
+            // Timers of earlier epochs are ignored.
             Input::Timer(Timer(number)) => {
                 if let Some(position) = self
                     .agent
@@ -132,22 +133,22 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                     self.step_inner(Input::Timer(timer));
                 }
             }
-            Input::Disturbed(Disturbance::Resumed) => {
-                for line in &mut self.agent.lines {
-                    line.trust(self.now);
+            Input::Disrupted(Disruption::Resumed) => {
+                for link in &mut self.agent.links {
+                    link.trust(self.now);
                 }
             }
-            Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
-                if problem > self.agent.tag.problem {
-                    self.renew(Tag { problem, epoch: 0 });
+            Input::Disrupted(Disruption::ProblemChanged(problem)) => {
+                if problem > self.agent.epoch.problem {
+                    self.enter_epoch(Epoch { problem, number: 0 });
                 }
                 // The news may reach this node alone, so it cannot wait for a neighbour to wake it.
                 self.begin();
             }
             // It says goodbye and nothing more. If it returns with its memory, it trusts its
             // neighbours again.
-            Input::Disturbed(Disturbance::Leaving) => {
-                for neighbour in 0..self.agent.lines.len() {
+            Input::Disrupted(Disruption::Leaving) => {
+                for neighbour in 0..self.agent.links.len() {
                     let packet = self
                         .agent
                         .packet(neighbour, &self.resilient.timing, self.now);
@@ -155,7 +156,7 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                         neighbour,
                         Packet {
                             leaves: true,
-                            asks: false,
+                            wants_acknowledgement: false,
                             ..packet
                         },
                     );
@@ -163,22 +164,22 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                 return;
             }
         }
-        self.attend();
+        self.acknowledge_and_schedule();
     }
 
     /// Starts a new epoch without a neighbour that is taken for dead.
     pub fn lose(mut self, neighbour: usize) {
-        self.agent.lines[neighbour].usable = false;
-        self.renew(self.agent.tag.next());
-        self.attend();
+        self.agent.links[neighbour].usable = false;
+        self.enter_epoch(self.agent.epoch.next());
+        self.acknowledge_and_schedule();
     }
 
     /// Starts the node, unless it has started.
     fn begin(&mut self) {
         let timing = &self.resilient.timing;
         if !self.agent.started {
-            for line in &mut self.agent.lines {
-                line.trust(self.now);
+            for link in &mut self.agent.links {
+                link.trust(self.now);
             }
             let first = (self.now + timing.probe_interval).min(timing.probe_until);
             self.agent.probe_at = (self.now < timing.probe_until).then_some(first);
@@ -188,55 +189,55 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     }
 
     fn hear(&mut self, neighbour: usize, packet: Packet<S::Message>) {
-        let line = &mut self.agent.lines[neighbour];
-        if packet.incarnation < line.incarnation {
+        let link = &mut self.agent.links[neighbour];
+        if packet.incarnation < link.incarnation {
             // Sent before the neighbour restarted.
             return;
         }
-        let was_usable = line.usable;
-        let restarted = line.usable && packet.incarnation > line.incarnation;
+        let was_usable = link.usable;
+        let restarted = link.usable && packet.incarnation > link.incarnation;
         let is_mutual = packet.hears_you && packet.heard_incarnation == self.agent.incarnation;
-        line.hear(&self.resilient.timing, self.now, is_mutual);
-        line.incarnation = packet.incarnation;
-        line.usable = (line.usable || is_mutual) && !packet.leaves;
-        line.owes_answer |= packet.asks;
-        if restarted || line.usable != was_usable {
-            return self.renew(self.agent.tag.max(packet.tag).next());
+        link.hear(&self.resilient.timing, self.now, is_mutual);
+        link.incarnation = packet.incarnation;
+        link.usable = (link.usable || is_mutual) && !packet.leaves;
+        link.owes_acknowledgement |= packet.wants_acknowledgement;
+        if restarted || link.usable != was_usable {
+            return self.enter_epoch(self.agent.epoch.max(packet.epoch).next());
         }
         // If it was sent to this node before it restarted, the answer tells the sender about the
         // restart.
-        if packet.heard_incarnation < self.agent.incarnation || packet.tag < self.agent.tag {
+        if packet.heard_incarnation < self.agent.incarnation || packet.epoch < self.agent.epoch {
             return;
         }
-        if packet.tag > self.agent.tag {
-            self.renew(packet.tag);
+        if packet.epoch > self.agent.epoch {
+            self.enter_epoch(packet.epoch);
         }
-        let line = &mut self.agent.lines[neighbour];
-        line.acknowledge(&packet, &self.resilient.timing, self.now);
+        let link = &mut self.agent.links[neighbour];
+        link.acknowledge(&packet, &self.resilient.timing, self.now);
         if let Some((_, message)) = packet
             .body
-            .filter(|(number, _)| line.usable && line.received.insert(*number))
+            .filter(|(number, _)| link.usable && link.received.insert(*number))
         {
             self.step_inner(Input::Message { neighbour, message });
         }
     }
 
-    /// Gives up lost neighbours, probes, and sends again what is due.
+    /// Gives up lost neighbours, probes, and retransmits what is due.
     fn tick(&mut self) {
         let now = self.now;
         let timing = &self.resilient.timing;
         self.agent.tick_at.take_if(|at| *at <= now);
         if self
             .agent
-            .lines
+            .links
             .iter_mut()
-            .fold(false, |any, line| line.give_up_overdue(timing, now) | any)
+            .fold(false, |any, link| link.give_up_overdue(timing, now) | any)
         {
-            self.renew(self.agent.tag.next());
+            self.enter_epoch(self.agent.epoch.next());
         }
         if let Some(at) = self.agent.probe_at.filter(|at| *at <= now) {
-            for neighbour in 0..self.agent.lines.len() {
-                if self.agent.lines[neighbour].probe(
+            for neighbour in 0..self.agent.links.len() {
+                if self.agent.links[neighbour].probe(
                     at <= timing.probe_until,
                     self.world.busy_until(neighbour) > now,
                 ) {
@@ -244,22 +245,22 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                 }
             }
             let next = now + timing.probe_interval;
-            let owes = self.agent.lines.iter().any(ReliableLine::owes_probes);
+            let owes = self.agent.links.iter().any(ReliableLink::owes_probes);
             self.agent.probe_at = (next <= timing.probe_until || owes).then_some(next);
         }
-        for neighbour in 0..self.agent.lines.len() {
-            for body in
-                self.agent.lines[neighbour].retry(timing, now, || self.world.busy_until(neighbour))
+        for neighbour in 0..self.agent.links.len() {
+            for body in self.agent.links[neighbour]
+                .due_retransmissions(timing, now, || self.world.busy_until(neighbour))
             {
                 self.transmit(neighbour, body);
             }
         }
     }
 
-    /// Replaces the inner agent by a new one for a later tag. It starts without any assignments.
-    fn renew(&mut self, tag: Tag) {
+    /// Replaces the inner agent by a new one for a later epoch. It starts without any assignments.
+    fn enter_epoch(&mut self, epoch: Epoch) {
         let agent = &mut *self.agent;
-        let strategy = self.resilient.strategy(agent.tag.problem);
+        let strategy = self.resilient.strategy(agent.epoch.problem);
         if strategy.notes_assignments() {
             for (request, _) in strategy
                 .decide(&strategy.snapshot(&agent.inner))
@@ -273,12 +274,12 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                 });
             }
         }
-        agent.tag = tag;
-        agent.inner = self.resilient.strategy(tag.problem).agent(agent.node, 0);
+        agent.epoch = epoch;
+        agent.inner = self.resilient.strategy(epoch.problem).agent(agent.node, 0);
         agent.timers.clear();
         agent.versions.base = agent.versions.highest;
-        for line in &mut agent.lines {
-            line.renew(&self.resilient.timing);
+        for link in &mut agent.links {
+            link.enter_epoch(&self.resilient.timing);
         }
         if agent.started {
             self.step_inner(Input::Start);
@@ -288,7 +289,7 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     fn step_inner(&mut self, input: Input<S::Message>) {
         let ResilientAgent {
             inner,
-            tag,
+            epoch,
             versions,
             started,
             ..
@@ -301,7 +302,7 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             set: Vec::new(),
         };
         self.resilient
-            .strategy(tag.problem)
+            .strategy(epoch.problem)
             .step(inner, input, self.now, &mut inside);
         let InnerWorld { sent, set, .. } = inside;
         for (delay, timer) in set {
@@ -311,23 +312,23 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         }
         for (neighbour, message) in sent {
             // A lost neighbour receives everything again when it is found.
-            if self.agent.lines[neighbour].usable {
-                let number = self.agent.lines[neighbour].keep(&message);
+            if self.agent.links[neighbour].usable {
+                let number = self.agent.links[neighbour].enqueue(&message);
                 self.transmit(neighbour, Some((number, message)));
             }
         }
     }
 
-    /// Answers the neighbours that wait for it, and sets the timer for the next tick.
-    fn attend(&mut self) {
+    /// Sends the acknowledgements that neighbours wait for, and sets the timer for the next tick.
+    fn acknowledge_and_schedule(&mut self) {
         if !self.agent.started {
             return;
         }
-        // On a busy link, one answer to everything follows once it is free.
+        // On a busy link, one cumulative acknowledgement follows once it is free.
         let mut free_at: Option<Nanos> = None;
-        for neighbour in 0..self.agent.lines.len() {
-            let line = &self.agent.lines[neighbour];
-            if line.owes_answer || (line.is_restless() && line.due.is_none()) {
+        for neighbour in 0..self.agent.links.len() {
+            let link = &self.agent.links[neighbour];
+            if link.owes_acknowledgement || (link.awaits_acknowledgement() && link.due.is_none()) {
                 match self.world.busy_until(neighbour) {
                     until if until > self.now => {
                         free_at = Some(until.min(free_at.unwrap_or(until)));
@@ -338,10 +339,10 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         }
         let due = self
             .agent
-            .lines
+            .links
             .iter()
-            .filter(|line| line.usable)
-            .filter_map(|line| line.due);
+            .filter(|link| link.usable)
+            .filter_map(|link| link.due);
         let Some(next) = due.chain(self.agent.probe_at).chain(free_at).min() else {
             return;
         };
@@ -355,13 +356,13 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         let packet = self
             .agent
             .packet(neighbour, &self.resilient.timing, self.now);
-        let line = &mut self.agent.lines[neighbour];
-        let asks = packet.asks || (line.usable && body.is_some());
-        line.transmitted(asks, self.now);
+        let link = &mut self.agent.links[neighbour];
+        let wants_acknowledgement = packet.wants_acknowledgement || (link.usable && body.is_some());
+        link.transmitted(wants_acknowledgement, self.now);
         self.world.send(
             neighbour,
             Packet {
-                asks,
+                wants_acknowledgement,
                 body,
                 ..packet
             },

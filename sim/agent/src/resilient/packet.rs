@@ -3,29 +3,10 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Identifies a run of the inner protocol. Tags are ordered by problem, then by epoch; the latest
-/// one wins.
-#[derive(
-    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
-)]
-pub struct Tag {
-    /// Position of the problem that is being solved.
-    pub problem: u32,
-    /// How often the protocol was restarted for this problem.
-    pub epoch: u32,
-}
+use super::Epoch;
 
-impl Tag {
-    /// The next epoch of the same problem.
-    pub(super) fn next(self) -> Self {
-        Self {
-            epoch: self.epoch + 1,
-            ..self
-        }
-    }
-}
-
-/// Numbers of the messages that arrived on one directed link in one epoch.
+/// A selective acknowledgement: the sequence numbers that arrived on one directed link in one
+/// epoch.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Received {
     /// Every number up to this one arrived.
@@ -52,7 +33,7 @@ impl Received {
     }
 
     /// Records a number. Returns `false` if it arrived before, or is too far ahead to be recorded
-    /// and will be sent again.
+    /// and will be retransmitted.
     pub fn insert(&mut self, number: u32) -> bool {
         if self.contains(number) || number - self.through > 65 {
             return false;
@@ -60,8 +41,8 @@ impl Received {
         if number == self.through + 1 {
             // The number after the new `through` is missing again; it has no bit.
             let arrived = 1 + self.beyond.trailing_ones();
-            (self.through, self.beyond) =
-                (self.through + arrived, self.beyond.unbounded_shr(arrived));
+            self.through += arrived;
+            self.beyond = self.beyond.unbounded_shr(arrived);
         } else {
             self.beyond |= 1 << (number - self.through - 2);
         }
@@ -76,21 +57,21 @@ pub struct Packet<M> {
     pub incarnation: u16,
     /// The receiver's incarnation, as far as the sender knows.
     pub heard_incarnation: u16,
-    /// The sender's tag.
-    pub tag: Tag,
+    /// The sender's epoch.
+    pub epoch: Epoch,
     /// Whether the sender has heard the receiver recently.
     pub hears_you: bool,
-    /// Whether the receiver must answer.
-    pub asks: bool,
+    /// Whether the receiver must acknowledge this packet.
+    pub wants_acknowledgement: bool,
     /// Whether the sender is about to leave.
     pub leaves: bool,
-    /// Messages that the sender received from the receiver under this tag.
+    /// Messages that the sender received from the receiver in this epoch.
     pub received: Received,
-    /// A message of the inner protocol, and its number on this link under this tag, from 1.
+    /// A message of the inner protocol, and its number on this link in this epoch, from 1.
     pub body: Option<(u32, M)>,
 }
 
-/// Bytes of a packet without its body: incarnations 2 + 2, tag 8, flags 1, received 12, number 4.
+/// Bytes of a packet without its body: incarnations 2 + 2, epoch 8, flags 1, received 12, number 4.
 pub const HEADER_BYTES: u32 = 29;
 
 #[cfg(test)]

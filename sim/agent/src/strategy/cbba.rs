@@ -5,9 +5,9 @@
 //! tasks are the request nodes. The score of a task is the node's base credits, whatever else the
 //! node holds. So marginal gains never rise, as the paper requires.
 //!
-//! Each node takes tasks into its *bundle*, best first, as long as it has room (L_t in the paper)
-//! and outbids the winner it knows. Then it sends its winners and winning bids to its neighbours.
-//! On a path A - B - C with room for one task each:
+//! Each node takes tasks into its *bundle*, best first, as long as it has capacity (L_t in the
+//! paper) and outbids the winner it knows. Then it sends its winners and winning bids to its
+//! neighbours. On a path A - B - C with capacity for one task each:
 //!
 //! ```text
 //!        A  B  C
@@ -29,16 +29,16 @@
 //!   also when it was sent, because all agents send at once. Here messages take time, so a stamp is
 //!   the number of times that the bidder has sent. It dates the information, not its arrival. A
 //!   message is ignored if a later one on the same link, or later news of its sender by another
-//!   way, has overtaken it.
+//!   route, has overtaken it.
 //! - *Silence.* The paper's agents send in every iteration. Here a node sends only if its neighbour
 //!   may hold something else.
 //! - *A bid of 0 or less is a bid.* A task without a winner loses to any bid, because in this
 //!   simulator no request node is left out to gain welfare.
 //! - *Tasks may need different amounts.* The paper limits their number. Here a node stops at the
-//!   first task for which it has no room, even if a later one would fit. Otherwise it might have to
-//!   give up that one when it loses another, and its claims could change for ever.
-//! - *Compositions are not part of the model.* They are ignored with a warning, so the stitching may
-//!   break them.
+//!   first task for which it has no capacity, even if a later one would fit. Otherwise it might
+//!   have to give up that one when it loses another, and its claims could change forever.
+//! - *Compositions are not part of the model.* They are ignored with a warning, so the stitching
+//!   may break them.
 
 mod belief;
 mod gossip;

@@ -67,7 +67,7 @@ pub struct Coalition {
     /// by the number of links.
     hold_back: u64,
     clock: Option<DutchClock>,
-    /// Most search steps of one decision.
+    /// The maximum number of search steps of one decision.
     budget: u64,
 }
 
@@ -76,9 +76,9 @@ impl Coalition {
     pub fn spec() -> StrategySpec {
         let summary = "gossips the few bids that can still matter; every message order ends in \
                        the same, best stitching";
-        let cap = "most bids retained per item (request nodes joined by `same`)";
-        let ceiling = "most search steps for the least worth of request nodes joined by `share`; \
-                       if they do not suffice, more of their bids are kept";
+        let cap = "the maximum number of bids retained per item (request nodes joined by `same`)";
+        let ceiling = "the maximum number of search steps for the least worth of request nodes \
+                       joined by `share`; if they do not suffice, more of their bids are kept";
         let hold_back = "extra delay before a node passes on news, in gossip intervals, divided \
                          by the node's links; 0 turns it off";
         let integer = |name, summary, least, most, default: i64| {
@@ -95,7 +95,7 @@ impl Coalition {
                 integer("hold_back", hold_back, 0, 1_000_000, 0),
                 integer(
                     "decision_budget",
-                    "most search steps of one decision on a request",
+                    "the maximum number of search steps of one decision on a request",
                     1,
                     i64::MAX,
                     2_000_000,
@@ -177,10 +177,10 @@ impl Coalition {
     /// With `hold_back`, hubs wait longest before their first message, because their many
     /// neighbours have news for them. Later, nodes with few links wait longest, because hubs have
     /// already told most of their neighbours.
-    fn gossip_delay(&self, links: usize, has_gossiped: bool) -> Nanos {
+    fn gossip_delay(&self, links: usize, has_flushed: bool) -> Nanos {
         let links = links.max(1) as u64;
         let interval = self.gossip.interval;
-        let gossip_delay = match (self.hold_back, has_gossiped) {
+        let delay = match (self.hold_back, has_flushed) {
             (0, _) => interval,
             (_, false) => interval.saturating_mul(1 + u64::from(links.ilog2())),
             (hold_back, true) => {
@@ -188,11 +188,11 @@ impl Coalition {
             }
         };
         // This is added to the current time, which no scenario lets exceed `Nanos::MAX / 4`.
-        gossip_delay.min(Nanos::MAX / 4)
+        delay.min(Nanos::MAX / 4)
     }
 
-    /// The set that every node of a part must hold when the run is at rest: what is retained of all
-    /// the part's bids.
+    /// The set that every node of a part must hold when the run is quiescent: what is retained of
+    /// all the part's bids.
     pub fn retained_of_part(&self, part: usize) -> Retained {
         let nodes = &self.problem.instance().container.components()[part];
         Retained::select(

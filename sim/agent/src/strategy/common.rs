@@ -6,7 +6,7 @@ use huddle_problem::random::mix;
 use serde::{Deserialize, Serialize};
 
 use super::{Timer, World};
-use crate::link::Link;
+use crate::anti_entropy::Link;
 
 /// The timer that ends a gossip interval.
 pub const FLUSH: Timer = Timer(0);
@@ -22,11 +22,12 @@ pub fn is_basic(condition: &CompositionCondition) -> bool {
         && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
 }
 
-/// When nodes send.
+/// The settings that decide when nodes send.
 #[derive(Debug)]
 pub struct GossipSettings {
-    /// How long a node collects news.
+    /// How long a node collects changes before it sends them; with 0 it sends each at once.
     pub interval: Nanos,
+    /// Whether only some nodes start by themselves, so that the others need a message.
     wakes_others: bool,
 }
 
@@ -49,29 +50,30 @@ impl GossipSettings {
 /// A node's timer for the Dutch clock.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct ClockTimer {
-    /// When it runs out, or ran out last.
+    /// When it expires, or expired last.
     due: Nanos,
-    /// How far the clock has come in a check, where it is always time 0.
+    /// How far the clock has come under the model checker, which has no time: `now` is always 0.
     reached: Nanos,
 }
 
 impl ClockTimer {
-    /// Makes sure that the timer runs out at `next`, or before.
+    /// Makes sure that the timer expires at `next`, or before.
     pub fn set<M>(&mut self, next: Nanos, now: Nanos, world: &mut impl World<M>) {
+        // A running timer that expires earlier is enough, since the node then looks again.
         if self.due <= self.time(now) || next < self.due {
             self.due = next;
             world.wake_after(next - now, CLOCK);
         }
     }
 
-    /// The timer runs out. Only in a check can that be at time 0.
-    pub fn run_out(&mut self, now: Nanos) {
+    /// Records that the timer has expired. Only under the model checker can that be at time 0.
+    pub fn expire(&mut self, now: Nanos) {
         if now == 0 {
             self.reached = self.due;
         }
     }
 
-    /// The time on the clock.
+    /// The time to compare with [`DutchClock::reaches`](crate::DutchClock::reaches).
     pub fn time(&self, now: Nanos) -> Nanos {
         now.max(self.reached)
     }

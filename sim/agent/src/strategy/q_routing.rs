@@ -1,14 +1,14 @@
-//! `q_routing`: every node learns which neighbour to go to next, on the way to a goal.
+//! `q_routing`: every node learns its next hop towards a goal.
 //!
 //! After Boyan and Littman, "Packet routing in dynamically changing networks: a reinforcement
 //! learning approach" (NIPS 1994), with the rule of Watkins' Q-learning: `Q(node, next) = reward +
 //! discount * max Q(next, ...)`. Each node keeps its own row of Q, one entry for each neighbour.
 //! Gossip brings it the rows of others, and it learns whenever that of a neighbour changes. The
-//! reward is 1 at the goal and 0 elsewhere, and the way ends there.
+//! reward is 1 at the goal and 0 elsewhere, and the route ends there.
 //!
 //! A request node stands for a step: that to the container node of the same name. Nodes bid what
 //! the step is worth to them, so the recorded bids are the rows as they settle. The stitching is
-//! the way from the start that follows the best entries; of several, the lowest node.
+//! the route from the start that follows the best entries; of several, the lowest node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,8 +24,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Decision, Footprint, Input, Inspect, Strategy, World};
 
-/// What a node expects of each next step, in the order of its neighbours. Credits would be too
-/// coarse: 60 steps from the goal, all would be equal.
+/// The Q-values of a node: one for each next hop, in the order of its neighbours. Credits would be
+/// too coarse: 60 steps from the goal, all would be equal.
 type Row = Vec<f64>;
 
 /// The rows that a node knows, each with its version.
@@ -34,7 +34,7 @@ pub type Rows = BTreeMap<ContainerId, (u32, Row)>;
 /// The discount of the published example.
 const DISCOUNT: f64 = 0.8;
 
-/// The strategy.
+/// The `q_routing` strategy for one problem.
 #[derive(Debug)]
 pub struct QRouting {
     instance: Arc<Instance>,
@@ -45,7 +45,7 @@ pub struct QRouting {
     steps: Vec<Option<RequestId>>,
 }
 
-/// What one node knows.
+/// The state of one node under `q_routing`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RoutingAgent {
     node: ContainerId,
@@ -57,7 +57,7 @@ pub struct RoutingAgent {
 
 /// The value of an action by the rule of Q-learning: its reward, and what the best next action is
 /// worth, discounted.
-pub fn learned(reward: f64, discount: f64, next: impl IntoIterator<Item = f64>) -> f64 {
+pub fn q_value(reward: f64, discount: f64, next: impl IntoIterator<Item = f64>) -> f64 {
     reward + discount * next.into_iter().reduce(f64::max).unwrap_or(0.0)
 }
 
@@ -93,13 +93,13 @@ impl QRouting {
         let discount = "what a reward is worth one step earlier, as a share";
         StrategySpec {
             name: Self::NAME.to_owned(),
-            summary: "nodes learn the way to a goal; a request node is a step, named after the \
+            summary: "nodes learn a route to a goal; a request node is a step, named after the \
                       node to which it leads"
                 .to_owned(),
             parameters: vec![
                 node(
                     "start",
-                    "where the way begins; by default at the first node",
+                    "where the route begins; by default at the first node",
                 ),
                 node("goal", "where it ends; by default at the last node"),
                 ParameterSpec::new("discount", ParameterKind::Number(0.0, 0.999), discount)
@@ -137,37 +137,27 @@ impl QRouting {
         self.instance.container.neighbours(node).iter().copied()
     }
 
-    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal, and no way
-    /// takes a shortcut of an overlay.
-    fn row(
-        &self,
-        &RoutingAgent {
-            node,
-            ref rows,
-            ref heard,
-        }: &RoutingAgent,
-    ) -> Row {
+    /// Computes a node's row from the rows of its neighbours.
+    fn row(&self, agent: &RoutingAgent) -> Row {
+        if agent.node == self.goal {
+            // Routes end here, so the goal has no actions.
+            return Row::new();
+        }
         let container = &self.instance.container;
-        let expected = |(link, is_heard): (LinkId, &bool)| {
+        let value = |(link, is_heard): (LinkId, &bool)| {
             let next = container.target(link);
-            let is_open = *is_heard && !container.is_shortcut(link);
-            let is_goal = next == self.goal;
-            let after = rows
-                .get(&next)
-                .filter(|_| !is_goal)
-                .map_or(&[][..], |(_, row)| row);
-            let reward = if is_goal { 1.0 } else { 0.0 };
-            if is_open {
-                learned(reward, self.discount, after.iter().copied())
-            } else {
+            if !is_heard || container.is_shortcut(link) {
+                // A silent neighbour may be down, and shortcuts carry only gossip.
                 0.0
+            } else if next == self.goal {
+                q_value(1.0, self.discount, [])
+            } else {
+                let after = agent.rows.get(&next).into_iter().flat_map(|(_, row)| row);
+                q_value(0.0, self.discount, after.copied())
             }
         };
-        if node == self.goal {
-            Row::new()
-        } else {
-            container.links(node).zip(heard).map(expected).collect()
-        }
+        let links = container.links(agent.node);
+        links.zip(&agent.heard).map(value).collect()
     }
 
     /// Learns from what is known; returns whether the own row has changed.
@@ -218,16 +208,15 @@ impl Strategy for QRouting {
         if let Input::Message { message, neighbour } = input {
             agent.heard[neighbour] = true;
             for (node, (version, row)) in message.iter() {
-                if agent
-                    .rows
-                    .get(node)
-                    .is_none_or(|(known, _)| known < version)
-                {
+                // Only its owner changes a row, so the higher version is always the right one.
+                let known = agent.rows.get(node);
+                if known.is_none_or(|(known, _)| known < version) {
                     Arc::make_mut(&mut agent.rows).insert(*node, (*version, row.clone()));
                     is_news = true;
                 }
             }
         }
+        // The rows of others are passed on too, since every node needs the whole route as its view.
         if self.learn(agent, world) || is_news {
             let neighbours = self.instance.container.neighbours(agent.node).len();
             for neighbour in 0..neighbours {
@@ -253,8 +242,10 @@ impl Strategy for QRouting {
     fn decide(&self, rows: &Arc<Rows>) -> Decision {
         let mut stitching = Stitching::empty(self.instance.request.len());
         let mut node = self.start;
+        // Before the rows have settled, their best entries can form a cycle. Hence the limit.
         for _ in 0..self.instance.container.len() {
             let Some((_, row)) = rows.get(&node) else {
+                // The rest of the route is not known here yet.
                 break;
             };
             let next = self
@@ -262,7 +253,10 @@ impl Strategy for QRouting {
                 .zip(row)
                 .filter(|(_, value)| **value > 0.0);
             let next = next.max_by(|one, other| one.1.total_cmp(other.1).then(other.0.cmp(&one.0)));
-            let Some((next, _)) = next else { break };
+            let Some((next, _)) = next else {
+                // This is the goal, or no route from here to it is known.
+                break;
+            };
             if let Some(step) = self.steps[next.index()] {
                 stitching.set(step, Some(node));
             }
@@ -303,9 +297,9 @@ mod tests {
                 (take_small.max(leave) + take_large.max(leave)) / 2.0
             };
             let next = free(take_small, take_large, leave);
-            leave = learned(0.0, DISCOUNT, [next]);
-            take_small = learned(1.0, DISCOUNT.powi(3), [next]);
-            take_large = learned(4.0, DISCOUNT.powi(3), [next]);
+            leave = q_value(0.0, DISCOUNT, [next]);
+            take_small = q_value(1.0, DISCOUNT.powi(3), [next]);
+            take_large = q_value(4.0, DISCOUNT.powi(3), [next]);
         }
         assert_eq!(format!("{take_small:.3} {leave:.3}"), "18.804 19.727");
     }

@@ -197,7 +197,7 @@ impl<'a> Runner<'a> {
             is_mixed |=
                 plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
             let is_bare = study.values(variant).contains(&plan.bidding.strategy);
-            keeps_at |= is_bare && ControlPlane::is_meant(&plan.bidding.parameters);
+            keeps_at |= is_bare && ControlPlane::is_selected(&plan.bidding.parameters);
             if plan.run.runtime != self.first.run.runtime {
                 self.about.runtime = "virtual and live".to_owned();
             }

@@ -560,7 +560,7 @@ impl Checker<'_> {
     }
 
     fn has_servers(&self) -> bool {
-        ControlPlane::is_meant(&self.plan.bidding.parameters)
+        ControlPlane::is_selected(&self.plan.bidding.parameters)
     }
 
     /// Whether most servers of a control plane have stopped until a moment, and do not return with

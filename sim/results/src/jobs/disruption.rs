@@ -293,7 +293,7 @@ fn unplaced(
     }
     let forgotten = if !plan.frameworks().is_empty() {
         "its framework gave it back, or was lost"
-    } else if ControlPlane::is_meant(&plan.bidding.parameters) {
+    } else if ControlPlane::is_selected(&plan.bidding.parameters) {
         "the servers that knew it have lost their disks"
     } else {
         "the node that looked after it was lost, too"

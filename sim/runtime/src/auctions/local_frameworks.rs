@@ -61,7 +61,7 @@ impl LocalFrameworks {
             for host in former.hosts() {
                 auctions
                     .net
-                    .step(node, JobInput::GiveBack(host), now, context);
+                    .step(node, JobInput::Release(host), now, context);
             }
         }
     }
@@ -95,7 +95,7 @@ impl LocalFrameworks {
                     (None, SlotChange::Granted(_)) => {
                         auctions
                             .net
-                            .step(node, JobInput::GiveBack(host), now, context);
+                            .step(node, JobInput::Release(host), now, context);
                     }
                     (None, _) => {}
                 }
@@ -106,7 +106,7 @@ impl LocalFrameworks {
                 is_done &= orders.is_empty();
                 for order in orders {
                     let input = match order {
-                        Order::GiveBack(host) => JobInput::GiveBack(host),
+                        Order::GiveBack(host) => JobInput::Release(host),
                         Order::Take => {
                             let _numbering = auctions.numbering.lock();
                             let number = scheduler.number();

@@ -85,7 +85,7 @@ impl Protocol {
         let at_the_start = [Arc::clone(&plan.instance)];
         let problems = schedule.map_or(&at_the_start[..], FaultTimeline::problems);
         let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));
-        if !ControlPlane::is_meant(parameters) {
+        if !ControlPlane::is_selected(parameters) {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
             return Self::Bidding(net.with_delays(
                 faults::usual_hop(plan),

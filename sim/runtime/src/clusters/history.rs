@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::io;
 
 use huddle_agent::AnyStrategy;
-use huddle_agent::election::{Beat, Election};
+use huddle_agent::election::{Election, Heartbeat};
 use huddle_problem::event::{Event, EventKind, Observer};
 use huddle_problem::mobility::ElectionPolicy;
 use huddle_problem::model::{Container, ContainerId};
@@ -61,7 +61,7 @@ impl History {
     pub fn elected(
         (plan, seed): (&Plan, u64),
         preference: &ElectionPolicy,
-        (schedule, beat): (&FaultTimeline, Beat),
+        (schedule, beat): (&FaultTimeline, Heartbeat),
         control: &Control,
     ) -> Result<Self, RuntimeError> {
         let container = &plan.instance.container;

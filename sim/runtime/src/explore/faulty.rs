@@ -101,7 +101,7 @@ pub fn with_faults(
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
 fn overdue(wire: &AnyValue) -> Option<AnyValue> {
     match wire.get() {
-        Wire::Packet(packet) if packet.asks => Some(AnyValue::new(Wire::Overdue(packet.clone()))),
+        Wire::Packet(packet) if packet.wants_acknowledgement => Some(AnyValue::new(Wire::Overdue(packet.clone()))),
         _ => None,
     }
 }
@@ -117,8 +117,8 @@ fn is_copy(one: &AnyValue, other: &AnyValue) -> bool {
             discriminant(wire),
             packet.incarnation,
             packet.heard_incarnation,
-            packet.tag,
-            packet.asks,
+            packet.epoch,
+            packet.wants_acknowledgement,
             number,
         ))
     };
@@ -177,11 +177,12 @@ impl Strategy for Faulty {
                 Wire::Answered => return,
             },
             // Faults arrive as messages here.
-            Input::Disturbed(_) => return,
+            Input::Disrupted(_) => return,
         }
         for (neighbour, packet) in outbox.sent {
-            let is_answer = !packet.asks && !packet.leaves && packet.body.is_none();
-            if !(is_answer && agent.answer_is_idle(neighbour)) {
+            let is_answer =
+                !packet.wants_acknowledgement && !packet.leaves && packet.body.is_none();
+            if !(is_answer && agent.acknowledgement_is_redundant(neighbour)) {
                 world.send(neighbour, Wire::Packet(packet));
             }
         }
@@ -277,8 +278,8 @@ impl Inspect for Faulty {
         let Some(Packet {
             incarnation,
             heard_incarnation,
-            tag,
-            asks,
+            epoch,
+            wants_acknowledgement,
             body,
             ..
         }) = packet
@@ -286,13 +287,15 @@ impl Inspect for Faulty {
             return;
         };
         state.word(
-            u64::from(*incarnation) << 32 | u64::from(*heard_incarnation) << 1 | u64::from(*asks),
+            u64::from(*incarnation) << 32
+                | u64::from(*heard_incarnation) << 1
+                | u64::from(*wants_acknowledgement),
         );
-        state.word(u64::from(tag.epoch));
+        state.word(u64::from(epoch.number));
         if let Some((number, message)) = body {
             state.word(u64::from(*number));
             self.resilient
-                .strategy(tag.problem)
+                .strategy(epoch.problem)
                 .describe_content(way, message, state);
         }
     }
@@ -329,13 +332,13 @@ impl Inspect for Faulty {
         let (Wire::Packet(packet) | Wire::Probe(packet)) = message else {
             return String::new();
         };
-        let strategy = self.resilient.strategy(packet.tag.problem);
+        let strategy = self.resilient.strategy(packet.epoch.problem);
         let said = packet
             .body
             .as_ref()
             .map(|(_, message)| strategy.summarise(message))
             .unwrap_or_default();
-        match (packet.tag.epoch, said.is_empty()) {
+        match (packet.epoch.number, said.is_empty()) {
             (0, _) => said,
             (epoch, true) => format!("epoch {epoch}"),
             (epoch, false) => format!("epoch {epoch}: {said}"),

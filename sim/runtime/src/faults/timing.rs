@@ -86,7 +86,7 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let retry = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
-    let retry_most =
+    let max_timeout =
         (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MAX_BACKOFF));
     // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all
     // its time on needless repeats.
@@ -121,10 +121,10 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
         .saturating_mul(2 + rounds(loss, NEVER))
         .saturating_add(silence);
     Timing {
-        retry,
-        retry_most,
-        attempts_most: attempts as u32 + SPARE_ATTEMPTS,
-        resent_most: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize)
+        initial_timeout: retry,
+        max_timeout,
+        max_attempts: attempts as u32 + SPARE_ATTEMPTS,
+        max_retransmissions: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize)
             .clamp(1, MAX_RESENT),
         probe_interval: interval,
         lost_after,
@@ -160,7 +160,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     let round_trip = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let parameters = &plan.bidding.parameters;
-    let has_servers = ControlPlane::is_meant(parameters);
+    let has_servers = ControlPlane::is_selected(parameters);
     let lease = if has_servers {
         ControlPlane::patience(parameters) / (LEASES_AFTER - 2)
     } else {
@@ -224,7 +224,7 @@ pub fn extended_lease_warning(plan: &Plan, schedule: &FaultTimeline) -> Option<S
             .workload()
             .is_some_and(|it| it.when_full != WhenFull::Refuse);
     let parameters = &plan.bidding.parameters;
-    let asked = ((has_outages || sets_pauses) && !ControlPlane::is_meant(parameters))
+    let asked = ((has_outages || sets_pauses) && !ControlPlane::is_selected(parameters))
         .then(|| ContractNet::lease(parameters));
     let [lease, asked, round_trip] = [lease, asked.filter(|asked| *asked < lease)?, round_trip]
         .map(|time| milliseconds(time as f64 / MILLISECOND as f64));

@@ -195,7 +195,7 @@ fn diameter(container: &Container, nodes: &[ContainerId]) -> u32 {
     nodes.iter().map(farthest).max().unwrap_or(0)
 }
 
-/// Checks that agents at rest hold the greedy assignment.
+/// Checks that quiescent agents hold the greedy assignment.
 fn judge(instance: &Instance, agents: &[CbbaAgent], case: &str) {
     for nodes in instance.container.components() {
         let expected = greedy(instance, nodes);
@@ -223,8 +223,8 @@ fn bids(instance: &Instance, nodes: &[ContainerId]) -> usize {
     nodes.iter().map(of).sum()
 }
 
-/// Nodes with random scores for all request nodes and room for one to three, on a tree with a few
-/// more edges. Claims are made, lost and given up all the time.
+/// Nodes with random scores for all request nodes and capacity for one to three, on a tree with a
+/// few more edges. Claims are made, lost and given up all the time.
 fn contended(seed: u64) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 78);
     let nodes = source.random_range(4..=9_u32);

@@ -57,7 +57,7 @@ impl Strategy for Rally {
                 world.send(0, self.passes);
             }
             Input::Message { message: 0, .. } | Input::Timer(_) => player.touched += 1,
-            Input::Disturbed(_) => {}
+            Input::Disrupted(_) => {}
             Input::Message { neighbour, message } => {
                 assert_ne!(Some(player.node), self.clumsy, "dropped the ball");
                 player.touched += 1;

@@ -50,7 +50,7 @@ impl Dice {
         (!neighbours.is_empty()).then(|| self.one_of(neighbours))
     }
 
-    /// The same time for all, or one that is drawn anew each time.
+    /// The same time for all, or one that is sampled anew each time.
     fn times(&mut self, most: Nanos) -> Distribution {
         match self.step {
             1 => Distribution::Uniform(most / 20, most),

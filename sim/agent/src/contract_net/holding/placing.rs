@@ -16,9 +16,9 @@ use super::{Holding, State};
 use crate::contract_net::claim_log::{Claim, Phase};
 use crate::contract_net::packet::{self, Content, Route};
 use crate::contract_net::worker::{BEST_LAST_RESORT, Worker};
-use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
+use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, RetryHint, Step};
 
-/// The pause of a job that finds no room doubles so many times.
+/// The pause of a job that finds no free capacity doubles so many times.
 const DOUBLINGS: u16 = 3;
 
 /// With priorities, a waiting job is announced so many times after the last job has ended. By then,
@@ -26,8 +26,8 @@ const DOUBLINGS: u16 = 3;
 const TRIES_AFTER_LAST_END: u16 = 4;
 
 impl ContractNet {
-    /// The best nodes for a job among those that bid, in ascending order; none if they have no room
-    /// for all tasks.
+    /// The best nodes for a job among those that bid, in ascending order; none if they have no
+    /// capacity for all tasks.
     pub fn choose(
         &self,
         problem: u32,
@@ -41,7 +41,7 @@ impl ContractNet {
         let worker = |bid: &Bid, tasks: SmallVec<[u16; 1]>| Worker {
             node: bid.node,
             incarnation: bid.incarnation,
-            way: Some(bid.way.clone()),
+            route: Some(bid.route.clone()),
             tasks,
             preempts: bid.credits <= Some(BEST_LAST_RESORT),
             held: SmallVec::new(),
@@ -99,9 +99,9 @@ impl ContractNet {
                 .find(|bid| bid.node == node)
                 .expect("only nodes that bid are candidates")
         };
-        let room = |node: ContainerId| -> &FreeCapacity {
+        let free_capacity = |node: ContainerId| -> &FreeCapacity {
             of_node(node)
-                .room
+                .free_capacity
                 .as_deref()
                 .expect("bids on several items tell what is free")
         };
@@ -110,7 +110,7 @@ impl ContractNet {
             self.scorer(problem),
             self.container(problem),
             &candidates,
-            room,
+            free_capacity,
         );
         let mut workers: SmallVec<[Worker; 1]> = SmallVec::new();
         for (task, place) in found.places.into_iter().flatten().enumerate() {
@@ -138,23 +138,23 @@ impl Step<'_> {
             return;
         };
         if ContractNet::is_coordinator(job) {
-            // It needs no room.
+            // It needs no capacity.
             *holding = Holding::coordinates(id, holding.claim.version + 1, now);
             let claim = holding.claim;
             self.node.list += 1;
             return self.publish(job, claim);
         }
-        if holding.claim.phase == Phase::Asks {
+        if holding.claim.phase == Phase::AwaitingQuorum {
             holding.claim = Claim {
                 version: holding.claim.version + 1,
-                phase: Phase::Waits,
+                phase: Phase::Pending,
                 ..holding.claim
             };
         }
         if !may_place {
             // The coordinator will claim it, unless it is beyond a cut that never heals.
             let claim = holding.claim;
-            holding.turn(State::Pauses, now);
+            holding.transition(State::BackingOff, now);
             holding.bids.clear();
             self.publish(job, claim);
             if !self.claim_group(job) && self.is_late() {
@@ -164,7 +164,7 @@ impl Step<'_> {
         }
         if !self.has_turn(job) {
             if let Some(holding) = self.node.held.get_mut(&job) {
-                holding.turn(State::Queues, now);
+                holding.transition(State::Queued, now);
             }
             return;
         }
@@ -173,13 +173,13 @@ impl Step<'_> {
         };
         // Jobs that arrive together all want the best nodes, and only a few get them in each round.
         // Any node is better than being refused.
-        let lot = match holding.is_new && self.net.refuses_when_full(job) {
+        let sampling = match holding.is_new && self.net.refuses_when_full(job) {
             _ if holding.attempts < self.net.attempts => 0,
-            true => AuctionId::BY_LOT,
-            false => AuctionId::TIES_BY_LOT,
+            true => AuctionId::RANDOM_BIDS,
+            false => AuctionId::RANDOM_TIES,
         };
-        let number = self.node.next_auction | lot;
-        holding.turn(State::Collects(number), now);
+        let number = self.node.next_auction | sampling;
+        holding.transition(State::CollectingBids(number), now);
         holding.announced = holding.announced.saturating_add(1);
         holding.announced_at = now;
         self.open_auction(job, number);
@@ -196,30 +196,30 @@ impl Step<'_> {
     }
 
     /// All nodes in reach have answered.
-    pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, outlook: Outlook) {
+    pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, retry_hint: RetryHint) {
         let others = self.others(job);
         let Some(holding) = self
             .node
             .held
             .get_mut(&job)
-            .filter(|it| it.state == State::Collects(number))
+            .filter(|it| it.state == State::CollectingBids(number))
         else {
             return self.move_misplaced(job, &bids);
         };
         holding.bids = bids;
-        let may_change = match outlook {
-            Outlook::MoreRoom => {
+        let may_change = match retry_hint {
+            RetryHint::MoreCapacity => {
                 holding.complete = 0;
                 holding.incomplete = 0;
                 true
             }
             // In a large network that loses many messages, some answer is always missing.
-            Outlook::MoreAnswers => {
+            RetryHint::MoreAnswers => {
                 holding.incomplete = holding.incomplete.saturating_add(1);
                 holding.incomplete < self.net.attempts
             }
-            // Another job that waits may still evict a larger one, and leave room.
-            Outlook::Same => {
+            // Another job that waits may still evict a larger one, and leave free capacity.
+            RetryHint::Pointless => {
                 holding.complete = holding.complete.saturating_add(1);
                 self.net.last_eviction > 0 && holding.complete < TRIES_AFTER_LAST_END
             }
@@ -228,7 +228,7 @@ impl Step<'_> {
             .net
             .choose(self.node.problem, job, &holding.bids, &others);
         if workers.is_empty() {
-            self.has_no_room(job, may_change);
+            self.found_no_capacity(job, may_change);
         } else {
             self.offer(job, workers);
         }
@@ -256,29 +256,29 @@ impl Step<'_> {
         holding.workers = workers;
         holding.reserved = holding.claim.version + 1;
         if !stays {
-            holding.turn(State::Awards, now);
-            self.repeat_award(job);
-        } else if self.net.is_once(job) {
-            holding.turn(State::Asks, now);
-            self.ask_for_permits(job);
+            holding.transition(State::Awarding, now);
+            self.retransmit_award(job);
+        } else if self.net.is_at_most_once(job) {
+            holding.transition(State::AwaitingQuorum, now);
+            self.request_quorum_lease(job);
         } else {
             self.begin_to_reserve(job);
         }
     }
 
-    /// Whether a job that needs permits would find no room here once it has them, since others have
-    /// just begun to ask for theirs. Each search for a voter reaches all nodes, so it is cheaper to
-    /// refuse the job at once.
+    /// Whether a job that needs a quorum lease would find no free capacity here once it has that,
+    /// since others have just begun to ask for theirs. Each search for a quorum member reaches all
+    /// nodes, so it is cheaper to refuse the job at once.
     fn comes_too_late(&self, job: u32, worker: &Worker) -> bool {
         let net = self.net;
-        if !net.is_once(job) || worker.preempts {
+        if !net.is_at_most_once(job) || worker.preempts {
             return false;
         }
         let demand = |job, task: &u16| &net.kind(job).demands[usize::from(*task)];
-        let mut room = self.node.room.clone();
-        // One that has asked for longer may never get its permits.
+        let mut free_capacity = self.node.free_capacity.clone();
+        // One that has asked for longer may never reach its quorum.
         let asks = |holding: &Holding| {
-            holding.state == State::Asks && self.now < holding.since + net.lease / 4
+            holding.state == State::AwaitingQuorum && self.now < holding.since + net.lease / 4
         };
         let is_ahead =
             |other: u32| other != job && net.kind(other).priority >= net.kind(job).priority;
@@ -289,16 +289,19 @@ impl Step<'_> {
             .filter(|(other, it)| is_ahead(**other) && asks(it))
         {
             for task in holding.workers.iter().take(1).flat_map(|own| &own.tasks) {
-                if room.fits(demand(*other, task)) {
-                    room.take(demand(*other, task), None);
+                if free_capacity.fits(demand(*other, task)) {
+                    free_capacity.take(demand(*other, task), None);
                 }
             }
         }
-        !worker.tasks.iter().all(|task| room.fits(demand(job, task)))
+        !worker
+            .tasks
+            .iter()
+            .all(|task| free_capacity.fits(demand(job, task)))
     }
 
     /// Tells the best node to take a job, until it answers.
-    pub(super) fn repeat_award(&mut self, job: u32) {
+    pub(super) fn retransmit_award(&mut self, job: u32) {
         let net = self.net;
         let now = self.now;
         let is_known = self.node.claims.get(job).is_some();
@@ -314,7 +317,7 @@ impl Step<'_> {
             return self.ask_who_runs(job);
         }
         let node = worker.node;
-        let way = worker.way.clone();
+        let route = worker.route.clone();
         let version = holding.reserved;
         let award = packet::Award {
             incarnation: worker.incarnation,
@@ -324,10 +327,10 @@ impl Step<'_> {
         if let Some(reliability) = net.reliability {
             self.wake(
                 job,
-                now + reliability.within(way.as_ref()) + reliability.round_trip,
+                now + reliability.within(route.as_ref()) + reliability.round_trip,
             );
         }
-        self.post(node, way, job, version, Content::Award(Box::new(award)));
+        self.post(node, route, job, version, Content::Award(Box::new(award)));
     }
 
     /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node
@@ -340,7 +343,7 @@ impl Step<'_> {
         holding.claim.version = known.max(holding.claim.version + 1) + 1;
         // As it may run, it cannot be refused any more.
         holding.is_new = false;
-        holding.turn(State::Listens, self.now);
+        holding.transition(State::AwaitingObjections, self.now);
         let claim = holding.claim;
         self.publish(job, claim);
         self.wake(job, self.now + self.net.lease / 4);
@@ -358,7 +361,7 @@ impl Step<'_> {
         let id = self.node.id;
         let claim = Claim {
             version,
-            phase: Phase::Waits,
+            phase: Phase::Pending,
             born: version,
             holder: id,
         };
@@ -388,7 +391,7 @@ impl Step<'_> {
         let known = self.node.claims.get(job);
         let is_outdated = known.is_some_and(|known| {
             known.is_news_to(&Claim {
-                phase: Phase::Runs,
+                phase: Phase::Running,
                 ..claim
             })
         });
@@ -397,7 +400,7 @@ impl Step<'_> {
             // It took the job, and has passed it on. Where nothing fails, ends are not remembered,
             // and the job may as well be over.
             let claim = Claim {
-                phase: Phase::Runs,
+                phase: Phase::Running,
                 ..claim
             };
             let still_runs = (!self.net.has_outages()).then_some(0);
@@ -423,20 +426,20 @@ impl Step<'_> {
         }
         self.remember_answer(job, version, true);
         let mut workers = award.workers;
-        let own_way = workers[0].way.take().unwrap_or_default();
+        let own_route = workers[0].route.take().unwrap_or_default();
         for worker in &mut workers {
-            worker.way = match (worker.node == id, worker.node == from) {
+            worker.route = match (worker.node == id, worker.node == from) {
                 (true, _) => Some(Route::new()),
                 (_, true) => Some(back.clone()),
-                _ => worker.way.take().map(|way| {
-                    // It leads back towards the sender, up to the node where the ways from there
+                _ => worker.route.take().map(|route| {
+                    // It leads back towards the sender, up to the node where the routes from there
                     // part.
-                    let steps = way.iter().rev().zip(own_way.iter().rev());
+                    let steps = route.iter().rev().zip(own_route.iter().rev());
                     let shared = steps
                         .take_while(|(one, other)| one == other)
                         .count()
                         .min(back.len());
-                    way[..way.len() - shared]
+                    route[..route.len() - shared]
                         .iter()
                         .chain(&back[shared..])
                         .copied()
@@ -446,16 +449,16 @@ impl Step<'_> {
         }
         self.node.list += 1;
         let giver = Some((from, back, self.node.list));
-        let (state, claim) = if self.net.is_once(job) {
+        let (state, claim) = if self.net.is_at_most_once(job) {
             (
-                State::Asks,
+                State::AwaitingQuorum,
                 Claim {
-                    phase: Phase::Asks,
+                    phase: Phase::AwaitingQuorum,
                     ..claim
                 },
             )
         } else {
-            (State::Reserves, claim)
+            (State::Reserving, claim)
         };
         let is_claimed = award.is_claimed;
         let holding = Holding {
@@ -466,13 +469,13 @@ impl Step<'_> {
             ..Holding::new(claim, state, now)
         };
         if let Some(earlier) = self.node.held.insert(job, holding) {
-            self.release(job, earlier.reserved, earlier.workers);
+            self.release_all(job, earlier.reserved, earlier.workers);
         }
         self.node.unconfirmed.push(job);
         match state {
-            State::Asks => {
-                self.world.tell(job, JobEvent::Waits);
-                self.ask_for_permits(job);
+            State::AwaitingQuorum => {
+                self.world.tell(job, JobEvent::Pending);
+                self.request_quorum_lease(job);
             }
             _ => self.begin_to_reserve(job),
         }
@@ -486,31 +489,31 @@ impl Step<'_> {
         }
     }
 
-    /// A node has no room for a job, or not any more.
+    /// A node has no free capacity for a job, or not any more.
     pub fn refused(&mut self, job: u32, version: u32, node: ContainerId) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
             return;
         };
         match holding.state {
-            State::Awards => self.try_next(job, node),
+            State::Awarding => self.try_next(job, node),
             // Once the job ends, a node also refuses a late renewal. It says by itself whether it
             // lasted.
-            State::Runs if holding.workers.iter().any(|worker| worker.node == node) => {
+            State::Running if holding.workers.iter().any(|worker| worker.node == node) => {
                 self.place_again(job);
             }
-            State::Reserves => {
+            State::Reserving => {
                 let workers = std::mem::take(&mut holding.workers);
-                // One that needs permits was taken over before it had them, and one that found its
-                // place from here is this node's own.
-                let is_award = holding.claim.born == version && !self.net.is_once(job);
+                // One that needs a quorum lease was taken over before it had that, and one that
+                // found its place from here is this node's own.
+                let is_award = holding.claim.born == version && !self.net.is_at_most_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
-                // A copy of the question may still get room from the node that refused.
+                // A copy of the question may still get capacity from the node that refused.
                 let may_give =
                     |worker: &Worker| worker.node != node || self.net.reliability.is_some();
                 let workers = workers.into_iter().filter(may_give);
-                self.release(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
-                self.waive_permits(job);
+                self.release_all(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
+                self.release_quorum_lease(job);
                 match giver {
                     // Whoever handed it over knows other nodes.
                     Some((giver, back, _)) => {
@@ -525,8 +528,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job that was handed over has no room here. It goes on waiting if this node looked after it
-    /// before, as others rely on that.
+    /// A job that was handed over has no free capacity here. It goes on waiting if this node held
+    /// it before, as others rely on that.
     fn fall_back(&mut self, job: u32, refused: ContainerId) {
         let id = self.node.id;
         let earlier = self
@@ -557,7 +560,7 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        let mut may_miss_room = false;
+        let mut may_miss_capacity = false;
         if net
             .scorer(self.node.problem)
             .affinities()
@@ -565,9 +568,12 @@ impl Step<'_> {
         {
             holding.bids.retain(|bid| bid.node != refused);
         } else {
-            // Only two bids of each place were kept, so other nodes there may still have free room.
-            let had_room = |bid: &Bid| bid.node == refused && bid.credits > Some(BEST_LAST_RESORT);
-            may_miss_room = holding.announced < net.attempts && holding.bids.iter().any(had_room);
+            // Only two bids of each place were kept, so other nodes there may still have free
+            // capacity.
+            let had_capacity =
+                |bid: &Bid| bid.node == refused && bid.credits > Some(BEST_LAST_RESORT);
+            may_miss_capacity =
+                holding.announced < net.attempts && holding.bids.iter().any(had_capacity);
             // Its bid may be the only sign of its place, which still counts for a `spread`.
             for bid in holding.bids.iter_mut().filter(|bid| bid.node == refused) {
                 bid.credits = None;
@@ -576,7 +582,7 @@ impl Step<'_> {
         let workers = net.choose(self.node.problem, job, &holding.bids, &others);
         if workers
             .first()
-            .is_some_and(|worker| !(worker.preempts && may_miss_room))
+            .is_some_and(|worker| !(worker.preempts && may_miss_capacity))
         {
             holding.attempts = holding.attempts.saturating_add(1);
             return self.offer(job, workers);
@@ -585,7 +591,7 @@ impl Step<'_> {
             if holding.is_new && net.refuses_when_full(job) {
                 self.world.tell(job, JobEvent::Outbid);
             }
-            return self.has_no_room(job, true);
+            return self.found_no_capacity(job, true);
         }
         // Whoever lost waits for a random time, up to that of the last attempt, so that the same
         // jobs do not meet again. A job that has run since was announced long ago.
@@ -597,13 +603,13 @@ impl Step<'_> {
         );
         holding.attempts = holding.attempts.saturating_add(1);
         let pause = 1 + below((now - holding.announced_at).min(net.lease), bits);
-        holding.turn(State::Pauses, now);
+        holding.transition(State::BackingOff, now);
         self.wake(job, now + pause);
     }
 
-    /// No node in reach has room. A job that has run before waits, and so does a new one if the
-    /// workload says so.
-    fn has_no_room(&mut self, job: u32, may_change: bool) {
+    /// No node in reach has free capacity. A job that has run before waits, and so does a new one
+    /// if the workload says so.
+    fn found_no_capacity(&mut self, job: u32, may_change: bool) {
         let net = self.net;
         let now = self.now;
         // Without outages, jobs that end, or jobs that leave for others, nothing will change.
@@ -620,16 +626,16 @@ impl Step<'_> {
             self.node.list += 1;
             self.world.tell(job, JobEvent::Refused);
             if net.has_outages() {
-                self.world.tell(job, JobEvent::LetGo);
+                self.world.tell(job, JobEvent::Relinquished);
             }
             return;
         }
-        self.world.tell(job, JobEvent::Waits);
-        holding.turn(State::Pauses, now);
+        self.world.tell(job, JobEvent::Pending);
+        holding.transition(State::BackingOff, now);
         holding.bids.clear();
         let mut pause = net.pause << holding.announced.min(DOUBLINGS);
-        // The first pauses are drawn. Otherwise jobs that arrived together would all try at the
-        // same times, with room free in between.
+        // The first pauses have jitter. Otherwise jobs that arrived together would all try at the
+        // same times, with capacity unused in between.
         if holding.announced <= net.attempts.saturating_add(DOUBLINGS) {
             pause -= below(
                 pause / 2 + 1,

@@ -1,4 +1,4 @@
-//! How a holder runs a job: it reserves room for all tasks, renews their leases, and finds out
+//! How a holder runs a job: it reserves capacity for all tasks, renews their leases, and finds out
 //! whether they lasted until the end.
 
 use huddle_problem::model::ContainerId;
@@ -14,75 +14,75 @@ use crate::contract_net::worker::Worker;
 use crate::contract_net::{JobEvent, Rule, Step};
 
 impl Step<'_> {
-    /// It has the permits to run a job here.
-    pub fn start_permitted(&mut self, job: u32) {
+    /// It has the quorum lease to run a job here.
+    pub fn start_with_quorum(&mut self, job: u32) {
         let is_late = self.is_late();
         let Some(holding) = self
             .node
             .held
             .get_mut(&job)
-            .filter(|it| it.state == State::Asks)
+            .filter(|it| it.state == State::AwaitingQuorum)
         else {
             return;
         };
-        // If the room is gone, the next attempt can follow soon. Jobs of several tasks keep their
-        // permits, and must not meet again.
+        // If the capacity is gone, the next attempt can follow soon. Jobs of several tasks keep
+        // their quorum lease, and must not meet again.
         if self.net.kind(job).demands.len() == 1 {
             holding.announced_at = self.now;
         }
         if !is_late {
-            // Room is reserved on one node after the other, but all can tell the time at once. The
-            // first is this one, and the second is asked anyway.
+            // Capacity is reserved on one node after the other, but all can tell the time at once.
+            // The first is this one, and the second is asked anyway.
             let version = holding.reserved;
             for worker in holding.workers.clone().into_iter().skip(2) {
-                self.post(worker.node, worker.way, job, version, Content::AskTime);
+                self.post(worker.node, worker.route, job, version, Content::AskTime);
             }
         }
         self.begin_to_reserve(job);
     }
 
-    /// For how long it has waited for permits, if it does.
+    /// For how long it has waited for a quorum, if it does.
     pub fn asks_since(&self, job: u32) -> Option<Nanos> {
         let holding = self.node.held.get(&job)?;
-        (holding.state == State::Asks).then_some(holding.since)
+        (holding.state == State::AwaitingQuorum).then_some(holding.since)
     }
 
-    /// A job has lost its permits. It stops before another node can start it, and goes on here when
-    /// it has new ones.
+    /// A job has lost its quorum lease. It stops before another node can start it, and goes on here
+    /// when it has a new one.
     pub fn pause(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        let workers = holding.take_room();
+        let workers = holding.take_reservations();
         let reserved = holding.reserved;
         let born = holding.claim.version + 1;
         holding.claim = Claim {
             version: born,
-            phase: Phase::Asks,
+            phase: Phase::AwaitingQuorum,
             born,
             ..holding.claim
         };
         holding.reserved = born;
-        holding.turn(State::Asks, now);
+        holding.transition(State::AwaitingQuorum, now);
         let claim = holding.claim;
         self.node.list += 1;
-        self.release(job, reserved, workers);
-        self.world.tell(job, JobEvent::Waits);
+        self.release_all(job, reserved, workers);
+        self.world.tell(job, JobEvent::Pending);
         self.publish_if_known(job, claim);
-        self.ask_for_permits(job);
+        self.request_quorum_lease(job);
     }
 
-    /// Begins to ask the workers of a job for room.
+    /// Begins to ask the workers of a job for capacity.
     pub(super) fn begin_to_reserve(&mut self, job: u32) {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        holding.turn(State::Reserves, self.now);
+        holding.transition(State::Reserving, self.now);
         self.reserve_next(job);
     }
 
-    /// Asks the next worker for room, or runs the job if all have given it.
+    /// Asks the next worker for capacity, or runs the job if all have given it.
     fn reserve_next(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
@@ -95,7 +95,7 @@ impl Step<'_> {
         else {
             return self.run(job);
         };
-        // Leases and permits run out, and whoever handed over the job loses patience. So if it
+        // Leases expire, and whoever handed over the job loses patience. So if it
         // takes long, all others are asked at once.
         let is_slow = self.net.has_outages() && now >= holding.since + self.net.lease / 8;
         let count = if is_slow { usize::MAX } else { 1 };
@@ -105,7 +105,8 @@ impl Step<'_> {
         self.remind_workers(job);
     }
 
-    /// Asks all workers for room that owe an answer, and gives up those that gave none for long.
+    /// Asks all workers for capacity that owe an answer, and gives up those that gave none for
+    /// long.
     pub(super) fn remind_workers(&mut self, job: u32) {
         let net = self.net;
         let now = self.now;
@@ -115,9 +116,9 @@ impl Step<'_> {
         let version = holding.reserved;
         let is_running = holding.runs();
         let patience = if is_running { net.lease } else { net.lease / 4 };
-        // Tasks that have room already must not keep it without permits.
+        // Tasks must not keep their reservations without a quorum lease.
         let deadline = self
-            .permitted_until(job)
+            .quorum_lease_end(job)
             .filter(|_| !is_running)
             .unwrap_or(Nanos::MAX);
         let mut next = if is_running {
@@ -132,23 +133,27 @@ impl Step<'_> {
             if net.has_outages() && waited >= patience || now >= deadline {
                 return self.refused(job, version, worker.node);
             }
-            let way = worker
-                .way
+            let route = worker
+                .route
                 .clone()
                 .filter(|_| !net.has_outages() || waited < net.lease / 8);
             if let Some(reliability) = net.reliability {
-                next = next.min(now + reliability.within(way.as_ref()));
+                next = next.min(now + reliability.within(route.as_ref()));
             }
-            messages.push((worker.node, way, self.ask_for_room(job, worker, is_running)));
+            messages.push((
+                worker.node,
+                route,
+                self.request_capacity(job, worker, is_running),
+            ));
         }
         self.wake(job, next);
-        for (node, way, content) in messages {
-            self.post(node, way, job, version, content);
+        for (node, route, content) in messages {
+            self.post(node, route, job, version, content);
         }
     }
 
     /// The next question to a worker.
-    fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool) -> Content {
+    fn request_capacity(&self, job: u32, worker: &Worker, is_running: bool) -> Content {
         let now = self.now;
         let lease = self.net.lease;
         // From some time after the last fault, nobody needs to renew a lease any more.
@@ -156,12 +161,12 @@ impl Step<'_> {
             .net
             .reliability
             .is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
-        let (counts_from, lease) = match (self.permitted_until(job), worker.clock) {
+        let (counts_from, lease) = match (self.quorum_lease_end(job), worker.clock) {
             // What the holder runs itself needs no renewal.
             _ if worker.node == self.node.id => (None, Nanos::MAX),
             (Some(until), _) if !self.net.follows(Rule::Time) => (None, until.saturating_sub(now)),
-            // The time was told before it was heard. So this lease ends before the permits do,
-            // however late the messages are.
+            // The time was told before it was heard. So this lease ends before the quorum lease
+            // does, however late the messages are.
             (Some(until), Some((told, heard))) => (Some(told), until.saturating_sub(heard)),
             (Some(_), None) => return Content::AskTime,
             (None, _) if is_renewed => (None, lease + lease / 2),
@@ -180,7 +185,7 @@ impl Step<'_> {
         })
     }
 
-    /// A worker has told the time. If its turn has come, it is asked for room.
+    /// A worker has told the time. If its turn has come, it is asked for capacity.
     pub fn told_time(&mut self, from: ContainerId, job: u32, version: u32, time: Nanos) {
         let Some(holding) = self
             .node
@@ -201,7 +206,7 @@ impl Step<'_> {
         }
     }
 
-    /// A worker has reserved room, or renewed the lease.
+    /// A worker has reserved capacity, or renewed the lease.
     pub fn reserved(
         &mut self,
         (from, back): (ContainerId, Route),
@@ -230,26 +235,26 @@ impl Step<'_> {
             worker.clock = Some((time, self.now));
         }
         if self.net.reliability.is_some() {
-            worker.way = Some(back);
+            worker.route = Some(back);
         }
         match holding.state {
             _ if holding.workers.iter().any(|worker| worker.since.is_some()) => {}
-            State::Reserves => self.reserve_next(job),
-            State::Runs => self.rest(job),
+            State::Reserving => self.reserve_next(job),
+            State::Running => self.rest(job),
             _ => {}
         }
     }
 
-    /// All tasks have room.
+    /// All tasks have reservations.
     fn run(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        holding.turn(State::Runs, now);
+        holding.transition(State::Running, now);
         holding.claim = Claim {
             version: holding.claim.version.max(holding.reserved),
-            phase: Phase::Runs,
+            phase: Phase::Running,
             born: holding.reserved,
             ..holding.claim
         };
@@ -288,7 +293,7 @@ impl Step<'_> {
         self.confirm_awards();
     }
 
-    /// Waits until the job ends, or its leases or permits must be renewed.
+    /// Waits until the job ends, or its leases or its quorum lease must be renewed.
     pub fn rest(&mut self, job: u32) {
         let net = self.net;
         let now = self.now;
@@ -309,15 +314,15 @@ impl Step<'_> {
         self.wake(job, renewal.min(self.next_duty(job)));
     }
 
-    /// When the leases of a running job must be renewed. Those that end with permits are shorter,
-    /// and leave less time to repeat what gets lost.
+    /// When the leases of a running job must be renewed. Those that end with a quorum lease are
+    /// shorter, and leave less time to repeat what gets lost.
     fn next_round(&self, job: u32, holding: &Holding) -> Nanos {
         let is_short =
-            self.net.is_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
+            self.net.is_at_most_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
         holding.since + self.net.lease / if is_short { 8 } else { 4 }
     }
 
-    /// When a running job ends, or must ask for permits.
+    /// When a running job ends, or must renew its quorum lease.
     fn next_duty(&self, job: u32) -> Nanos {
         let ends = self
             .node
@@ -325,7 +330,7 @@ impl Step<'_> {
             .get(&job)
             .and_then(|holding| holding.ends)
             .unwrap_or(Nanos::MAX);
-        ends.min(self.next_question(job))
+        ends.min(self.next_lease_request(job))
     }
 
     /// Begins another round of renewals, unless the last one is young and lacks answers. If all
@@ -342,7 +347,7 @@ impl Step<'_> {
         }
     }
 
-    /// Asks all other workers to keep their room.
+    /// Asks all other workers to keep their reservations.
     pub fn renew_leases(&mut self, job: u32) {
         let now = self.now;
         let id = self.node.id;
@@ -365,7 +370,7 @@ impl Step<'_> {
         for worker in others {
             worker.since.get_or_insert(now);
         }
-        if holding.state == State::Runs {
+        if holding.state == State::Running {
             holding.since = now;
         }
         self.remind_workers(job);
@@ -383,15 +388,15 @@ impl Step<'_> {
         if is_sure || holding.workers.iter().all(|worker| worker.node == id) {
             return self.finish(job);
         }
-        let workers = holding.take_room();
+        let workers = holding.take_reservations();
         let reserved = holding.reserved;
         holding.workers.retain(|worker| worker.node != id);
-        holding.turn(State::Ends, now);
+        holding.transition(State::Ending, now);
         self.wake(job, now + self.net.lease / 4);
-        self.release(job, reserved, workers);
+        self.release_all(job, reserved, workers);
     }
 
-    /// Looks on all ways for the nodes that have not confirmed the end of a job. Without an answer
+    /// Floods a search for the nodes that have not acknowledged the end of a job. Without an answer
     /// for a lease, it must run again.
     pub(super) fn ask_if_lasted(&mut self, job: u32) {
         let Some(holding) = self.node.held.get(&job) else {
@@ -404,14 +409,14 @@ impl Step<'_> {
         let reserved = holding.reserved;
         self.wake(job, self.now + self.net.lease / 4);
         for worker in workers {
-            self.post(worker.node, None, job, reserved, Content::GiveBack);
+            self.post(worker.node, None, job, reserved, Content::Release);
         }
     }
 
     /// A node has ended its tasks of a job, or had lost them before.
     pub fn ended(&mut self, job: u32, version: u32, node: ContainerId, lasted: bool) {
         let ends =
-            |holding: &&mut Holding| holding.state == State::Ends && holding.reserved == version;
+            |holding: &&mut Holding| holding.state == State::Ending && holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(ends) else {
             return;
         };
@@ -436,8 +441,8 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Finished);
         self.end(job);
         self.publish_if_known(job, claim);
-        self.tell_voters_of_end(job, claim);
-        self.let_go(job);
+        self.tell_quorum_of_end(job, claim);
+        self.relinquish(job);
     }
 
     /// Remembers that a job is over.

@@ -116,7 +116,7 @@ pub struct Spec {
     pub entry: usize,
     pub arrives: Nanos,
     pub is_grouped: bool,
-    pub is_once: bool,
+    pub is_at_most_once: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -195,7 +195,7 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
                 entry: if is_grouped { home } else { pick(dice) },
                 arrives: dice.below(2 * LEASE),
                 is_grouped,
-                is_once: has_once && !is_grouped && dice.chance(70),
+                is_at_most_once: has_once && !is_grouped && dice.chance(70),
             }
         })
         .collect();
@@ -371,7 +371,7 @@ impl Case {
             let part = kind.request.nodes[0].clone();
             kind.request.nodes = vec![part; spec.tasks];
             kind.demands = vec![kind.demands[0].clone(); spec.tasks];
-            kind.at_most_once = spec.is_once;
+            kind.at_most_once = spec.is_at_most_once;
             if spec.is_grouped {
                 let kinds = group.clone();
                 let composition = composition.clone();

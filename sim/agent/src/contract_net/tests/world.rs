@@ -11,7 +11,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 
 use super::super::coordinator::FIRST;
-use super::super::neighbour::GUARDS;
+use super::super::heartbeat::GUARDS;
 use super::super::{ContractNet, JobEvent, JobInput, JobWorld, Message, Node, Rule, Step};
 use super::case::{Between, Case, Dice, FOR_EVER, Fault, LEASE, Mode};
 use crate::strategy::Timer;
@@ -24,7 +24,7 @@ const REACH: usize = 3;
 /// What came of a schedule.
 #[derive(Default)]
 pub struct Report {
-    /// What was not as promised.
+    /// The invariants that were violated.
     pub broken: Vec<String>,
     /// When the last job was settled after the last fault, in leases.
     pub settled: f64,
@@ -55,8 +55,8 @@ struct Party {
     incarnation: u16,
     has_forgotten: bool,
     cores: usize,
-    /// Since when it has had room for jobs of each demand.
-    room_since: [Nanos; 3],
+    /// Since when it has had capacity for jobs of each demand.
+    free_since: [Nanos; 3],
     /// When it last ran a job of the group.
     had_member: Nanos,
 }
@@ -142,7 +142,7 @@ impl<'a> World<'a> {
             incarnation: 0,
             has_forgotten: false,
             cores: case.cores[number],
-            room_since: [0; 3],
+            free_since: [0; 3],
             had_member: 0,
         };
         let parties: Vec<Party> = (0..case.cores.len()).map(party).collect();
@@ -330,7 +330,7 @@ impl<'a> World<'a> {
                 }
                 JobEvent::Reserved(_) if self.has_task_twice(job, actor) => {
                     self.breaks(format!(
-                        "a task of job {job} has room on two nodes although it must not"
+                        "a task of job {job} has reservations on two nodes although it must not"
                     ));
                 }
                 JobEvent::Finished => {
@@ -408,7 +408,7 @@ impl<'a> World<'a> {
         if self.now < 5 * LEASE && copies == 1 {
             self.first.insert((job, actor));
         }
-        if copies > 1 && self.case.jobs[job as usize].is_once {
+        if copies > 1 && self.case.jobs[job as usize].is_at_most_once {
             self.breaks(format!("job {job} runs twice although it must not"));
         }
         let is_near = self
@@ -446,7 +446,7 @@ impl<'a> World<'a> {
             )
         });
         let was_first = self.first.remove(&(job, actor));
-        if spec.is_once || spec.tasks > 1 || self.finished.contains(&job) {
+        if spec.is_at_most_once || spec.tasks > 1 || self.finished.contains(&job) {
             return;
         }
         let is_gone = yields && self.copies(job).is_empty();
@@ -475,10 +475,10 @@ impl<'a> World<'a> {
             .sum()
     }
 
-    /// Whether a node has had room for a demand since some time before the end.
-    fn has_room(&self, node: usize, demand: usize, patience: Nanos, end: Nanos) -> bool {
+    /// Whether a node has had capacity for a demand since some time before the end.
+    fn has_capacity(&self, node: usize, demand: usize, patience: Nanos, end: Nanos) -> bool {
         let party = &self.parties[node];
-        self.used(node) + demand <= party.cores && party.room_since[demand] + patience < end
+        self.used(node) + demand <= party.cores && party.free_since[demand] + patience < end
     }
 
     /// No node gives more than it has.
@@ -491,7 +491,7 @@ impl<'a> World<'a> {
         let excluded = self.case.between != Between::Spread && members.count() > 1;
         let cores = party.cores;
         let now = self.now;
-        for (demand, since) in self.parties[actor].room_since.iter_mut().enumerate() {
+        for (demand, since) in self.parties[actor].free_since.iter_mut().enumerate() {
             if cores < used + demand || cores == 0 {
                 *since = now;
             }
@@ -506,8 +506,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Whether a job may run at most once, and a task of it has room on this node and on another
-    /// one.
+    /// Whether a job may run at most once, and a task of it has a reservation on this node and on
+    /// another one.
     fn has_task_twice(&self, job: u32, node: usize) -> bool {
         let tasks = |node: usize| {
             let party = &self.parties[node];
@@ -520,7 +520,7 @@ impl<'a> World<'a> {
         let mut elsewhere = (0..self.parties.len())
             .filter(|other| *other != node)
             .flat_map(tasks);
-        self.case.jobs[job as usize].is_once
+        self.case.jobs[job as usize].is_at_most_once
             && elsewhere.any(|task| tasks(node).any(|own| own == task))
     }
 
@@ -717,7 +717,8 @@ impl<'a> World<'a> {
             })
     }
 
-    /// Some time after the last fault, every job runs once, or waits where there is no room.
+    /// Some time after the last fault, every job runs once, or waits where there is no free
+    /// capacity.
     fn judge(&mut self, end: Nanos) {
         let up: Vec<usize> = (0..self.parties.len())
             .filter(|node| self.parties[*node].down == 0)
@@ -726,7 +727,7 @@ impl<'a> World<'a> {
             .first()
             .is_none_or(|first| self.reached(*first, usize::MAX).len() < up.len())
         {
-            // Nodes that are gone have split the network for ever.
+            // Nodes that are gone have split the network forever.
             self.last_unsettled = self.faults_end;
             return;
         }
@@ -754,27 +755,28 @@ impl<'a> World<'a> {
                 }
                 continue;
             };
-            let has_voters = || {
-                let voters = self.net.voters(job);
-                let up = voters
+            let has_quorum = || {
+                let quorum_members = self.net.quorum_members(job);
+                let up = quorum_members
                     .iter()
-                    .filter(|voter| self.parties[voter.index()].down == 0)
+                    .filter(|member| self.parties[member.index()].down == 0)
                     .count();
-                up * 2 > voters.len() && self.case.loss < 20
+                up * 2 > quorum_members.len() && self.case.loss < 20
             };
-            if spec.is_grouped || spec.is_once && !has_voters() {
+            if spec.is_grouped || spec.is_at_most_once && !has_quorum() {
                 continue;
             }
             let patience = if self.case.loss < 20 { 5 } else { 9 } * LEASE;
-            let has_room = |node: &usize| self.has_room(*node, spec.demand as usize, patience, end);
+            let has_capacity =
+                |node: &usize| self.has_capacity(*node, spec.demand as usize, patience, end);
             let free: Vec<usize> = self
                 .reached(*holder, REACH)
                 .into_iter()
-                .filter(has_room)
+                .filter(has_capacity)
                 .collect();
             if free.len() >= spec.tasks {
                 broken.push(format!(
-                    "job {job} waits on {holder} although {free:?} have room"
+                    "job {job} waits on {holder} although {free:?} have free capacity"
                 ));
             }
         }
@@ -784,7 +786,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Two jobs of the group share a zone, though the coordinator can reach another one with room.
+    /// Two jobs of the group share a zone, though the coordinator can reach another one with
+    /// capacity.
     fn crowded_zone(&self, end: Nanos) -> Option<String> {
         let grouped = self
             .open_jobs()
@@ -806,18 +809,19 @@ impl<'a> World<'a> {
                 .any(|job| *job >= FIRST)
                 && self.parties[*node].down == 0
         });
-        let has_room = |node: &&usize| {
-            !taken.contains(&(**node % self.case.zones)) && self.has_room(**node, 2, 5 * LEASE, end)
+        let has_capacity = |node: &&usize| {
+            !taken.contains(&(**node % self.case.zones))
+                && self.has_capacity(**node, 2, 5 * LEASE, end)
         };
         let reached = self.reached(coordinator.filter(|_| is_crowded)?, REACH);
-        let free = reached.iter().find(has_room)?;
+        let free = reached.iter().find(has_capacity)?;
         Some(format!(
-            "two jobs share a zone, though node {free} in another one has room"
+            "two jobs share a zone, though node {free} in another one has free capacity"
         ))
     }
 }
 
-/// Whether a node holds and runs a job, and has room for it.
+/// Whether a node holds and runs a job, and has capacity for it.
 fn is_running(node: &Node, job: u32) -> bool {
     node.held.get(&job).is_some_and(|it| it.runs())
         && (job >= FIRST || node.tenancies.contains_key(&job))
@@ -832,7 +836,7 @@ fn running(node: &Node) -> Vec<u32> {
         .collect()
 }
 
-/// The jobs that have room on a node.
+/// The jobs that have reservations on a node.
 fn tenants(node: &Node) -> Vec<u32> {
     node.tenancies.keys().copied().collect()
 }

@@ -18,8 +18,8 @@ pub(super) struct Cache {
     bids: BidCache,
     tallies: Vec<Tally>,
     /// Kinds that depend on no other jobs, and have found no node. They need no search until some
-    /// node that changes has room for them.
-    without_room: BTreeSet<usize>,
+    /// node that changes has capacity for them.
+    without_capacity: BTreeSet<usize>,
 }
 
 impl Cache {
@@ -29,13 +29,13 @@ impl Cache {
         let bids = BidCache::new(
             scorer,
             net.workload.kinds.len(),
-            views.iter().map(|view| &view.room),
+            views.iter().map(|view| &view.free_capacity),
         );
         let mut cache = Self {
             problem,
             bids,
             tallies: scorer.affinities().tallies(),
-            without_room: BTreeSet::new(),
+            without_capacity: BTreeSet::new(),
         };
         for (node, view) in views.iter().enumerate() {
             for job in view.jobs.keys() {
@@ -63,7 +63,7 @@ impl Server {
         let kind = net.job(job).kind as usize;
         let views = &*self.views;
         let cache = self.cache.get_or_insert_with(|| Cache::new(net, views));
-        if cache.without_room.contains(&kind) {
+        if cache.without_capacity.contains(&kind) {
             return None;
         }
         let scorer = &net.problems[cache.problem as usize].1;
@@ -85,12 +85,12 @@ impl Server {
         // A node of which a new leader has not heard may be down, or may never have joined.
         let Some(node) = best(true).or_else(|| best(false)) else {
             cache
-                .without_room
+                .without_capacity
                 .extend(scorer.affinities().is_plain(kind).then_some(kind));
             return None;
         };
         cache.count(net, job, node, true);
-        let held = scorer.take(kind, 0, node, &mut self.views[node.index()].room);
+        let held = scorer.take(kind, 0, node, &mut self.views[node.index()].free_capacity);
         self.update_cache(net, node);
         Some((node, held))
     }
@@ -102,31 +102,35 @@ impl Server {
         {
             cache.count(net, job, node, false);
         }
-        self.count_room(net, node);
+        self.update_free_capacity(net, node);
     }
 
     /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node
     /// will say that it has stopped.
-    pub(super) fn count_room(&mut self, net: &ControlPlane, node: ContainerId) {
+    pub(super) fn update_free_capacity(&mut self, net: &ControlPlane, node: ContainerId) {
         let view = &mut self.views[node.index()];
-        view.room = net.workload.capacity(net.container(view.problem), node);
+        view.free_capacity = net.workload.capacity(net.container(view.problem), node);
         let jobs = view
             .jobs
             .keys()
             .filter_map(|job| Some((*job, &self.records[job].place.as_ref()?.1)));
-        net.refill(&mut view.room, jobs);
+        net.refill(&mut view.free_capacity, jobs);
         self.update_cache(net, node);
     }
 
-    /// Call this when a node has become ready, or its room has changed.
+    /// Call this when a node has become ready, or its capacity has changed.
     pub(super) fn update_cache(&mut self, net: &ControlPlane, node: ContainerId) {
-        let View { problem, room, .. } = &self.views[node.index()];
+        let View {
+            problem,
+            free_capacity,
+            ..
+        } = &self.views[node.index()];
         self.cache.take_if(|cache| cache.problem < *problem);
         if let Some(cache) = &mut self.cache {
-            cache.bids.changed(node, room);
+            cache.bids.changed(node, free_capacity);
             cache
-                .without_room
-                .retain(|kind| !room.fits(&net.workload.kinds[*kind].demands[0]));
+                .without_capacity
+                .retain(|kind| !free_capacity.fits(&net.workload.kinds[*kind].demands[0]));
         }
     }
 }

@@ -12,9 +12,9 @@ use crate::strategy::common::view_fingerprint;
 /// A winning bid and its bidder.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Win {
-    /// The winner.
+    /// The container node that holds the request node.
     pub node: ContainerId,
-    /// Its bid.
+    /// The base credits with which it has won.
     pub credits: Credits,
 }
 

@@ -4,11 +4,11 @@
 //! # Why it terminates
 //!
 //! **Claim.** Assume that the neighbours and bids of a connected component do not change, that
-//! every message is delivered once, at any later time and in any order, and that every timer runs
-//! out. Then a node changes its beliefs at most as often as there are bids in the component, and it
-//! sends each neighbour at most one message more than that. When all nodes are silent, all hold the
-//! sequential greedy assignment. The paper's synchronous agents renew their time stamps in every
-//! iteration; that is not needed here.
+//! every message is delivered once, at any later time and in any order, and that every timer
+//! expires. Then a node changes its beliefs at most as often as there are bids in the component,
+//! and it sends each neighbour at most one message more than that. When all nodes are silent, all
+//! hold the sequential greedy assignment. The paper's synchronous agents renew their time stamps in
+//! every iteration; that is not needed here.
 //!
 //! If news takes at most t over a link (latency, processing and gossip interval), the greedy
 //! assignment has n winners, and two nodes are at most D hops apart, then all nodes hold it n · D ·
@@ -35,9 +35,9 @@
 //!    believes at least all that the message says.
 //! 4. *A bundle is in falling order of its bids, and a node believes that every request node it
 //!    passed over is held by a better bid than its own.* The bundle is built from the best bid down
-//!    to the first one for which there is no room, and by 1 what was passed over stays so. When a
-//!    node loses a request node, it also removes those taken later. But there is room for them, and
-//!    nothing better is free, so it takes them again in the same step
+//!    to the first one for which there is no capacity, and by 1 what was passed over stays so. When
+//!    a node loses a request node, it also removes those taken later. But there is capacity for
+//!    them, and nothing better is free, so it takes them again in the same step
 //!    ([`CbbaAgent::build_bundle`]). This proves 1 for a node's own claims and, with 3, for all
 //!    beliefs.
 //! 5. *It terminates.* By 1, a belief takes each bid on its request node at most once. A node sends
@@ -47,11 +47,11 @@
 //! 6. *Silence is agreement.* Of two neighbours that have read each other's last message, each
 //!    believes at least what the other does.
 //! 7. *All agree on the greedy assignment.* It gives j₁ to i₁ for the highest bid of all, then j₂
-//!    to i₂, and so on. A node for which the next best bid comes too late, as it has no room for
-//!    it, is full from then on. Suppose that all nodes believe in the first m − 1 winners. No node
-//!    that is not full bids more on jₘ than iₘ. The others have, by 4, won request nodes on which
-//!    they bid more, and stopped. So no node has a higher claim on jₘ. And iₘ does not pass over
-//!    jₘ, for which it has room. News of each winner travels at most D hops.
+//!    to i₂, and so on. A node for which the next best bid comes too late, as it has no capacity
+//!    for it, is full from then on. Suppose that all nodes believe in the first m − 1 winners. No
+//!    node that is not full bids more on jₘ than iₘ. The others have, by 4, won request nodes on
+//!    which they bid more, and stopped. So no node has a higher claim on jₘ. And iₘ does not pass
+//!    over jₘ, for which it has capacity. News of each winner travels at most D hops.
 //!
 //! The proof needs that a bid on a request node does not depend on what else its node holds. With
 //! compositions it would, so they are not part of the model.
@@ -68,8 +68,8 @@ use serde::{Deserialize, Serialize};
 use super::Cbba;
 use super::belief::{Beliefs, Win};
 use super::table::{Action, resolve};
+use crate::anti_entropy::{Link, LinkHeader};
 use crate::clock::DutchClock;
-use crate::link::{Link, Stamp};
 use crate::strategy::common::{CLOCK, ClockTimer, FLUSH, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Input, Inspect, Strategy, World, ignored};
 
@@ -80,8 +80,8 @@ pub struct CbbaMessage {
     pub(super) beliefs: Beliefs,
     /// By bidder, its latest known time stamp.
     pub(super) stamps: Arc<[u32]>,
-    /// The message's number and what the sender has received on this link.
-    stamp: Stamp,
+    /// The fingerprint of the beliefs, a sequence number and an acknowledgement.
+    header: LinkHeader,
 }
 
 /// The state of one node under `cbba`.
@@ -90,7 +90,7 @@ pub struct CbbaAgent {
     node: ContainerId,
     /// All bids that the node can make, best first.
     scores: Vec<(RequestId, Credits)>,
-    room: FreeCapacity,
+    capacity: FreeCapacity,
     bundle: Vec<RequestId>,
     beliefs: Beliefs,
     /// By bidder, its latest known time stamp: how many times it had sent. The node's own stamp is
@@ -114,7 +114,7 @@ impl Strategy for Cbba {
         CbbaAgent {
             node,
             scores: super::scores(&self.instance, node),
-            room: self.instance.capacity(node),
+            capacity: self.instance.capacity(node),
             bundle: Vec::new(),
             stamps: vec![0; self.bidders].into(),
             links: vec![
@@ -136,6 +136,7 @@ impl Strategy for Cbba {
         now: Nanos,
         world: &mut W,
     ) {
+        // A node starts by itself or when the first message wakes it, whichever comes first.
         if !agent.started && !matches!(input, Input::Timer(_)) {
             agent.started = true;
             world.note(EventKind::Started);
@@ -143,25 +144,30 @@ impl Strategy for Cbba {
         }
         match input {
             Input::Message { neighbour, message }
-                if agent.links[neighbour].is_news(message.stamp) =>
+                if agent.links[neighbour].is_newest(message.header) =>
             {
                 let before = agent.beliefs.clone();
                 let sender = self.instance.container.neighbours(agent.node)[neighbour];
                 if agent.receive(self, sender, &message) {
                     agent.bid(self, before, now, world);
                 }
-                agent.links[neighbour].hear(message.stamp, agent.beliefs.fingerprint());
+                agent.links[neighbour].record_received(message.header, agent.beliefs.fingerprint());
             }
             Input::Timer(CLOCK) => {
-                agent.clock.run_out(now);
+                // The Dutch clock has reached the bid at which the bundle had to stop.
+                agent.clock.expire(now);
                 agent.bid(self, agent.beliefs.clone(), now, world);
             }
             Input::Timer(_) => agent.flush(self, world),
-            Input::Start | Input::Message { .. } | Input::Disturbed(_) => {}
+            // The message was overtaken on its link. The later one has said all that it says.
+            Input::Message { .. } => {}
+            Input::Start | Input::Disrupted(_) => {}
         }
+
+        // Changes are sent at once, or collected for a gossip interval that begins with the first.
         if self.gossip.interval == 0 {
             agent.flush(self, world);
-        } else if !agent.flush_pending && agent.restless_links().next().is_some() {
+        } else if !agent.flush_pending && agent.neighbours_to_sync().next().is_some() {
             agent.flush_pending = true;
             world.wake_after(self.gossip.interval, FLUSH);
         }
@@ -181,13 +187,13 @@ impl Strategy for Cbba {
 
     /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12
     /// more if it has a winner (winner, bid); 8 per known time stamp (bidder, stamp).
-    fn wire_bytes(
-        &self,
-        CbbaMessage {
-            beliefs, stamps, ..
-        }: &CbbaMessage,
-    ) -> u32 {
-        let heard_of: u32 = stamps.iter().map(|stamp| u32::from(*stamp > 0)).sum();
+    fn wire_bytes(&self, message: &CbbaMessage) -> u32 {
+        let beliefs = &message.beliefs;
+        let heard_of: u32 = message
+            .stamps
+            .iter()
+            .map(|stamp| u32::from(*stamp > 0))
+            .sum();
         (16 + beliefs.all().len() + 12 * beliefs.winners().flatten().count()) as u32 + 8 * heard_of
     }
 
@@ -208,7 +214,7 @@ impl Strategy for Cbba {
 }
 
 impl CbbaAgent {
-    /// What the node believes.
+    /// The winner and the winning bid of each request node, as far as this node knows.
     pub fn beliefs(&self) -> &Beliefs {
         &self.beliefs
     }
@@ -220,16 +226,16 @@ impl CbbaAgent {
     }
 
     /// The neighbours that may have other beliefs.
-    fn restless_links(&self) -> impl Iterator<Item = usize> {
+    fn neighbours_to_sync(&self) -> impl Iterator<Item = usize> {
         let fingerprint = self.beliefs.fingerprint();
         self.links
             .iter()
-            .positions(move |link| link.is_restless(fingerprint))
+            .positions(move |link| link.needs_sync(fingerprint))
     }
 
     /// Applies the table to every request node of a message, and releases what is lost. Returns
-    /// `false` instead if later news of the sender has arrived by another way: then the node knows
-    /// everything in the message, and what it says about the sender is outdated.
+    /// `false` instead if later news of the sender has arrived by another route: then the node
+    /// knows everything in the message, and what it says about the sender is outdated.
     fn receive(&mut self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) -> bool {
         let freshness = |node: ContainerId| {
             strategy.stamp_of[node.index()].map_or(Ordering::Equal, |at| {
@@ -251,6 +257,7 @@ impl CbbaAgent {
                 Action::Leave => {}
             }
         }
+        // Stamps are merged only now, since the table compares them as they were before.
         let stamps = self.stamps.iter().zip(&*message.stamps);
         if stamps.clone().any(|(own, theirs)| theirs > own) {
             self.stamps = stamps.map(|(own, theirs)| *own.max(theirs)).collect();
@@ -273,8 +280,8 @@ impl CbbaAgent {
     }
 
     /// Takes the request nodes that it can win, best first, up to the first one for which there is
-    /// no room (algorithm 3). Under a Dutch clock it returns when the clock reaches the next such
-    /// bid.
+    /// no capacity (algorithm 3). Under a Dutch clock it returns when the clock reaches the next
+    /// such bid.
     fn build_bundle(&mut self, strategy: &Cbba, now: Nanos) -> Option<Nanos> {
         for &(request, credits) in &self.scores {
             let bid = Win {
@@ -287,6 +294,7 @@ impl CbbaAgent {
                     .of(request)
                     .is_some_and(|held| !bid.beats(&held))
             {
+                // The node has this request node already, or is outbid on it.
                 continue;
             }
             let together = self
@@ -294,7 +302,9 @@ impl CbbaAgent {
                 .iter()
                 .chain([&request])
                 .map(|request| &strategy.demands[request.index()]);
-            if !self.room.holds(together) {
+            if !self.capacity.holds(together) {
+                // A later, smaller one might fit. But the node might have to give that up when it
+                // loses another, and beliefs would no longer only rise.
                 break;
             }
             // Bids are in falling order, so the clock reaches this one before all that follow.
@@ -335,6 +345,7 @@ impl CbbaAgent {
                 .of(request)
                 .map(|win| win.credits)
                 .unwrap_or_default();
+            // The node's own bid shows in the recording only while it wins.
             if [earlier, holder].contains(&Some(self.node)) {
                 self.versions[request.index()] += 1;
                 let version = self.versions[request.index()];
@@ -359,12 +370,13 @@ impl CbbaAgent {
     /// Sends the node's beliefs, under a new time stamp, to all neighbours that may have others.
     fn flush(&mut self, strategy: &Cbba, world: &mut impl World<CbbaMessage>) {
         self.flush_pending = false;
-        let restless = self.restless_links().collect_vec();
+        let neighbours = self.neighbours_to_sync().collect_vec();
         let fingerprint = self.beliefs.fingerprint();
-        if let Some(own) = strategy.stamp_of[self.node.index()].filter(|_| !restless.is_empty()) {
+        // A stamp counts the times that a bidder has sent, so it does not rise in silence.
+        if let Some(own) = strategy.stamp_of[self.node.index()].filter(|_| !neighbours.is_empty()) {
             Arc::make_mut(&mut self.stamps)[own] += 1;
         }
-        for neighbour in restless {
+        for neighbour in neighbours {
             let beliefs = self.beliefs.clone();
             let stamps = Arc::clone(&self.stamps);
             world.send(
@@ -372,7 +384,7 @@ impl CbbaAgent {
                 CbbaMessage {
                     beliefs,
                     stamps,
-                    stamp: self.links[neighbour].tell(fingerprint),
+                    header: self.links[neighbour].record_sent(fingerprint),
                 },
             );
         }

@@ -29,7 +29,7 @@ impl World<CbbaMessage> for Mailbox {
 }
 
 /// The path A - B - C. By their attributes A bids 7 on x; B 6 on x and 6 on y; C 5 on y. All have
-/// room for two.
+/// capacity for two.
 fn path() -> Instance {
     let mut container = ContainerBuilder::default();
     for (name, kind, bid) in [("A", "a", 7), ("B", "b", 6), ("C", "c", 5)] {
@@ -172,7 +172,7 @@ fn a_message_that_was_overtaken_on_its_link_is_ignored() {
 }
 
 #[test]
-fn a_message_is_ignored_if_later_news_of_its_sender_came_another_way() {
+fn a_message_is_ignored_if_later_news_of_its_sender_came_by_another_route() {
     let mut instance = path();
     let mut container = ContainerBuilder::default();
     for node in instance.container.nodes() {

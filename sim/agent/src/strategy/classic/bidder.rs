@@ -17,6 +17,7 @@ pub(super) struct Bidder {
     pub node: ContainerId,
     pub started: bool,
     pub knowledge: Knowledge,
+    /// Its credits before any boost.
     base: OwnBids,
     pub clock: ClockTimer,
 }
@@ -39,7 +40,7 @@ impl Bidder {
     pub fn start<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {
         if !std::mem::replace(&mut self.started, true) {
             world.note(EventKind::Started);
-            self.act(rules, None, now, world);
+            self.update(rules, None, now, world);
         }
     }
 
@@ -47,23 +48,24 @@ impl Bidder {
     /// again, and claims what they win.
     ///
     /// Returns whether a claim was *retracted*: deleted, or replaced by a weaker one.
-    pub fn act<M>(
+    pub fn update<M>(
         &mut self,
         rules: &BiddingRules,
-        heard: Option<(usize, &ClassicMessage)>,
+        received: Option<(usize, &ClassicMessage)>,
         now: Nanos,
         world: &mut impl World<M>,
     ) -> bool {
         let before = self.knowledge.claims.clone();
-        if let Some((neighbour, message)) = heard {
+        if let Some((neighbour, message)) = received {
             // A claim is a bid too. If this message overtook the one with that bid, ignoring the
             // claim would lose it for good, since its sender considers it delivered.
             let bids = message.bids.iter().chain(message.claims.iter().flatten());
             for bid in bids.filter(|bid| bid.node != self.node) {
                 self.knowledge.learn(*bid, Some(neighbour));
             }
+            // Claims come after bids, since a claim counts only with the newest bid of its bidder.
             for claim in message.claims.iter().flatten() {
-                self.knowledge.consider(*claim);
+                self.knowledge.offer_claim(*claim);
             }
         }
         self.bid_and_claim(rules, now, world);
@@ -90,36 +92,33 @@ impl Bidder {
     fn bid_and_claim<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {
         let mut wanted = bids(rules, self.node, &self.base, &self.knowledge);
         if let Some(clock) = &rules.clock {
+            // In a Dutch auction, bids below the current price are held back, and the node wakes up
+            // when the price reaches the highest of them.
             let time = self.clock.time(now);
-            if let Some(next) = wanted
-                .values()
-                .map(|credits| clock.reaches(*credits))
-                .filter(|at| *at > time)
-                .min()
-            {
+            let due = wanted.values().map(|credits| clock.reaches(*credits));
+            if let Some(next) = due.filter(|at| *at > time).min() {
                 self.clock.set(next, now, world);
             }
             wanted.retain(|_, credits| clock.reaches(*credits) <= time);
         }
+
+        let node = self.node;
         for request in rules.instance.request.ids() {
-            let node = self.node;
             let credits = wanted.get(&request).copied();
-            let withdrawn = ClassicBid {
+            // A bid that was never made is like one that is withdrawn.
+            let never_made = ClassicBid {
                 node,
                 request,
                 version: 0,
                 credits: None,
             };
-            let mut bid = self.knowledge.newest((node, request)).unwrap_or(withdrawn);
+            let mut bid = self.knowledge.newest((node, request)).unwrap_or(never_made);
             if bid.credits != credits {
-                let version = bid.version + 1;
-                bid = ClassicBid {
-                    node,
-                    request,
-                    version,
-                    credits,
-                };
+                // A withdrawal is a new version too, so that it replaces the bid at other nodes.
+                bid.version += 1;
+                bid.credits = credits;
                 self.knowledge.learn(bid, None);
+                let version = bid.version;
                 world.note(match credits {
                     Some(credits) => EventKind::Bid {
                         request,
@@ -129,8 +128,9 @@ impl Bidder {
                     None => EventKind::BidWithdrawn { request, version },
                 });
             }
+            // An unchanged bid can win too, if a stronger claim has just been deleted.
             if credits.is_some() {
-                self.knowledge.consider(bid);
+                self.knowledge.offer_claim(bid);
             }
         }
     }

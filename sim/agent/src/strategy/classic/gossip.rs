@@ -8,12 +8,12 @@
 //! *retracted*, and the node may later return to claims that it held before. So a node that
 //! retracts a claim sends its claims to every neighbour, whatever the link remembers.
 //!
-//! Suppose that all nodes are silent, and that A has a stronger claim than its neighbour B. Bids are
-//! flooded, so both know the same bids. B's claim has only risen since its last retraction, so the
-//! last message from B had a weaker claim too, and A can only be silent because it has sent its own.
-//! Had that arrived after the retraction, B would have adopted it. So it arrived before, and B's
-//! message after the retraction acknowledged it while reporting other claims. That makes A send
-//! again, which contradicts its silence.
+//! Suppose that all nodes are silent, and that A has a stronger claim than its neighbour B. Bids
+//! are flooded, so both know the same bids. B's claim has only risen since its last retraction, so
+//! the last message from B had a weaker claim too, and A can only be silent because it has sent its
+//! own. Had that arrived after the retraction, B would have adopted it. So it arrived before, and
+//! B's message after the retraction acknowledged it while reporting other claims. That makes A
+//! retransmit, which contradicts its silence.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 use super::BiddingRules;
 use super::bidder::Bidder;
 use super::knowledge::{Claims, ClassicMessage, fingerprint_of};
-use crate::link::Link;
+use crate::anti_entropy::Link;
 use crate::strategy::common::{CLOCK, FLUSH, GossipSettings, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Hints, Input, Strategy, World};
 
@@ -48,15 +48,15 @@ pub struct ClassicAgent {
     pub(super) retracted: bool,
 }
 
-/// What a node and one neighbour have told each other.
+/// What a node and one neighbour have sent each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Exchange {
     pub link: Link,
-    /// All bids that were learned up to this time were sent.
-    pub told_bids: u64,
-    /// The claims last sent, and those last received.
-    pub told_claims: Arc<Claims>,
-    pub heard_claims: Arc<Claims>,
+    /// All bids up to this value of [`Knowledge::learned`](super::knowledge::Knowledge) were sent.
+    pub sent_bids: u64,
+    /// The claims behind the two fingerprints of the link. Only the model checker reads them.
+    pub sent_claims: Arc<Claims>,
+    pub received_claims: Arc<Claims>,
 }
 
 impl Classic {
@@ -78,33 +78,36 @@ impl Classic {
 
 impl ClassicAgent {
     /// The neighbours that may lack bids or have other claims.
-    pub(super) fn restless_links(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn neighbours_to_sync(&self) -> impl Iterator<Item = usize> {
         let knowledge = &self.bidder.knowledge;
         let fingerprint = fingerprint_of(&knowledge.claims);
         (0..self.exchanges.len()).filter(move |&neighbour| {
             let exchange = &self.exchanges[neighbour];
-            let mut news = knowledge.news_for(neighbour, exchange.told_bids);
-            self.retracted || exchange.link.is_restless(fingerprint) || news.next().is_some()
+            let mut news = knowledge.unsent_bids(neighbour, exchange.sent_bids);
+            self.retracted || exchange.link.needs_sync(fingerprint) || news.next().is_some()
         })
     }
 
     fn flush(&mut self, world: &mut impl World<ClassicMessage>) {
         self.flush_pending = false;
         let knowledge = &self.bidder.knowledge;
+        // Claims are few, so every message has all of them. Bids are sent only once.
         let claims = Arc::from(&*knowledge.claims);
         let fingerprint = fingerprint_of(&knowledge.claims);
-        for neighbour in self.restless_links().collect_vec() {
+        for neighbour in self.neighbours_to_sync().collect_vec() {
             let exchange = &mut self.exchanges[neighbour];
-            let bids = knowledge.news_for(neighbour, exchange.told_bids).collect();
-            exchange.told_bids = knowledge.learned;
-            exchange.told_claims = Arc::clone(&claims);
-            let stamp = exchange.link.tell(fingerprint);
+            let bids = knowledge
+                .unsent_bids(neighbour, exchange.sent_bids)
+                .collect();
+            exchange.sent_bids = knowledge.learned;
+            exchange.sent_claims = Arc::clone(&claims);
+            let header = exchange.link.record_sent(fingerprint);
             world.send(
                 neighbour,
                 ClassicMessage {
                     bids,
                     claims: Arc::clone(&claims),
-                    stamp,
+                    header,
                 },
             );
         }
@@ -123,9 +126,9 @@ impl Strategy for Classic {
         let link = self.gossip.link(fingerprint_of(&none));
         let exchange = Exchange {
             link,
-            told_bids: 0,
-            told_claims: Arc::clone(&none),
-            heard_claims: none,
+            sent_bids: 0,
+            sent_claims: Arc::clone(&none),
+            received_claims: none,
         };
         let exchanges = vec![exchange; self.rules.instance.container.neighbours(node).len()];
         ClassicAgent {
@@ -143,32 +146,37 @@ impl Strategy for Classic {
         now: Nanos,
         world: &mut W,
     ) {
+        // A node starts by itself or when the first message wakes it, whichever comes first.
         if !matches!(input, Input::Timer(_)) {
             agent.bidder.start(&self.rules, now, world);
         }
         match input {
-            Input::Start | Input::Disturbed(_) => {}
+            Input::Start | Input::Disrupted(_) => {}
             Input::Message { neighbour, message } => {
-                let heard = Some((neighbour, &message));
-                agent.retracted |= agent.bidder.act(&self.rules, heard, now, world);
+                // Even an overtaken message is read, since no later one repeats its bids.
+                let received = Some((neighbour, &message));
+                agent.retracted |= agent.bidder.update(&self.rules, received, now, world);
                 let exchange = &mut agent.exchanges[neighbour];
-                if exchange.link.is_news(message.stamp) {
-                    exchange.heard_claims = message.claims;
+                if exchange.link.is_newest(message.header) {
+                    exchange.received_claims = message.claims;
                 }
-                exchange.link.hear(
-                    message.stamp,
+                exchange.link.record_received(
+                    message.header,
                     fingerprint_of(&agent.bidder.knowledge.claims),
                 );
             }
             Input::Timer(CLOCK) => {
-                agent.bidder.clock.run_out(now);
-                agent.retracted |= agent.bidder.act(&self.rules, None, now, world);
+                // The Dutch clock has reached a bid that was held back.
+                agent.bidder.clock.expire(now);
+                agent.retracted |= agent.bidder.update(&self.rules, None, now, world);
             }
             Input::Timer(_) => agent.flush(world),
         }
+
+        // Changes are sent at once, or collected for a gossip interval that begins with the first.
         if self.gossip.interval == 0 {
             agent.flush(world);
-        } else if !agent.flush_pending && agent.restless_links().next().is_some() {
+        } else if !agent.flush_pending && agent.neighbours_to_sync().next().is_some() {
             agent.flush_pending = true;
             world.wake_after(self.gossip.interval, FLUSH);
         }

@@ -1,5 +1,4 @@
-//! Writes down states and messages so that exhaustive exploration can compare them, and messages in
-//! words.
+//! Describes states and messages for the model checker, and summarises messages for people.
 //!
 //! The versions of a bid only rise. What refers to a version older than the one that a node knows
 //! can never matter to this node again, so such bids and claims are left out. A neighbour with such
@@ -14,7 +13,7 @@ use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHasher};
 
 use super::gossip::{Classic, ClassicAgent, Exchange};
-use super::knowledge::{BidKey, ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
+use super::knowledge::{BidKey, Claims, ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
 use crate::description::{Description, counter};
 use crate::strategy::Inspect;
 
@@ -28,15 +27,10 @@ impl Inspect for Classic {
         agents: &[&ClassicAgent],
         messages: &[(ContainerId, usize, &ClassicMessage)],
     ) -> Option<u64> {
-        let nodes = agents.iter().map(|it| {
-            (
-                &it.bidder.knowledge,
-                (
-                    it.flush_pending,
-                    it.retracted,
-                    it.restless_links().collect_vec(),
-                ),
-            )
+        let nodes = agents.iter().map(|agent| {
+            let to_sync = agent.neighbours_to_sync().collect_vec();
+            let rest = (agent.flush_pending, agent.retracted, to_sync);
+            (&agent.bidder.knowledge, rest)
         });
         let messages = messages
             .iter()
@@ -50,31 +44,27 @@ impl Inspect for Classic {
         state.words([agent.bidder.started, agent.flush_pending, agent.retracted]);
         describe_bids(knowledge.bids(), state);
         describe_bids(knowledge.claims.iter().flatten().copied(), state);
-        for (position, neighbour) in self
-            .rules
-            .instance
-            .container
-            .neighbours(node)
-            .iter()
-            .enumerate()
-        {
+        let neighbours = self.rules.instance.container.neighbours(node);
+        for (position, neighbour) in neighbours.iter().enumerate() {
             let Exchange {
                 link,
-                told_bids,
-                told_claims,
-                heard_claims,
+                sent_bids,
+                sent_claims,
+                received_claims,
             } = &agent.exchanges[position];
-            for bid in knowledge.news_for(position, *told_bids) {
+            for bid in knowledge.unsent_bids(position, *sent_bids) {
                 state.words([bid.node.0, bid.request.0]);
             }
             state.word(u64::MAX);
             // The claims behind the fingerprints that the link remembers, if this node can still
             // come to hold them.
-            for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)]
-            {
+            for (fingerprint, claims) in [
+                (link.last_received(), received_claims),
+                (link.last_sent(), sent_claims),
+            ] {
                 let held = claims.iter().flatten().copied();
                 let may_return = fingerprint_of(claims) == fingerprint
-                    && held.clone().all(|it| is_open(knowledge, &it));
+                    && held.clone().all(|it| may_be_valid(knowledge, &it));
                 state.word(u64::from(may_return));
                 describe_bids(held.filter(|_| may_return), state);
             }
@@ -99,20 +89,24 @@ impl Inspect for Classic {
         describe_bids(news.sorted_by_key(ClassicBid::key), state);
         let mut claims = message.claims.iter().flatten().copied();
         describe_bids(
-            claims.clone().filter(|claim| is_open(knowledge, claim)),
+            claims
+                .clone()
+                .filter(|claim| may_be_valid(knowledge, claim)),
             state,
         );
         // If some claims are outdated, this node will never hold the same ones, whichever they are.
-        state.word(u64::from(claims.all(|claim| is_open(knowledge, &claim))));
+        state.word(u64::from(
+            claims.all(|claim| may_be_valid(knowledge, &claim)),
+        ));
         let sender = self.rules.instance.container.neighbours(node)[neighbour];
         receiver.exchanges[neighbour]
             .link
-            .describe_stamp(node, sender, message.stamp, state);
+            .describe_header(node, sender, message.header, state);
     }
 
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &ClassicMessage,
         state: &mut Description,
     ) {
@@ -121,7 +115,7 @@ impl Inspect for Classic {
             state,
         );
         describe_bids(message.claims.iter().flatten().copied(), state);
-        message.stamp.describe(way, state);
+        message.header.describe(link, state);
     }
 
     fn topic(&self, message: &ClassicMessage) -> Topic {
@@ -172,40 +166,31 @@ pub fn recurrence(
         .flat_map(|(message, _)| message.bids.iter().copied());
     let ranks = Ranks::new(known.chain(sent).map(|bid| (bid.key(), bid.version)));
     let ranked = |bid: ClassicBid| (bid.key(), bid.credits, ranks.of(bid.key(), bid.version));
+    let ranked_claims = |claims: &Claims| {
+        let claims = claims.iter().map(|claim| claim.map(ranked));
+        claims.collect_vec()
+    };
+
     let mut hasher = FxHasher::default();
     for (knowledge, rest) in nodes {
         for bid in knowledge.bids() {
             ranked(bid).hash(&mut hasher);
         }
-        (
-            knowledge
-                .claims
-                .iter()
-                .map(|claim| claim.map(ranked))
-                .collect_vec(),
-            rest,
-        )
-            .hash(&mut hasher);
+        ranked_claims(&knowledge.claims).hash(&mut hasher);
+        rest.hash(&mut hasher);
     }
     for (message, rest) in messages {
         for bid in message.bids.iter() {
             ranked(*bid).hash(&mut hasher);
         }
-        (
-            message
-                .claims
-                .iter()
-                .map(|claim| claim.map(ranked))
-                .collect_vec(),
-            rest,
-        )
-            .hash(&mut hasher);
+        ranked_claims(&message.claims).hash(&mut hasher);
+        rest.hash(&mut hasher);
     }
     mix(hasher.finish())
 }
 
 /// Whether a claim may be valid at a node, now or once it learns of the bid.
-fn is_open(knowledge: &Knowledge, claim: &ClassicBid) -> bool {
+fn may_be_valid(knowledge: &Knowledge, claim: &ClassicBid) -> bool {
     knowledge
         .newest(claim.key())
         .is_none_or(|bid| bid.version <= claim.version)

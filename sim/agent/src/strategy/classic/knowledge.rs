@@ -14,7 +14,7 @@ use huddle_problem::random::{combine, mix};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use crate::link::Stamp;
+use crate::anti_entropy::LinkHeader;
 use crate::strategy::Footprint;
 
 /// The bidder and the request node of a bid.
@@ -24,9 +24,9 @@ pub type BidKey = (ContainerId, RequestId);
 /// older ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct ClassicBid {
-    /// The bidder.
+    /// The container node that bids.
     pub node: ContainerId,
-    /// The request node.
+    /// The request node that it bids on.
     pub request: RequestId,
     /// Rises whenever the bidder changes the bid.
     pub version: u32,
@@ -66,7 +66,7 @@ pub fn fingerprint_of(claims: &Claims) -> u64 {
 pub struct ClassicMessage {
     pub(super) bids: Arc<[ClassicBid]>,
     pub(super) claims: Arc<Claims>,
-    pub(super) stamp: Stamp,
+    pub(super) header: LinkHeader,
 }
 
 impl ClassicMessage {
@@ -111,9 +111,9 @@ struct KnownBid {
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct Knowledge {
     bids: BTreeMap<BidKey, KnownBid>,
-    /// The keys by the time when the node last learned them.
+    /// The keys in the order in which their newest versions were learned.
     by_learning: BTreeMap<u64, BidKey>,
-    /// When the latest bid was learned, as a count of the bids learned so far.
+    /// How many bids were learned so far. It is the logical clock of this knowledge.
     pub learned: u64,
     pub claims: Vec<Option<ClassicBid>>,
     bids_fingerprint: u64,
@@ -136,16 +136,16 @@ impl Knowledge {
         self.learned += 1;
         self.by_learning.insert(self.learned, bid.key());
         self.bids_fingerprint = self.bids_fingerprint.wrapping_add(bid.fingerprint());
-        if let Some(older) = self.bids.insert(
-            bid.key(),
-            KnownBid {
-                bid,
-                learned: self.learned,
-                from,
-            },
-        ) {
+        let known = KnownBid {
+            bid,
+            learned: self.learned,
+            from,
+        };
+        if let Some(older) = self.bids.insert(bid.key(), known) {
             self.by_learning.remove(&older.learned);
             self.bids_fingerprint = self.bids_fingerprint.wrapping_sub(older.bid.fingerprint());
+            // The runner-up does not move up. The request node stays unclaimed until a bidder
+            // claims it again.
             self.claims[bid.request.index()].take_if(|claim| claim.node == bid.node);
         }
     }
@@ -177,8 +177,8 @@ impl Knowledge {
         }
     }
 
-    /// The bids learned after `since` from others than this neighbour.
-    pub fn news_for(&self, neighbour: usize, since: u64) -> impl Iterator<Item = ClassicBid> {
+    /// The bids to flood to a neighbour: those learned after `since`, unless they came from there.
+    pub fn unsent_bids(&self, neighbour: usize, since: u64) -> impl Iterator<Item = ClassicBid> {
         let learned = self
             .by_learning
             .range(since + 1..)
@@ -189,9 +189,10 @@ impl Knowledge {
     }
 
     /// Replaces the known claim if this one is valid and stronger.
-    pub fn consider(&mut self, claim: ClassicBid) {
+    pub fn offer_claim(&mut self, claim: ClassicBid) {
         let is_stronger = self.claims[claim.request.index()]
             .is_none_or(|known| claim.strength() > known.strength());
+        // Without the second test, a neighbour that lags behind would bring a deleted claim back.
         if is_stronger && self.newest(claim.key()) == Some(claim) {
             self.claims[claim.request.index()] = Some(claim);
         }

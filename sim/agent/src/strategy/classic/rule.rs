@@ -3,7 +3,8 @@
 //!
 //! Source: graph_stitcher, docs/algorithms.md, "Bidding". A bid rises by 25% if a bid of another
 //! node can help it, and by 50% if that node holds an assignment. A group whose members know of a
-//! better group drops its bids.
+//! better group drops its bids. That text applies the 25% under `share` too, but graph_stitcher's
+//! code applies them only under `diff`, and so does this module.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -65,6 +66,7 @@ pub(super) fn bids(
             .map(|(_, it)| it)
             .filter(|it| is_basic(it))
     };
+    // The order matters: each condition sees the boosts and drops of those before it.
     for condition in conditions() {
         let composition = &condition.composition;
         let members = &condition.nodes;
@@ -80,12 +82,13 @@ pub(super) fn bids(
             (Composition::Nshare(attribute), Some(value)) => {
                 draft.nshare(members, attribute, value);
             }
+            // The node cannot take all members of a `same`, or it lacks the attribute.
             _ => draft.drop(members),
         }
     }
     if !instance.resources.is_empty() || instance.slots(node).is_some() {
-        draft.limit_to_room();
-        // A `same` that lost one bid loses all.
+        draft.limit_to_capacity();
+        // A `same` that lost one bid loses all, which can in turn break an overlapping one.
         let same = || {
             conditions()
                 .filter(|it| it.composition == Composition::Same)
@@ -117,15 +120,17 @@ impl DraftBids<'_> {
         for member in members {
             let others = || members.iter().filter(|other| *other != member);
             if others().all(|other| self.other_holder(*other).is_some()) {
+                // All other members are taken elsewhere, so this bid would complete the condition.
                 self.boost(&[*member], self.rules.assigned_boost);
             } else if others().all(|other| {
                 self.bids_of_others()
                     .any(|(_, request, _)| request == *other)
             }) {
+                // They are not taken yet, but each has a bidder.
                 self.boost(&[*member], self.rules.bid_boost);
             }
         }
-        // Of equal bids, the one on the member listed first stays.
+        // A node can take only one member. Of equal bids, that on the member listed first stays.
         let highest = members
             .iter()
             .min_by_key(|member| Reverse(self.bids.get(member)));
@@ -158,8 +163,13 @@ impl DraftBids<'_> {
         }
         groups.retain(|_, group| has_all(group, members));
         let Some(mut own) = groups.remove(value) else {
+            // The node's own group lacks a bid on some member. Its bids stay as they are, since the
+            // missing one may be on its way.
             return;
         };
+
+        // The bids of others are known only with their boosts. So the own group is compared with
+        // its boost too.
         self.boost(members, self.rules.assigned_boost);
         for (member, credits) in self
             .bids
@@ -170,10 +180,13 @@ impl DraftBids<'_> {
         }
         let worth = |group: &OwnBids| group.values().copied().sum::<Credits>();
         if groups.values().any(|other| worth(other) > worth(&own)) {
+            // The node gives way "for the greater good". Of equal groups, both stay.
             self.drop(members);
         }
     }
 
+    /// Boosts the bid on a member if another member is held under a different value. No bid is
+    /// dropped for an equal value, which is why the rule can end with an invalid stitching.
     fn nshare(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
         let value_of = |member| {
             self.rules
@@ -193,13 +206,13 @@ impl DraftBids<'_> {
         }
     }
 
-    /// Limits the bids to the node's room. Of the bids that win as far as the node knows, it keeps
-    /// the best that it has room for; of equal ones, those on earlier request nodes. Of the other
-    /// bids it keeps those for which there is room beside all better ones of these.
-    fn limit_to_room(&mut self) {
+    /// Drops the bids that exceed the node's capacity. Bids are visited best first, and of equal
+    /// ones that on the earlier request node. A bid stays if it fits beside the winning ones before
+    /// it.
+    fn limit_to_capacity(&mut self) {
         let instance = &self.rules.instance;
         let node = self.node;
-        let room = instance.capacity(node);
+        let capacity = instance.capacity(node);
         let mut held = Vec::new();
         for (request, credits) in self
             .bids
@@ -209,11 +222,13 @@ impl DraftBids<'_> {
         {
             let demand = instance.demand(request);
             let claim = self.knowledge.claims[request.index()];
-            if !room.holds(held.iter().chain([&demand])) {
+            if !capacity.holds(held.iter().chain([&demand])) {
                 self.bids.remove(&request);
             } else if claim.is_none_or(|claim| {
                 claim.node == node || (Some(credits), Reverse(node)) > claim.strength()
             }) {
+                // Only a winning bid uses capacity. Otherwise a node whose best bid has lost would
+                // never try its second.
                 held.push(demand);
             }
         }

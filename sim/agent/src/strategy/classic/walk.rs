@@ -18,7 +18,7 @@ use super::BiddingRules;
 use super::bidder::Bidder;
 use super::inspect::recurrence;
 use super::knowledge::ClassicMessage;
-use crate::link::Link;
+use crate::anti_entropy::Link;
 use crate::strategy::common::{CLOCK, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
@@ -94,30 +94,33 @@ impl ClassicSync {
 
 impl Walker {
     /// The neighbours that may know less.
-    fn restless_links(&self) -> impl Iterator<Item = usize> {
+    fn neighbours_to_sync(&self) -> impl Iterator<Item = usize> {
         let fingerprint = self.bidder.knowledge.fingerprint();
         self.links
             .iter()
-            .positions(move |link| link.is_restless(fingerprint))
+            .positions(move |link| link.needs_sync(fingerprint))
     }
 
     /// Continues the latest visit: on to the next neighbour that may know less, or back.
     fn continue_walk(&mut self, world: &mut impl World<WalkMessage>) {
         let Some(came_from) = self.visits.last().copied() else {
+            // No visit is open here, so the walker has nowhere to go.
             return;
         };
         let next = self
-            .restless_links()
+            .neighbours_to_sync()
             .find(|neighbour| Some(*neighbour) != came_from);
+        // If no other neighbour needs a visit, this one ends, and the walker returns.
         let Some(neighbour) = next.or_else(|| self.visits.pop().flatten()) else {
+            // It began at this node, so the walk is over.
             return;
         };
         let knowledge = &self.bidder.knowledge;
-        let stamp = self.links[neighbour].tell(knowledge.fingerprint());
+        let header = self.links[neighbour].record_sent(knowledge.fingerprint());
         let content = ClassicMessage {
             bids: knowledge.bids().collect(),
             claims: Arc::from(&*knowledge.claims),
-            stamp,
+            header,
         };
         world.send(
             neighbour,
@@ -164,21 +167,26 @@ impl Strategy for ClassicSync {
                 agent.bidder.start(&self.rules, now, world);
                 agent
                     .bidder
-                    .act(&self.rules, Some((neighbour, &content)), now, world);
-                agent.links[neighbour].hear(content.stamp, agent.bidder.knowledge.fingerprint());
-                agent.visits.extend((!returns).then_some(Some(neighbour)));
+                    .update(&self.rules, Some((neighbour, &content)), now, world);
+                agent.links[neighbour]
+                    .record_received(content.header, agent.bidder.knowledge.fingerprint());
+                // A cycle in the container can begin a visit while an earlier one is still open.
+                if !returns {
+                    agent.visits.push(Some(neighbour));
+                }
             }
             // The clock reached a bid, so the node begins a walk of its own to spread it, unless
             // the walker will return.
             Input::Timer(CLOCK) => {
-                agent.bidder.clock.run_out(now);
-                agent.bidder.act(&self.rules, None, now, world);
+                agent.bidder.clock.expire(now);
+                agent.bidder.update(&self.rules, None, now, world);
                 if !agent.visits.is_empty() {
                     return;
                 }
                 agent.visits.push(None);
             }
-            Input::Start | Input::Timer(_) | Input::Disturbed(_) => return,
+            // All other nodes wait for the walker.
+            Input::Start | Input::Timer(_) | Input::Disrupted(_) => return,
         }
         agent.continue_walk(world);
     }
@@ -222,7 +230,7 @@ impl Inspect for ClassicSync {
         let nodes = agents.iter().map(|agent| {
             (
                 &agent.bidder.knowledge,
-                agent.restless_links().collect_vec(),
+                agent.neighbours_to_sync().collect_vec(),
             )
         });
         let messages = messages

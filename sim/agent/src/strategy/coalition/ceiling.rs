@@ -70,7 +70,7 @@ impl CeilingRule {
             .iter()
             .flat_map(|item| &problem.items[*item].constraints);
         if bundle.classes.len() == 1
-            && !problem.rooms.are_limited()
+            && !problem.capacities.are_limited()
             && !constraints.any(|(it, _)| it.is_tie())
         {
             return Self::BestKey;

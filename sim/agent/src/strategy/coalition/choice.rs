@@ -97,7 +97,7 @@ pub struct Steps {
     /// More steps for as long as nothing is found.
     pub reserve: u64,
     /// Whether the search needed more steps than its budget.
-    pub ran_out: bool,
+    pub exhausted: bool,
 }
 
 impl Steps {
@@ -106,13 +106,13 @@ impl Steps {
         Self {
             left: budget,
             reserve: 0,
-            ran_out: false,
+            exhausted: false,
         }
     }
 
     pub fn take(&mut self, steps: usize) {
         let steps = steps as u64;
-        self.ran_out |= steps >= self.left;
+        self.exhausted |= steps >= self.left;
         self.reserve = self.reserve.saturating_sub(steps.saturating_sub(self.left));
         self.left = self.left.saturating_sub(steps);
     }

@@ -22,7 +22,7 @@ use crate::strategy::Decision;
 const RESERVE: u64 = 4;
 
 /// With further conditions, a decision takes this part of the budget. Their search mostly finds the
-/// best stitching soon or, where room is scarce, cannot prove it in any time.
+/// best stitching soon or, where capacity is scarce, cannot prove it in any time.
 const FURTHER: u64 = 10;
 
 /// The best stitching of a retained set within `budget` search steps. If the steps run out, it is
@@ -52,14 +52,14 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         }
         Decision {
             stitching,
-            budget_exhausted: steps.ran_out,
+            budget_exhausted: steps.exhausted,
             steps: budget - steps.left,
         }
     };
     let by_ties = |steps: &mut Steps| {
         let decide = |component: &Vec<usize>| {
             let found = decide_component(problem, retained, &by_item, component, steps);
-            if steps.ran_out {
+            if steps.exhausted {
                 max_by_key(greedy(problem, &by_item, component), found, |bids| {
                     total_merit(problem, bids)
                 })

@@ -5,12 +5,12 @@
 //! item, tries its bids and leaving it out, and counts along. It gives up a branch once no
 //! completion can beat the best choice so far:
 //!
-//! - The bound of a branch is its merit, plus the best bid of each further item, less the breaches
-//!   that nothing can avoid any more.
-//! - Where a condition has room for only some of the further request nodes, the bound leaves out
-//!   the others.
+//! - The bound of a branch is its merit, plus the best bid of each further item, less the
+//!   violations that nothing can avoid any more.
+//! - Where a condition has capacity for only some of the further request nodes, the bound leaves
+//!   out the others.
 //! - No choice is worth more than what could flow through the places of conditions to the nodes
-//!   with room.
+//!   with capacity.
 //! - Of items that are alike, such as copies of one request node, a later one takes no better bid:
 //!   the other order was tried.
 //!
@@ -39,7 +39,7 @@ pub fn decide(
 ) -> Vec<Bid> {
     let mut search = ItemSearch::new(problem, by_item, order);
     if (by_item.len() * by_item.iter().map(Vec::len).sum::<usize>()) as u64 <= steps.left {
-        search.ceiling = search.most_worth();
+        search.ceiling = search.upper_bound();
     }
     search.run(steps);
     search.best.map_or_else(Vec::new, |(_, bids)| bids)
@@ -215,14 +215,14 @@ impl<'a> ItemSearch<'a> {
         self.best.as_ref().is_none_or(|(best, _)| worth > *best)
     }
 
-    /// The bound with this pick for the next item; `None` if there is no room, or if it breaks a
-    /// hard condition.
+    /// The bound with this pick for the next item; `None` if there is no capacity, or if it breaks
+    /// a hard condition.
     fn bound_with(&mut self, pick: Pick) -> Option<i128> {
         let item = self.next();
         if pick.is_some_and(|position| {
             !self
                 .problem
-                .has_room(&self.chosen, &self.bids[item][position])
+                .has_capacity(&self.chosen, &self.bids[item][position])
         }) {
             return None;
         }
@@ -260,7 +260,7 @@ impl<'a> ItemSearch<'a> {
         self.picks.push(pick);
     }
 
-    /// Takes back the last pick.
+    /// Releases the last pick.
     fn undo(&mut self) {
         let pick = self.picks.pop().flatten();
         let bids = &self.bids[self.next()];

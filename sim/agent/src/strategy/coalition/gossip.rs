@@ -1,61 +1,64 @@
-//! The agent: merges retained sets and passes them on until all its neighbours hold the same one.
+//! The agent of `coalition`: merges retained sets and passes them on until all its neighbours hold
+//! the same one.
 //!
-//! Every message carries the sender's whole set with its fingerprint. If the receiver holds more,
-//! it answers. Sets are shared, not copied, so sending one costs a reference.
+//! ```text
+//! start        ──▶ make the own bids     ──╮
+//! message      ──▶ put it in the inbox   ──┼──▶ gossip interval ──▶ flush: merge the inbox,
+//! Dutch clock  ──▶ make the next own bid ──╯                        then send the set
+//! ```
 //!
-//! Most messages need no look at either set: the agent and the message both carry the fingerprint
-//! of theirs. A set with news waits in `unread` until the gossip interval ends. A hub with a
-//! thousand neighbours would otherwise select a thousand times.
+//! The retained set is a state-based CRDT, synchronised by anti-entropy: every message carries the
+//! sender's whole set, and the [`Link`] to each neighbour knows whether that neighbour lacks ours.
+//! Sets are reference counted, so sending one does not copy it.
+//!
+//! Merging is the expensive part. So messages are collected for a gossip interval and merged at
+//! once; a hub with a thousand neighbours would otherwise merge a thousand times.
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
+use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
-use smallvec::{SmallVec, smallvec};
 
 use super::Coalition;
 use super::problem::{BidId, Problem};
 use super::retain::Retained;
-use crate::link::{Link, Stamp};
+use crate::anti_entropy::{Link, LinkHeader};
 use crate::strategy::common::{CLOCK, FLUSH};
 use crate::strategy::{Decision, Footprint, Input, Strategy, Timer, World};
 
-/// How many earlier messages to check for the same set before a set is merged.
-const REPETITIONS_SOUGHT: usize = 16;
+/// The wire size of a [`LinkHeader`].
+const HEADER_BYTES: u32 = 16;
 
-/// The value of `awaited` while no timer of the clock is set.
-const NO_BID: u32 = u32::MAX;
-
-/// A message to a neighbour: the set that the sender holds.
+/// A message to a neighbour.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CoalitionMessage {
-    /// The sender's retained set.
+    /// The whole set that the sender held when it sent this.
     pub retained: Retained,
-    /// The message's number and what the sender has received on this link.
-    pub stamp: Stamp,
+    /// The fingerprint of that set, a sequence number and an acknowledgement.
+    pub header: LinkHeader,
 }
 
 /// The state of one node under `coalition`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CoalitionAgent {
-    retained: Retained,
-    /// The fingerprint of `retained`, kept here so that comparing it does not read the set.
-    fingerprint: u64,
     node: ContainerId,
-    /// How many of its own bids the node has made, in their order. The agent must remember this
-    /// because a bid that is not retained is known to its owner alone.
-    pub(super) announced: u32,
-    /// The next of its own bids that the node will make when the Dutch clock reaches it. Bids that
-    /// the set does not admit are skipped. Its position is added to the number of the timer
-    /// `CLOCK`.
-    pub(super) awaited: u32,
+    retained: Retained,
     pub(super) started: bool,
-    pub(super) has_gossiped: bool,
+    /// How many of its own bids the node has made. It makes them in the order of
+    /// [`Problem::ids_of`]. The set does not tell: a bid that it has dropped is known to its owner
+    /// alone, and may have to be offered again.
+    pub(super) bids_made: u32,
+    /// Under a Dutch clock, the position of the earliest own bid for which a timer is running.
+    pub(super) scheduled_bid: Option<u32>,
+    /// Whether a gossip interval has ended yet. With `hold_back`, the first has another length.
+    pub(super) has_flushed: bool,
+    /// Whether the timer [`FLUSH`] is running.
     pub(super) flush_pending: bool,
+    /// By the position of the neighbour.
     pub(super) links: Box<[Link]>,
-    /// Messages that may have news, with the positions of their senders, until the gossip interval
-    /// ends.
-    pub(super) unread: Vec<(u32, CoalitionMessage)>,
+    /// Messages that wait for the next flush, each with the position of its sender.
+    pub(super) inbox: Vec<(usize, CoalitionMessage)>,
 }
 
 impl Strategy for Coalition {
@@ -65,18 +68,18 @@ impl Strategy for Coalition {
 
     fn agent(&self, node: ContainerId, _incarnation: u16) -> CoalitionAgent {
         let neighbours = self.problem.instance().container.neighbours(node).len();
-        let retained = self.problem.nothing_retained().clone();
+        let retained = self.problem.empty_set().clone();
+        let link = self.gossip.link(retained.fingerprint());
         CoalitionAgent {
-            fingerprint: retained.fingerprint(),
-            links: vec![self.gossip.link(retained.fingerprint()); neighbours].into(),
-            retained,
             node,
-            announced: 0,
-            awaited: NO_BID,
+            retained,
             started: false,
-            has_gossiped: false,
+            bids_made: 0,
+            scheduled_bid: None,
+            has_flushed: false,
             flush_pending: false,
-            unread: Vec::new(),
+            links: vec![link; neighbours].into(),
+            inbox: Vec::new(),
         }
     }
 
@@ -87,23 +90,23 @@ impl Strategy for Coalition {
         now: Nanos,
         world: &mut W,
     ) {
+        // A node starts by itself or when the first message wakes it, whichever comes first.
         if !agent.started && !matches!(input, Input::Timer(_)) {
             agent.start(self, now, world);
         }
         match input {
-            Input::Start | Input::Disturbed(_) => {}
+            // Disruptions are the business of `Resilient`, which replaces this agent by a new one.
+            Input::Start | Input::Disrupted(_) => {}
             Input::Message { neighbour, message } => {
-                if agent.receive(&self.problem, neighbour, message) {
-                    agent.request_flush(self, now, world);
-                }
+                agent.receive(self, neighbour, message, now, world);
             }
             Input::Timer(FLUSH) => agent.flush(self, now, world),
-            Input::Timer(timer) => agent.announce(self, timer.0 - CLOCK.0, now, world),
+            Input::Timer(timer) => agent.make_scheduled_bid(self, bid_of_timer(timer), now, world),
         }
     }
 
     fn fingerprint(&self, agent: &CoalitionAgent) -> u64 {
-        agent.fingerprint
+        agent.retained.fingerprint()
     }
 
     fn snapshot(&self, agent: &CoalitionAgent) -> Retained {
@@ -114,9 +117,8 @@ impl Strategy for Coalition {
         super::decide::decide(&self.problem, retained, self.budget)
     }
 
-    /// A header of fingerprint, number and acknowledgement (16 bytes), then the bids.
     fn wire_bytes(&self, message: &CoalitionMessage) -> u32 {
-        16 + message.retained.wire_bytes()
+        HEADER_BYTES + message.retained.wire_bytes()
     }
 
     fn footprint(&self, agent: &CoalitionAgent) -> Footprint {
@@ -130,17 +132,16 @@ impl Strategy for Coalition {
 }
 
 impl CoalitionAgent {
-    /// The set that the node holds.
+    /// The set that the node holds. It does not include messages that wait for the next flush.
     pub fn retained(&self) -> &Retained {
         &self.retained
     }
 
-    fn set_retained(&mut self, retained: Retained) {
-        self.fingerprint = retained.fingerprint();
-        self.retained = retained;
+    /// The bids that the node itself has made so far.
+    pub(super) fn own_bids<'a>(&self, problem: &'a Problem) -> &'a [BidId] {
+        &problem.ids_of(self.node)[..self.bids_made as usize]
     }
 
-    /// Makes all of the node's own bids at once or, under a Dutch clock, waits for the first.
     fn start(
         &mut self,
         strategy: &Coalition,
@@ -149,163 +150,196 @@ impl CoalitionAgent {
     ) {
         self.started = true;
         world.note(EventKind::Started);
-        if strategy.clock.is_none() {
-            let own = strategy.problem.ids_of(self.node);
-            self.announced = own.len() as u32;
-            for id in own {
-                strategy.note_bid(*id, world);
-            }
-            self.offer_own(&strategy.problem);
-        }
-        self.await_clock(strategy, now, world);
-        self.request_flush(strategy, now, world);
-    }
 
-    /// Sets a timer for the next own bid that the set admits. Must be called again whenever the set
-    /// changes, because then other bids may be admitted.
-    fn await_clock(
-        &mut self,
-        strategy: &Coalition,
-        now: Nanos,
-        world: &mut impl World<CoalitionMessage>,
-    ) {
-        let Some(clock) = &strategy.clock else { return };
-        let own = strategy.problem.ids_of(self.node);
-        let admits = self.retained.admission(&strategy.problem);
-        if let Some(next) = (self.announced..self.awaited.min(own.len() as u32))
-            .find(|bid| admits(&own[*bid as usize]))
-        {
-            self.awaited = next;
-            let reached = clock.reaches(strategy.problem.bid(own[next as usize]).credits);
-            world.wake_after(reached.saturating_sub(now), Timer(CLOCK.0 + next));
-        }
-    }
-
-    /// The Dutch clock reached a bid: the node makes it, unless it no longer matters.
-    fn announce(
-        &mut self,
-        strategy: &Coalition,
-        bid: u32,
-        now: Nanos,
-        world: &mut impl World<CoalitionMessage>,
-    ) {
-        self.announced = self.announced.max(bid + 1);
-        if self.awaited == bid {
-            self.awaited = NO_BID;
-        }
-        let id = strategy.problem.ids_of(self.node)[bid as usize];
-        if self.retained.admission(&strategy.problem)(&id) {
-            strategy.note_bid(id, world);
-            self.offer_own(&strategy.problem);
-            self.request_flush(strategy, now, world);
-        }
-        self.await_clock(strategy, now, world);
-    }
-
-    /// Adds the node's own bids to the set if it admits any.
-    fn offer_own(&mut self, problem: &Problem) {
-        let own = self.announced_bids(problem);
-        if own.iter().any(self.retained.admission(problem)) {
-            self.set_retained(Retained::merge(
-                problem,
-                &[&self.retained],
-                own.iter().copied(),
-            ));
-        }
-    }
-
-    /// The own bids that the node has made.
-    pub(super) fn announced_bids<'a>(&self, problem: &'a Problem) -> &'a [BidId] {
-        &problem.ids_of(self.node)[..self.announced as usize]
-    }
-
-    /// Receives a message. If it has no news, only the link is updated. Otherwise it waits for the
-    /// end of the gossip interval, so that the news of many neighbours takes one selection. If that
-    /// timer is already running, any other set counts as possible news without a look at its bids.
-    /// Returns whether a gossip interval must begin.
-    fn receive(&mut self, problem: &Problem, neighbour: usize, message: CoalitionMessage) -> bool {
-        let may_bring_news = message.stamp.fingerprint != self.fingerprint
-            && (self.flush_pending || self.retained.admits_some_of(problem, &message.retained));
-        if may_bring_news {
-            self.unread.push((neighbour as u32, message));
+        if strategy.clock.is_some() {
+            self.schedule_next_bid(strategy, now, world);
         } else {
-            self.links[neighbour].hear(message.stamp, self.fingerprint);
+            // In an English auction, all bids are made at once.
+            let bids = strategy.problem.ids_of(self.node);
+            self.bids_made = bids.len() as u32;
+            for bid in bids {
+                strategy.note_bid(*bid, world);
+            }
+            self.merge_own_bids(&strategy.problem);
         }
-        !self.flush_pending
-            && (may_bring_news || self.links[neighbour].is_restless(self.fingerprint))
+        // Even a node without bids may have to send, in order to wake its neighbours.
+        self.schedule_flush(strategy, now, world);
     }
 
-    /// Merges the unread messages into the set and updates their links.
-    fn merge_unread(&mut self, problem: &Problem) {
-        let unread = std::mem::take(&mut self.unread);
-        let mut sets: SmallVec<[&Retained; 8]> = smallvec![&self.retained];
-        for (position, (_, message)) in unread.iter().enumerate() {
-            let fingerprint = message.stamp.fingerprint;
-            let mut before = unread[position.saturating_sub(REPETITIONS_SOUGHT)..position].iter();
-            if fingerprint != self.fingerprint
-                && before.all(|(_, other)| other.stamp.fingerprint != fingerprint)
-            {
-                sets.push(&message.retained);
+    fn receive(
+        &mut self,
+        strategy: &Coalition,
+        neighbour: usize,
+        message: CoalitionMessage,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
+        let fingerprint = self.retained.fingerprint();
+        let may_change_set = if message.header.fingerprint == fingerprint {
+            false
+        } else if self.flush_pending {
+            // A merge is coming anyway. Adding a set to it is cheaper than testing its bids now.
+            true
+        } else {
+            self.retained
+                .admits_some_of(&strategy.problem, &message.retained)
+        };
+
+        if may_change_set {
+            // The link is updated after the merge: only then is it known whether the neighbour
+            // lacks anything.
+            self.inbox.push((neighbour, message));
+            self.schedule_flush(strategy, now, world);
+        } else {
+            // The neighbour has nothing new. It needs an answer if it is behind, unless our set is
+            // already on its way there.
+            let link = &mut self.links[neighbour];
+            link.record_received(message.header, fingerprint);
+            if link.needs_sync(fingerprint) {
+                self.schedule_flush(strategy, now, world);
             }
         }
-        // Own bids that were dropped count again: a new highest bid can bring them back.
-        let merged = (sets.len() > 1)
-            .then(|| Retained::merge(problem, &sets, self.announced_bids(problem).iter().copied()));
-        drop(sets);
-        if let Some(merged) = merged {
-            self.set_retained(merged);
-        }
-        for (neighbour, message) in unread {
-            self.links[neighbour as usize].hear(message.stamp, self.fingerprint);
-        }
     }
 
-    fn request_flush(
+    /// Begins a gossip interval if there is something to merge or to send.
+    fn schedule_flush(
         &mut self,
         strategy: &Coalition,
         now: Nanos,
         world: &mut impl World<CoalitionMessage>,
     ) {
-        let is_restless = |link: &Link| link.is_restless(self.fingerprint);
         if strategy.gossip.interval == 0 {
+            // The scenario wants every change to be sent at once.
             self.flush(strategy, now, world);
-        } else if !self.flush_pending
-            && (!self.unread.is_empty() || self.links.iter().any(is_restless))
-        {
+            return;
+        }
+        if self.flush_pending {
+            // The interval is not extended, or a steady stream of messages would silence the node.
+            return;
+        }
+
+        let fingerprint = self.retained.fingerprint();
+        if !self.inbox.is_empty() || self.links.iter().any(|link| link.needs_sync(fingerprint)) {
             self.flush_pending = true;
-            world.wake_after(
-                strategy.gossip_delay(self.links.len(), self.has_gossiped),
-                FLUSH,
-            );
+            let delay = strategy.gossip_delay(self.links.len(), self.has_flushed);
+            world.wake_after(delay, FLUSH);
         }
     }
 
-    /// Ends a gossip interval: merges the unread messages, then sends the set to all neighbours
-    /// that may not hold it.
+    /// Ends a gossip interval: merges the inbox, then sends the set to all neighbours that may not
+    /// hold it.
     fn flush(
         &mut self,
         strategy: &Coalition,
         now: Nanos,
         world: &mut impl World<CoalitionMessage>,
     ) {
-        let before = self.fingerprint;
-        self.merge_unread(&strategy.problem);
-        self.has_gossiped = true;
+        self.has_flushed = true;
         self.flush_pending = false;
-        if self.fingerprint != before {
-            self.await_clock(strategy, now, world);
+
+        let before = self.retained.fingerprint();
+        self.merge_inbox(&strategy.problem);
+        let fingerprint = self.retained.fingerprint();
+        if fingerprint != before {
+            // The new set may admit an own bid that the old one ruled out.
+            self.schedule_next_bid(strategy, now, world);
         }
+
         for (neighbour, link) in self.links.iter_mut().enumerate() {
-            if link.is_restless(self.fingerprint) {
-                let stamp = link.tell(self.fingerprint);
-                world.send(
-                    neighbour,
-                    CoalitionMessage {
-                        retained: self.retained.clone(),
-                        stamp,
-                    },
-                );
+            if link.needs_sync(fingerprint) {
+                let message = CoalitionMessage {
+                    retained: self.retained.clone(),
+                    header: link.record_sent(fingerprint),
+                };
+                world.send(neighbour, message);
             }
         }
     }
+
+    fn merge_inbox(&mut self, problem: &Problem) {
+        let inbox = std::mem::take(&mut self.inbox);
+
+        // Neighbours often send the same set, and each is merged only once.
+        let mut sets = vec![&self.retained];
+        let mut seen = FxHashSet::from_iter([self.retained.fingerprint()]);
+        for (_, message) in &inbox {
+            if seen.insert(message.header.fingerprint) {
+                sets.push(&message.retained);
+            }
+        }
+        if sets.len() > 1 {
+            // Own bids that were dropped take part again. With a new highest bid on another item of
+            // their bundle, they may reach the ceiling after all, and nobody else knows them.
+            self.retained = Retained::merge(problem, &sets, self.own_bids(problem).iter().copied());
+        }
+
+        for (neighbour, message) in inbox {
+            self.links[neighbour].record_received(message.header, self.retained.fingerprint());
+        }
+    }
+
+    fn merge_own_bids(&mut self, problem: &Problem) {
+        let bids = self.own_bids(problem);
+        if bids.iter().any(self.retained.admission(problem)) {
+            self.retained = Retained::merge(problem, &[&self.retained], bids.iter().copied());
+        }
+    }
+
+    /// Under a Dutch clock, sets a timer for the next own bid that the set admits. Bids that cannot
+    /// win are skipped, which is how a Dutch auction saves messages.
+    fn schedule_next_bid(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
+        let Some(clock) = &strategy.clock else { return };
+        let bids = strategy.problem.ids_of(self.node);
+        let admits = self.retained.admission(&strategy.problem);
+
+        // If a timer is running, only an earlier bid needs another. Later ones follow from there.
+        let end = self.scheduled_bid.unwrap_or(bids.len() as u32);
+        let next = (self.bids_made..end).find(|position| admits(&bids[*position as usize]));
+        if let Some(position) = next {
+            self.scheduled_bid = Some(position);
+            let credits = strategy.problem.bid(bids[position as usize]).credits;
+            // If the clock has passed these credits, the bid is made at once.
+            let delay = clock.reaches(credits).saturating_sub(now);
+            world.wake_after(delay, timer_of_bid(position));
+        }
+    }
+
+    /// The Dutch clock has reached the own bid at this position.
+    fn make_scheduled_bid(
+        &mut self,
+        strategy: &Coalition,
+        position: u32,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
+        // Timers cannot be cancelled, so this one may be stale: the node may be further by now, or
+        // wait for another bid.
+        self.bids_made = self.bids_made.max(position + 1);
+        if self.scheduled_bid == Some(position) {
+            self.scheduled_bid = None;
+        }
+
+        // Better bids may have arrived since the timer was set.
+        let bid = strategy.problem.ids_of(self.node)[position as usize];
+        if self.retained.admission(&strategy.problem)(&bid) {
+            strategy.note_bid(bid, world);
+            self.merge_own_bids(&strategy.problem);
+            self.schedule_flush(strategy, now, world);
+        }
+        self.schedule_next_bid(strategy, now, world);
+    }
+}
+
+/// Each own bid has a timer of its own, numbered from [`CLOCK`] on.
+fn timer_of_bid(position: u32) -> Timer {
+    Timer(CLOCK.0 + position)
+}
+
+fn bid_of_timer(timer: Timer) -> u32 {
+    timer.0 - CLOCK.0
 }

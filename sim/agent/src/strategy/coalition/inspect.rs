@@ -1,5 +1,4 @@
-//! Writes down states and messages so that exhaustive exploration can compare them, and messages in
-//! words.
+//! Describes states and messages for the model checker, and summarises messages for people.
 //!
 //! A node never returns to a set that it held before: the highest bids only rise; while they stay,
 //! ceilings only rise; while both stay, the set only grows. A link remembers two fingerprints, and
@@ -22,11 +21,11 @@ use super::{Coalition, CoalitionAgent, CoalitionMessage, Retained};
 use crate::{Description, DutchClock, Inspect};
 
 impl Inspect for Coalition {
-    /// Writes down everything except the node's own bids, which never change. This also works with
+    /// Describes everything except the node's own bids, which never change. This also works with
     /// a Dutch clock: whatever its duration, any node may be the first that it reaches.
     fn describe(&self, node: ContainerId, agent: &CoalitionAgent, state: &mut Description) -> bool {
-        state.words([agent.has_gossiped, agent.started, agent.flush_pending]);
-        state.words([agent.announced, agent.awaited]);
+        state.words([agent.has_flushed, agent.started, agent.flush_pending]);
+        state.words([agent.bids_made, agent.scheduled_bid.unwrap_or(u32::MAX)]);
         describe_set(agent.retained(), state);
         let present = agent.retained().fingerprint();
         for (link, neighbour) in agent
@@ -36,20 +35,20 @@ impl Inspect for Coalition {
         {
             link.set_aside(state);
             if self.is_join() {
-                state.word(u64::from(link.is_restless(present)));
+                state.word(u64::from(link.needs_sync(present)));
             } else {
-                state.words([link.heard() == present, link.told() == present]);
+                state.words([link.last_received() == present, link.last_sent() == present]);
                 link.describe(node, *neighbour, state);
             }
         }
-        // Unread messages are merged at once, so their order does not matter.
+        // The messages of the inbox are merged at once, so their order does not matter.
         for (neighbour, message) in agent
-            .unread
+            .inbox
             .iter()
-            .sorted_by_key(|(from, message)| (*from, message.stamp.number))
+            .sorted_by_key(|(from, message)| (*from, message.header.sequence))
         {
-            state.word(u64::from(*neighbour));
-            self.describe_message((node, agent), *neighbour as usize, message, state);
+            state.word(*neighbour as u64);
+            self.describe_message((node, agent), *neighbour, message, state);
         }
         true
     }
@@ -61,33 +60,33 @@ impl Inspect for Coalition {
         message: &CoalitionMessage,
         state: &mut Description,
     ) {
-        message.stamp.set_aside(state);
+        message.header.set_aside(state);
         if self.is_join() {
             let all = [
                 message.retained.ids(),
                 receiver.retained().ids(),
-                receiver.announced_bids(&self.problem),
+                receiver.own_bids(&self.problem),
             ];
             let merged = Retained::select(&self.problem, all.concat()).fingerprint();
             state.words([merged, u64::from(merged == message.retained.fingerprint())]);
         } else {
             let sender = self.problem.instance().container.neighbours(node)[neighbour];
             describe_set(&message.retained, state);
-            receiver.links[neighbour].describe_stamp(node, sender, message.stamp, state);
+            receiver.links[neighbour].describe_header(node, sender, message.header, state);
         }
     }
 
     /// Message numbers only matter if selection is not a join.
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &CoalitionMessage,
         state: &mut Description,
     ) {
         describe_set(&message.retained, state);
-        message.stamp.set_aside(state);
+        message.header.set_aside(state);
         if !self.is_join() {
-            message.stamp.describe(way, state);
+            message.header.describe(link, state);
         }
     }
 
@@ -99,9 +98,13 @@ impl Inspect for Coalition {
     ) -> bool {
         let held = receiver.retained();
         let said = &message.retained;
-        let may_calm = said.fingerprint() == held.fingerprint()
-            && receiver.links[neighbour].is_restless(held.fingerprint());
-        receiver.started && self.is_join() && !may_calm && !held.admits_some_of(&self.problem, said)
+        // A message without news still has an effect if it saves the receiver from sending.
+        let may_silence_link = said.fingerprint() == held.fingerprint()
+            && receiver.links[neighbour].needs_sync(held.fingerprint());
+        receiver.started
+            && self.is_join()
+            && !may_silence_link
+            && !held.admits_some_of(&self.problem, said)
     }
 
     fn topic(&self, message: &CoalitionMessage) -> Topic {
@@ -125,7 +128,7 @@ impl Inspect for Coalition {
     }
 
     fn summarise(&self, message: &CoalitionMessage) -> String {
-        message.retained.tell(&self.problem)
+        message.retained.summarise(&self.problem)
     }
 
     fn warnings(&self) -> Vec<String> {

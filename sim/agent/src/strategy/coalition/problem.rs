@@ -10,8 +10,8 @@
 //! numbers that they could not tell from the bids; they only make sets cheaper to compare and
 //! merge.
 
+mod capacities;
 mod compile;
-mod rooms;
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use self::rooms::Rooms;
+use self::capacities::Capacities;
 use super::ceiling::CeilingRule;
 use super::retain::Retained;
 
@@ -42,15 +42,15 @@ pub struct BidId(pub u32);
 pub type ByItem<'a> = SmallVec<[&'a [BidId]; 8]>;
 
 /// A container node's bid for an item. It never changes. When the problem changes, or the bidder
-/// restarts without memory, all bids are made again, and a tag on the messages tells the two
+/// restarts without memory, all bids are made again, and the epoch on the messages tells the two
 /// generations apart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bid {
     /// Sum of base credits over the item's request nodes.
     pub credits: Credits,
-    /// The item.
+    /// The item that it bids on.
     pub item: ItemId,
-    /// The bidder.
+    /// The container node that bids.
     pub node: ContainerId,
     /// The number of its *key*: the bidder's values of the attributes within which bids for the
     /// item are compared.
@@ -77,8 +77,6 @@ pub struct Item {
     pub value_ties: Vec<(AttributeId, usize)>,
     /// The attributes that make the key of its bids.
     pub key: Vec<AttributeId>,
-    /// How many different keys its bids have.
-    pub key_count: usize,
     /// The number after that of its last bid.
     bids_end: u32,
 }
@@ -140,7 +138,7 @@ pub struct OutsideTie {
     pub constraint: Constraint,
     /// The bundle's items that lose what is taken, ascending.
     pub items: Vec<ItemId>,
-    /// The bundle's items that lose a node only if it has little room, ascending.
+    /// The bundle's items that lose a node only if it has little capacity, ascending.
     pub crowded: Vec<ItemId>,
 }
 
@@ -151,17 +149,16 @@ pub struct Problem {
     pub(super) items: Vec<Item>,
     /// By their first item.
     pub(super) bundles: Vec<Bundle>,
-    /// The bundles that ties connect. Where room is limited, all compete and form one component.
+    /// The bundles that ties connect. Where capacity is limited, all compete and form one
+    /// component.
     pub(super) components: Vec<Vec<usize>>,
     /// By attribute and container node.
     symbols: Vec<Vec<Symbol>>,
     /// By attribute, how many values the container has.
     pub(super) value_counts: Vec<usize>,
-    pub(super) rooms: Rooms,
+    pub(super) capacities: Capacities,
     /// All bids that can be made, by number.
     pub(super) bids: Vec<Bid>,
-    /// The key of each bid again, if all keys fit in a byte. Otherwise it is empty.
-    pub(super) short_keys: Vec<u8>,
     /// The number of different keys.
     pub(super) keys: usize,
     /// The bids of all nodes, node by node.
@@ -176,18 +173,18 @@ pub struct Problem {
     pub(super) has_ceilings: bool,
     /// Whether some conditions are no ties, so that they judge many bids together.
     pub(super) has_further_conditions: bool,
-    nothing: Retained,
+    empty_set: Retained,
 }
 
 impl Problem {
-    /// The instance it was compiled from.
+    /// The container, request and conditions that it was compiled from.
     pub fn instance(&self) -> &Arc<Instance> {
         &self.instance
     }
 
     /// The empty set, which every node holds before it starts.
-    pub fn nothing_retained(&self) -> &Retained {
-        &self.nothing
+    pub fn empty_set(&self) -> &Retained {
+        &self.empty_set
     }
 
     /// A bid by its number.
@@ -247,27 +244,27 @@ impl Problem {
         (self.target(left, constraint) != self.target(right, constraint)) == constraint.is_tie()
     }
 
-    /// Whether another item can take a node from an item but no value: by a `diff` or, where room
-    /// is limited, in any case. An item that is tied by `nshare` takes a value and with it the
-    /// node.
+    /// Whether another item can take a node from an item but no value: by a `diff` or, where
+    /// capacity is limited, in any case. An item that is tied by `nshare` takes a value and with it
+    /// the node.
     pub(super) fn takes_node(&self, other: ItemId, from: ItemId) -> bool {
         let item = &self.items[from];
         let takes_value = |(attribute, _): &(AttributeId, usize)| {
             item.is_tied(Constraint::DifferentValue(*attribute), other)
         };
         other != from
-            && (self.rooms.are_limited() || item.is_tied(Constraint::DifferentNode, other))
+            && (self.capacities.are_limited() || item.is_tied(Constraint::DifferentNode, other))
             && !item.nshare.iter().any(takes_value)
     }
 
-    /// Whether a bid is lost when an outside item takes its target by this tie. Where only room is
-    /// limited, a node with room for the whole request is never lost.
+    /// Whether a bid is lost when an outside item takes its target by this tie. Where only capacity
+    /// is limited, a node with capacity for the whole request is never lost.
     pub(super) fn is_exposed(&self, bid: &Bid, tie: &OutsideTie) -> bool {
         tie.items.contains(&bid.item)
-            || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
+            || (tie.crowded.contains(&bid.item) && !self.capacities.hold_all(bid.node))
     }
 
-    /// Whether a bid meets all constraints with the chosen ones, and its node has room for it.
+    /// Whether a bid meets all constraints with the chosen ones, and its node has capacity for it.
     pub(super) fn may_join(&self, chosen: &[Bid], bid: &Bid) -> bool {
         let item = &self.items[bid.item];
         // The list has each constraint once for every other item, which may be hundreds. With 200
@@ -285,16 +282,16 @@ impl Problem {
             })
         };
         std::iter::successors(item.constraints.first(), after).all(is_met)
-            && self.has_room(chosen, bid)
+            && self.has_capacity(chosen, bid)
     }
 
-    /// Whether the bid's node has room for it beside the chosen bids.
-    pub(super) fn has_room(&self, chosen: &[Bid], bid: &Bid) -> bool {
+    /// Whether the bid's node has capacity for it beside the chosen bids.
+    pub(super) fn has_capacity(&self, chosen: &[Bid], bid: &Bid) -> bool {
         let on_node = chosen
             .iter()
             .filter(|other| other.node == bid.node)
             .chain([bid]);
-        self.rooms.hold(
+        self.capacities.hold(
             bid.node,
             on_node.flat_map(|bid| &self.items[bid.item].requests),
         )

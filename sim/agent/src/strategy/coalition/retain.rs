@@ -5,9 +5,12 @@
 //! 1. `best_of_key` drops a bid if enough better ones have equal shared values (its *key*). Enough
 //!    means that ties cannot take them all away.
 //! 2. The cap `retention_cap` limits the bids per item. It comes before the ceiling because better
-//!    bids of an item pass every test that a worse one passes, so all nodes at rest keep the same
-//!    ones.
+//!    bids of an item pass every test that a worse one passes, so all nodes at quiescence keep the
+//!    same ones.
 //! 3. A bid is dropped if it cannot reach the `ceiling` of its bundle.
+//!
+//! Selecting from selections gives the same set as selecting from all bids, in whatever order. So
+//! merging is a join, and the set is a state-based CRDT.
 //!
 //! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge.
 //! [`Retained::admission`] tests single bids against a set, so that most messages need no new
@@ -21,7 +24,7 @@
 //! nodes still agree on one set.
 
 mod best_of_key;
-mod portable;
+mod serialize;
 
 use std::collections::BTreeSet;
 
@@ -32,7 +35,7 @@ use smallvec::SmallVec;
 use triomphe::ThinArc;
 
 pub use self::best_of_key::with_key_sums;
-pub use self::portable::sets_once;
+pub use self::serialize::sets_once;
 
 use self::best_of_key::{is_among_best_of_key, keep_best_of_keys};
 use super::ceiling::{Ceiling, CeilingRule, ceiling};
@@ -43,7 +46,7 @@ use super::totals::Total;
 /// The fingerprint of a set is this number, plus a hash of each bid and each open bundle.
 const EMPTY_FINGERPRINT: u64 = 0x243f_6a88_85a3_08d3;
 
-/// Keep the hashes of bids and of open bundles apart.
+/// Salts that keep the hashes of bids and of open bundles apart.
 const BID_SALT: u64 = 0x517c_c1b7_2722_0a95;
 const OPEN_SALT: u64 = 0x9216_d5d9_8979_fb1b;
 
@@ -105,7 +108,7 @@ impl Retained {
         for set in sets {
             open.extend(&set.head().open);
         }
-        // The cap can drop bids that a ceiling depends on.
+        // More bids can only raise a ceiling, unless the cap drops bids that it depends on.
         let ceilings_rise = ids.len() <= problem.cap
             || problem
                 .by_item(&ids)
@@ -135,25 +138,32 @@ impl Retained {
             open,
             ..Head::default()
         };
+
+        // A shortcut before the three steps: the highest known ceiling of a bundle is a floor for
+        // its new one, so bids that cannot reach it are dropped right away. The bids that the new
+        // ceiling depends on all remain.
         let mut by_item = problem.by_item(ids);
         let mut floors: SmallVec<[(usize, Option<&Ceiling>); 4]> = SmallVec::new();
         for (position, bundle) in problem.bundles.iter().enumerate() {
-            if problem.has_ceilings
+            let has_ceiling = problem.has_ceilings
                 && !matches!(bundle.rule, CeilingRule::None)
-                && !head.open.contains(&position)
-            {
-                let known = sets
-                    .iter()
-                    .filter_map(|set| set.head().ceiling(position))
-                    .filter(|_| ceilings_rise);
-                // The first of equal ones.
-                let floor = known.rev().max_by_key(|ceiling| &ceiling.total);
-                // The bids that the new ceiling depends on all remain.
-                cut_below(problem, position, floor, &mut by_item);
-                floors.push((position, floor));
+                && !head.open.contains(&position);
+            if !has_ceiling {
+                continue;
             }
+            let floor = if ceilings_rise {
+                let known = sets.iter().filter_map(|set| set.head().ceiling(position));
+                // In reverse, so that the first of equal ceilings is taken.
+                known.rev().max_by_key(|ceiling| &ceiling.total)
+            } else {
+                None
+            };
+            cut_below(problem, position, floor, &mut by_item);
+            floors.push((position, floor));
         }
 
+        // Steps 1 and 2. The bids of a set have passed step 1 together, so the largest set saves
+        // the most work.
         let selected = sets
             .iter()
             .map(|set| set.ids())
@@ -166,10 +176,11 @@ impl Retained {
             kept.truncate(end);
         }
 
+        // Step 3.
         let mut by_item = problem.by_item(&kept);
         for (position, floor) in floors {
             let bundle = &problem.bundles[position];
-            let has_same_bids = |set: &&&Self| {
+            let has_same_bids = |set: &Self| {
                 let theirs = problem.by_item(set.ids());
                 bundle
                     .items
@@ -179,15 +190,16 @@ impl Retained {
             let is_costly = !matches!(bundle.rule, CeilingRule::BestKey);
             let mut steps = Steps::new(problem.ceiling_budget);
             let found = match sets.iter().find(|set| is_costly && has_same_bids(set)) {
+                // The merge has changed nothing for this bundle, so its ceiling is known.
                 Some(same) => same.head().ceiling(position).cloned(),
                 None => ceiling(problem, bundle, &by_item, floor, &mut steps),
             };
-            if steps.ran_out {
+            if steps.exhausted {
+                // The result of an unfinished search may be too high, and drop bids that matter.
                 head.open.insert(position);
-            } else {
-                cut_below(problem, position, found.as_ref(), &mut by_item);
-                head.ceilings
-                    .extend(found.map(|ceiling| (position, ceiling)));
+            } else if let Some(ceiling) = found {
+                cut_below(problem, position, Some(&ceiling), &mut by_item);
+                head.ceilings.push((position, ceiling));
             }
         }
         Self::from_parts(problem, head, &by_item, sets)
@@ -200,6 +212,7 @@ impl Retained {
         for of_item in by_item {
             ids.extend_from_slice(of_item);
         }
+        // A sum of hashes does not depend on the order in which bids were learned.
         head.fingerprint = EMPTY_FINGERPRINT;
         let mut add = |word| head.fingerprint = head.fingerprint.wrapping_add(mix(word));
         for id in &ids {
@@ -212,6 +225,8 @@ impl Retained {
             .iter()
             .find(|set| set.fingerprint() == head.fingerprint)
         {
+            // Sharing that set, instead of allocating an equal one, is what lets a million nodes
+            // end with one copy.
             return (*same).clone();
         }
         // Bids may have been dropped in an earlier selection. That shows only in an item that is
@@ -236,8 +251,8 @@ impl Retained {
     }
 
     /// The bids in words, such as `x: A 3, B 2; y: none`.
-    pub(crate) fn tell(&self, problem: &Problem) -> String {
-        let tell = |bid: &Bid| {
+    pub(crate) fn summarise(&self, problem: &Problem) -> String {
+        let name_and_credits = |bid: &Bid| {
             format!(
                 "{} {}",
                 problem.instance().container.name(bid.node),
@@ -249,7 +264,10 @@ impl Retained {
             .into_iter()
             .enumerate()
             .map(|(item, ids)| {
-                let bids = ids.iter().map(|id| tell(problem.bid(*id))).join(", ");
+                let bids = ids
+                    .iter()
+                    .map(|id| name_and_credits(problem.bid(*id)))
+                    .join(", ");
                 format!(
                     "{}: {}",
                     problem.names(item).join("+"),
@@ -315,10 +333,17 @@ impl Retained {
             let rivals = by_item[bid.item];
             let bundle = problem.items[bid.item].bundle;
             let threshold = Threshold::new(problem, bundle, self.head().ceiling(bundle), &by_item);
-            threshold.is_none_or(|threshold| threshold.is_reached_by(bid))
-                && rivals.binary_search(id).is_err_and(|better| {
+            if threshold.is_some_and(|threshold| !threshold.is_reached_by(bid)) {
+                return false;
+            }
+            match rivals.binary_search(id) {
+                // The set has this bid already.
+                Ok(_) => false,
+                // Bids are sorted best first, so its position is the number of better ones.
+                Err(better) => {
                     better < problem.cap && is_among_best_of_key(problem, &rivals[..better], bid)
-                })
+                }
+            }
         }
     }
 
@@ -335,6 +360,7 @@ impl Retained {
             own.get(next) != Some(id)
         };
         let mut unknown = theirs.ids().iter().filter(is_unknown).peekable();
+        // Mostly no bid is unknown, and then the test need not even be prepared.
         !theirs.head().open.is_subset(&self.head().open)
             || (unknown.peek().is_some() && unknown.any(self.admission(problem)))
     }
@@ -415,38 +441,17 @@ fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
 }
 
 /// All bids of some ascending lists, ascending and each once.
+///
+/// The lists mostly overlap. Merging them in pairs removes duplicates early, where sorting their
+/// concatenation would carry them all along.
 fn union(lists: &[&[BidId]]) -> Ids {
-    let [left, right] = *lists else {
-        // The many short lists that meet at a hub are faster to sort. Long ones mostly overlap, and
-        // are faster to merge.
-        if lists.len() > 4 && lists.iter().map(|list| list.len()).sum::<usize>() < 16 * lists.len()
-        {
-            return ascending(lists.concat());
-        }
-        let (left, right) = lists.split_at(lists.len() / 2);
-        return if left.is_empty() {
-            Ids::from_slice(right[0])
-        } else {
+    match *lists {
+        [] => Ids::new(),
+        [only] => Ids::from_slice(only),
+        [left, right] => left.iter().merge(right).dedup().copied().collect(),
+        _ => {
+            let (left, right) = lists.split_at(lists.len() / 2);
             union(&[&union(left), &union(right)])
-        };
-    };
-    let mut merged = Ids::from_elem(BidId(0), left.len() + right.len());
-    let cells = merged.as_mut_slice();
-    let mut length = 0;
-    let mut next_left = 0;
-    let mut next_right = 0;
-    // There is no branch on which number is lower, because a processor could not predict it.
-    while let (Some(one), Some(other)) = (left.get(next_left), right.get(next_right)) {
-        cells[length] = BidId(one.0.min(other.0));
-        length += 1;
-        next_left += usize::from(one.0 <= other.0);
-        next_right += usize::from(other.0 <= one.0);
+        }
     }
-    merged.truncate(length);
-    merged.extend_from_slice(if next_left < left.len() {
-        &left[next_left..]
-    } else {
-        &right[next_right..]
-    });
-    merged
 }

@@ -16,7 +16,7 @@ use super::choice::{Contest, Steps};
 use super::problem::{Bid, Bundle, Problem, ShareClass};
 
 /// The step limit of the simple search. After it, the branch and bound of `choice` takes over.
-const FEW_STEPS: u64 = 1_000;
+const MAX_DEPTH_FIRST_STEPS: u64 = 1_000;
 
 /// One list of bids per item of a bundle, best first.
 pub type Lists<'a> = SmallVec<[&'a [Bid]; 4]>;
@@ -169,7 +169,7 @@ impl<'a> Totals<'a> {
             })
         };
         if self.contest.get().is_none() {
-            let few = FEW_STEPS.min(steps.left);
+            let few = MAX_DEPTH_FIRST_STEPS.min(steps.left);
             let best = known.clone().map(|known| (Total::of(&known), known));
             let mut search = DepthFirst {
                 problem,

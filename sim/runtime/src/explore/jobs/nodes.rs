@@ -133,7 +133,7 @@ fn share(
     node: Box<Node>,
     remembers: bool,
 ) -> NodeRef {
-    let key = remembers.then(|| (hash_of(&node), node.hello_numbers()));
+    let key = remembers.then(|| (hash_of(&node), node.heartbeat_numbers()));
     nodes.share(key, node, |_| key.map_or(0, |(hash, _)| hash))
 }
 

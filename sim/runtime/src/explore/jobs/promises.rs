@@ -179,7 +179,7 @@ impl<'a> Promises<'a> {
                 self.held.insert((job, id), tasks.clone());
                 return self.too_much(id).or_else(|| self.twice(id, job));
             }
-            JobEvent::Returned(_) => {
+            JobEvent::Released(_) => {
                 self.held.remove(&(job, id));
                 self.interrupt_jobs();
             }
@@ -200,10 +200,10 @@ impl<'a> Promises<'a> {
             }
             // An entry does not look after a job that runs from the start.
             JobEvent::Arrived if self.stages[job as usize] != Stage::New => {}
-            JobEvent::Arrived | JobEvent::Waits if !self.keepers.contains(&(job, id)) => {
+            JobEvent::Arrived | JobEvent::Pending if !self.keepers.contains(&(job, id)) => {
                 self.keepers.push((job, id));
             }
-            JobEvent::LetGo => {
+            JobEvent::Relinquished => {
                 self.keepers.retain(|keeper| *keeper != (job, id));
                 self.stages[job as usize] = self.stages[job as usize].max(Stage::HandedOver);
             }
@@ -213,7 +213,7 @@ impl<'a> Promises<'a> {
                 }
             }
             JobEvent::Arrived
-            | JobEvent::Waits
+            | JobEvent::Pending
             | JobEvent::Denied
             | JobEvent::Interrupted
             | JobEvent::Outbid => {}

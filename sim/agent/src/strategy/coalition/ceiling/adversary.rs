@@ -66,7 +66,7 @@ impl Adversary<'_> {
     /// total changes nothing, so only targets in it are tried.
     fn spend(&mut self) -> Option<()> {
         let worst = self.worst.as_ref().map(|worst| &worst.total);
-        if self.steps.ran_out {
+        if self.steps.exhausted {
             return None;
         }
         if worst.is_some() && worst == self.floor {

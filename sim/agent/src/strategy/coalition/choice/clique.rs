@@ -14,7 +14,7 @@ use super::Contest;
 /// other slots.
 #[derive(Default)]
 pub struct Clique {
-    /// `None` if the slots only compete for room.
+    /// `None` if the slots only compete for capacity.
     tie: Option<Constraint>,
     /// Ascending.
     pub slots: Vec<usize>,
@@ -33,8 +33,8 @@ impl Clique {
 
 impl<'a> Contest<'a> {
     /// Divides the slots into cliques, the largest first, and lists the ties that remain as
-    /// clashes. If room is limited, slots without ties compete for room; if most nodes have room
-    /// for one item only, all slots do.
+    /// clashes. If capacity is limited, slots without ties compete for capacity; if most nodes have
+    /// capacity for one item only, all slots do.
     pub(super) fn form_cliques(&mut self) {
         let mut free = (0..self.slots.len()).collect_vec();
         let capacity = self.capacity_for(&free);
@@ -55,7 +55,7 @@ impl<'a> Contest<'a> {
             .collect_vec();
         while !free.is_empty() {
             let mut clique = self.largest_clique(&ties, &free);
-            if self.problem.rooms.are_limited()
+            if self.problem.capacities.are_limited()
                 && (clique.slots.len() == 1 || alone * 2 > self.candidates.len())
             {
                 clique = Clique {
@@ -130,11 +130,11 @@ impl<'a> Contest<'a> {
         }
     }
 
-    /// For any node, how many of these slots it has room for at most.
+    /// For any node, how many of these slots it has capacity for at most.
     fn capacity_for(&self, slots: &[usize]) -> impl Fn(ContainerId) -> usize + use<'a> {
         let items = slots
             .iter()
             .map(|slot| &*self.problem.items[self.slots[*slot].item].requests);
-        self.problem.rooms.capacity_for(items.collect())
+        self.problem.capacities.capacity_for(items.collect())
     }
 }

@@ -22,14 +22,14 @@ pub struct BranchAndBound<'a> {
 }
 
 /// A constraint that a relaxed choice breaks.
-enum Breach<'a> {
+enum Violation<'a> {
     /// A class of a group has several values.
     MixedValues(usize, &'a SlotClass),
     /// A group is only partly filled.
     PartlyFilled(usize),
     /// A candidate is incompatible with another. The tie says what its slot would have to give up.
     Contested(usize, Constraint),
-    /// A node has too little room for bids that are all fixed.
+    /// A node has insufficient capacity for bids that are all fixed.
     Infeasible,
 }
 
@@ -89,17 +89,17 @@ impl<'a> BranchAndBound<'a> {
             return;
         };
         let contest = self.contest;
-        match self.breach(&options, &relaxed.choice) {
+        match self.violation(&options, &relaxed.choice) {
             None => self.accept(relaxed.choice.into_iter().flatten().collect()),
-            Some(Breach::Infeasible) => {}
-            Some(Breach::MixedValues(group, class)) => self.try_values(&options, group, class),
-            Some(Breach::PartlyFilled(group)) => {
+            Some(Violation::Infeasible) => {}
+            Some(Violation::MixedValues(group, class)) => self.try_values(&options, group, class),
+            Some(Violation::PartlyFilled(group)) => {
                 for status in [GroupStatus::Filled, GroupStatus::LeftOut] {
                     options.status[group] = status;
                     self.run(options.clone());
                 }
             }
-            Some(Breach::Contested(candidate, tie)) => {
+            Some(Violation::Contested(candidate, tie)) => {
                 let mut with = options.clone();
                 with.require(candidate, tie);
                 self.run(with);
@@ -145,7 +145,7 @@ impl<'a> BranchAndBound<'a> {
         }
     }
 
-    fn breach(&self, options: &Options<'_>, choice: &[Option<usize>]) -> Option<Breach<'a>> {
+    fn violation(&self, options: &Options<'_>, choice: &[Option<usize>]) -> Option<Violation<'a>> {
         let contest = self.contest;
         let problem = self.contest.problem;
         for (position, group) in contest.groups.iter().enumerate() {
@@ -155,7 +155,7 @@ impl<'a> BranchAndBound<'a> {
                     .iter()
                     .filter(|it| choice[class.slots[it.nth]] == Some(it.candidate));
                 if !chosen.map(|member| member.value).all_equal() {
-                    return Some(Breach::MixedValues(position, class));
+                    return Some(Violation::MixedValues(position, class));
                 }
             }
             if !group
@@ -164,7 +164,7 @@ impl<'a> BranchAndBound<'a> {
                 .map(|slot| choice[*slot].is_some())
                 .all_equal()
             {
-                return Some(Breach::PartlyFilled(position));
+                return Some(Violation::PartlyFilled(position));
             }
         }
         if let Some(on_node) = self.overfull_node(choice) {
@@ -173,7 +173,7 @@ impl<'a> BranchAndBound<'a> {
                 .filter(|it| options.settled(contest.candidates[*it].slot).is_none());
             let contested =
                 self.most_contested(options, unsettled.map(|it| (it, Constraint::DifferentNode)));
-            return contested.or(Some(Breach::Infeasible));
+            return contested.or(Some(Violation::Infeasible));
         }
         let clashing = contest.clashes.iter().filter_map(|(left, right, tie)| {
             let left = choice[*left]?;
@@ -190,7 +190,7 @@ impl<'a> BranchAndBound<'a> {
         &self,
         options: &Options<'_>,
         candidates: impl Iterator<Item = (usize, Constraint)>,
-    ) -> Option<Breach<'a>> {
+    ) -> Option<Violation<'a>> {
         let contest = self.contest;
         let worst = candidates.max_by_key(|(candidate, tie)| {
             let chosen = &contest.candidates[*candidate];
@@ -204,10 +204,10 @@ impl<'a> BranchAndBound<'a> {
                 Reverse(*candidate),
             )
         });
-        worst.map(|(candidate, tie)| Breach::Contested(candidate, tie))
+        worst.map(|(candidate, tie)| Violation::Contested(candidate, tie))
     }
 
-    /// The candidates on the lowest node that has too little room for them.
+    /// The candidates on the lowest node that has insufficient capacity for them.
     fn overfull_node(&self, choice: &[Option<usize>]) -> Option<Vec<usize>> {
         let contest = self.contest;
         let problem = self.contest.problem;
@@ -215,7 +215,7 @@ impl<'a> BranchAndBound<'a> {
         let chosen = choice
             .iter()
             .flatten()
-            .filter(|_| problem.rooms.are_limited());
+            .filter(|_| problem.capacities.are_limited());
         let by_node = chosen.copied().sorted_by_key(node_of).collect_vec();
         let overfull = by_node
             .chunk_by(|left, right| node_of(left) == node_of(right))
@@ -224,7 +224,7 @@ impl<'a> BranchAndBound<'a> {
                     .iter()
                     .map(|candidate| *contest.bid(*candidate))
                     .collect_vec();
-                !problem.has_room(&bids[1..], &bids[0])
+                !problem.has_capacity(&bids[1..], &bids[0])
             });
         overfull.map(<[usize]>::to_vec)
     }

@@ -83,14 +83,16 @@ impl<'a> Options<'a> {
                 self.keep(slot, |bid| problem.satisfies(chosen, bid, *constraint));
             }
         }
-        if is_fixed && problem.rooms.are_limited() {
+        if is_fixed && problem.capacities.are_limited() {
             let settled = (0..contest.slots.len()).filter_map(|slot| self.settled(slot));
             let on_node = settled
                 .filter(|bid| bid.node == chosen.node)
                 .copied()
                 .collect_vec();
             let fits = |bid: &Bid| {
-                bid.node != chosen.node || on_node.contains(bid) || problem.has_room(&on_node, bid)
+                bid.node != chosen.node
+                    || on_node.contains(bid)
+                    || problem.has_capacity(&on_node, bid)
             };
             for slot in 0..contest.slots.len() {
                 self.keep(slot, fits);

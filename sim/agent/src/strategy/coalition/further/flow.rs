@@ -1,5 +1,5 @@
 //! Bounds a choice by what can flow from items, through the places of conditions, to container
-//! nodes with room.
+//! nodes with capacity.
 //!
 //! The cheapest flow is found by successive shortest paths: R. K. Ahuja, T. L. Magnanti, J. B.
 //! Orlin, "Network Flows", 1993, section 9.7. The solvers of `petgraph` know no costs.
@@ -17,22 +17,22 @@ const ANY: u32 = u16::MAX as u32;
 
 impl ItemSearch<'_> {
     /// The most that any choice is worth: as many request nodes as can flow through the places of
-    /// conditions to nodes with room, and the most credits with which so many flow to nodes with
-    /// room.
-    pub(super) fn most_worth(&self) -> i128 {
+    /// conditions to nodes with capacity, and the most credits with which so many flow to nodes
+    /// with capacity.
+    pub(super) fn upper_bound(&self) -> i128 {
         let (stitched, _) = self.flow(true, u32::MAX);
         let (_, credits) = self.flow(false, stitched);
         STITCHED * i128::from(stitched) + credits
     }
 
-    /// How many request nodes, up to `most`, flow to nodes with room, and with how many credits.
-    /// They pass the places of one condition that counts values, or that counts nodes. Credits are
-    /// those of single nodes, so they are meaningless `by_value`.
+    /// How many request nodes, up to `most`, flow to nodes with capacity, and with how many
+    /// credits. They pass the places of one condition that counts values, or that counts nodes.
+    /// Credits are those of single nodes, so they are meaningless `by_value`.
     fn flow(&self, by_value: bool, most: u32) -> (u32, i128) {
         let requests = self.problem.items.iter().flat_map(|item| &item.requests);
         let capacity = self
             .problem
-            .rooms
+            .capacities
             .capacity_for(requests.map(std::slice::from_ref).collect());
         let mut network = FlowNetwork::default();
         let source = network.point();
@@ -69,7 +69,7 @@ impl ItemSearch<'_> {
                     let place = listing.spots[position].place()?;
                     Some((
                         (Some(listing.tally), place),
-                        self.tallies[listing.tally].most_at(place),
+                        self.tallies[listing.tally].max_at(place),
                     ))
                 });
                 let node = (
@@ -98,7 +98,7 @@ impl ItemSearch<'_> {
 /// A network, and what flows in it.
 #[derive(Default)]
 struct FlowNetwork {
-    /// In pairs: each arc, and the way back.
+    /// In pairs: each arc, and its reverse.
     arcs: Vec<FlowArc>,
     /// By point, the arcs that start there.
     points: Vec<Vec<usize>>,

@@ -46,7 +46,7 @@ pub struct Tally<'a> {
     pub condition: &'a CompositionCondition,
     container: &'a Container,
     /// By place, how many request nodes can be there, whatever else is.
-    room: Vec<u32>,
+    capacity: Vec<u32>,
     /// Whether some bids count nowhere.
     has_nowhere: bool,
     /// By place, how many are there.
@@ -65,8 +65,8 @@ struct Sums {
     left_out: u32,
     /// Those that are not decided yet.
     open: u32,
-    /// The breaches that remain in every completion.
-    breaches: u32,
+    /// The violations that remain in every completion.
+    violations: u32,
     /// How many of the open ones find all places taken.
     excess: u32,
 }
@@ -136,21 +136,21 @@ impl<'a> Tally<'a> {
                 *sum += count;
             }
         }
-        // A place takes no more request nodes than have a bid there, and than its nodes have room
-        // for.
+        // A place takes no more request nodes than have a bid there, and than its nodes have
+        // capacity for.
         let mut bidding = vec![0; places.len()];
         let mut fitting = vec![0_usize; places.len()];
         for (place, count) in wanted {
             bidding[place] += count as usize;
         }
         let capacity = problem
-            .rooms
+            .capacities
             .capacity_for(condition.nodes.iter().map(std::slice::from_ref).collect());
-        let most = most_on_a_node(problem.instance(), condition);
+        let most = max_per_node(problem.instance(), condition);
         for (node, place) in place_of_node {
             fitting[place] = fitting[place].saturating_add(capacity(node).min(most));
         }
-        let room = bidding
+        let capacity = bidding
             .into_iter()
             .zip(fitting)
             .map(|(bidding, fitting)| fitting.min(bidding) as u32)
@@ -161,14 +161,14 @@ impl<'a> Tally<'a> {
         let mut tally = Self {
             condition,
             container,
-            room,
+            capacity,
             has_nowhere,
             counts,
             held,
             now,
             before,
         };
-        tally.count_breaches();
+        tally.count_violations();
         tally
     }
 
@@ -192,10 +192,10 @@ impl<'a> Tally<'a> {
             Some((_, Spot::Lacking)) => self.now.lacking += count,
             Some((_, Spot::Nowhere)) => {}
         }
-        self.count_breaches();
+        self.count_violations();
     }
 
-    /// Takes back the last decision, which was for this many request nodes and this spot.
+    /// Releases the last decision, which was for this many request nodes and this spot.
     pub fn undo(&mut self, count: u32, spot: Option<Spot>) {
         self.now = self.before.pop().expect("each decision is noted");
         self.held
@@ -205,16 +205,16 @@ impl<'a> Tally<'a> {
         }
     }
 
-    /// The most request nodes that can be at a place without a breach, in any completion.
-    pub fn most_at(&self, place: usize) -> u32 {
-        self.most().min(self.room[place])
+    /// The most request nodes that can be at a place without a violation, in any completion.
+    pub fn max_at(&self, place: usize) -> u32 {
+        self.most().min(self.capacity[place])
     }
 
     /// Whether no completion meets the condition, if it is hard.
     pub fn is_broken(&self) -> bool {
         let is_partial = self.now.left_out > 0 && !self.held.is_empty();
         self.condition.enforce == Enforce::Hard
-            && (self.now.breaches > 0 || (is_partial && self.condition.composition.all_or_none()))
+            && (self.now.violations > 0 || (is_partial && self.condition.composition.all_or_none()))
     }
 
     /// What every completion pays for the condition, if it is soft and so many request nodes are
@@ -223,8 +223,8 @@ impl<'a> Tally<'a> {
         let Enforce::Soft(weight) = self.condition.enforce else {
             return 0;
         };
-        let breaches = self.now.breaches + self.now.excess.saturating_sub(excluded);
-        i128::from(weight.micros()) * i128::from(breaches)
+        let violations = self.now.violations + self.now.excess.saturating_sub(excluded);
+        i128::from(weight.micros()) * i128::from(violations)
     }
 
     /// How many of the open request nodes no completion can stitch, if the condition is hard.
@@ -236,10 +236,10 @@ impl<'a> Tally<'a> {
         }
     }
 
-    /// Counts breaches and excess.
-    fn count_breaches(&mut self) {
+    /// Counts violations and excess.
+    fn count_violations(&mut self) {
         let composition = &self.condition.composition;
-        (self.now.breaches, self.now.excess) = match composition {
+        (self.now.violations, self.now.excess) = match composition {
             Composition::Together => (0, 0),
             Composition::Near(_) => (composition.breaches(&self.held, self.container) as u32, 0),
             Composition::Same | Composition::Share(_) => (
@@ -248,9 +248,9 @@ impl<'a> Tally<'a> {
             ),
             _ => {
                 let most = self.most();
-                let places = self.room.iter().zip(&self.counts);
+                let places = self.capacity.iter().zip(&self.counts);
                 let free = places
-                    .map(|(room, count)| most.min(*room).saturating_sub(*count))
+                    .map(|(capacity, count)| most.min(*capacity).saturating_sub(*count))
                     .sum::<u32>();
                 let beyond = self
                     .counts
@@ -267,10 +267,10 @@ impl<'a> Tally<'a> {
                 )
             }
         };
-        self.now.breaches += self.now.lacking;
+        self.now.violations += self.now.lacking;
     }
 
-    /// The most request nodes that a place may have without a breach, in any completion.
+    /// The most request nodes that a place may have without a violation, in any completion.
     fn most(&self) -> u32 {
         match &self.condition.composition {
             Composition::AtMost { count, .. } => *count,
@@ -278,7 +278,7 @@ impl<'a> Tally<'a> {
                 // The others go where the fewest are.
                 let mut least = 0;
                 if self.counts.len() == among.count {
-                    let highest = self.room.iter().copied().min().unwrap_or(0);
+                    let highest = self.capacity.iter().copied().min().unwrap_or(0);
                     let lacking = |least: u32| {
                         self.counts
                             .iter()
@@ -298,7 +298,7 @@ impl<'a> Tally<'a> {
 
 /// How many request nodes of a condition any container node can hold at most by hard conditions on
 /// all of them.
-fn most_on_a_node(instance: &Instance, condition: &CompositionCondition) -> usize {
+fn max_per_node(instance: &Instance, condition: &CompositionCondition) -> usize {
     let limits = instance.composition_conditions().filter_map(|(_, other)| {
         let most = match (&other.composition, other.enforce) {
             (Composition::Diff | Composition::Nshare(_), Enforce::Hard) => 1,

@@ -7,7 +7,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fixedbitset::FixedBitSet;
 use huddle_problem::grouping::group_by_index;
 use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
 use itertools::Itertools;
@@ -18,7 +17,7 @@ use super::super::ceiling::CeilingRule;
 use super::super::cover;
 use super::super::retain::Retained;
 use super::{
-    AttributeId, Bid, BidId, Bundle, Constraint, Item, ItemId, OutsideTie, Problem, Rooms,
+    AttributeId, Bid, BidId, Bundle, Capacities, Constraint, Item, ItemId, OutsideTie, Problem,
     ShareClass, Symbol,
 };
 use crate::strategy::common::is_basic;
@@ -58,9 +57,8 @@ impl Problem {
                 .map(|all| all.iter().max().map_or(0, |most| *most as usize))
                 .collect(),
             symbols,
-            rooms: Rooms::new(instance),
+            capacities: Capacities::new(instance),
             bids: Vec::new(),
-            short_keys: Vec::new(),
             keys: 0,
             by_node: Vec::new(),
             node_starts: Vec::new(),
@@ -68,7 +66,7 @@ impl Problem {
             ceiling_budget,
             has_ceilings: !has_further_conditions,
             has_further_conditions,
-            nothing: Retained::default(),
+            empty_set: Retained::default(),
         };
         let compositions = problem.hard_compositions(&attributes);
         problem.bundle_items(&compositions);
@@ -332,14 +330,12 @@ impl Problem {
                 .map(|(_, other)| [item.bundle, self.items[*other].bundle])
         });
         let competing = (1..self.bundles.len())
-            .filter(|_| self.rooms.are_limited())
+            .filter(|_| self.capacities.are_limited())
             .map(|bundle| [0, bundle]);
         join(self.bundles.len(), tied.chain(competing))
     }
 
-    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up
-    /// beforehand, and bids are sorted by radix. Together, this saves a tenth of a large run on two
-    /// threads.
+    /// Lists the bids of all nodes for all items that they can take.
     fn number_bids(&mut self) {
         let instance = &self.instance;
         let mut keys = FxHashMap::default();
@@ -356,7 +352,7 @@ impl Problem {
                 .filter(|_| !self.bundles[item.bundle].impossible)
             {
                 let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
-                if self.rooms.hold(node, item.requests.iter())
+                if self.capacities.hold(node, item.requests.iter())
                     && item.needs.iter().all(|need| symbol(need) != 0)
                     && let Ok(credits) = base
                         .iter()
@@ -371,15 +367,8 @@ impl Problem {
                     bids.push((credits, node, key));
                 }
             }
-            item.key_count = bids
-                .iter()
-                .map(|(.., key)| *key as usize)
-                .collect::<FixedBitSet>()
-                .count_ones(..);
-            // The highest come first. Equal ones stay in the order of their nodes.
-            radsort::sort_by_key(&mut bids, |(credits, ..)| !credits.micros());
-            self.short_keys
-                .extend(bids.iter().map(|(.., key)| *key as u8));
+            // The sort is stable, so equal bids stay in the order of their nodes.
+            bids.sort_by_key(|(credits, ..)| Reverse(*credits));
             self.bids
                 .extend(bids.drain(..).map(|(credits, node, key)| Bid {
                     credits,
@@ -395,9 +384,6 @@ impl Problem {
             .zip(0..)
             .map(|(bid, id)| (bid.node.0, BidId(id)));
         (self.node_starts, self.by_node) = group_by_index(instance.container.len(), numbered);
-        if keys.len() > usize::from(u8::MAX) {
-            self.short_keys = Vec::new();
-        }
         self.keys = keys.len() + 1;
     }
 }

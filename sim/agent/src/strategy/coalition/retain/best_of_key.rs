@@ -72,7 +72,8 @@ pub fn keep_best_of_keys(
     kept: &mut Ids,
 ) {
     if item.value_ties.is_empty() {
-        return keep_first_of_keys(problem, item, ids, kept);
+        keep_first_of_keys(problem, item, ids, kept);
+        return;
     }
     let key = |id: &BidId| problem.bid(*id).key;
     let first = kept.len();
@@ -93,6 +94,7 @@ pub fn keep_best_of_keys(
             }
         }
     }
+    // The bids were visited key by key.
     kept[first..].sort_unstable();
 }
 
@@ -101,22 +103,9 @@ pub fn keep_best_of_keys(
 fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut Ids) {
     let places = item.node_ties + 1;
     if item.key.is_empty() || ids.len() <= places {
-        return kept.extend_from_slice(&ids[..ids.len().min(places)]);
-    }
-    if !problem.short_keys.is_empty() && places <= usize::from(u8::MAX) {
-        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With
-        // the smaller changes that docs/design/runtimes.md lists under "Weak spots", this saves an
-        // eighth of a large run under `contract_net`.
-        let mut taken = [0_u8; 256];
-        let finds_place = |id: &&BidId| {
-            let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
-            usize::from(std::mem::replace(taken, taken.saturating_add(1))) < places
-        };
-        return {
-            for id in ids.iter().filter(finds_place).take(item.key_count * places) {
-                kept.push(*id);
-            }
-        };
+        // All bids have the same key, or there is a place for each. So nothing needs counting.
+        kept.extend_from_slice(&ids[..ids.len().min(places)]);
+        return;
     }
     with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
         for id in ids {

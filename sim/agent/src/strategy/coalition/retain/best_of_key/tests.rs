@@ -144,7 +144,7 @@ fn the_sums_of_keys_begin_at_nothing_each_time() {
 }
 
 #[test]
-fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_byte() {
+fn the_first_bids_of_each_key_are_kept_with_few_and_with_many_keys() {
     let kinds = CompositionWeights {
         same: 0,
         diff: 0,
@@ -158,7 +158,7 @@ fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_b
         }
         graph
     };
-    let mut most_keys = [0; 2];
+    let mut max_keys = 0;
     for (seed, groups) in (0..).zip([2, 30, 254, 255, 256, 400].repeat(4)) {
         let mix = Mix {
             groupings: groups..=groups,
@@ -171,8 +171,7 @@ fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_b
             4096,
             u64::MAX,
         );
-        let most = &mut most_keys[usize::from(problem.short_keys.is_empty())];
-        *most = problem.keys.max(*most);
+        max_keys = problem.keys.max(max_keys);
         let all: Vec<BidId> = (0..problem.bids.len() as u32).map(BidId).collect();
         for (item, ids) in problem.items.iter().zip(problem.by_item(&all)) {
             for node_ties in [0, 2, 254, 255] {
@@ -191,5 +190,5 @@ fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_b
             }
         }
     }
-    assert!(most_keys[0] > 250 && most_keys[1] > 300, "{most_keys:?}");
+    assert!(max_keys > 300, "{max_keys}");
 }

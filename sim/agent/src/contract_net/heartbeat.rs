@@ -1,14 +1,15 @@
-//! What neighbours know of each other, so that the jobs of a node that falls silent are not lost.
+//! Heartbeats between neighbours: failure detection and anti-entropy, so that the jobs of a node
+//! that falls silent are not lost.
 //!
-//! Every quarter of a lease a node says *hello* to each neighbour, with the jobs that it holds and
-//! the claims that the neighbour lacks. A neighbour that is silent for a lease is lost, and so are
-//! the jobs of one that returns without memory. Each of its neighbours then claims them, after a
-//! random time, unless another one was first.
+//! Every quarter of a lease, a node sends a heartbeat to each neighbour, with the jobs that it
+//! holds and the claims that the neighbour lacks. A neighbour that is silent for a lease is lost,
+//! and so are the jobs of one that returns without memory. Each of its neighbours then claims them,
+//! after a random time, unless another one was first.
 //!
-//! Neighbours are the *guards* of a job. A job is safe when enough of them have confirmed that they
-//! know it, one of them in another zone. Nodes have a *depth*: 0 with neighbours in another zone,
-//! otherwise one more than their shallowest neighbour. Lists of jobs are passed on from deeper
-//! nodes to shallower ones, so that they leave the zone.
+//! Neighbours are the *guards* of a job. A job is safe when enough of them have acknowledged that
+//! they know it, one of them in another zone. Nodes have a *depth*: 0 with neighbours in another
+//! zone, otherwise one more than their shallowest neighbour. Lists of jobs are passed on from
+//! deeper nodes to shallower ones, so that they leave the zone.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -29,27 +30,27 @@ use super::{Alarm, Message, Node, Reliability, Rule, Step};
 pub const GUARDS: usize = 2;
 
 /// The least limit of depths, and the greatest. Without a limit, nodes that are cut off from other
-/// zones would count up for ever.
+/// zones would count up forever.
 const DEEPEST: RangeInclusive<u8> = 9..=250;
 
 /// For how many leases a node remembers that a job is over. No cut may last longer.
 const LEASES_REMEMBERED: u64 = 360;
 
-/// Unconfirmed hellos that a node remembers for each neighbour: the oldest and the newest. If it
-/// forgot the oldest, no answer would ever confirm anything on a link with a long queue, and the
-/// repeated hellos would keep the queue long.
-const MAX_UNCONFIRMED: usize = 32;
+/// Unacknowledged heartbeats that a node remembers for each neighbour: the oldest and the newest.
+/// If it forgot the oldest, no answer would ever acknowledge anything on a link with a long queue,
+/// and the repeated heartbeats would keep the queue long.
+const MAX_UNACKNOWLEDGED: usize = 32;
 
-/// What neighbours tell each other.
+/// A sign of life, which also carries job lists, claims and an acknowledgement.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
-pub struct Hello {
+pub struct Heartbeat {
     /// How often the sender has restarted without memory.
     pub incarnation: u16,
-    /// Rises with each hello on this link.
+    /// Rises with each heartbeat on this link.
     pub number: u32,
-    /// The incarnation of the receiver, and the number of its last hello that the sender has heard
-    /// and passed on.
-    pub confirms: Option<(u16, u32)>,
+    /// The incarnation of the receiver, and the number of its last heartbeat that the sender has
+    /// heard and passed on.
+    pub acknowledges: Option<(u16, u32)>,
     /// Whether the receiver should answer at once.
     pub wants_answer: bool,
     /// Whether the sender is about to stop.
@@ -57,13 +58,13 @@ pub struct Hello {
     /// How far the sender is from another zone.
     pub depth: u8,
     /// The jobs that the sender and deeper nodes behind it hold; `None` if they are those that the
-    /// receiver has confirmed.
+    /// receiver has acknowledged.
     pub held: Option<Vec<(u32, Claim)>>,
     /// Claims that the receiver may lack.
     pub claims: Vec<(u32, Claim)>,
 }
 
-impl Hello {
+impl Heartbeat {
     pub(super) fn wire_bytes(&self) -> usize {
         const CLAIM: usize = 16;
         let held = self.held.as_ref().map_or(0, Vec::len);
@@ -86,7 +87,7 @@ impl Hello {
         let held = self.held.as_ref().map_or("as before".to_owned(), list);
         let claims: Vec<String> = self.claims.iter().map(say).collect();
         format!(
-            "hello {}; holds {held}; claims: {}",
+            "heartbeat {}; holds {held}; claims: {}",
             self.number,
             claims.join(", ")
         )
@@ -108,36 +109,36 @@ pub struct Neighbour {
     orphans: BTreeMap<u32, Claim>,
     /// What was claimed since it was lost. Once is enough.
     claimed: Vec<u32>,
-    /// The number of its last hello.
+    /// The number of its last heartbeat.
     last: u32,
-    /// The number of its last hello that may be confirmed.
+    /// The number of its last heartbeat that may be acknowledged.
     passed_on: u32,
-    /// Whether it was answered before that hello could be confirmed.
+    /// Whether it was answered before that heartbeat could be acknowledged.
     is_put_off: bool,
     /// The own list of jobs that first had those of this neighbour.
     list_with_its_jobs: u32,
-    /// The number of the last hello to it, and when that was sent.
+    /// The number of the last heartbeat to it, and when that was sent.
     said: (u32, Nanos),
     /// The list and the claims that it was last told.
-    told: Told,
-    /// Those that it has confirmed.
-    confirmed: Told,
-    /// The first hello with the present list of jobs, and a hash of that list.
+    told: Versions,
+    /// Those that it has acknowledged.
+    confirmed: Versions,
+    /// The first heartbeat with the present list of jobs, and a hash of that list.
     list: (u32, u64),
-    /// The last hello that it has confirmed.
-    confirmed_hello: u32,
-    unconfirmed: SmallVec<[(u32, Told); 2]>,
+    /// The last heartbeat that it has acknowledged.
+    acknowledged_heartbeat: u32,
+    unconfirmed: SmallVec<[(u32, Versions); 2]>,
 }
 
 /// The version of a list of jobs, and the number of a change of the claim log.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-struct Told {
+struct Versions {
     list: u32,
     claims: u32,
 }
 
-/// Hellos never end, and nodes say them in any order. So their numbers count only as far as
-/// something is unconfirmed. What is left out here belongs in [`Node::hello_numbers`].
+/// Heartbeats never end, and nodes send them in any order. So their numbers count only as far as
+/// something is unacknowledged. What is left out here belongs in [`Node::heartbeat_numbers`].
 impl Hash for Neighbour {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (
@@ -164,36 +165,36 @@ impl Hash for Neighbour {
         )
             .hash(state);
         (self.last == self.passed_on, self.is_put_off).hash(state);
-        if self.waits_for_confirmation() {
-            (self.said.0 - self.confirmed_hello, &self.unconfirmed).hash(state);
+        if self.awaits_acknowledgement() {
+            (self.said.0 - self.acknowledged_heartbeat, &self.unconfirmed).hash(state);
         }
     }
 }
 
 impl Neighbour {
-    /// Whether it has confirmed the present list of jobs.
+    /// Whether it has acknowledged the present list of jobs.
     fn knows_list(&self) -> bool {
-        self.confirmed_hello >= self.list.0
+        self.acknowledged_heartbeat >= self.list.0
     }
 
-    fn waits_for_confirmation(&self) -> bool {
+    fn awaits_acknowledgement(&self) -> bool {
         !self.knows_list() || self.told != self.confirmed
     }
 
-    /// Whether a hello is older than the last one.
-    fn has_heard(&self, hello: &Hello) -> bool {
-        (Some(hello.incarnation), hello.number) <= (self.incarnation, self.last)
+    /// Whether a heartbeat is older than the last one.
+    fn has_heard(&self, heartbeat: &Heartbeat) -> bool {
+        (Some(heartbeat.incarnation), heartbeat.number) <= (self.incarnation, self.last)
     }
 
-    /// Whether a hello tells more than that this neighbour is there.
-    fn has_news(&self, hello: &Hello) -> bool {
-        hello.held.is_some()
-            || !hello.claims.is_empty()
-            || hello.leaves
-            || hello.depth != self.depth
-            || Some(hello.incarnation) != self.incarnation
+    /// Whether a heartbeat tells more than that this neighbour is there.
+    fn has_news(&self, heartbeat: &Heartbeat) -> bool {
+        heartbeat.held.is_some()
+            || !heartbeat.claims.is_empty()
+            || heartbeat.leaves
+            || heartbeat.depth != self.depth
+            || Some(heartbeat.incarnation) != self.incarnation
             || self.is_lost
-            || self.waits_for_confirmation()
+            || self.awaits_acknowledgement()
     }
 
     /// Whether it has left, or was silent for a lease.
@@ -206,7 +207,7 @@ impl Neighbour {
     }
 
     /// Whether it may not know the present lists.
-    fn is_behind(&self, present: Told) -> bool {
+    fn is_behind(&self, present: Versions) -> bool {
         self.confirmed.list < present.list || self.confirmed.claims < present.claims
     }
 
@@ -265,33 +266,44 @@ impl Node {
         }
     }
 
-    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in
-    /// both hashes behave alike in every way.
-    pub fn hello_numbers(&self) -> u64 {
+    /// A hash of the numbers of its heartbeats, which its [`Hash`] leaves out. Nodes that are equal
+    /// in both hashes behave alike in every way.
+    pub fn heartbeat_numbers(&self) -> u64 {
         let mut state = FxHasher::default();
         for neighbour in &self.neighbours {
             // All fields are named, so that a new one cannot be left out of both hashes unnoticed.
             #[rustfmt::skip]
             let Neighbour {
-                last, passed_on, said, list, confirmed_hello, unconfirmed,
+                last, passed_on, said, list, acknowledged_heartbeat, unconfirmed,
                 incarnation: _, heard: _, is_lost: _, depth: _, claims_at: _, held: _, orphans: _, claimed: _,
                 list_with_its_jobs: _, told: _, confirmed: _, is_put_off: _,
             } = neighbour;
-            (last, passed_on, said, list, confirmed_hello, unconfirmed).hash(&mut state);
+            (
+                last,
+                passed_on,
+                said,
+                list,
+                acknowledged_heartbeat,
+                unconfirmed,
+            )
+                .hash(&mut state);
         }
         state.finish()
     }
 
     /// Whether a message is so old that it has no effect any more.
     pub fn is_void(&self, neighbour: u16, message: &Message) -> bool {
-        matches!(message, Message::Hello(hello) if self.neighbours[usize::from(neighbour)].has_heard(hello))
+        let neighbour = &self.neighbours[usize::from(neighbour)];
+        matches!(message, Message::Heartbeat(heartbeat) if neighbour.has_heard(heartbeat))
     }
 
     /// Whether a message tells this node more than that its neighbour is there. If not, it does not
     /// matter when it arrives.
     pub fn learns(&self, neighbour: u16, message: &Message) -> bool {
         match message {
-            Message::Hello(hello) => self.neighbours[usize::from(neighbour)].has_news(hello),
+            Message::Heartbeat(heartbeat) => {
+                self.neighbours[usize::from(neighbour)].has_news(heartbeat)
+            }
             _ => true,
         }
     }
@@ -320,7 +332,7 @@ fn close_gaps(mut numbers: Numbers) -> bool {
     before != rank
 }
 
-/// The limit of depths in a container whose nodes are in these zones. It leaves room for ways that
+/// The limit of depths in a container whose nodes are in these zones. It allows for routes that
 /// faults make up to twice as long.
 pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
     let is_at_edge = |node: &ContainerId| {
@@ -347,20 +359,20 @@ pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
 }
 
 impl Reliability {
-    /// The time between two hellos to a neighbour.
-    pub(super) fn beat(&self) -> Nanos {
+    /// The time between two heartbeats to a neighbour.
+    pub(super) fn heartbeat_interval(&self) -> Nanos {
         self.lease / 4
     }
 
-    /// The time until a hello without an answer is repeated.
+    /// The time until a heartbeat without an answer is repeated.
     fn retry(&self) -> Nanos {
         self.lease / 20
     }
 }
 
 impl Step<'_> {
-    fn present(&self) -> Told {
-        Told {
+    fn present(&self) -> Versions {
+        Versions {
             list: self.node.list,
             claims: self.node.claims.last(),
         }
@@ -378,7 +390,7 @@ impl Step<'_> {
             u64::from(self.node.id.0) << 32 | u64::from(about.0),
             self.now,
         );
-        below(reliability.beat(), bits)
+        below(reliability.heartbeat_interval(), bits)
     }
 
     /// Whether any neighbour has been heard.
@@ -388,8 +400,8 @@ impl Step<'_> {
     }
 
     /// How far it is to a node with enough neighbours, one of them in another zone. What a
-    /// neighbour hears leaves out the way through itself. Otherwise, two nodes that are cut off
-    /// would go on believing that the other one knows a way.
+    /// neighbour hears leaves out the route through itself. Otherwise, two nodes that are cut off
+    /// would go on believing that the other one knows a route.
     fn depth(&self, listener: Option<usize>) -> u8 {
         let deepest = self.net.deepest;
         let up = self
@@ -398,11 +410,12 @@ impl Step<'_> {
             .iter()
             .enumerate()
             .filter(|(_, other)| other.is_up());
-        let ways = up
+        let routes = up
             .clone()
             .filter(|(position, _)| Some(*position) != listener);
         let next = || {
-            ways.map(|(_, other)| other.depth + 1)
+            routes
+                .map(|(_, other)| other.depth + 1)
                 .min()
                 .unwrap_or(deepest + 1)
         };
@@ -429,7 +442,7 @@ impl Step<'_> {
         zones[self.id_of(neighbour).index()] != zones[self.node.id.index()]
     }
 
-    /// Whether enough neighbours have confirmed this list of jobs, one of them on the way out of
+    /// Whether enough neighbours have acknowledged this list of jobs, one of them on a route out of
     /// the zone. Those that were not heard yet count until they are lost. Otherwise a node that has
     /// just started would need no guard at all.
     pub(super) fn is_guarded(&self, list: u32, guards: usize, but: Option<usize>) -> bool {
@@ -438,10 +451,10 @@ impl Step<'_> {
         let knows = |other: &Neighbour| other.confirmed.list >= list;
         let others = self.node.neighbours.iter().enumerate();
         let others = others.filter(|(position, other)| !other.is_lost && Some(*position) != but);
-        let is_way_out = |(position, other): &(usize, &Neighbour)| {
+        let is_exit = |(position, other): &(usize, &Neighbour)| {
             other.depth < depth || self.is_outside(*position)
         };
-        let mut way_out = others.clone().filter(is_way_out).peekable();
+        let mut exits = others.clone().filter(is_exit).peekable();
         // A hub may have thousands of neighbours, so they are counted only as far as needed.
         let needed = others.clone().take(guards).count();
         others
@@ -449,11 +462,11 @@ impl Step<'_> {
             .take(needed)
             .count()
             == needed
-            && (way_out.peek().is_none() || way_out.any(|(_, other)| knows(other)))
+            && (exits.peek().is_none() || exits.any(|(_, other)| knows(other)))
     }
 
-    /// A neighbour says hello.
-    pub(super) fn greeted(&mut self, from: u16, hello: Hello) {
+    /// A neighbour sends a heartbeat.
+    pub(super) fn on_heartbeat(&mut self, from: u16, heartbeat: Heartbeat) {
         let Some(reliability) = self
             .net
             .reliability
@@ -467,39 +480,39 @@ impl Step<'_> {
         let claims_at = now + self.jitter(self.id_of(position), &reliability);
         let own = self.node.incarnation;
         let neighbour = &mut self.node.neighbours[position];
-        if neighbour.has_heard(&hello) {
+        if neighbour.has_heard(&heartbeat) {
             return;
         }
-        if neighbour.incarnation != Some(hello.incarnation) {
+        if neighbour.incarnation != Some(heartbeat.incarnation) {
             let held = std::mem::take(&mut neighbour.held);
-            if neighbour.incarnation.is_some() || hello.incarnation > 0 {
+            if neighbour.incarnation.is_some() || heartbeat.incarnation > 0 {
                 neighbour.orphans.extend(held);
                 neighbour.claims_at = claims_at;
             }
-            neighbour.incarnation = Some(hello.incarnation);
+            neighbour.incarnation = Some(heartbeat.incarnation);
             neighbour.passed_on = 0;
-            neighbour.confirmed_hello = 0;
-            // It may confirm a hello that only said "as before".
+            neighbour.acknowledged_heartbeat = 0;
+            // It may acknowledge a heartbeat that only said "as before".
             neighbour.list = (0, 0);
-            neighbour.confirmed = Told::default();
-            neighbour.told = Told::default();
+            neighbour.confirmed = Versions::default();
+            neighbour.told = Versions::default();
             neighbour.unconfirmed.clear();
             self.node.claims.is_forgotten_by(from);
         }
-        neighbour.last = hello.number;
+        neighbour.last = heartbeat.number;
         neighbour.heard = now;
-        if std::mem::replace(&mut neighbour.is_lost, hello.leaves) {
+        if std::mem::replace(&mut neighbour.is_lost, heartbeat.leaves) {
             neighbour.claimed.clear();
         }
-        if hello.leaves {
+        if heartbeat.leaves {
             neighbour.claims_at = claims_at;
         }
-        if let Some((_, number)) = hello
-            .confirms
+        if let Some((_, number)) = heartbeat
+            .acknowledges
             .filter(|(incarnation, _)| *incarnation == own)
         {
-            neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
-            // A later hello says all that an earlier one did.
+            neighbour.acknowledged_heartbeat = neighbour.acknowledged_heartbeat.max(number);
+            // A later heartbeat says all that an earlier one did.
             let count = neighbour
                 .unconfirmed
                 .iter()
@@ -510,31 +523,32 @@ impl Step<'_> {
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }
         }
-        let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect());
+        let held: Option<BTreeMap<u32, Claim>> =
+            heartbeat.held.map(|held| held.into_iter().collect());
         let is_same = held.as_ref().is_none_or(|held| *held == neighbour.held);
-        let has_changed = neighbour.depth != hello.depth || !is_same;
-        neighbour.depth = hello.depth;
+        let has_changed = neighbour.depth != heartbeat.depth || !is_same;
+        neighbour.depth = heartbeat.depth;
         if let Some(held) = held {
             neighbour.held = held;
         }
-        if has_changed && hello.depth > depth {
+        if has_changed && heartbeat.depth > depth {
             // Others must know, too.
             self.node.list += 1;
             self.node.neighbours[position].list_with_its_jobs = self.node.list;
         }
-        for (job, claim) in hello.claims {
+        for (job, claim) in heartbeat.claims {
             self.hear(job, claim, Some(from));
         }
         self.compare_jobs(from, !is_same);
-        if hello.wants_answer {
-            self.hello(position, false, false);
+        if heartbeat.wants_answer {
+            self.send_heartbeat(position, false, false);
         }
         // Deeper neighbours need not ask again, which would cost a pause for each hop to the edge
         // of the zone.
         let depth = self.depth(None);
         for other in 0..self.node.neighbours.len() {
             if self.node.neighbours[other].is_put_off && self.has_passed_on(other, depth) {
-                self.hello(other, false, false);
+                self.send_heartbeat(other, false, false);
             }
         }
         self.confirm_awards();
@@ -553,7 +567,7 @@ impl Step<'_> {
     fn compare_jobs(&mut self, from: u16, has_changed: bool) {
         let id = self.id_of(usize::from(from));
         let theirs = &self.node.neighbours[usize::from(from)].held;
-        let runs_there = |claim: &&Claim| claim.holder == id && claim.phase == Phase::Runs;
+        let runs_there = |claim: &&Claim| claim.holder == id && claim.phase == Phase::Running;
         let mut found: Vec<(u32, Claim)> = Vec::new();
         for job in self
             .node
@@ -580,8 +594,8 @@ impl Step<'_> {
         }
     }
 
-    /// Says hello to a neighbour.
-    fn hello(&mut self, to: usize, wants_answer: bool, leaves: bool) {
+    /// Sends a heartbeat to a neighbour.
+    fn send_heartbeat(&mut self, to: usize, wants_answer: bool, leaves: bool) {
         let depth = self.depth(None);
         let present = self.present();
         let id = self.id_of(to);
@@ -632,10 +646,10 @@ impl Step<'_> {
         }
         let knows_list = neighbour.knows_list();
         neighbour.unconfirmed.push((number, present));
-        if neighbour.unconfirmed.len() > MAX_UNCONFIRMED {
-            neighbour.unconfirmed.remove(MAX_UNCONFIRMED / 2);
+        if neighbour.unconfirmed.len() > MAX_UNACKNOWLEDGED {
+            neighbour.unconfirmed.remove(MAX_UNACKNOWLEDGED / 2);
         }
-        let confirms = neighbour
+        let acknowledges = neighbour
             .incarnation
             .map(|incarnation| (incarnation, neighbour.passed_on));
         let claims: Vec<(u32, Claim)> = self
@@ -643,10 +657,10 @@ impl Step<'_> {
             .claims
             .since(neighbour.confirmed.claims, to as u16)
             .collect();
-        let hello = Hello {
+        let heartbeat = Heartbeat {
             incarnation: self.node.incarnation,
             number,
-            confirms,
+            acknowledges,
             wants_answer: !leaves && (wants_answer || !claims.is_empty()),
             leaves,
             depth: self.depth(Some(to)),
@@ -657,27 +671,27 @@ impl Step<'_> {
             self.world,
             self.now,
             to as u16,
-            Message::Hello(Box::new(hello)),
+            Message::Heartbeat(Box::new(heartbeat)),
         );
     }
 
     /// This node is about to stop. Its neighbours need not find out by themselves.
     pub(super) fn leave(&mut self) {
         for neighbour in 0..self.node.neighbours.len() {
-            self.hello(neighbour, false, true);
+            self.send_heartbeat(neighbour, false, true);
         }
     }
 
-    /// Looks after its neighbours from now on.
+    /// Checks on its neighbours from now on.
     pub(super) fn watch_again(&mut self) {
         if self.net.has_outages() {
-            self.beat_at(self.now);
+            self.schedule_tick(self.now);
         }
     }
 
     /// What this node knows has changed. Neighbours hear it soon, so that several changes share a
-    /// hello.
-    pub(super) fn hello_soon(&mut self) {
+    /// heartbeat.
+    pub(super) fn heartbeat_soon(&mut self) {
         let Some(reliability) = self
             .net
             .reliability
@@ -688,19 +702,19 @@ impl Step<'_> {
         let present = self.present();
         let is_behind = |other: &Neighbour| !other.is_lost && other.told != present;
         if self.node.neighbours.iter().any(is_behind) || self.is_nearer_to_edge() {
-            self.beat_at(self.now + reliability.round_trip / 2);
+            self.schedule_tick(self.now + reliability.round_trip / 2);
         }
     }
 
-    fn beat_at(&mut self, at: Nanos) {
-        if self.node.beats_at <= self.now || at < self.node.beats_at {
-            self.node.beats_at = at;
-            self.set(at, Alarm::Beat);
+    fn schedule_tick(&mut self, at: Nanos) {
+        if self.node.tick_at <= self.now || at < self.node.tick_at {
+            self.node.tick_at = at;
+            self.set(at, Alarm::HeartbeatTick);
         }
     }
 
-    /// Says hello where it is time, and claims the jobs of lost neighbours.
-    pub(super) fn beat(&mut self) {
+    /// Sends a heartbeat where it is time, and claims the jobs of lost neighbours.
+    pub(super) fn heartbeat_tick(&mut self) {
         let Some(reliability) = self
             .net
             .reliability
@@ -709,7 +723,7 @@ impl Step<'_> {
             return;
         };
         let now = self.now;
-        if now < self.node.beats_at {
+        if now < self.node.tick_at {
             return;
         }
         let watches = self.is_watched();
@@ -730,7 +744,7 @@ impl Step<'_> {
         let depth = self.depth(None);
         self.node.list += u32::from(self.is_nearer_to_edge());
         if depth > self.node.depth {
-            // What was confirmed before was not passed on.
+            // What was acknowledged before was not passed on.
             self.node.list += 1;
             self.node.deeper_since = self.node.list;
         }
@@ -741,12 +755,13 @@ impl Step<'_> {
         }
         self.coordinate();
         let mut next = self.publish_if_drained(reliability.retry());
-        let is_regular = watches && now >= self.node.last_beat + reliability.beat();
+        let is_regular =
+            watches && now >= self.node.last_heartbeat + reliability.heartbeat_interval();
         if is_regular {
-            self.node.last_beat = now;
+            self.node.last_heartbeat = now;
         }
         if watches {
-            next = next.min(self.node.last_beat + reliability.beat());
+            next = next.min(self.node.last_heartbeat + reliability.heartbeat_interval());
         }
         for position in 0..self.node.neighbours.len() {
             let present = self.present();
@@ -755,14 +770,14 @@ impl Step<'_> {
             let is_behind = !neighbour.is_lost && (neighbour.is_behind(present) || is_silent);
             let is_due = neighbour.told != present || now >= neighbour.said.1 + reliability.retry();
             if is_regular || is_behind && is_due {
-                self.hello(position, is_behind, false);
+                self.send_heartbeat(position, is_behind, false);
             }
             let neighbour = &self.node.neighbours[position];
             if is_behind {
                 next = next.min(neighbour.said.1 + reliability.retry());
             }
             // Whoever is silent for half a lease is asked from then on, not only from the next
-            // regular hello on.
+            // regular heartbeat on.
             let silent_at = neighbour.heard + reliability.lease / 2 + 1;
             if watches && !neighbour.is_lost && silent_at > now {
                 next = next.min(silent_at);
@@ -770,7 +785,7 @@ impl Step<'_> {
             next = next.min(neighbour.next_claims(now));
         }
         if next < Nanos::MAX {
-            self.beat_at(next.max(now + 1));
+            self.schedule_tick(next.max(now + 1));
         }
     }
 

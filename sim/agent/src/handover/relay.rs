@@ -1,37 +1,40 @@
-//! Entities that pass on what they hear: one that hears no cluster obeys the leader of another
-//! entity that is near.
+//! Entities that pass on what they hear: one that hears no cluster attaches to the cluster head of
+//! another entity that is near.
 
 use huddle_problem::mobility::{Attachment, Entity, Point, Waypoint};
 use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
 
-/// Adds terms to those that entities have by themselves. Two entities are linked up to a distance
-/// in metres; what an entity hears from another one it does not pass on.
+/// Adds attachments to those that entities have by themselves. Two entities are linked up to a
+/// distance in metres; what an entity hears from another one it does not pass on.
 pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<Vec<Attachment>> {
-    let with_relays = |(number, (entity, terms)): (usize, (&Entity, &Vec<Attachment>))| {
-        let mut all = terms.clone();
-        for gap in gaps(entity, terms) {
+    let with_relays = |(number, (entity, attachments)): (usize, (&Entity, &Vec<Attachment>))| {
+        let mut all = attachments.clone();
+        for gap in gaps(entity, attachments) {
             let others = entities
                 .iter()
                 .zip(own)
                 .enumerate()
                 .filter(|(other, _)| *other != number);
             let mut heard: Vec<Attachment> = others
-                .flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres))
+                .flat_map(|(_, (other, attachments))| {
+                    contacts(entity, other, attachments, gap, metres)
+                })
                 .collect();
-            heard.sort_by_key(|term| (term.from, term.head));
+            heard.sort_by_key(|attachment| (attachment.from, attachment.head));
             let mut now = gap.0;
             let mut rest = &heard[..];
             // An entity keeps a link as long as it lasts; then it takes the one that will last
             // longest.
-            while let Some(first) = rest.iter().find(|term| term.to > now) {
+            while let Some(first) = rest.iter().find(|attachment| attachment.to > now) {
                 let begun;
-                (begun, rest) =
-                    rest.split_at(rest.partition_point(|term| term.from <= first.from.max(now)));
+                (begun, rest) = rest.split_at(
+                    rest.partition_point(|attachment| attachment.from <= first.from.max(now)),
+                );
                 let longest = begun
                     .iter()
-                    .min_by_key(|term| (std::cmp::Reverse(term.to), term.head));
+                    .min_by_key(|attachment| (std::cmp::Reverse(attachment.to), attachment.head));
                 let next = longest.unwrap_or(first);
                 all.push(Attachment {
                     from: next.from.max(now),
@@ -40,7 +43,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<V
                 now = next.to;
             }
         }
-        all.sort_by_key(|term| term.from);
+        all.sort_by_key(|attachment| attachment.from);
         joined(all)
     };
     entities
@@ -51,20 +54,23 @@ pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<V
         .collect()
 }
 
-/// When an entity is on its way and obeys nobody.
-fn gaps(entity: &Entity, terms: &[Attachment]) -> Vec<(Nanos, Nanos)> {
+/// When an entity is travelling without a cluster head.
+fn gaps(entity: &Entity, attachments: &[Attachment]) -> Vec<(Nanos, Nanos)> {
     let mut gaps: Vec<(Nanos, Nanos)> = Vec::new();
     for [from, to] in entity.legs() {
         let mut now = from.at;
-        let first = terms.partition_point(|term| term.to <= from.at);
-        for term in terms[first..].iter().take_while(|term| term.from < to.at) {
-            gaps.push((now, term.from));
-            now = term.to;
+        let first = attachments.partition_point(|attachment| attachment.to <= from.at);
+        for attachment in attachments[first..]
+            .iter()
+            .take_while(|attachment| attachment.from < to.at)
+        {
+            gaps.push((now, attachment.from));
+            now = attachment.to;
         }
         gaps.push((now, to.at));
     }
     gaps.retain(|(from, to)| from < to);
-    // A point of the way is no reason to choose another link.
+    // A point of the trajectory is no reason to choose another link.
     gaps.dedup_by(|next, last| {
         let goes_on = next.0 == last.1;
         last.1 = if goes_on { next.1 } else { last.1 };
@@ -73,24 +79,27 @@ fn gaps(entity: &Entity, terms: &[Attachment]) -> Vec<(Nanos, Nanos)> {
     gaps
 }
 
-/// When an entity hears another one that obeys a leader, within a span of time.
+/// When an entity hears another one that is attached, within a span of time.
 fn contacts(
     entity: &Entity,
     other: &Entity,
-    terms: &[Attachment],
+    attachments: &[Attachment],
     (from, to): (Nanos, Nanos),
     metres: f64,
 ) -> Vec<Attachment> {
     let mut found = Vec::new();
-    let first = terms.partition_point(|term| term.to <= from);
-    for term in terms[first..].iter().take_while(|term| term.from < to) {
-        let from = from.max(term.from);
-        let to = to.min(term.to);
+    let first = attachments.partition_point(|attachment| attachment.to <= from);
+    for attachment in attachments[first..]
+        .iter()
+        .take_while(|attachment| attachment.from < to)
+    {
+        let from = from.max(attachment.from);
+        let to = to.min(attachment.to);
         for mine in legs(entity, from, to) {
             for its in legs(other, mine[0].at, mine[1].at) {
                 let start = its[0].at;
                 let end = its[1].at;
-                // Their way as one sees it from the other.
+                // Their trajectory as one sees it from the other.
                 let [there, later] = [start, end].map(|at| {
                     let one = entity.place(at);
                     let other = other.place(at);
@@ -107,7 +116,7 @@ fn contacts(
                     found.push(Attachment {
                         from: start + nanos(from),
                         to: end.min(start + nanos(to)),
-                        ..*term
+                        ..*attachment
                     });
                 }
             }
@@ -117,9 +126,9 @@ fn contacts(
     joined(found)
 }
 
-/// Terms in time order, as one where the same leader goes on.
-fn joined(mut terms: Vec<Attachment>) -> Vec<Attachment> {
-    terms.dedup_by(|next, last| {
+/// Attachments in time order, as one where the same cluster head goes on.
+fn joined(mut attachments: Vec<Attachment>) -> Vec<Attachment> {
+    attachments.dedup_by(|next, last| {
         let goes_on = next.head == last.head && next.from <= last.to + 1;
         last.to = if goes_on {
             next.to.max(last.to)
@@ -128,7 +137,7 @@ fn joined(mut terms: Vec<Attachment>) -> Vec<Attachment> {
         };
         goes_on
     });
-    terms
+    attachments
 }
 
 /// The legs of an entity within a span of time, cut to it.

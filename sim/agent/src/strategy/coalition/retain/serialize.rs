@@ -1,4 +1,4 @@
-//! Sets that are written down, for other processes and for checkpoints.
+//! Serialization of retained sets, for other processes and for checkpoints.
 //!
 //! Most messages carry a set that others carry, too. Within [`sets_once`] a set is written in full
 //! only the first time, and then by its number. Those who read it share its memory.
@@ -15,10 +15,10 @@ use triomphe::ThinArc;
 use super::{Head, Ids, Retained};
 
 #[derive(Serialize, Deserialize)]
-enum Written<Set> {
+enum Encoded<Set> {
     New(Set),
     /// The position among the sets that were written before.
-    Again(usize),
+    Reference(usize),
 }
 
 /// The sets so far, in their order.
@@ -49,9 +49,9 @@ impl Serialize for Retained {
         let key = FxBuildHasher.hash_one(self.head());
         let (position, is_new) = SEEN.with_borrow_mut(|seen| seen.written.insert_full(key));
         let written = if is_new {
-            Written::New((self.head(), self.ids()))
+            Encoded::New((self.head(), self.ids()))
         } else {
-            Written::Again(position)
+            Encoded::Reference(position)
         };
         written.serialize(serializer)
     }
@@ -59,11 +59,11 @@ impl Serialize for Retained {
 
 impl<'de> Deserialize<'de> for Retained {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let written = Written::<(Head, Ids)>::deserialize(deserializer)?;
+        let written = Encoded::<(Head, Ids)>::deserialize(deserializer)?;
         SEEN.with_borrow_mut(|Seen { read, .. }| {
             let position = match written {
-                Written::Again(position) => position,
-                Written::New((head, ids)) => {
+                Encoded::Reference(position) => position,
+                Encoded::New((head, ids)) => {
                     read.push(Self(ThinArc::from_header_and_slice(head, &ids)));
                     read.len() - 1
                 }

@@ -1,7 +1,7 @@
-//! A straight leg of a way, and the times on it at which one node is nearer than another.
+//! A straight leg of a trajectory, and the times on it at which one node is nearer than another.
 //!
 //! The square of the distance to a node is a polynomial of second degree in the time, and so is
-//! everything that is compared here. So hand-offs come at exact times, however long a leg is.
+//! everything that is compared here. So handovers come at exact times, however long a leg is.
 
 use huddle_problem::mobility::{Point, Signal};
 use huddle_problem::plan::{Nanos, SECOND};
@@ -31,17 +31,17 @@ pub struct Leg {
     pub seconds: f64,
 }
 
-/// What must be reached to be better than another node.
+/// By how much a node must be better than another.
 #[derive(Clone, Copy, Debug)]
-pub enum Lead {
+pub enum Margin {
     /// So many metres nearer.
     Metres(f64),
     /// The squared distance times this is less.
     Ratio(f64),
 }
 
-impl Lead {
-    /// The lead that a hysteresis asks for, in metres or dB.
+impl Margin {
+    /// The margin that a hysteresis asks for, in metres or dB.
     ///
     /// A signal loses 10·n·log10(d) dB on a distance d, so H dB are a factor 10^(H/10n) of
     /// distance.
@@ -59,7 +59,7 @@ impl Lead {
 
 /// `square`·t² + `slope`·t + `start`, for a time t in seconds.
 #[derive(Clone, Copy, Debug)]
-pub struct Curve {
+pub struct Quadratic {
     square: f64,
     slope: f64,
     start: f64,
@@ -92,10 +92,10 @@ impl Leg {
     }
 
     /// The squared distance to a node.
-    pub fn squared_distance(&self, node: Point) -> Curve {
+    pub fn squared_distance(&self, node: Point) -> Quadratic {
         let x = self.start.x - node.x;
         let y = self.start.y - node.y;
-        Curve {
+        Quadratic {
             square: self.speed.x * self.speed.x + self.speed.y * self.speed.y,
             slope: 2.0 * (x * self.speed.x + y * self.speed.y),
             start: x * x + y * y,
@@ -103,7 +103,7 @@ impl Leg {
     }
 }
 
-impl Curve {
+impl Quadratic {
     /// Its value after some seconds.
     pub fn at(self, after: f64) -> f64 {
         (self.square * after + self.slope) * after + self.start
@@ -125,15 +125,15 @@ impl Curve {
     }
 
     /// When a node at this squared distance leads before one at another distance.
-    pub fn leads(self, other: Self, lead: Lead, seconds: f64) -> Spans {
-        match lead {
-            Lead::Ratio(ratio) => Self {
+    pub fn leads(self, other: Self, margin: Margin, seconds: f64) -> Spans {
+        match margin {
+            Margin::Ratio(ratio) => Self {
                 square: other.square - ratio * self.square,
                 slope: other.slope - ratio * self.slope,
                 start: other.start - ratio * self.start - GRAIN,
             }
             .above_zero(seconds),
-            Lead::Metres(metres) => {
+            Margin::Metres(metres) => {
                 // other > self + m, in squares: other² − self² − m² > 2m·self. The left side is a
                 // line.
                 let line = Self {
@@ -262,8 +262,8 @@ mod tests {
                 seconds,
             };
             let hysteresis = f64::from(number as u32 % 5) * 7.0;
-            let metres = Lead::of(Signal::Distance, hysteresis);
-            let ratio = Lead::of(Signal::PathLoss(2.0), hysteresis / 4.0);
+            let metres = Margin::of(Signal::Distance, hysteresis);
+            let ratio = Margin::of(Signal::PathLoss(2.0), hysteresis / 4.0);
             let factor = 10_f64.powf(hysteresis / 4.0 / 20.0);
             let [near, far] = [one, other].map(|node| leg.squared_distance(node));
             for step in 1..200 {
@@ -279,10 +279,10 @@ mod tests {
                     (far_off - own * factor, has(near.leads(far, ratio, seconds))),
                     (60.0 - own, has(near.within(60.0, seconds))),
                 ];
-                for (lead, found) in cases {
+                for (margin, found) in cases {
                     assert!(
-                        lead.abs() < 1e-5 || found == (lead > 0.0),
-                        "{number}: {lead} at {time}"
+                        margin.abs() < 1e-5 || found == (margin > 0.0),
+                        "{number}: {margin} at {time}"
                     );
                 }
             }

@@ -1,8 +1,8 @@
-//! Entities that move: which leader they obey, and when they change it.
+//! Handovers: to which cluster head a moving entity is attached, and when that changes.
 //!
 //! ```text
-//! way, clusters over time ──▶ Listener::obey ──▶ terms of leaders
-//!                               leg: exact times at which one node is better than another
+//! trajectory, clusters over time ──▶ HandoverModel::attachments ──▶ attachments
+//!                                    leg: exact times at which one node is better than another
 //! ```
 //!
 //! An entity hears the nodes within its range. Its affinity to a cluster is that to the best node
@@ -23,10 +23,10 @@ use smallvec::{SmallVec, smallvec};
 
 pub use relay::relay;
 
-use leg::{Curve, Lead, Leg, SHORTEST, Span, Spans, nanos, seconds};
+use leg::{Leg, Margin, Quadratic, SHORTEST, Span, Spans, nanos, seconds};
 
-/// At one moment, an entity can lose its leader and find others, one better than the other. More
-/// steps than this are none of these.
+/// At one moment, an entity can lose its cluster head and find others, one better than the other.
+/// More steps than this are none of these.
 const MAX_STEPS_AT_ONCE: u32 = 8;
 
 /// A node that can be heard.
@@ -35,17 +35,17 @@ type Mast = GeomWithData<[f64; 2], ContainerId>;
 /// A node of a cluster.
 #[derive(Clone, Copy)]
 struct Member {
-    leader: ContainerId,
+    head: ContainerId,
     node: ContainerId,
     place: Point,
 }
 
 impl Member {
     /// `None` if the node belongs to no cluster.
-    fn of(mast: &Mast, leader_of: &[Option<ContainerId>]) -> Option<Self> {
+    fn of(mast: &Mast, head_of: &[Option<ContainerId>]) -> Option<Self> {
         let [x, y] = *mast.geom();
         Some(Self {
-            leader: leader_of[mast.data.index()]?,
+            head: head_of[mast.data.index()]?,
             node: mast.data,
             place: Point { x, y },
         })
@@ -53,15 +53,15 @@ impl Member {
 }
 
 /// What all entities have in common: where nodes stand, and the rule.
-pub struct Listener {
+pub struct HandoverModel {
     masts: RTree<Mast>,
     /// The mean distance between neighbouring nodes, about, in metres.
     spacing: f64,
-    lead: Lead,
+    margin: Margin,
     rule: HandoverPolicy,
 }
 
-impl Listener {
+impl HandoverModel {
     /// Entities that hear nodes at these places.
     pub fn new(places: &[Option<Point>], rule: &HandoverPolicy) -> Self {
         let placed = places.iter().enumerate().filter_map(|(node, place)| {
@@ -80,29 +80,29 @@ impl Listener {
         Self {
             masts,
             spacing,
-            lead: Lead::of(rule.signal, rule.hysteresis),
+            margin: Margin::of(rule.signal, rule.hysteresis),
             rule: rule.clone(),
         }
     }
 
-    /// Whom an entity obeys. `clusters` begin at 0.
-    pub fn obey(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Attachment> {
+    /// The cluster heads to which an entity is attached over time. `clusters` begin at 0.
+    pub fn attachments(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Attachment> {
         let better = Better::new();
-        let terms = Vec::new();
-        let mut traveller = Traveller {
+        let attachments = Vec::new();
+        let mut moving = MovingEntity {
             all: self,
             own: None,
             last: None,
             better,
             rests_until: 0.0,
-            terms,
+            attachments,
         };
         let mut now = 0;
         let mut steps_now = 0;
         for [from, to] in entity.legs() {
             if from.at > now {
-                traveller.lose_leader(now);
-                traveller.last = None;
+                moving.detach(now);
+                moving.last = None;
             }
             now = from.at;
             while now < to.at {
@@ -110,16 +110,18 @@ impl Listener {
                 let until = clusters
                     .get(next)
                     .map_or(to.at, |clusters| clusters.from.min(to.at));
-                let reached = traveller.go([from, to], now, until, &clusters[next - 1].head_of);
+                let reached = moving.go([from, to], now, until, &clusters[next - 1].head_of);
                 steps_now = if reached > now { 0 } else { steps_now + 1 };
                 // Who crosses many borders within a nanosecond goes on to the next one.
                 now = reached.max(now + u64::from(steps_now > MAX_STEPS_AT_ONCE));
             }
         }
-        traveller.lose_leader(now);
-        // A change at the very moment at which the way ends is no hand-off.
-        traveller.terms.retain(|term| term.from < term.to);
-        traveller.terms
+        moving.detach(now);
+        // A change at the very moment at which the trajectory ends is no handover.
+        moving
+            .attachments
+            .retain(|attachment| attachment.from < attachment.to);
+        moving.attachments
     }
 
     /// The nodes of clusters within a distance of the middle of a leg, each with its squared
@@ -128,11 +130,11 @@ impl Listener {
         &self,
         leg: &Leg,
         metres: f64,
-        leader_of: &[Option<ContainerId>],
-    ) -> impl Iterator<Item = (Member, Curve)> {
+        head_of: &[Option<ContainerId>],
+    ) -> impl Iterator<Item = (Member, Quadratic)> {
         let Point { x, y } = leg.middle();
         let near = self.masts.locate_within_distance([x, y], metres * metres);
-        near.filter_map(|mast| Member::of(mast, leader_of))
+        near.filter_map(|mast| Member::of(mast, head_of))
             .map(|it| (it, leg.squared_distance(it.place)))
     }
 
@@ -140,16 +142,16 @@ impl Listener {
     fn nearest(
         &self,
         place: Point,
-        leader_of: &[Option<ContainerId>],
+        head_of: &[Option<ContainerId>],
     ) -> impl Iterator<Item = Member> {
         self.masts
             .nearest_neighbor_iter([place.x, place.y])
-            .filter_map(|mast| Member::of(mast, leader_of))
+            .filter_map(|mast| Member::of(mast, head_of))
     }
 
     /// Within the first seconds of a leg, when a node is heard and better than each of the own
     /// cluster that is heard.
-    fn ahead(&self, node: Curve, own: &[Curve], seconds: f64) -> Spans {
+    fn ahead(&self, node: Quadratic, own: &[Quadratic], seconds: f64) -> Spans {
         let range = Some(self.rule.range).filter(|range| range.is_finite());
         let mut ahead = range.map_or(smallvec![(0.0, seconds)], |range| {
             node.within(range, seconds)
@@ -158,7 +160,7 @@ impl Listener {
             if ahead.is_empty() {
                 break;
             }
-            let mut leads = node.leads(*mine, self.lead, seconds);
+            let mut leads = node.leads(*mine, self.margin, seconds);
             if let Some(range) = range {
                 // Where the own node is not heard, nothing needs to be compared.
                 let heard = mine
@@ -183,33 +185,35 @@ impl Listener {
 /// Other clusters that are better now, and since when, in seconds.
 type Better = SmallVec<[(ContainerId, f64); 4]>;
 
-/// An entity on its way.
-struct Traveller<'a> {
-    all: &'a Listener,
-    /// A node that is near, of the cluster that it obeys.
+/// An entity that follows its trajectory.
+struct MovingEntity<'a> {
+    all: &'a HandoverModel,
+    /// A node that is near, of the cluster to which it is attached.
     own: Option<Member>,
-    /// Whom it obeyed last, since it set out.
+    /// Its last cluster head, since it set out.
     last: Option<ContainerId>,
     better: Better,
     rests_until: f64,
-    terms: Vec<Attachment>,
+    attachments: Vec<Attachment>,
 }
 
-impl Traveller<'_> {
+impl MovingEntity<'_> {
     /// Goes on from `now` to `until` at most, until something happens. Returns the time.
     fn go(
         &mut self,
-        way: [Waypoint; 2],
+        leg_ends: [Waypoint; 2],
         now: Nanos,
         until: Nanos,
-        leader_of: &[Option<ContainerId>],
+        head_of: &[Option<ContainerId>],
     ) -> Nanos {
-        let whole = Leg::between(way[0].place, way[1].place, way[1].at - way[0].at);
-        let start = whole.place(seconds(now - way[0].at));
+        let whole = Leg::between(
+            leg_ends[0].place,
+            leg_ends[1].place,
+            leg_ends[1].at - leg_ends[0].at,
+        );
+        let start = whole.place(seconds(now - leg_ends[0].at));
         // Only the nodes around a short leg need to be looked at.
-        let nearest = self
-            .own
-            .or_else(|| self.all.nearest(start, leader_of).next());
+        let nearest = self.own.or_else(|| self.all.nearest(start, head_of).next());
         let nearest = nearest.map_or(f64::INFINITY, |member| start.distance(member.place));
         let longest = self.all.spacing.max(nearest) / whole.speed.distance(Point::default());
         let left = seconds(until - now);
@@ -219,8 +223,8 @@ impl Traveller<'_> {
             ..whole
         };
         let passed = match self.own {
-            None => self.look_around(&leg, now, leader_of),
-            Some(own) => self.listen(&leg, now, leader_of, own),
+            None => self.search_cluster(&leg, now, head_of),
+            Some(own) => self.listen(&leg, now, head_of, own),
         };
         if passed >= left {
             until
@@ -229,14 +233,14 @@ impl Traveller<'_> {
         }
     }
 
-    /// Without a leader: obeys that of the first node in range. Returns the seconds that have
-    /// passed.
-    fn look_around(&mut self, leg: &Leg, now: Nanos, leader_of: &[Option<ContainerId>]) -> f64 {
+    /// While detached: attaches to the cluster head of the first node in range. Returns the seconds
+    /// that have passed.
+    fn search_cluster(&mut self, leg: &Leg, now: Nanos, head_of: &[Option<ContainerId>]) -> f64 {
         let range = self.all.rule.range;
         let found = if range.is_finite() {
             let near = self
                 .all
-                .near(leg, range + leg.middle().distance(leg.start), leader_of);
+                .near(leg, range + leg.middle().distance(leg.start), head_of);
             let heard = near.filter_map(|(member, distance)| {
                 let at = distance.within(range, leg.seconds).first()?.0;
                 Some((at, distance.at(at), member))
@@ -249,14 +253,14 @@ impl Traveller<'_> {
             })
         } else {
             self.all
-                .nearest(leg.start, leader_of)
+                .nearest(leg.start, head_of)
                 .next()
                 .map(|member| (0.0, 0.0, member))
         };
         let Some((at, _, member)) = found else {
             return leg.seconds;
         };
-        self.obey(member, now + nanos(at));
+        self.attach(member, now + nanos(at));
         at
     }
 
@@ -266,18 +270,18 @@ impl Traveller<'_> {
         &mut self,
         leg: &Leg,
         now: Nanos,
-        leader_of: &[Option<ContainerId>],
+        head_of: &[Option<ContainerId>],
         own: Member,
     ) -> f64 {
         let range = self.all.rule.range;
-        let leader = own.leader;
-        let known = Some(own).filter(|own| leader_of[own.node.index()] == Some(leader));
+        let head = own.head;
+        let known = Some(own).filter(|own| head_of[own.node.index()] == Some(head));
         let Some(own) = known.or_else(|| {
             self.all
-                .nearest(leg.start, leader_of)
-                .find(|it| it.leader == leader)
+                .nearest(leg.start, head_of)
+                .find(|it| it.head == head)
         }) else {
-            self.lose_leader(now);
+            self.detach(now);
             return 0.0;
         };
         // Nodes further away than one of its own cluster cannot be better.
@@ -287,12 +291,10 @@ impl Traveller<'_> {
             .max(own.place.distance(leg.place(leg.seconds)))
             .min(range);
         let metres = farthest * (1.0 + 1e-9) + leg.middle().distance(leg.start) + 1e-3;
-        let near: SmallVec<[_; 16]> = self.all.near(leg, metres, leader_of).collect();
-        let of_cluster = |leader| {
-            near.iter()
-                .filter(move |(member, _)| member.leader == leader)
-        };
-        let own: SmallVec<[Curve; 8]> = of_cluster(leader).map(|(_, distance)| *distance).collect();
+        let near: SmallVec<[_; 16]> = self.all.near(leg, metres, head_of).collect();
+        let of_cluster = |head| near.iter().filter(move |(member, _)| member.head == head);
+        let own: SmallVec<[Quadratic; 8]> =
+            of_cluster(head).map(|(_, distance)| *distance).collect();
         let heard_until = if range.is_finite() {
             leg::covered_until(
                 own.iter()
@@ -302,12 +304,12 @@ impl Traveller<'_> {
             leg.seconds
         };
         let mut others: SmallVec<[ContainerId; 16]> =
-            near.iter().map(|(member, _)| member.leader).collect();
+            near.iter().map(|(member, _)| member.head).collect();
         others.sort();
         let ahead = others
             .into_iter()
             .dedup()
-            .filter(|other| *other != leader)
+            .filter(|other| *other != head)
             .flat_map(|other| {
                 let spans = of_cluster(other)
                     .flat_map(|(_, distance)| self.all.ahead(*distance, &own, heard_until));
@@ -322,15 +324,15 @@ impl Traveller<'_> {
             .fold(f64::INFINITY, f64::min);
         // After a rest, several clusters can be better for long enough.
         let ready = triggers.iter().filter(|(other, _)| *other <= at + SHORTEST);
-        if let Some(new) = nearest_at(ready.flat_map(|(_, leader)| of_cluster(*leader)), at) {
-            self.obey(new, now + nanos(at));
+        if let Some(new) = nearest_at(ready.flat_map(|(_, head)| of_cluster(*head)), at) {
+            self.attach(new, now + nanos(at));
             return at;
         }
         if heard_until < leg.seconds - SHORTEST {
-            self.lose_leader(now + nanos(heard_until));
+            self.detach(now + nanos(heard_until));
             return heard_until;
         }
-        self.own = nearest_at(of_cluster(leader), leg.seconds).or(self.own);
+        self.own = nearest_at(of_cluster(head), leg.seconds).or(self.own);
         leg.seconds
     }
 
@@ -345,53 +347,54 @@ impl Traveller<'_> {
     ) -> SmallVec<[(f64, ContainerId); 4]> {
         let before = std::mem::take(&mut self.better);
         let mut triggers = SmallVec::new();
-        for (leader, (from, to)) in ahead {
+        for (head, (from, to)) in ahead {
             let before = before
                 .iter()
-                .find(|(other, _)| *other == leader && from <= SHORTEST);
+                .find(|(other, _)| *other == head && from <= SHORTEST);
             let since = before.map_or(start + from, |(_, since)| *since);
             let at = ((since + seconds(self.all.rule.time_to_trigger)).max(self.rests_until)
                 - start)
                 .max(from);
-            triggers.extend((at <= to).then_some((at, leader)));
+            triggers.extend((at <= to).then_some((at, head)));
             self.better
-                .extend((to >= length - SHORTEST).then_some((leader, since)));
+                .extend((to >= length - SHORTEST).then_some((head, since)));
         }
         triggers
     }
 
-    fn obey(&mut self, member: Member, now: Nanos) {
-        self.lose_leader(now);
-        // An entity that starts on a border has never obeyed the leader that it moves away from.
-        if matches!(self.terms[..], [first] if first.from == now) {
-            self.terms.clear();
+    fn attach(&mut self, member: Member, now: Nanos) {
+        self.detach(now);
+        // An entity that starts on a border was never attached to the cluster head that it moves
+        // away from.
+        if matches!(self.attachments[..], [first] if first.from == now) {
+            self.attachments.clear();
             self.last = None;
         }
         if self
             .last
-            .replace(member.leader)
-            .is_some_and(|last| last != member.leader)
+            .replace(member.head)
+            .is_some_and(|last| last != member.head)
         {
             self.rests_until = seconds(now.saturating_add(self.all.rule.rest));
         }
-        self.terms.push(Attachment {
-            head: member.leader,
+        self.attachments.push(Attachment {
+            head: member.head,
             from: now,
             to: now,
         });
         self.own = Some(member);
     }
 
-    fn lose_leader(&mut self, now: Nanos) {
+    fn detach(&mut self, now: Nanos) {
         self.better.clear();
-        if let (Some(_), Some(term)) = (self.own.take(), self.terms.last_mut()) {
-            term.to = now;
+        if let (Some(_), Some(attachment)) = (self.own.take(), self.attachments.last_mut()) {
+            attachment.to = now;
         }
     }
 }
 
 /// The node that is nearest after some seconds; of several, the first.
-fn nearest_at<'a>(nodes: impl Iterator<Item = &'a (Member, Curve)>, at: f64) -> Option<Member> {
+fn nearest_at<'a>(nodes: impl Iterator<Item = &'a (Member, Quadratic)>, at: f64) -> Option<Member> {
     nodes
         .min_by(|one, other| one.1.at(at).total_cmp(&other.1.at(at)))
         .map(|(member, _)| *member)

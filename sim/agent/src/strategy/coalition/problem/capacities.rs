@@ -1,22 +1,22 @@
-//! How much each container node has room for.
+//! The capacities of the container nodes.
 
 use huddle_problem::model::{ContainerId, Demand, FreeCapacity, Instance, RequestId};
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-/// What nodes have, and what request nodes take. Empty if every node has room for the whole
+/// What nodes have, and what request nodes take. Empty if every node has capacity for the whole
 /// request.
 #[derive(Debug, Default)]
-pub struct Rooms {
+pub struct Capacities {
     /// By request node.
     demands: Vec<Demand>,
-    /// The different rooms, each with whether it holds the whole request.
-    rooms: Vec<(FreeCapacity, bool)>,
-    /// By container node, the position of its room.
+    /// The different capacities, each with whether it holds the whole request.
+    capacities: Vec<(FreeCapacity, bool)>,
+    /// By container node, the position of its capacity.
     of_node: Vec<u32>,
 }
 
-impl Rooms {
+impl Capacities {
     pub fn new(instance: &Instance) -> Self {
         if !instance.has_capacity_limits() {
             return Self::default();
@@ -26,34 +26,34 @@ impl Rooms {
             .ids()
             .map(|request| instance.demand(request))
             .collect_vec();
-        let mut rooms = Vec::new();
+        let mut capacities = Vec::new();
         let mut known = FxHashMap::<FreeCapacity, u32>::default();
         let of_node = instance.container.nodes().map(|node| {
             *known
                 .entry(instance.capacity(node))
-                .or_insert_with_key(|room| {
-                    rooms.push((room.clone(), room.holds(demands.iter())));
-                    rooms.len() as u32 - 1
+                .or_insert_with_key(|capacity| {
+                    capacities.push((capacity.clone(), capacity.holds(demands.iter())));
+                    capacities.len() as u32 - 1
                 })
         });
         Self {
             of_node: of_node.collect(),
             demands,
-            rooms,
+            capacities,
         }
     }
 
-    /// Whether some node has no room for the whole request.
+    /// Whether some node has no capacity for the whole request.
     pub fn are_limited(&self) -> bool {
-        !self.rooms.is_empty()
+        !self.capacities.is_empty()
     }
 
-    /// Whether a node has room for the whole request.
+    /// Whether a node has capacity for the whole request.
     pub fn hold_all(&self, node: ContainerId) -> bool {
         self.of(node).is_none_or(|(_, holds_all)| *holds_all)
     }
 
-    /// Whether a node has room for all these request nodes together.
+    /// Whether a node has capacity for all these request nodes together.
     pub fn hold<'a>(
         &self,
         node: ContainerId,
@@ -61,11 +61,11 @@ impl Rooms {
     ) -> bool {
         let demands = requests.map(|request| &self.demands[request.index()]);
         self.of(node)
-            .is_none_or(|(room, holds_all)| *holds_all || room.holds(demands))
+            .is_none_or(|(capacity, holds_all)| *holds_all || capacity.holds(demands))
     }
 
-    /// For any node, how many of these items it has room for at most; `usize::MAX` where room is
-    /// unlimited.
+    /// For any node, how many of these items it has capacity for at most; `usize::MAX` where
+    /// capacity is unlimited.
     pub fn capacity_for(
         &self,
         items: Vec<&[RequestId]>,
@@ -86,12 +86,12 @@ impl Rooms {
             .map(least_needed)
             .collect_vec();
         move |node| {
-            let Some((room, _)) = self.of(node) else {
+            let Some((capacity, _)) = self.of(node) else {
                 return usize::MAX;
             };
             let needs = needs.iter().enumerate();
             let fitting = needs.map(|(resource, needs)| {
-                let amount = room.amount(resource);
+                let amount = capacity.amount(resource);
                 needs.partition_point(|needed| *needed <= amount)
             });
             fitting.min().unwrap_or(usize::MAX)
@@ -99,6 +99,6 @@ impl Rooms {
     }
 
     fn of(&self, node: ContainerId) -> Option<&(FreeCapacity, bool)> {
-        Some(&self.rooms[*self.of_node.get(node.index())? as usize])
+        Some(&self.capacities[*self.of_node.get(node.index())? as usize])
     }
 }

@@ -1,5 +1,5 @@
-//! One end of a link: messages sent but not acknowledged, messages received, and whether the
-//! neighbour is alive.
+//! One end of a reliable link: sequence numbers, acknowledgements, retransmission with exponential
+//! back-off, and the failure detector for the neighbour at the other end.
 
 use std::collections::VecDeque;
 
@@ -10,39 +10,39 @@ use super::Timing;
 use super::packet::{Packet, Received};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ReliableLine<M> {
+pub struct ReliableLink<M> {
     /// The neighbour's latest known incarnation.
     pub incarnation: u16,
     /// Whether the neighbour has crashed for good. Only a check tells a node that.
     pub is_gone: bool,
     /// Whether messages are sent to the neighbour, because it is not lost.
     pub usable: bool,
-    /// Whether the neighbour is known to have this node's tag.
+    /// Whether the neighbour is known to have this node's epoch.
     pub confirmed: bool,
-    /// Messages received under this tag.
+    /// Messages received in this epoch.
     pub received: Received,
-    /// Whether the neighbour waits for an answer.
-    pub owes_answer: bool,
-    /// When to send again.
+    /// Whether the neighbour waits for an acknowledgement.
+    pub owes_acknowledgement: bool,
+    /// When to retransmit.
     pub due: Option<Nanos>,
     /// When the neighbour last sent anything.
     heard_at: Nanos,
     /// When the neighbour last said that it hears this node.
     mutual_at: Nanos,
-    /// Messages sent with this tag.
+    /// Messages sent with this epoch.
     pub sent: u32,
     /// Unacknowledged messages with their numbers.
-    waiting: VecDeque<(u32, M)>,
-    retry_after: Nanos,
-    /// How often something was sent again since the neighbour last said that it hears this node.
+    unacknowledged: VecDeque<(u32, M)>,
+    timeout: Nanos,
+    /// How often something was retransmitted since the neighbour last said that it hears this node.
     attempts: u32,
     /// How many attempts the neighbour may leave unanswered.
-    attempts_most: u32,
+    max_attempts: u32,
     /// Probes of a lost neighbour that were not sent, since the link was busy.
-    put_off: u32,
+    deferred_probes: u32,
 }
 
-impl<M: Clone> ReliableLine<M> {
+impl<M: Clone> ReliableLink<M> {
     /// The link to a neighbour that is assumed to be alive.
     pub fn new(timing: &Timing, confirmed: bool) -> Self {
         Self {
@@ -51,27 +51,28 @@ impl<M: Clone> ReliableLine<M> {
             usable: true,
             confirmed,
             received: Received::default(),
-            owes_answer: false,
+            owes_acknowledgement: false,
             due: None,
             heard_at: 0,
             mutual_at: 0,
             sent: 0,
-            waiting: VecDeque::new(),
-            retry_after: timing.retry,
+            unacknowledged: VecDeque::new(),
+            timeout: timing.initial_timeout,
             attempts: 0,
-            attempts_most: timing.attempts_most,
-            put_off: 0,
+            max_attempts: timing.max_attempts,
+            deferred_probes: 0,
         }
     }
 
-    /// Forgets everything that belongs to an earlier tag. The neighbour learns the new tag at once.
-    pub fn renew(&mut self, timing: &Timing) {
-        self.owes_answer |= self.usable;
+    /// Forgets everything that belongs to an earlier epoch. The neighbour learns the new epoch at
+    /// once.
+    pub fn enter_epoch(&mut self, timing: &Timing) {
+        self.owes_acknowledgement |= self.usable;
         self.confirmed = false;
         self.received = Received::default();
         self.sent = 0;
-        self.waiting.clear();
-        self.retry_after = timing.retry;
+        self.unacknowledged.clear();
+        self.timeout = timing.initial_timeout;
         self.due = None;
     }
 
@@ -89,9 +90,9 @@ impl<M: Clone> ReliableLine<M> {
             self.attempts = 0;
         }
         // It seemed to be gone, so it was asked only rarely.
-        if is_mutual && self.retry_after > timing.retry_most {
-            self.retry_after = timing.retry;
-            self.due = self.due.map(|due| due.min(now + timing.retry));
+        if is_mutual && self.timeout > timing.max_timeout {
+            self.timeout = timing.initial_timeout;
+            self.due = self.due.map(|due| due.min(now + timing.initial_timeout));
         }
     }
 
@@ -105,14 +106,14 @@ impl<M: Clone> ReliableLine<M> {
     pub fn give_up_overdue(&mut self, timing: &Timing, now: Nanos) -> bool {
         let is_overdue = self.mutual_at.saturating_add(timing.lost_after) < now;
         let is_silent = is_overdue && now <= timing.declare_until;
-        let is_deaf = is_overdue && timing.probe_until > 0 && self.attempts > self.attempts_most;
+        let is_deaf = is_overdue && timing.probe_until > 0 && self.attempts > self.max_attempts;
         if !self.usable || !(is_silent || is_deaf) {
             return false;
         }
-        // Its answer may only wait behind a long message. That would be sent again in each new
+        // Its answer may only wait behind a long message. That would be retransmitted in each new
         // epoch, so the patience must grow.
         if is_deaf {
-            self.attempts_most = self.attempts_most.saturating_mul(2);
+            self.max_attempts = self.max_attempts.saturating_mul(2);
         }
         self.usable = false;
         true
@@ -123,34 +124,35 @@ impl<M: Clone> ReliableLine<M> {
     /// ones.
     pub fn probe(&mut self, is_regular: bool, is_busy: bool) -> bool {
         let is_late = !is_regular && !is_busy && self.owes_probes();
-        self.put_off =
-            self.put_off + u32::from(is_regular && is_busy && !self.usable) - u32::from(is_late);
+        self.deferred_probes = self.deferred_probes
+            + u32::from(is_regular && is_busy && !self.usable)
+            - u32::from(is_late);
         is_late || (is_regular && !is_busy)
     }
 
     /// Whether a lost neighbour has yet to get probes that were put off.
     pub fn owes_probes(&self) -> bool {
-        !self.usable && self.put_off > 0
+        !self.usable && self.deferred_probes > 0
     }
 
     /// Numbers a message and keeps it until it is acknowledged.
-    pub fn keep(&mut self, message: &M) -> u32 {
+    pub fn enqueue(&mut self, message: &M) -> u32 {
         self.sent += 1;
-        self.waiting.push_back((self.sent, message.clone()));
+        self.unacknowledged.push_back((self.sent, message.clone()));
         self.sent
     }
 
-    /// Records a packet with this node's tag, and removes the messages that it acknowledges.
+    /// Records a packet with this node's epoch, and removes the messages that it acknowledges.
     pub fn acknowledge(&mut self, packet: &Packet<M>, timing: &Timing, now: Nanos) {
         self.confirmed = true;
-        let before = self.waiting.len();
-        self.waiting
+        let before = self.unacknowledged.len();
+        self.unacknowledged
             .retain(|(number, _)| !packet.received.contains(*number));
-        if self.waiting.len() < before {
-            self.retry_after = timing.retry;
-            self.due = Some(now + self.retry_after);
+        if self.unacknowledged.len() < before {
+            self.timeout = timing.initial_timeout;
+            self.due = Some(now + self.timeout);
         }
-        if !self.is_restless() {
+        if !self.awaits_acknowledgement() {
             self.due = None;
         }
     }
@@ -158,65 +160,67 @@ impl<M: Clone> ReliableLine<M> {
     /// Treats everything sent as acknowledged.
     pub fn settle(&mut self) {
         self.confirmed |= self.usable;
-        self.waiting.clear();
+        self.unacknowledged.clear();
         self.due = None;
     }
 
-    /// Treats a message, or with `None` the current tag, as not acknowledged in time.
+    /// Treats a message, or with `None` the current epoch, as not acknowledged in time.
     pub fn unsettle(&mut self, body: Option<(u32, M)>) {
         self.confirmed &= body.is_some();
-        self.waiting.extend(body);
+        self.unacknowledged.extend(body);
         self.due = Some(0);
     }
 
     /// Whether anything still needs an acknowledgement.
-    pub fn is_restless(&self) -> bool {
-        self.usable && (!self.confirmed || !self.waiting.is_empty())
+    pub fn awaits_acknowledgement(&self) -> bool {
+        self.usable && (!self.confirmed || !self.unacknowledged.is_empty())
     }
 
     /// Records that a packet was sent, and whether it asks for an acknowledgement.
-    pub fn transmitted(&mut self, asks: bool, now: Nanos) {
-        self.owes_answer = false;
-        self.due = self.due.or(asks.then_some(now + self.retry_after));
+    pub fn transmitted(&mut self, wants_acknowledgement: bool, now: Nanos) {
+        self.owes_acknowledgement = false;
+        self.due = self
+            .due
+            .or(wants_acknowledgement.then_some(now + self.timeout));
     }
 
-    /// If it is time to send again: backs off, and returns the bodies of the packets, oldest first.
+    /// If it is time to retransmit: backs off, and returns the bodies of the packets, oldest first.
     /// It waits until everything sent so far has left, and could be answered.
-    pub fn retry(
+    pub fn due_retransmissions(
         &mut self,
         timing: &Timing,
         now: Nanos,
         busy_until: impl FnOnce() -> Nanos,
     ) -> Vec<Option<(u32, M)>> {
         let is_due = self.usable && self.due.take_if(|due| *due <= now).is_some();
-        if !is_due || !self.is_restless() {
+        if !is_due || !self.awaits_acknowledgement() {
             return Vec::new();
         }
         let busy_until = busy_until();
         if busy_until > now {
-            self.due = Some(busy_until.saturating_add(self.retry_after));
+            self.due = Some(busy_until.saturating_add(self.timeout));
             return Vec::new();
         }
         self.attempts += 1;
         // A neighbour that has answered none of all these attempts is all but certainly gone,
         // however long the detector waits.
-        let is_gone = timing.probe_until > 0 && self.attempts > self.attempts_most;
+        let is_gone = timing.probe_until > 0 && self.attempts > self.max_attempts;
         let longest = if is_gone {
-            timing.retry_most.max(timing.probe_interval)
+            timing.max_timeout.max(timing.probe_interval)
         } else {
-            timing.retry_most
+            timing.max_timeout
         };
-        self.retry_after = (self.retry_after * 2).min(longest);
-        self.due = Some(now + self.retry_after);
+        self.timeout = (self.timeout * 2).min(longest);
+        self.due = Some(now + self.timeout);
         let bodies = self
-            .waiting
+            .unacknowledged
             .iter()
-            .take(timing.resent_most)
+            .take(timing.max_retransmissions)
             .cloned()
             .map(Some);
-        // Without a message, the packet only tells the tag.
+        // Without a message, the packet only tells the epoch.
         bodies
-            .chain(self.waiting.is_empty().then_some(None))
+            .chain(self.unacknowledged.is_empty().then_some(None))
             .collect()
     }
 }

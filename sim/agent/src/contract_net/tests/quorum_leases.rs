@@ -1,4 +1,4 @@
-//! Late messages about permits that were given back. Random schedules hardly ever have these
+//! Late messages about quorum leases that were released. Random schedules hardly ever have these
 //! orders.
 
 use huddle_problem::model::ContainerId;
@@ -11,7 +11,7 @@ use crate::contract_net::packet::Award;
 use crate::contract_net::worker::Worker;
 use crate::contract_net::{Content, ContractNet, JobEvent, JobInput, Message, Node, Packet, Route};
 
-/// One of two nodes. Node 0 is the only voter of a job that must never run twice.
+/// One of two nodes. Node 0 is the only quorum member of a job that must never run twice.
 struct Party(ContractNet, Node);
 
 impl Party {
@@ -23,7 +23,7 @@ impl Party {
             entry: 0,
             arrives: 0,
             is_grouped: false,
-            is_once: true,
+            is_at_most_once: true,
         };
         let case = Case {
             edges: vec![(0, 1)],
@@ -49,7 +49,7 @@ impl Party {
             job: 0,
             version,
             content,
-            way: Route::new(),
+            route: Route::new(),
             back: Route::new(),
         };
         self.step(ms, JobInput::Message(0, Message::Packet(Box::new(packet))))
@@ -57,29 +57,32 @@ impl Party {
 }
 
 #[test]
-fn a_voter_keeps_a_permit_that_was_asked_for_after_it_was_given_back() {
-    let permits_another = |waived: Nanos| {
-        let mut voter = Party::new(0);
+fn a_quorum_member_keeps_a_lease_that_was_requested_after_its_release() {
+    let has_granted_another = |released_at: Nanos| {
+        let mut member = Party::new(0);
         // The earlier question arrives last.
         for asked in [30, 10] {
-            voter.hear(40, 1, 0, Content::Ask(asked));
+            member.hear(40, 1, 0, Content::RequestLease(asked));
         }
-        voter.hear(50, 1, 0, Content::Waive(waived));
-        !voter.hear(60, 2, 0, Content::Ask(60)).sent.is_empty()
+        member.hear(50, 1, 0, Content::ReleaseLease(released_at));
+        !member
+            .hear(60, 2, 0, Content::RequestLease(60))
+            .sent
+            .is_empty()
     };
-    assert_eq!([20, 30].map(permits_another), [false, true]);
+    assert_eq!([20, 30].map(has_granted_another), [false, true]);
 }
 
 #[test]
-fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
+fn a_job_does_not_start_with_a_lease_that_its_node_has_released() {
     let award = || {
         let node = ContainerId::at(1);
-        let way = Some(smallvec![0]);
+        let route = Some(smallvec![0]);
         let held = SmallVec::new();
         let worker = Worker {
             node,
             incarnation: 0,
-            way,
+            route,
             tasks: smallvec![0],
             preempts: false,
             held,
@@ -94,7 +97,7 @@ fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
     };
     let starts = |holder: &mut Party, ms, asked: Nanos| {
         let told = holder
-            .hear(ms, 0, 0, Content::Permit(asked * MILLISECOND))
+            .hear(ms, 0, 0, Content::GrantLease(asked * MILLISECOND))
             .told;
         told.iter()
             .any(|(_, event)| matches!(event, JobEvent::Started(_)))

@@ -1,0 +1,27 @@
+//! Epochs: after each fault, the strategy starts over, and what was said before no longer counts.
+//!
+//! The parent module explains why no bid of a dead node survives the last epoch.
+
+use serde::{Deserialize, Serialize};
+
+/// Identifies a run of the inner protocol. Epochs are ordered by problem, then by number; the
+/// latest one wins.
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
+)]
+pub struct Epoch {
+    /// Position of the problem that is being solved.
+    pub problem: u32,
+    /// How often the protocol was restarted for this problem.
+    pub number: u32,
+}
+
+impl Epoch {
+    /// The next epoch of the same problem.
+    pub(super) fn next(self) -> Self {
+        Self {
+            number: self.number + 1,
+            ..self
+        }
+    }
+}
