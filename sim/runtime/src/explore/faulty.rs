@@ -101,7 +101,9 @@ pub fn with_faults(
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
 fn overdue(wire: &AnyValue) -> Option<AnyValue> {
     match wire.get() {
-        Wire::Packet(packet) if packet.wants_acknowledgement => Some(AnyValue::new(Wire::Overdue(packet.clone()))),
+        Wire::Packet(packet) if packet.wants_acknowledgement => {
+            Some(AnyValue::new(Wire::Overdue(packet.clone())))
+        }
         _ => None,
     }
 }
