@@ -7,9 +7,14 @@ _list:
 run +arguments:
     cargo run --release -- run {{arguments}}
 
-# Run all tests
+# Run the tests that need only Rust; the others show as ignored, with what they need
 test:
     cargo test --workspace
+
+# Test the pages in a browser: just browser serve::
+browser *arguments:
+    .ci/install browser
+    cargo test --test browser -- --ignored --skip all_shipped {{arguments}}
 
 # Test the shipped scenarios: just scenarios --filter city
 scenarios *arguments:
@@ -24,8 +29,12 @@ lint:
     cargo clippy --workspace --all-targets --features huddle-fuzz/targets -- -D warnings
 
 # Format the code
-fmt:
+fmt: prettier
     cargo fmt --all
+
+# Format the scripts, styles and HTML of the pages
+prettier:
+    .ci/prettier --write
 
 # Build the library's documentation, with warnings as errors
 doc:
@@ -97,6 +106,7 @@ kubernetes first="1" last="20" *arguments:
 
 # Open the pages of all shipped scenarios in wide and narrow windows, light and dark, and print them; HUDDLE_SCREENSHOTS keeps pictures
 pages:
+    .ci/install browser
     cargo test --release --test browser -- --ignored all_shipped
 
 # Update the reference pages in docs/reference

@@ -65,6 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "needs bash"]
     fn a_shell_reads_a_quoted_word_unchanged() {
         let texts = [
             "a b",
@@ -80,11 +81,9 @@ mod tests {
             let script = format!("printf %s {}", word(text));
             let output = std::process::Command::new("bash")
                 .args(["-c", &script])
-                .output();
-            // Skipped without bash.
-            if let Ok(output) = output {
-                assert_eq!(String::from_utf8_lossy(&output.stdout), text, "{script}");
-            }
+                .output()
+                .expect("bash starts");
+            assert_eq!(String::from_utf8_lossy(&output.stdout), text, "{script}");
             assert!(!word(text).contains(['\u{1b}', '\u{202e}']), "{script:?}");
         }
     }

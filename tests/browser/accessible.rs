@@ -1,6 +1,6 @@
 //! Checks the accessibility of pages with axe-core (<https://github.com/dequelabs/axe-core>).
 //!
-//! The checker is not part of this project: `.ci/run` downloads it to the build folder.
+//! The checker is not part of this project: `.ci/install browser` downloads it to the build folder.
 //! `HUDDLE_AXE` names another copy.
 
 use std::path::{Path, PathBuf};
@@ -8,7 +8,6 @@ use std::{env, fs};
 
 use serde_json::Value as Json;
 
-use crate::browser::notice;
 use crate::tab::Tab;
 
 /// The rules of WCAG 2.2 up to level AA, and best practices.
@@ -24,26 +23,17 @@ const CHECK: &str = "(runOnly => axe.run(document, {iframes: false, runOnly, res
                      one.help + ' ' + one.nodes.map(node => node.target + ' ' + \
                      node.failureSummary).join('; '))))";
 
-/// The checker, if it was downloaded.
-fn checker() -> Option<String> {
-    let beside = || {
-        Path::new(env!("CARGO_TARGET_TMPDIR"))
-            .parent()
-            .map(|target| target.join("axe-core/axe.min.js"))
-    };
-    let path = env::var_os("HUDDLE_AXE")
-        .map(PathBuf::from)
-        .or_else(beside)?;
-    match fs::read_to_string(&path) {
-        Ok(text) => Some(text),
-        Err(_) => {
-            notice(&format!(
-                "{} does not exist, so pages were not checked with axe-core",
-                path.display()
-            ));
-            None
-        }
-    }
+/// The source code of axe-core.
+fn checker() -> String {
+    let downloaded =
+        || Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("axe-core/axe.min.js");
+    let path = env::var_os("HUDDLE_AXE").map_or_else(downloaded, PathBuf::from);
+    fs::read_to_string(&path).unwrap_or_else(|error| {
+        panic!(
+            "{}: {error}; run `.ci/install browser`, or set HUDDLE_AXE",
+            path.display()
+        )
+    })
 }
 
 /// Checks a page in its light and its dark colours.
@@ -51,9 +41,8 @@ fn checker() -> Option<String> {
 /// # Panics
 /// When a rule is broken.
 pub fn is_accessible(tab: &mut Tab) {
-    let Some(checker) = checker() else { return };
     if tab.value("'axe' in window") == false {
-        tab.value(&format!("{checker}; 1"));
+        tab.value(&format!("{}; 1", checker()));
     }
     for (scheme, rules) in [("dark", COLOUR_RULES), ("light", ALL_RULES)] {
         tab.prefer(scheme);

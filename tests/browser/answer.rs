@@ -5,10 +5,9 @@ use crate::browser::Browser;
 use crate::place::Place;
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_run_again() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("cluster.yaml", include_str!("../kubernetes/cluster.yaml"))]);
     let asked = place.run("ask lose --each zone -f cluster.yaml --page answer.html");
     let mut tab = browser.open(&place.path("answer.html"));

@@ -3,10 +3,9 @@
 use std::env;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::{LazyLock, Once};
+use std::sync::LazyLock;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -56,7 +55,7 @@ const GUARD: &str = r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { 
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The browser of all tests.
-static SHARED: LazyLock<Option<Browser>> = LazyLock::new(Browser::launched);
+static SHARED: LazyLock<Browser> = LazyLock::new(Browser::launch);
 
 /// A running browser.
 pub struct Browser {
@@ -69,19 +68,16 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// The browser; `None`, with a notice on standard error, if there is none.
-    pub fn start() -> Option<&'static Self> {
-        SHARED.as_ref()
+    /// The browser of all tests, which is launched on first use.
+    ///
+    /// # Panics
+    /// When none is installed.
+    pub fn shared() -> &'static Self {
+        &SHARED
     }
 
-    fn launched() -> Option<Self> {
-        let Some(program) = program() else {
-            notice(
-                "no browser was found (chromium or chrome; HUDDLE_BROWSER names one), so pages \
-                 were not tested in one",
-            );
-            return None;
-        };
+    fn launch() -> Self {
+        let program = program().expect("install Chromium or Chrome, or name one in HUDDLE_BROWSER");
         let folder = tempfile::tempdir().expect("a temporary folder").keep();
         let profile = folder.join("profile");
         fs::create_dir(&profile).expect("a folder in the temporary one");
@@ -102,11 +98,11 @@ impl Browser {
             .stderr(log)
             .spawn()
             .unwrap_or_else(|error| panic!("{}: {error}", program.display()));
-        Some(Self {
+        Self {
             address: address(&mut guard, &profile),
             folder,
             _guard: guard,
-        })
+        }
     }
 
     /// Opens a file in a tab.
@@ -190,13 +186,4 @@ fn program() -> Option<PathBuf> {
         .iter()
         .flat_map(|name| folders.iter().map(move |folder| folder.join(name)))
         .find(|path| path.is_file())
-}
-
-/// Prints a notice once. It is written to the stream directly, because the test runner captures
-/// printed text.
-pub fn notice(text: &str) {
-    static ONCE: Once = Once::new();
-    ONCE.call_once(|| {
-        let _ = writeln!(std::io::stderr(), "notice: {text}");
-    });
 }

@@ -23,10 +23,9 @@ fn compared(scenario: &str, others: &[&str]) -> (Run, PathBuf) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_comparison_shows_differences_in_settings_and_figures() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let others = [
         "--seed 9 --set name=sixty",
         "--strategy classic --set network.loss=0",
@@ -58,10 +57,9 @@ fn a_comparison_shows_differences_in_settings_and_figures() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn two_runs_side_by_side_show_the_same_moment() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
     let clock = "[...document.querySelectorAll('iframe')].map(pane => \
@@ -96,10 +94,9 @@ bidding: {strategy: central}
 ";
 
 #[test]
+#[ignore = "needs a browser"]
 fn runs_of_jobs_side_by_side_begin_at_the_same_moment() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let (_run, page) = compared(FLEETING, &["--seed 9"]);
     let mut tab = browser.open(&page);
     // Alone, each page would begin where its own cluster is fullest.
@@ -112,10 +109,9 @@ fn runs_of_jobs_side_by_side_begin_at_the_same_moment() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_comparison_lists_request_nodes_with_different_holders_first() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let (run, page) = compared(SIXTY, &["--set name=other --set container.seed=3"]);
     let mut tab = browser.open(&page);
     tab.click("#all");
@@ -141,10 +137,9 @@ fn a_comparison_lists_request_nodes_with_different_holders_first() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_curves_of_all_visible_runs_have_values_and_zoom_together() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
     let told = hint(&mut tab, "#charts .lane", 0.3);
@@ -161,10 +156,9 @@ fn the_curves_of_all_visible_runs_have_values_and_zoom_together() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_comparison_is_accessible_and_fits_a_narrow_window() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for (scenario, others) in [
         (SIXTY, vec!["--seed 9", "--strategy classic"]),
         (HOSTILE, vec!["--record summary --seed 2"]),

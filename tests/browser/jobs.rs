@@ -45,10 +45,9 @@ pub fn go(tab: &mut crate::tab::Tab, share: f64) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slider() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.complains_of_nothing();
@@ -123,10 +122,9 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_map_of_a_few_nodes_with_many_gpus_fits_the_screen() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let text = FULL
         .replace("count: 10, cpu: 8, gpu: 2", "count: 25, cpu: 8, gpu: 8")
         .replace("cpu: {}, gpu: {units: true}", "gpu: {units: true}, cpu: {}");
@@ -146,10 +144,9 @@ fn the_map_of_a_few_nodes_with_many_gpus_fits_the_screen() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_refused_job_says_what_the_nearest_nodes_lacked() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     let refused = tab.rows("#inspector").remove(0);
@@ -174,10 +171,9 @@ fn a_refused_job_says_what_the_nearest_nodes_lacked() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     let told = "document.getElementById('auction-text').textContent";
@@ -204,10 +200,9 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_fits_a_telephone_and_everyone_can_read_it() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.wait_until("document.getElementById('charts').dataset.drawn !== undefined");
@@ -239,10 +234,9 @@ run: {seed: 1}
 ";
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_says_what_the_loss_of_a_zone_did() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(LOST, "");
     let mut tab = browser.open(&run.page());
     let event = run.summary()["disturbed"]["events"][0].clone();
@@ -283,10 +277,9 @@ clusters: {leaders: [w, e], hysteresis: 10 m, time_to_trigger: 1s}
 ";
 
 #[test]
+#[ignore = "needs a browser"]
 fn entities_move_and_change_their_leader_with_the_slider() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(CARS, "");
     assert_eq!(run.summary()["hand_offs"].as_array().map(Vec::len), Some(1));
     let mut tab = browser.open(&run.page());
@@ -302,10 +295,9 @@ fn entities_move_and_change_their_leader_with_the_slider() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn entities_obey_a_leader_that_has_no_place() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let text = CARS
         .replace("nodes: {", "nodes: {cloud: {type: server}, ")
         .replace("[[w, e]]", "[[w, e], [w, cloud]]");
@@ -333,10 +325,9 @@ frameworks:
 ";
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(QUEUE, "");
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.5);
@@ -352,10 +343,9 @@ fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for scenario in [LOST, QUEUE, CARS] {
         let mut tab = browser.open(&Run::of(scenario, "--record summary").page());
         let text = tab.value("document.body.innerText").to_string();
@@ -370,10 +360,9 @@ fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_node_that_grows_is_never_more_than_full() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let scenario = "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: \
                     {}},
         workload: {order: listed, when_full: wait, jobs: {j: {replicas: 5, demand: {cpu: 1}}}},
@@ -383,10 +372,9 @@ fn a_node_that_grows_is_never_more_than_full() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let scenario = "{version: 1, name: cut, resources: {cpu: {}}, bidding: {strategy: \
                     contract_net},
         container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 4}, \
@@ -408,10 +396,9 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_map_shows_all_room_that_nodes_have_given_also_to_second_copies() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for strategy in [
         "{contract_net: {reach: all}}",
         "{central: {at: b-0, evict_after: 10s}}",
@@ -479,6 +466,7 @@ fn each_second(pools: &str, cpu: &str, workload: &str, rest: &str) -> &'static R
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn an_outage_ends_when_its_own_nodes_or_links_are_back() {
     let events = "events: [{at: 2s, crash: n-0, lasts: 1s}, {at: 3s, crash: n-1, lasts: 1s}, {at: \
                   5s, link_down: [n-1, n-2]}, {at: 6s, link_down: [n-2, n-3], lasts: 1s}]";
@@ -497,10 +485,9 @@ fn an_outage_ends_when_its_own_nodes_or_links_are_back() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_their_thousands() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let at_end = |run: &Run| {
         let mut tab = browser.open(&run.page());
         go(&mut tab, 1.0);
@@ -541,10 +528,9 @@ fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_thei
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let has_bound = |jobs: u32| {
         let run = each_second(
             "n: {count: 3, cpu: 1}",
@@ -558,10 +544,9 @@ fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let text = QUEUE.replace("jobs: 12", "jobs: 5000")
         + "events: [{at: 50007s, crash: node-0, lasts: 20000s}]\n";
     let run = Run::of(&text, "");
@@ -572,10 +557,9 @@ fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     // Each crash interrupts the one job that runs for ever.
     let crashes = Vec::from_iter(
         (0..100).map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number)),
@@ -596,10 +580,9 @@ fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn jobs_that_are_lost_are_not_said_to_wait() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 2}, b: {cpu: 2}}, edges: [[a, \
                 b]]}, resources: {cpu: {}},
         workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, arrivals: {interval: 1s}}, \
@@ -617,10 +600,9 @@ fn jobs_that_are_lost_are_not_said_to_wait() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {s: {cpu: 1}, w: \
                 {cpu: 2}}, edges: [[s, w]]},
         workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, \

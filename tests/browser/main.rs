@@ -6,8 +6,9 @@
 //!                                   ╰──▶ console messages, requests, dialogs
 //! ```
 //!
-//! Without a browser, the tests pass with a notice on standard error. `HUDDLE_BROWSER` names a
-//! browser outside the path, and `HUDDLE_SCREENSHOTS` a folder for screenshots.
+//! The tests need a browser and axe-core, so they are ignored by default; `just browser` installs
+//! both and runs them. `HUDDLE_BROWSER` names a browser outside the path, and `HUDDLE_SCREENSHOTS`
+//! a folder for screenshots.
 
 mod accessible;
 mod answer;

@@ -37,10 +37,9 @@ fn told(tab: &mut Tab) -> String {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("trace.txt", &trace())]);
     place.run("profile trace.txt");
     let mut tab = browser.open(&place.path("profile.html"));
@@ -83,10 +82,9 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn runs_are_shown_and_compared_for_everybody() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let other = run.again("--strategy classic --no-charts");
     run.place.run(&format!(

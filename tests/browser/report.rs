@@ -45,10 +45,9 @@ fn find(tab: &mut Tab, name: &str) -> (f64, f64) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_loads_without_errors_or_requests() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for (scenario, options) in [
         (SIXTY, ""),
         (SIXTY, "--record metrics"),
@@ -72,10 +71,9 @@ fn the_page_loads_without_errors_or_requests() {
 
 /// Notebooks show a page in a frame.
 #[test]
+#[ignore = "needs a browser"]
 fn a_page_in_a_frame_has_all_its_parts() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let page = json!(std::fs::read_to_string(run.page()).expect("there is a page"));
@@ -93,10 +91,9 @@ fn a_page_in_a_frame_has_all_its_parts() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(held(&mut tab), stitching(run));
@@ -114,10 +111,9 @@ fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     tab.press("Home");
@@ -144,10 +140,9 @@ fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let holder = stitching(run)["w"].clone();
@@ -182,10 +177,9 @@ fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn hostile_names_show_as_text() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(
@@ -213,10 +207,9 @@ fn hostile_names_show_as_text() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn expectations_are_described_in_words() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     let told = tab.text("#conditions");
@@ -235,10 +228,9 @@ fn expectations_are_described_in_words() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for (scenario, is_asked) in [(SIXTY, true), (HOSTILE, false)] {
         let mut tab = browser.open(&Run::of(scenario, "").page());
         let told = tab.text("#metrics");
@@ -247,10 +239,9 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn without_a_time_series_the_page_shows_only_the_end() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "--record summary");
     let mut tab = browser.open(&run.page());
     assert_eq!(held(&mut tab), stitching(run));
@@ -266,10 +257,9 @@ fn without_a_time_series_the_page_shows_only_the_end() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn charts_zoom_together_and_a_click_on_one_goes_there() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(tab.text("#window"), "the whole run");
@@ -305,10 +295,9 @@ fn charts_zoom_together_and_a_click_on_one_goes_there() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn values_under_the_pointer_match_the_recording() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let samples = run.agreement();
@@ -351,10 +340,9 @@ fn values_under_the_pointer_match_the_recording() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn every_chart_shows_the_moment_of_the_replay() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let shown = "[...document.querySelectorAll('#charts .lane')].map(lane => \
@@ -374,10 +362,9 @@ fn every_chart_shows_the_moment_of_the_replay() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn hostile_names_are_shown_as_text_in_charts() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     let labels = tab
@@ -413,10 +400,9 @@ fn hostile_names_are_shown_as_text_in_charts() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_chart_is_saved_as_it_is_shown() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     tab.value("URL.createObjectURL = file => { window.saved = file; return 'data:,'; }; 1");
@@ -436,10 +422,9 @@ fn a_chart_is_saved_as_it_is_shown() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn every_control_is_reachable_and_labelled() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for (scenario, options) in [
         (SIXTY, ""),
         (HOSTILE, ""),
@@ -468,10 +453,9 @@ fn first_container_of(tab: &mut Tab) -> String {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_replay_can_be_controlled_by_keyboard() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let mut reached = Vec::new();
@@ -512,10 +496,9 @@ fn the_replay_can_be_controlled_by_keyboard() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_large_container_is_shown_in_groups() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
     let notes = tab.text("#replay-notes");
@@ -528,10 +511,9 @@ fn a_large_container_is_shown_in_groups() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_report_says_which_part_the_stitching_belongs_to() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(PARTS, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(stitching(run)["x"], "D");
@@ -585,11 +567,10 @@ fn crowd() -> String {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_printed_report_is_complete_and_light() {
     const A4_WITHIN_MARGINS: u32 = 703;
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(&crowd(), "");
     let mut tab = browser.open(&run.page());
     tab.prefer("dark");
@@ -656,10 +637,9 @@ fn a_printed_report_is_complete_and_light() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_link_selects_what_it_names_or_explains_why_not() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let end = tab.text("#clock");
@@ -726,10 +706,9 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_run_of_no_duration_has_no_invented_times() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(ALONE, "");
     let mut tab = browser.open(&run.page());
     let shown = tab.text("main");
@@ -744,10 +723,9 @@ fn a_run_of_no_duration_has_no_invented_times() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn charts_and_the_graph_have_accurate_labels() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     tab.call("Accessibility.enable", json!({}));
@@ -792,10 +770,9 @@ fn charts_and_the_graph_have_accurate_labels() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_link_is_dashed_only_while_it_is_down() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let scenario = "{version: 1, name: cut, container: {nodes: {A: {type: s}, B: {type: s}}, \
                     edges: [[A, B]]},
         request: {nodes: {x: {type: t}}}, mapping: {t: s}, events: [{at: 1s, link_down: [A, B], \

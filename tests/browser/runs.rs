@@ -162,9 +162,7 @@ impl Run {
 }
 
 fn folder_of_all() -> &'static Path {
-    &Browser::start()
-        .expect("tests of pages have a browser")
-        .folder
+    &Browser::shared().folder
 }
 
 fn recorded(place: &Place, options: &str, scenario: &Path) -> PathBuf {

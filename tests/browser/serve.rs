@@ -52,10 +52,9 @@ fn wait_for_the_end(tab: &mut Tab) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     let serving = Serving::of(&place, "--scenario sixty.yaml");
     let proxy = Proxy::to(&serving.host);
@@ -106,10 +105,9 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     let serving = Serving::of(&place, "--scenario sixty.yaml");
     let mut tab = browser.visit(&page(&serving, "/"));
@@ -182,10 +180,9 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_chart_of_a_served_report_can_be_saved() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("hostile.yaml", HOSTILE)]);
     place.run("run --no-charts hostile.yaml");
     let serving = Serving::of(&place, "");
@@ -217,10 +214,9 @@ fn a_chart_of_a_served_report_can_be_saved() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_live_page_ends_with_the_stitching_of_the_best_part() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("parts.yaml", PARTS)]);
     let serving = Serving::of(&place, "--scenario parts.yaml");
     let run = serving.start(&json!({"scenario": "parts.yaml", "paused": true}));
@@ -237,10 +233,9 @@ fn the_live_page_ends_with_the_stitching_of_the_best_part() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_live_page_receives_the_result_before_the_server_stops() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("long.yaml", LONG)]);
     let mut serving = Serving::of(&place, "--scenario long.yaml");
     let run = serving.start(&json!({"scenario": "long.yaml", "paused": true}));
@@ -262,10 +257,9 @@ fn the_live_page_receives_the_result_before_the_server_stops() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_list_shows_new_runs_and_compares_selected_ones() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     place.run("run --no-charts sixty.yaml");
     let serving = Serving::of(&place, "--scenario sixty.yaml");
@@ -298,10 +292,9 @@ fn the_list_shows_new_runs_and_compares_selected_ones() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("hostile.yaml", HOSTILE), ("long.yaml", LONG)]);
     let broken = place.path("output/<img src=x onerror=alert(1)>");
     fs::create_dir_all(&broken).unwrap();
@@ -346,10 +339,9 @@ fn is_for_everybody(tab: &mut Tab) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_of_a_live_run_only_offers_to_stop_it() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("live.yaml", LIVE)]);
     let serving = Serving::of(&place, "--scenario live.yaml");
     // The browser first, which takes a while to come up: the run goes on in wall-clock time.
@@ -375,10 +367,9 @@ fn the_page_of_a_live_run_only_offers_to_stop_it() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_page_of_an_unknown_run_links_to_the_list() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[]);
     let serving = Serving::of(&place, "");
     let mut tab = browser.visit(&page(&serving, "/live?run=7-abc"));
@@ -407,10 +398,9 @@ events: [{at: 60s, crash: {zone: a}}]
 ";
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("zones.yaml", ZONES)]);
     let serving = Serving::of(&place, "--scenario zones.yaml");
     let run = serving.start(&json!({"scenario": "zones.yaml", "paused": true}));
@@ -460,10 +450,9 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_live_page_does_not_count_jobs_that_ran_again_if_it_has_missed_some() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     // The second crash pushes jobs that still wait out of the 200 moves that the page is told of.
     let zones = ZONES
         .replace("cpu: 3", "cpu: 300")
@@ -487,10 +476,9 @@ fn the_live_page_does_not_count_jobs_that_ran_again_if_it_has_missed_some() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn the_server_finds_out_the_auction_of_any_job() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("full.yaml", FULL)]);
     place.run("run full.yaml");
     let serving = Serving::of(&place, "");
@@ -527,10 +515,9 @@ fn the_server_finds_out_the_auction_of_any_job() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn a_page_that_is_opened_late_does_not_say_that_nobody_held_anything_before() {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     let place = Place::with(&[("churn.yaml", include_str!("../../scenarios/churn.yaml"))]);
     let serving = Serving::of(&place, "--scenario churn.yaml");
     let run = serving.start(&json!({"scenario": "churn.yaml"}));

@@ -146,9 +146,7 @@ fn is_fit(tab: &mut Tab, name: &str) {
 }
 
 fn are_fit(names: &[impl Display]) {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for name in names {
         let run = Run::of_file(&scenarios().join(format!("{name}.yaml")));
         let mut tab = browser.watched(&address_of(&run.page()), WATCH);
@@ -167,9 +165,7 @@ const STEPS: usize = 40;
 
 /// Checks the live pages of runs that are paused on their way.
 fn are_fit_live(names: &[impl Display]) {
-    let Some(browser) = Browser::start() else {
-        return;
-    };
+    let browser = Browser::shared();
     for name in names {
         let file = scenarios().join(format!("{name}.yaml"));
         let place = Place::with(&[]);
@@ -195,23 +191,25 @@ fn are_fit_live(names: &[impl Display]) {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn live_pages_of_shipped_scenarios_are_fit_for_every_window_and_for_paper() {
     are_fit_live(&["zones-fail", "edge-city", "taxi-day"]);
 }
 
 #[test]
-#[ignore = "runs all scenarios: just pages"]
+#[ignore = "runs all scenarios; run by `just pages`"]
 fn all_shipped_scenarios_have_fit_live_pages() {
     are_fit_live(&all());
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn pages_of_shipped_scenarios_are_fit_for_every_window_and_for_paper() {
     are_fit(&QUICK);
 }
 
 #[test]
-#[ignore = "runs all scenarios: just pages"]
+#[ignore = "runs all scenarios; run by `just pages`"]
 fn all_shipped_scenarios_have_fit_pages() {
     are_fit(&all());
 }

@@ -541,6 +541,7 @@ fn names_that_mean_nothing_are_refused_with_those_that_fit() {
 }
 
 #[test]
+#[ignore = "needs python3 with PyYAML"]
 fn an_independent_program_comes_to_the_same_answers() {
     let huddle = assert_cmd::cargo::cargo_bin!("huddle");
     assert_eq!(

@@ -75,14 +75,16 @@ fn completions_know_every_command_and_option_in_every_shell() {
 }
 
 #[test]
+#[ignore = "needs bash"]
 fn bash_completes_a_command_with_its_script() {
     let place = Place::with(&[]);
     let script = place.path("huddle.bash");
     fs::write(&script, place.run("completions bash").output).expect("it can be written");
-    let Ok(checked) = Command::new("bash").arg("-n").arg(&script).status() else {
-        eprintln!("notice: there is no bash here");
-        return;
-    };
+    let checked = Command::new("bash")
+        .arg("-n")
+        .arg(&script)
+        .status()
+        .expect("bash starts");
     assert!(checked.success());
     let complete = "source \"$1\"; COMP_WORDS=(huddle val); COMP_CWORD=1; _huddle huddle val \
                     huddle; echo \"${COMPREPLY[@]}\"";

@@ -209,11 +209,8 @@ fn a_selector_that_matches_nothing_is_refused_with_what_would_fit() {
 /// The tables of a run are enough to count its jobs: a short program in Python finds what the run
 /// says.
 #[test]
+#[ignore = "needs python3"]
 fn an_independent_program_counts_the_same_jobs() {
-    if Command::new("python3").arg("--version").output().is_err() {
-        eprintln!("skipped: there is no python3 to count with");
-        return;
-    }
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/command_line/recount.py");
     let scenario = fs::read_to_string(concat!(
         env!("CARGO_MANIFEST_DIR"),

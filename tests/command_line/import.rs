@@ -140,12 +140,9 @@ fn graphs_in_other_formats_can_be_imported() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn the_files_of_the_original_tool_run_as_a_scenario() {
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/data/graph_stitcher");
-    if !data.is_dir() {
-        eprintln!("skipped: there is no {}", data.display());
-        return;
-    }
+    let data = huddle_samples::real_data("graph_stitcher");
     let place = Place::with(&[(
         "conditions.py",
         "{'attributes': [('lt', ('l', ('rank', 9)))]}",

@@ -49,21 +49,19 @@ fn outcome(folder: &Path) -> BTreeMap<String, String> {
 
 /// A Python that can read manifests. `python3` is often a script that looks for it, which takes
 /// longer than a check.
-static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
+static PYTHON: LazyLock<String> = LazyLock::new(|| {
     let ended = Command::new("python3")
         .args(["-c", "import sys, yaml; print(sys.executable, end='')"])
-        .output();
-    let found = ended.ok().filter(|ended| ended.status.success());
-    if found.is_none() {
-        eprintln!("placements are not checked by themselves: there is no Python with PyYAML");
-    }
-    String::from_utf8(found?.stdout).ok()
+        .output()
+        .expect("python3 starts");
+    assert!(ended.status.success(), "python3 lacks PyYAML: {ended:?}");
+    String::from_utf8(ended.stdout).expect("its path is UTF-8")
 });
 
 /// What a program of `tests/kubernetes` prints if it finds something wrong.
 pub fn judged(program: &str, arguments: &[&Path]) -> Option<String> {
     let script = tests().join(program);
-    let checked = Command::new(PYTHON.as_ref()?)
+    let checked = Command::new(&*PYTHON)
         .arg(script)
         .args(arguments)
         .output()
@@ -73,6 +71,7 @@ pub fn judged(program: &str, arguments: &[&Path]) -> Option<String> {
 }
 
 #[test]
+#[ignore = "needs python3 with PyYAML"]
 fn the_independent_checker_allows_what_the_scheduler_of_kubernetes_does_and_nothing_else() {
     assert_eq!(
         judged(
@@ -84,6 +83,7 @@ fn the_independent_checker_allows_what_the_scheduler_of_kubernetes_does_and_noth
 }
 
 #[test]
+#[ignore = "needs python3 with PyYAML"]
 fn pods_run_where_the_scheduler_of_kubernetes_puts_them() {
     let answers = fs::read_to_string(tests().join("answers.json")).expect("its answers");
     let answers: BTreeMap<String, Vec<BTreeMap<String, String>>> =
@@ -229,12 +229,9 @@ fn zones() -> String {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA and python3 with PyYAML"]
 fn real_clusters_and_a_real_shop_run() {
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/data/kubernetes");
-    if !data.is_dir() {
-        eprintln!("skipped: there is no {}", data.display());
-        return;
-    }
+    let data = huddle_samples::real_data("kubernetes");
     let place = Place::with(&[("zones.yaml", &zones())]);
     let [small, large, shop] = [
         "test-cluster.yaml",

@@ -581,8 +581,7 @@ struct Hosts([String; 2]);
 
 #[cfg(target_os = "linux")]
 impl Hosts {
-    /// `None` if this system or this user cannot have any.
-    fn new() -> Option<Self> {
+    fn new() -> Self {
         let hosts = Self([0, 1].map(|host| format!("huddle-{}-{host}", std::process::id())));
         let [first, second] = &hosts.0;
         let commands = [
@@ -594,7 +593,10 @@ impl Hosts {
             format!("-n {first} link set eth0 up"),
             format!("-n {second} link set eth0 up"),
         ];
-        commands.iter().all(|command| ip(command)).then_some(hosts)
+        for command in commands {
+            assert!(ip(&command), "`ip {command}` failed");
+        }
+        hosts
     }
 
     fn start(&self, place: &Place, process: usize, arguments: &str) -> Running {
@@ -638,15 +640,10 @@ fn ip(arguments: &str) -> bool {
 }
 
 #[test]
+#[ignore = "needs network namespaces"]
 #[cfg(target_os = "linux")]
 fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_cut() {
-    let Some(hosts) = Hosts::new() else {
-        eprintln!(
-            "notice: there are no network namespaces here, so runs on several machines are not \
-             tested"
-        );
-        return;
-    };
+    let hosts = Hosts::new();
     let (place, _) = place(0);
     let shipped = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/zones-fail.yaml");
     let [found, _] = [0, 1]

@@ -843,21 +843,14 @@ mod tests {
         }
     }
 
-    /// A real trace. It is not part of the repository, but in a folder beside it.
-    fn real(name: &str) -> Option<String> {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/profiles");
-        let text = std::fs::read_to_string(folder.join(name)).ok();
-        if text.is_none() {
-            eprintln!("skipped: {name} is not there");
-        }
-        text
+    fn real(name: &str) -> String {
+        std::fs::read_to_string(huddle_samples::real_data("profiles").join(name)).unwrap()
     }
 
     #[test]
+    #[ignore = "needs HUDDLE_DATA"]
     fn a_real_trace_has_its_published_cells() {
-        let Some(text) = real("flamescope-perf.test01") else {
-            return;
-        };
+        let text = real("flamescope-perf.test01");
         let trace = read_text(&text).unwrap();
         let cells: Vec<(u64, u32, u64)> = trace
             .profile
@@ -879,13 +872,10 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs HUDDLE_DATA"]
     fn folded_stacks_of_a_real_trace_are_those_of_flamegraph() {
-        let Some(text) = real("perf-rust-Yamakaky-dcpu.txt") else {
-            return;
-        };
-        let Some(expected) = real("perf-rust-Yamakaky-dcpu-collapsed-all.txt") else {
-            return;
-        };
+        let text = real("perf-rust-Yamakaky-dcpu.txt");
+        let expected = real("perf-rust-Yamakaky-dcpu-collapsed-all.txt");
         assert_eq!(read_text(&text).unwrap().profile.folded(), expected);
     }
 

@@ -2,6 +2,7 @@
 
 pub mod instances;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use huddle_problem::model::{
@@ -20,6 +21,21 @@ use proptest::prelude::*;
 /// spent a tenth of their time in it.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// A file or folder of published data that is not part of this repository, such as
+/// `topologies/Aarnet.graphml`, below the absolute path in `HUDDLE_DATA`.
+///
+/// A test that calls this is marked `#[ignore = "needs HUDDLE_DATA"]`.
+///
+/// # Panics
+/// When the variable is not set, or there is no such file.
+pub fn real_data(name: &str) -> PathBuf {
+    let folder =
+        std::env::var_os("HUDDLE_DATA").expect("HUDDLE_DATA must name the folder with the data");
+    let path = PathBuf::from(folder).join(name);
+    assert!(path.exists(), "HUDDLE_DATA lacks {}", path.display());
+    path
+}
 
 /// Names that could break tables, pages and paths.
 pub fn hostile_name() -> impl Strategy<Value = String> {

@@ -5,6 +5,7 @@ use std::collections::BinaryHeap;
 use std::path::Path;
 use std::sync::Arc;
 
+use huddle_samples::real_data;
 use huddle_sim::Registry;
 use huddle_sim::framework::{
     Backlog, Controller, Fixed, Framework, FrameworkOutcome, Greedy, Pid, Proportional,
@@ -524,13 +525,9 @@ fn jobs_of_a_greedy_framework_start_as_on_a_cluster_of_their_own() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_controller() {
-    let log = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/data/workloads/KTH-SP2-1996-2.1-cln.swf.gz");
-    if !log.exists() {
-        eprintln!("skipped: {} is not there", log.display());
-        return;
-    }
+    let log = real_data("workloads/KTH-SP2-1996-2.1-cln.swf.gz");
     let mean_wait = |control: &str| {
         let text = format!(
             "version: 1\nname: kth\ncontainer: {{pools: {{node: {{count: 100, cpu: \

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
+use huddle_samples::real_data;
 use huddle_sim::Registry;
 use huddle_sim::mobility::{
     ClusterHeads, Clusters, ElectionPolicy, Entity, Handover, HandoverPolicy, Mobility,
@@ -672,11 +673,10 @@ fn every_interleaving_of_a_small_election_ends_alike_also_with_losses_and_crashe
     }
 }
 
-/// The first points of every real taxi, in files of its own in this folder; `None` without the
-/// data.
-fn real_taxis(data: &Path, folder: &Path) -> Option<Vec<PathBuf>> {
+/// The first points of every real taxi, in files of its own in this folder.
+fn real_taxis(folder: &Path) -> Vec<PathBuf> {
     let mut cabs = Vec::new();
-    for entry in std::fs::read_dir(data.join("mobility")).ok()? {
+    for entry in std::fs::read_dir(real_data("mobility")).expect("it can be listed") {
         let path = entry.expect("it can be listed").path();
         let text = std::fs::read_to_string(&path).expect("it can be read");
         let some: Vec<&str> = text.lines().take(5_000).collect();
@@ -684,30 +684,23 @@ fn real_taxis(data: &Path, folder: &Path) -> Option<Vec<PathBuf>> {
         std::fs::write(cabs.last().expect("there is one"), some.join("\n")).expect("there is room");
     }
     cabs.sort();
-    Some(cabs)
+    cabs
 }
 
 /// Compares with `mobility/taxis.py`, which shares nothing with Huddle.
 #[test]
+#[ignore = "needs HUDDLE_DATA and python3"]
 fn real_taxis_are_handed_off_as_an_independent_program_says() {
-    // Beside the repository, as in `real_topologies.rs`.
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
     let folder = tempfile::tempdir().expect("there is room");
-    let Some(cabs) = real_taxis(&data, folder.path()) else {
-        println!("skipped: there is no {}", data.display());
-        return;
-    };
+    let cabs = real_taxis(folder.path());
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/library/mobility/taxis.py");
-    let sites = data.join("sites/cell_towers_san_francisco.csv");
-    let Ok(output) = Command::new("python3")
+    let sites = real_data("sites/cell_towers_san_francisco.csv");
+    let output = Command::new("python3")
         .arg(script)
         .arg(&sites)
         .args(&cabs)
         .output()
-    else {
-        println!("skipped: there is no python3");
-        return;
-    };
+        .expect("python3 starts");
     assert!(
         output.status.success(),
         "{}",

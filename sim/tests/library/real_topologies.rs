@@ -1,30 +1,18 @@
 //! Runs scenarios on real networks and on the original stitcher's own files, and compares the
 //! outcomes with brute force.
-//!
-//! The files are not part of the repository but in `../shared/data` beside it. Without them the
-//! tests are skipped with a message.
 
 use std::fmt::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use huddle_samples::real_data;
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::Plan;
 use huddle_sim::solver::exhaustive;
 
-use crate::support::{files, outcome, plan_of_text, run, stitches, workspace};
+use crate::support::{files, outcome, plan_of_text, run, stitches};
 
 /// The most stitchings that brute force tries for one part.
 const MAX_CANDIDATES: u64 = 2_000_000;
-
-/// A folder of real input, if it exists.
-fn data(folder: &str) -> Option<PathBuf> {
-    let path = workspace().parent()?.join("shared/data").join(folder);
-    if !path.is_dir() {
-        eprintln!("skipped: there is no folder {}", path.display());
-        return None;
-    }
-    Some(path)
-}
 
 /// A request of three nodes on a network whose nodes are given types, groups and ranks.
 fn over_network(file: &Path, seed: u64) -> Plan {
@@ -54,10 +42,9 @@ run: {{seed: {seed}}}
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn every_part_of_every_real_network_converges_to_its_best_stitching() {
-    let Some(folder) = data("topologies") else {
-        return;
-    };
+    let folder = real_data("topologies");
     let files = files(&folder, "graphml");
     assert!(!files.is_empty());
     for (file, seed) in files.iter().flat_map(|file| [(file, 1), (file, 2)]) {
@@ -112,10 +99,9 @@ fn original(folder: &Path) -> String {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn the_original_request_is_stitched_to_the_original_container() {
-    let Some(folder) = data("graph_stitcher") else {
-        return;
-    };
+    let folder = real_data("graph_stitcher");
     let summary = run(&plan_of_text("original", &original(&folder)));
     assert_eq!(summary.verdict, "converged");
     assert!(summary.request().complete && summary.request().valid);
@@ -125,10 +111,9 @@ fn the_original_request_is_stitched_to_the_original_container() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn the_request_that_was_stitched_before_counts_as_ordinary_container_nodes() {
-    let Some(folder) = data("graph_stitcher") else {
-        return;
-    };
+    let folder = real_data("graph_stitcher");
     // The file contains a request that was stitched before: nodes 1 and 2, connected to A and C.
     let conditions =
         "conditions:\n  - gte: {node: l, attribute: rank, value: 7}\n  - diff: {nodes: [k, l]}\n";

@@ -360,7 +360,7 @@ recording.graph = Some(graph);
 
 /// Draws the pictures that a reader of the code wants to look at into `target/pictures`.
 #[test]
-#[ignore = "draws pictures to be looked at"]
+#[ignore = "draws pictures to be looked at, also of the topologies in HUDDLE_DATA"]
 fn the_pictures_of_examples_are_drawn() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/pictures");
     let mut examples = vec![
@@ -400,11 +400,7 @@ fn the_pictures_of_examples_are_drawn() {
 }
 
 fn topologies() -> Vec<(String, Recording)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/topologies");
-    let Ok(files) = std::fs::read_dir(&folder) else {
-        eprintln!("no real topologies at {}: left out", folder.display());
-        return Vec::new();
-    };
+    let files = std::fs::read_dir(huddle_samples::real_data("topologies")).unwrap();
     files.map(|file| topology(&file.unwrap().path())).collect()
 }
 

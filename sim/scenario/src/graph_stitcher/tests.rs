@@ -5,6 +5,7 @@ use std::fs;
 
 use huddle_problem::model::{Condition, RequestId, Value};
 use huddle_problem::plan::Plan;
+use huddle_samples::real_data;
 use tempfile::TempDir;
 
 use super::*;
@@ -293,8 +294,9 @@ fn anything_but_a_literal_is_refused_and_never_evaluated() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn the_files_of_the_original_tool_become_a_scenario_with_all_its_nodes() {
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/graph_stitcher");
+    let data = real_data("graph_stitcher");
     let file = |name: &str| data.join(name);
     let files = Files {
         container: file("container.json"),
@@ -302,10 +304,6 @@ fn the_files_of_the_original_tool_become_a_scenario_with_all_its_nodes() {
         mapping: file("stitch.json"),
         conditions: None,
     };
-    if !files.container.exists() {
-        eprintln!("skipped: there is no {}", data.display());
-        return;
-    }
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
     let text = fs::read_to_string(&files.container).unwrap();
     assert_eq!(

@@ -1,8 +1,7 @@
 //! Graph files: real ones, the forms that tools write, and everything that can be wrong with them.
 
-use std::path::PathBuf;
-
 use huddle_problem::model::{Container, ContainerId, Value};
+use huddle_samples::real_data;
 use proptest::prelude::*;
 
 use super::*;
@@ -51,25 +50,15 @@ fn attribute<'a>(container: &'a Container, node: &str, attribute: &str) -> Optio
     container.attribute(container.find(node).expect("known"), attribute)
 }
 
-/// A folder of real files, if it is there.
-fn real(folder: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/data")
-        .join(folder);
-    let Ok(entries) = std::fs::read_dir(&folder) else {
-        eprintln!("skipped: there is no {}", folder.display());
-        return Vec::new();
-    };
-    let mut files: Vec<_> = entries
-        .map(|entry| entry.expect("readable").path())
-        .collect();
-    files.sort();
-    files
-}
-
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
-    for path in real("topologies") {
+    let files: Vec<_> = std::fs::read_dir(real_data("topologies"))
+        .unwrap()
+        .collect();
+    assert!(!files.is_empty());
+    for file in files {
+        let path = file.unwrap().path();
         let text = std::fs::read_to_string(&path).unwrap();
         let imported =
             read(&path, None, false).unwrap_or_else(|diagnostics| panic!("{}", diagnostics[0]));
@@ -111,13 +100,9 @@ fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn a_topology_of_the_zoo_keeps_types_labels_and_link_data() {
-    let Some(path) = real("topologies")
-        .into_iter()
-        .find(|path| path.ends_with("Aarnet.graphml"))
-    else {
-        return;
-    };
+    let path = real_data("topologies/Aarnet.graphml");
     let container = read(&path, None, false).unwrap().builder.build();
     assert_eq!(attribute(&container, "0", "label"), Some(&"Sydney1".into()));
     assert_eq!(
@@ -132,13 +117,9 @@ fn a_topology_of_the_zoo_keeps_types_labels_and_link_data() {
 }
 
 #[test]
+#[ignore = "needs HUDDLE_DATA"]
 fn the_container_of_the_original_stitcher_is_read() {
-    let Some(path) = real("graph_stitcher")
-        .into_iter()
-        .find(|path| path.ends_with("container.json"))
-    else {
-        return;
-    };
+    let path = real_data("graph_stitcher/container.json");
     let text = std::fs::read_to_string(&path).unwrap();
     let container = read(&path, None, false).unwrap().builder.build();
     assert_eq!(container.len(), text.matches("\"id\"").count());
