@@ -4,7 +4,7 @@
 //! - A foreign page can make its own name resolve to this machine ("DNS rebinding"), but then sends
 //!   that name as `Host`. So only addresses, `localhost` and the name from the command line are
 //!   accepted.
-//! - A foreign page that sends a form or opens a socket sends its own `Origin`. So an `Origin` must
+//! - A foreign page that submits a form or opens a socket (CSRF) sends its own `Origin`. So an `Origin` must
 //!   be that of this server. Programs other than browsers send none.
 //! - A foreign page can also load an address as an image, which may make the server run a scenario
 //!   again. The browser then says so in `Sec-Fetch-Site` and `Sec-Fetch-Dest`. Only links from
@@ -23,20 +23,20 @@ use actix_web::web::Data;
 use super::Shared;
 use super::refusal::text;
 
-/// What a page of this server may do. The pages contain these rules too, except the one on frames,
+/// The content security policy of the server's own pages. The pages contain these rules too, except the one on frames,
 /// which only works in a header.
 pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src \
                           'unsafe-inline' data:; img-src data:; connect-src 'self'; base-uri \
                           'none'; form-action 'none'; frame-ancestors 'none'";
 
-/// What a report from a folder may do, which may come from anywhere. Its scripts run without an
+/// The policy for a report from a folder, which is untrusted. Its scripts run without an
 /// origin, so they cannot send requests to this server; they may only save files, such as a chart.
 pub const FOREIGN_POLICY: &str = "sandbox allow-scripts allow-downloads; default-src 'none'; \
                                   style-src 'unsafe-inline'; script-src 'unsafe-inline' data:; \
                                   img-src data:; base-uri 'none'; form-action 'none'; \
                                   frame-ancestors 'none'";
 
-/// Headers of every answer that does not set its own.
+/// Headers of every response that does not set its own.
 const HEADERS: [(HeaderName, &str); 5] = [
     (header::CONTENT_SECURITY_POLICY, POLICY),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
@@ -45,7 +45,7 @@ const HEADERS: [(HeaderName, &str); 5] = [
     (header::CROSS_ORIGIN_RESOURCE_POLICY, "same-origin"),
 ];
 
-/// Refuses requests that are not meant for this server, and adds the headers to every answer.
+/// Refuses requests that are not meant for this server, and adds the headers to every response.
 ///
 /// # Errors
 /// Those of the routes.

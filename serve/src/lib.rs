@@ -11,8 +11,8 @@
 //! ```
 //!
 //! A run overwrites its latest status up to 20 times a second and never waits for a browser. Each
-//! socket sends the latest status once its browser has received the previous one, so a slow browser
-//! skips states and slows down nobody else. `scene` is the status of a run of jobs.
+//! socket sends the latest status once its browser has acknowledged the previous one, so a slow
+//! browser skips states and slows down nobody else. `scene` is the status of a run of jobs.
 //!
 //! Anyone who can open the page can start the offered scenarios and stop runs. So `guard` accepts
 //! such requests only from pages of this server. No path is ever built from what a browser sends:
@@ -44,13 +44,16 @@ use actix_web::rt::time::sleep;
 use actix_web::rt::{System, spawn};
 use actix_web::web::{Data, block};
 use actix_web::{App, HttpServer};
+use huddle_sim::Registry;
+use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::Nanos;
 use huddle_sim::scenario::files::{self, FindError};
+use huddle_sim::scenario::{self, Overrides};
 use tokio::sync::Semaphore;
 
-use refusal::Refusal;
 use run_list::RunList;
 use runs::Runs;
+pub use runs::StartError;
 use traces::Traces;
 
 /// Threads that answer requests. They only read files and forward what runs report.
@@ -60,7 +63,7 @@ const WORKERS: usize = 2;
 const MAX_CONNECTIONS: usize = 128;
 
 /// How long the server waits at the end for browsers to receive the results of their runs.
-const FAREWELL: Duration = Duration::from_secs(2);
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(2);
 
 /// Time between two checks for an interrupt.
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
@@ -81,10 +84,34 @@ pub struct Settings {
 /// Why the server cannot start or go on.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
-    /// The host has no address, or the scenario cannot be run.
-    #[error("{0}")]
-    Input(String),
-    /// The system refuses something, such as the port.
+    /// The host name cannot be resolved.
+    #[error("--host: cannot find an address for `{host}` ({error}); try 127.0.0.1")]
+    UnknownHost {
+        /// The name as it was given.
+        host: String,
+        /// The error of the resolver.
+        error: io::Error,
+    },
+    /// No address of the host can be bound.
+    #[error("cannot listen on {host} port {port}: {error}; {}", remedy(error))]
+    Bind {
+        /// The name or address as it was given.
+        host: String,
+        /// The port, or 0 for any.
+        port: u16,
+        /// The error for the last address that was tried.
+        error: io::Error,
+    },
+    /// The scenario to start is invalid.
+    #[error("{}", .0.render(false))]
+    Scenario(#[from] Diagnostics),
+    /// The run cannot be started.
+    #[error(transparent)]
+    Start(#[from] StartError),
+    /// The server ended without an interrupt.
+    #[error("the server stopped unexpectedly; start it again")]
+    Stopped,
+    /// Another operation of the system failed.
     #[error(transparent)]
     System(#[from] io::Error),
 }
@@ -97,7 +124,7 @@ fn remedy(error: &io::Error) -> &'static str {
              NUMBER, or any free one with --port 0"
         }
         ErrorKind::PermissionDenied => {
-            "ports below 1024 may need more rights; choose another with --port NUMBER, or any free \
+            "ports below 1024 may need more privileges; choose another with --port NUMBER, or any free \
              one with --port 0"
         }
         ErrorKind::AddrNotAvailable => {
@@ -126,19 +153,19 @@ impl Server {
             host,
             port,
         } = settings;
-        let addresses = (&*host, port).to_socket_addrs();
-        let addresses = addresses.map_err(|why| {
-            ServeError::Input(format!(
-                "--host: cannot find an address for `{host}` ({why}); try 127.0.0.1"
-            ))
-        })?;
-        let listener = TcpListener::bind(addresses.as_slice());
-        let listener = listener.map_err(|why| {
-            io::Error::other(format!(
-                "cannot listen on {host} port {port}: {why}; {}",
-                remedy(&why)
-            ))
-        })?;
+        let addresses =
+            (&*host, port)
+                .to_socket_addrs()
+                .map_err(|error| ServeError::UnknownHost {
+                    host: host.clone(),
+                    error,
+                })?;
+        let listener =
+            TcpListener::bind(addresses.as_slice()).map_err(|error| ServeError::Bind {
+                host: host.clone(),
+                port,
+                error,
+            })?;
         let shared = Shared {
             run_list: RunList::new(folder.clone()),
             traces: Traces::new(&folder),
@@ -169,15 +196,15 @@ impl Server {
     /// live page.
     ///
     /// # Errors
-    /// When the scenario is wrong or cannot be run.
+    /// When the scenario is invalid or cannot be run.
     pub fn start(&self, scenario: &Path) -> Result<String, ServeError> {
-        match self.shared.runs.start_watched(scenario) {
-            Ok(run) => Ok(format!("{}live?run={run}", self.address())),
-            Err(Refusal { status, reason }) if status.is_server_error() => {
-                Err(io::Error::other(reason).into())
-            }
-            Err(Refusal { reason, .. }) => Err(ServeError::Input(reason)),
-        }
+        let plan = scenario::load(
+            scenario,
+            &Overrides::default(),
+            &Registry::default().specs(),
+        )?;
+        let run = self.shared.runs.start_watched(plan)?;
+        Ok(format!("{}live?run={run}", self.address()))
     }
 
     /// Whether other machines may be able to reach the server.
@@ -218,7 +245,7 @@ impl Server {
             // Browsers that follow a run still receive its result.
             let closed = Instant::now();
             while shared.runs.all().iter().any(|run| run.is_followed())
-                && closed.elapsed() < FAREWELL
+                && closed.elapsed() < SHUTDOWN_GRACE
             {
                 sleep(CHECK_INTERVAL).await;
             }
@@ -228,7 +255,7 @@ impl Server {
         if interrupted.load(Ordering::Relaxed) {
             Ok(())
         } else {
-            Err(io::Error::other("the server stopped unexpectedly; start it again").into())
+            Err(ServeError::Stopped)
         }
     }
 }
@@ -239,7 +266,7 @@ struct Shared {
     scenarios: Vec<PathBuf>,
     runs: Runs,
     traces: Traces,
-    /// The host from the settings.
+    /// The name that the `Host` header may have, besides addresses and `localhost`.
     host: String,
     /// Pages of large runs take time and memory, so only one is made at a time.
     page_permit: Arc<Semaphore>,
@@ -266,7 +293,7 @@ fn micros(nanos: Nanos) -> u64 {
     nanos / 1_000
 }
 
-/// Milliseconds since 1970.
+/// Milliseconds since the Unix epoch.
 fn milliseconds(time: SystemTime) -> u64 {
     time.duration_since(UNIX_EPOCH)
         .map_or(0, |since| since.as_millis() as u64)

@@ -1,4 +1,4 @@
-//! The figures of all runs that were started from the page, in the OpenMetrics text format, for
+//! The metrics of all runs that were started from the page, in the OpenMetrics text format, for
 //! Prometheus and Grafana.
 //!
 //! `docs/guide/serve.md` lists the metrics. A run has the labels `scenario`, `strategy` and `seed`.
@@ -21,27 +21,27 @@ use super::run_handle::RunHandle;
 use super::run_status::Phase;
 use super::scene::Scene;
 
-/// What the answer is. Prometheus asks for this format first.
+/// The media type of the response. Prometheus asks for this format first.
 pub const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-/// The most nodes times resources that have series of their own.
+/// Limits the cardinality: with more nodes times resources, nodes have no series of their own.
 const MAX_NODE_SERIES: usize = 5_000;
 
 type Labels = Vec<(&'static str, String)>;
-type Share = Gauge<f64, AtomicU64>;
+type FloatGauge = Gauge<f64, AtomicU64>;
 
 #[derive(Default)]
 struct Metrics {
     runs: Family<Labels, Gauge>,
-    time: Family<Labels, Share>,
+    time: Family<Labels, FloatGauge>,
     messages: Family<Labels, Counter>,
-    agreement: Family<Labels, Share>,
+    agreement: Family<Labels, FloatGauge>,
     jobs: Family<Labels, Gauge>,
     interruptions: Family<Labels, Counter>,
     nodes: Family<Labels, Gauge>,
-    allocated: Family<Labels, Share>,
-    node_allocated: Family<Labels, Share>,
-    node_capacity: Family<Labels, Share>,
+    allocated: Family<Labels, FloatGauge>,
+    node_allocated: Family<Labels, FloatGauge>,
+    node_capacity: Family<Labels, FloatGauge>,
 }
 
 /// The text for these runs, the oldest first. Of several runs with the same labels, only the last
@@ -100,13 +100,17 @@ impl Metrics {
                 .map(|(name, value)| (*name, (*value).to_owned()));
             labels.iter().cloned().chain(more).collect()
         };
-        let seen = &scene.seen;
+        let snapshot = &scene.snapshot;
         let stage = &scene.stage;
-        self.time.get_or_create(labels).set(seen.at as f64 / 1e9);
-        self.messages.get_or_create(labels).inc_by(seen.messages);
+        self.time
+            .get_or_create(labels)
+            .set(snapshot.at as f64 / 1e9);
+        self.messages
+            .get_or_create(labels)
+            .inc_by(snapshot.messages);
         self.interruptions
             .get_or_create(labels)
-            .inc_by(seen.outages.len() as u64);
+            .inc_by(snapshot.outages.len() as u64);
         for (state, jobs) in scene.jobs() {
             self.jobs
                 .get_or_create(&with(&[("state", state)]))
@@ -176,7 +180,7 @@ impl Metrics {
             "Container nodes that are up, drained or down",
             self.nodes,
         );
-        let held = "What jobs hold now, as a share of the most that each node has at any time";
+        let held = "What jobs hold now, as a share of the peak capacity of all nodes";
         registry.register_with_unit("allocated", held, ratio(), self.allocated);
         registry.register(
             "node_allocated",
@@ -185,7 +189,7 @@ impl Metrics {
         );
         registry.register(
             "node_capacity",
-            "What a node has of a resource; 0 while it is down or drained",
+            "The capacity of a node for a resource; 0 while it is down or drained",
             self.node_capacity,
         );
         registry

@@ -4,18 +4,16 @@ use actix_web::http::StatusCode;
 use actix_web::{HttpResponse, ResponseError};
 use huddle_sim::diagnostic::Diagnostics;
 
-/// An answer with the status of an error, and its reason as plain text.
+/// A response with an error status, and its reason as plain text.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{reason}")]
 pub struct Refusal {
-    /// The status of the answer.
     pub status: StatusCode,
-    /// What went wrong, for people.
+    /// The body of the response.
     pub reason: String,
 }
 
 impl Refusal {
-    /// A refusal with any status.
     pub fn new(status: StatusCode, reason: impl ToString) -> Self {
         Self {
             status,
@@ -29,11 +27,11 @@ impl Refusal {
     }
 
     /// The request does not fit the current state.
-    pub fn busy(reason: impl ToString) -> Self {
+    pub fn conflict(reason: impl ToString) -> Self {
         Self::new(StatusCode::CONFLICT, reason)
     }
 
-    /// The system refused.
+    /// An operation of the system failed.
     pub fn system(reason: impl ToString) -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, reason)
     }
@@ -51,7 +49,7 @@ impl ResponseError for Refusal {
     }
 }
 
-/// An answer in plain text.
+/// A response in plain text.
 pub fn text(status: StatusCode, text: &str) -> HttpResponse {
     HttpResponse::build(status)
         .content_type("text/plain; charset=utf-8")

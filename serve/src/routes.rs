@@ -1,4 +1,4 @@
-//! The addresses of the server. A query names runs and scenarios; they are looked up among those
+//! The routes of the server. A query names runs and scenarios; they are looked up among those
 //! that the server has found.
 
 use std::path::Path;
@@ -55,7 +55,7 @@ const MODULES: &[Module] = &[
     },
 ];
 
-type Answer = Result<HttpResponse, Refusal>;
+type Response = Result<HttpResponse, Refusal>;
 
 /// A query whose keys may repeat.
 type Pairs = Query<Vec<(String, String)>>;
@@ -100,7 +100,7 @@ pub fn configure(config: &mut ServiceConfig) {
         .service(resource("/trace/text").route(read().to(posted)))
         .service(resource("/live").route(read().to(live)))
         .service(resource("/runs").route(read().to(runs)))
-        .service(resource("/metrics").route(read().to(figures)))
+        .service(resource("/metrics").route(read().to(openmetrics)))
         .service(resource("/report").route(read().to(report)))
         .service(resource("/study").route(read().to(study)))
         .service(resource("/compare").route(read().to(compare)))
@@ -136,7 +136,7 @@ fn invalid_query(request: &HttpRequest) -> Refusal {
     Refusal::new(StatusCode::BAD_REQUEST, reason)
 }
 
-/// Makes an answer on a thread that may wait for files.
+/// Runs blocking work, such as reading files, on the thread pool.
 async fn blocking<T: Send + 'static>(
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<T, Refusal> + Send + 'static,
@@ -146,16 +146,16 @@ async fn blocking<T: Send + 'static>(
         .map_err(Refusal::system)?
 }
 
-/// Makes a page, one at a time, from files whose content may come from anywhere.
-async fn foreign(
+/// Makes a page, one at a time, from untrusted files, and serves it in a sandbox.
+async fn sandboxed(
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
-) -> Answer {
-    foreign_with(&shared.page_permit, shared.clone(), make).await
+) -> Response {
+    sandboxed_with(&shared.page_permit, shared.clone(), make).await
 }
 
 /// Waits for a permit, and holds it until the work is done, even if the client has gone meanwhile.
-async fn in_turn<T: Send + 'static>(
+async fn with_permit<T: Send + 'static>(
     permits: &Arc<Semaphore>,
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<T, Refusal> + Send + 'static,
@@ -168,12 +168,12 @@ async fn in_turn<T: Send + 'static>(
     blocking(shared, work).await
 }
 
-async fn foreign_with(
+async fn sandboxed_with(
     permits: &Arc<Semaphore>,
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
-) -> Answer {
-    let mut response = html(in_turn(permits, shared, make).await?);
+) -> Response {
+    let mut response = html(with_permit(permits, shared, make).await?);
     response.headers_mut().insert(
         CONTENT_SECURITY_POLICY,
         HeaderValue::from_static(FOREIGN_POLICY),
@@ -198,19 +198,27 @@ fn values(query: Pairs, key: &str) -> Vec<String> {
 }
 
 /// The page of all runs.
-async fn list(shared: Data<Shared>) -> Answer {
+async fn list(shared: Data<Shared>) -> Response {
     let data = blocking(shared, |shared| {
-        // Counted before the listing is made: a run that ends meanwhile is at worst fetched twice.
         let scenarios = shared.scenarios();
+        // Counted before the listing is made: a run that ends meanwhile is at worst fetched twice.
         let ended = *shared.runs.ended.borrow();
+        let files = scenarios
+            .iter()
+            .flatten()
+            .map(|file| file.to_string_lossy());
+        let strategies = Registry::default()
+            .specs()
+            .into_iter()
+            .map(|spec| spec.name);
         Ok(json!({
             "ended": ended,
             "listing": shared.run_list.listing(),
             "traces": shared.traces.list(),
-            "scenarios": scenarios.iter().flatten().map(|file| file.to_string_lossy()).collect_vec(),
+            "scenarios": files.collect_vec(),
             "has_scenarios": !shared.scenarios.is_empty(),
             "error": scenarios.as_ref().err().map(ToString::to_string),
-            "strategies": Registry::default().specs().into_iter().map(|spec| spec.name).collect_vec(),
+            "strategies": strategies.collect_vec(),
         }))
     });
     let body = include_str!("page/list.html");
@@ -227,7 +235,7 @@ async fn list(shared: Data<Shared>) -> Answer {
 }
 
 /// The page of a run in progress, which is the page of a recorded run that grows.
-async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
+async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Response {
     let Some(run) = shared.runs.find(&query.run) else {
         let sheet = Sheet {
             title: "Huddle",
@@ -257,12 +265,12 @@ async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
         .map(html)
 }
 
-async fn runs(shared: Data<Shared>) -> Answer {
+async fn runs(shared: Data<Shared>) -> Response {
     Ok(HttpResponse::Ok().json(blocking(shared, |shared| Ok(shared.run_list.listing())).await?))
 }
 
-/// Figures for Prometheus.
-async fn figures(shared: Data<Shared>) -> Answer {
+/// Metrics for Prometheus.
+async fn openmetrics(shared: Data<Shared>) -> Response {
     let text = blocking(shared, |shared| {
         metrics::text(&shared.runs.all()).map_err(Refusal::system)
     })
@@ -273,7 +281,7 @@ async fn figures(shared: Data<Shared>) -> Answer {
 }
 
 /// The report of a run: the one in its folder, or a new one from the recording.
-async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
+async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Response {
     let permit = if query.auction.is_some() {
         &shared.rerun_permit
     } else {
@@ -298,7 +306,7 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
         }
         Ok(page::html(&recording))
     };
-    foreign_with(permit, shared.clone(), make).await
+    sandboxed_with(permit, shared.clone(), make).await
 }
 
 /// Finds the auction of one job by running the scenario again: the same seed gives the same run.
@@ -350,27 +358,27 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
 }
 
 /// The charts of a repetition, a comparison or a sweep.
-async fn study(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
+async fn study(query: Query<RunQuery>, shared: Data<Shared>) -> Response {
     let folder = move |shared: &Shared| {
         shared
             .run_list
             .find(&query.run, |listed| listed.study.is_some())
     };
-    foreign(shared, move |shared| {
+    sandboxed(shared, move |shared| {
         study::page(&folder(shared)?).map_err(Refusal::invalid)
     })
     .await
 }
 
 /// Several runs side by side.
-async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
+async fn compare(query: Pairs, shared: Data<Shared>) -> Response {
     let names = values(query, "run");
-    let wrong = |reason| Err(Refusal::new(StatusCode::BAD_REQUEST, reason));
+    let bad_request = |reason| Err(Refusal::new(StatusCode::BAD_REQUEST, reason));
     if !(2..=MAX_RUNS).contains(&names.len()) {
-        return wrong(format!("Choose 2 to {MAX_RUNS} runs, not {}.", names.len()));
+        return bad_request(format!("Choose 2 to {MAX_RUNS} runs, not {}.", names.len()));
     }
     if let Some(twice) = names.iter().duplicates().next() {
-        return wrong(format!("{twice} is chosen twice; choose different runs."));
+        return bad_request(format!("{twice} is chosen twice; choose different runs."));
     }
     let make = move |shared: &Shared| {
         let folders = names
@@ -383,11 +391,11 @@ async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
             },
         )
     };
-    foreign(shared, make).await
+    sandboxed(shared, make).await
 }
 
 /// Keeps a trace, and answers with the address of its page.
-async fn receive(request: HttpRequest, body: Payload, shared: Data<Shared>) -> Answer {
+async fn receive(request: HttpRequest, body: Payload, shared: Data<Shared>) -> Response {
     let header = |name| {
         request
             .headers()
@@ -407,20 +415,20 @@ async fn receive(request: HttpRequest, body: Payload, shared: Data<Shared>) -> A
 }
 
 /// The heat map and the flame graph of a trace, or of two.
-async fn trace(query: Pairs, shared: Data<Shared>) -> Answer {
-    foreign(shared, move |shared| {
+async fn trace(query: Pairs, shared: Data<Shared>) -> Response {
+    sandboxed(shared, move |shared| {
         shared.traces.page(&values(query, "trace"))
     })
     .await
 }
 
 /// A trace as it was posted, to save it.
-async fn posted(query: Pairs, shared: Data<Shared>) -> Answer {
+async fn posted(query: Pairs, shared: Data<Shared>) -> Response {
     let id = values(query, "trace")
         .into_iter()
         .next()
         .unwrap_or_default();
-    let trace = in_turn(&shared.page_permit, shared.clone(), move |shared| {
+    let trace = with_permit(&shared.page_permit, shared.clone(), move |shared| {
         shared.traces.posted(&id)
     })
     .await?;
@@ -450,12 +458,13 @@ async fn follow(
     {
         Ok(Some(run)) => spawn(socket::follow_run(run, session, stream)),
         Ok(None) => spawn(socket::refuse(session)),
+        // The page with the list names no run.
         Err(_) => spawn(socket::follow_all(shared.into_inner(), session, stream)),
     };
     Ok(response)
 }
 
-async fn start(request: Json<StartRequest>, shared: Data<Shared>) -> Answer {
+async fn start(request: Json<StartRequest>, shared: Data<Shared>) -> Response {
     let start = move |shared: &Shared| {
         shared
             .runs
@@ -464,7 +473,7 @@ async fn start(request: Json<StartRequest>, shared: Data<Shared>) -> Answer {
     Ok(HttpResponse::Ok().json(json!({"run": blocking(shared, start).await?})))
 }
 
-async fn command(request: Json<CommandRequest>, shared: Data<Shared>) -> Answer {
+async fn command(request: Json<CommandRequest>, shared: Data<Shared>) -> Response {
     let unknown = Refusal::new(StatusCode::NOT_FOUND, "There is no such run in progress.");
     shared
         .runs

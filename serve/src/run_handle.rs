@@ -31,11 +31,9 @@ use super::scene::Scene;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "act")]
 pub enum Command {
-    /// Pauses the run.
     Pause,
-    /// Goes on to the next sample, and pauses there.
+    /// Advances to the next sample, and pauses there.
     Step,
-    /// Goes on after a pause.
     Resume,
     /// Ends the run early and records what it reached.
     Stop,
@@ -69,7 +67,7 @@ impl RunHandle {
     /// `on_end`. The `pace` is simulated time per second.
     ///
     /// # Errors
-    /// When the system refuses a thread.
+    /// When the thread cannot be spawned.
     pub fn start(
         id: &str,
         mut plan: Plan,
@@ -85,12 +83,12 @@ impl RunHandle {
         let problem = Arc::clone(&plan.instance);
         let stage = Arc::new(begun.jobs.replay.stage.clone());
         let follower = Arc::new(match plan.workload() {
-            Some(_) => Follower::of_jobs(is_paused, move |seen, is_held| {
-                let scene = Scene::new(&stage, seen);
+            Some(_) => Follower::of_jobs(is_paused, move |snapshot, is_held| {
+                let scene = Scene::new(&stage, snapshot);
                 followed.send_modify(|status| Arc::make_mut(status).show(scene, is_held));
             }),
-            None => Follower::new(is_paused, move |sight| {
-                followed.send_modify(|status| Arc::make_mut(status).update(&sight, &problem));
+            None => Follower::new(is_paused, move |snapshot| {
+                followed.send_modify(|status| Arc::make_mut(status).update(&snapshot, &problem));
             }),
         });
         follower.set_pace(pace);
@@ -141,15 +139,15 @@ impl RunHandle {
         let mut finished =
             Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         if let Placed::Request(request) = &finished.outcome.placed {
-            let hands = self.follower.hands(&finished.outcome);
-            self.update(|status| status.finish(&finished.outcome, request, &hands));
+            let reassignments = self.follower.hands(&finished.outcome);
+            self.update(|status| status.finish(&finished.outcome, request, &reassignments));
         } else if let Some(scene) = &self.status().scene {
             // Time may have passed since the last change of a job.
-            let seen = JobsSnapshot {
-                at: scene.seen.at.max(finished.outcome.ended_at),
-                ..scene.seen.clone()
+            let snapshot = JobsSnapshot {
+                at: scene.snapshot.at.max(finished.outcome.ended_at),
+                ..scene.snapshot.clone()
             };
-            self.update(|status| status.show(Scene::new(&scene.stage, seen), false));
+            self.update(|status| status.show(Scene::new(&scene.stage, snapshot), false));
         }
         self.update(|status| status.phase = Phase::Recording);
         finished.charts = !self.control.is_cancelled();
@@ -178,7 +176,7 @@ impl RunHandle {
         Arc::clone(&self.status.borrow())
     }
 
-    /// Carries out a command.
+    /// Executes a command.
     ///
     /// # Errors
     /// When the run is over, or cannot do this.
@@ -186,9 +184,9 @@ impl RunHandle {
         let live = "A run of the live runtime happens in wall-clock time; it can only be stopped.";
         match command {
             _ if self.about["can_be_paused"] == false && !matches!(command, Command::Stop) => {
-                return Err(Refusal::busy(live));
+                return Err(Refusal::conflict(live));
             }
-            _ if self.status().is_over() => return Err(Refusal::busy("The run is over.")),
+            _ if self.status().is_over() => return Err(Refusal::conflict("The run is over.")),
             Command::Pause => self.follower.pause(),
             Command::Step => self.follower.step(),
             Command::Resume => self.follower.resume(),
@@ -235,7 +233,7 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has entities and no jobs. All their ways are found at once, so there is nothing to
+/// Whether a run has entities and no jobs. All their trajectories are computed at once, so there is nothing to
 /// follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
     plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
@@ -346,7 +344,7 @@ network: {latency: 5ms}
         assert!(file("summary.json") && !file("report.html"));
         assert_eq!(
             run.command(&Command::Resume),
-            Err(Refusal::busy("The run is over."))
+            Err(Refusal::conflict("The run is over."))
         );
     }
 }

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use actix_web::http::StatusCode;
+use huddle_sim::record::jobs::JobsSummary;
 use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::results::experiment::StudySummary;
 use parking_lot::Mutex;
@@ -22,7 +23,7 @@ use super::milliseconds;
 use super::refusal::Refusal;
 use super::study::Study;
 
-/// The most runs that a page lists.
+/// Maximum number of runs that a page lists.
 const MAX_LISTED: usize = 1_000;
 
 /// How deep folders are searched; `huddle run` records two levels deep.
@@ -40,7 +41,7 @@ pub struct RunList {
 pub struct Listed {
     /// The path of its folder below the folder of the list.
     id: String,
-    /// When it was recorded, in milliseconds since 1970.
+    /// When it was recorded, in milliseconds since the Unix epoch.
     when: Option<u64>,
     /// The run, if it is one and its summary can be read: see [`describe`].
     pub run: Option<Json>,
@@ -155,16 +156,17 @@ impl RunList {
             stamp,
             ..Listed::default()
         };
-        listed.error = if is_run {
-            Summary::read(folder)
-                .map(|run| listed.run = Some(describe(&run)))
-                .err()
-                .map(|why| why.to_string())
+        if is_run {
+            match Summary::read(folder) {
+                Ok(summary) => listed.run = Some(describe(&summary)),
+                Err(error) => listed.error = Some(error.to_string()),
+            }
         } else {
-            Study::read(folder)
-                .map(|study| listed.study = Some(study))
-                .err()
-        };
+            match Study::read(folder) {
+                Ok(study) => listed.study = Some(study),
+                Err(error) => listed.error = Some(error.to_string()),
+            }
+        }
         Some(listed)
     }
 }
@@ -199,9 +201,9 @@ pub fn describe(summary: &Summary) -> Json {
             "refused": jobs.counts.refused,
             "lost": jobs.counts.lost,
             "waiting": jobs.counts.waiting,
-            "allocated": Vec::from_iter(&jobs.allocated),
+            "allocated": allocated(jobs),
             "has_frameworks": !jobs.frameworks.is_empty(),
-            "failed_jobs": jobs.frameworks.values().map(|it| it.jobs.refused + it.jobs.lost).sum::<u64>(),
+            "failed_jobs": failed_jobs(jobs),
         }),
     };
     run["scenario"] = json!(summary.scenario);
@@ -219,4 +221,20 @@ pub fn describe(summary: &Summary) -> Json {
         .count();
     run["expectations"] = json!({"met": met, "all": summary.expectations.len()});
     run
+}
+
+/// The share of each resource that is allocated. A list, since it keeps its order in JavaScript.
+fn allocated(jobs: &JobsSummary) -> Vec<Json> {
+    jobs.allocated
+        .iter()
+        .map(|(resource, share)| json!({"resource": resource, "share": share}))
+        .collect()
+}
+
+/// The jobs of all frameworks that were refused or lost.
+fn failed_jobs(jobs: &JobsSummary) -> u64 {
+    jobs.frameworks
+        .values()
+        .map(|framework| framework.jobs.refused + framework.jobs.lost)
+        .sum()
 }

@@ -18,17 +18,15 @@ use serde_json::{Value as Json, json};
 use super::scene::Scene;
 use super::{micros, run_list};
 
-/// The most request nodes whose holders are shown.
+/// Maximum number of request nodes whose holders are shown.
 const MAX_REQUESTS: usize = 500;
 
 /// The phase of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Phase {
-    /// It runs.
     #[default]
     Running,
-    /// It is paused.
     Paused,
     /// It has ended; its files and charts are being written.
     Recording,
@@ -38,10 +36,9 @@ pub enum Phase {
     Failed,
 }
 
-/// The status of a run.
+/// Everything that a browser is sent about a run.
 #[derive(Clone, Debug, Default)]
 pub struct RunStatus {
-    /// The phase of the run.
     pub phase: Phase,
     /// Whether someone has stopped it.
     pub is_stopping: bool,
@@ -100,7 +97,7 @@ pub struct Now {
     in_flight: u64,
 }
 
-/// What a browser has received.
+/// What a browser has received, so that the next message only has the difference.
 #[derive(Debug, Default)]
 pub struct Received {
     /// `None` before the first message.
@@ -246,6 +243,7 @@ impl RunStatus {
             ..
         } = self;
         let trail_version = Some(self.trail_version);
+        // After thinning, the points that the browser has are obsolete.
         let from = if received.trail_version == trail_version {
             received.points.min(trail.len())
         } else {
@@ -259,7 +257,7 @@ impl RunStatus {
             "is_stopping": self.is_stopping,
             // As text, because numbers in a script are not exact enough.
             "pace": self.pace.map(|pace| pace.to_string()),
-            "scene": self.scene.as_deref().map(Scene::picture),
+            "scene": self.scene.as_deref().map(Scene::to_json),
             "now": self.now,
             "trail": {"from": from, "points": trail[from..]},
             "reassignments": {"total": total, "last": last[last.len() - new..]},

@@ -1,6 +1,7 @@
 //! The runs that were started from the page: those in progress, and the last ones that ended.
 
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::SystemTime;
 
@@ -17,14 +18,14 @@ use super::milliseconds;
 use super::refusal::Refusal;
 use super::run_handle::{self, RunHandle, check_pace};
 
-/// The most runs in progress at once.
+/// Maximum number of concurrent runs.
 const MAX_RUNNING: usize = 4;
 
 /// Ended runs that can still be viewed live; the list of runs shows all.
 const MAX_ENDED: usize = 20;
 
 /// The highest pace that the page offers: 10,000 s a second.
-const FASTEST_PACE: Nanos = 10_000 * SECOND;
+const MAX_PACE: Nanos = 10_000 * SECOND;
 
 /// All runs that were started from the page.
 pub struct Runs {
@@ -62,6 +63,32 @@ pub struct StartRequest {
     pace: Option<Nanos>,
 }
 
+/// Why the server does not start the run of a valid scenario.
+#[derive(Debug, thiserror::Error)]
+pub enum StartError {
+    /// The server has been interrupted.
+    #[error("The server is stopping.")]
+    ShuttingDown,
+    /// A run with the same scenario, seed, strategy and runtime has not ended yet.
+    #[error("The same run is already in progress; both would be recorded in one folder.")]
+    Duplicate,
+    /// The limit of concurrent runs is reached.
+    #[error("{MAX_RUNNING} runs are in progress; wait for one to end, or stop one.")]
+    TooManyRuns,
+    /// The thread of the run cannot be spawned.
+    #[error(transparent)]
+    Spawn(io::Error),
+}
+
+impl From<StartError> for Refusal {
+    fn from(error: StartError) -> Self {
+        match error {
+            StartError::Spawn(_) => Self::system(error),
+            _ => Self::conflict(error),
+        }
+    }
+}
+
 impl Runs {
     /// No runs yet; they will be recorded under `output`.
     pub fn new(output: PathBuf) -> Self {
@@ -78,7 +105,7 @@ impl Runs {
     /// which may take a while.
     ///
     /// # Errors
-    /// When the request or the scenario is wrong, too many runs are in progress, or the system
+    /// When the request or the scenario is invalid, too many runs are in progress, or the system
     /// refuses.
     pub fn start(&self, request: &StartRequest, offered: &[PathBuf]) -> Result<String, Refusal> {
         let file = offered
@@ -91,14 +118,17 @@ impl Runs {
             .as_deref()
             .map(str::trim)
             .filter(|text| !text.is_empty());
-        let no_seed = |text| {
+        let invalid_seed = |text| {
             format!(
                 "`{text}` is not a seed; use a whole number from 0 to {}.",
                 u64::MAX
             )
         };
         let seed = seed
-            .map(|text| text.parse().map_err(|_| Refusal::invalid(no_seed(text))))
+            .map(|text| {
+                text.parse()
+                    .map_err(|_| Refusal::invalid(invalid_seed(text)))
+            })
             .transpose()?;
         check_pace(request.pace)?;
         let strategy = request.strategy.clone().filter(|name| !name.is_empty());
@@ -107,17 +137,12 @@ impl Runs {
             strategy,
             ..Overrides::default()
         };
-        self.add(
-            scenario::load(file, &overrides, &Registry::default().specs())?,
-            request.paused,
-            request.pace,
-        )
+        let plan = scenario::load(file, &overrides, &Registry::default().specs())?;
+        Ok(self.add(plan, request.paused, request.pace)?)
     }
 
-    /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be
-    /// followed.
-    pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
-        let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
+    /// Starts a run slowly enough to be followed, and returns its id.
+    pub fn start_watched(&self, plan: Plan) -> Result<String, StartError> {
         let pace = plan
             .workload()
             .and_then(|workload| pace_to_watch(&plan, workload));
@@ -126,7 +151,8 @@ impl Runs {
         self.add(plan, is_paused, pace)
     }
 
-    fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, Refusal> {
+    fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, StartError> {
+        // Such a run has no samples at which it could pause.
         let (is_paused, pace) = if run_handle::only_moves(&plan) {
             (false, None)
         } else {
@@ -139,29 +165,30 @@ impl Runs {
         } = &mut *self.handles.lock();
         let in_progress = || runs.iter().filter(|run| !run.status().is_over());
         if *is_closed {
-            return Err(Refusal::busy("The server is stopping."));
+            return Err(StartError::ShuttingDown);
         }
         if in_progress().any(|run| run.folder == run_handle::folder(&plan)) {
-            return Err(Refusal::busy(
-                "The same run is already in progress; both would be recorded in one folder.",
-            ));
+            return Err(StartError::Duplicate);
         }
         if in_progress().count() >= MAX_RUNNING {
-            let reason =
-                format!("{MAX_RUNNING} runs are in progress; wait for one to end, or stop one.");
-            return Err(Refusal::busy(reason));
+            return Err(StartError::TooManyRuns);
         }
         *started += 1;
         let id = format!("{started}-{:x}", self.since);
         let ended = self.ended.clone();
         let on_end = move || ended.send_modify(|ended| *ended += 1);
         let run = RunHandle::start(&id, plan, self.output.clone(), is_paused, pace, on_end);
-        runs.push(run.map_err(Refusal::system)?);
-        let mut ends = Vec::from_iter(runs.iter().filter_map(|run| run.ended_at.get().copied()));
+        runs.push(run.map_err(StartError::Spawn)?);
+        // Forget all but the runs that ended last.
+        let mut ends: Vec<_> = runs
+            .iter()
+            .filter_map(|run| run.ended_at.get().copied())
+            .collect();
         ends.sort();
         if let Some(oldest_kept) = ends.iter().nth_back(MAX_ENDED - 1) {
             runs.retain(|run| run.ended_at.get().is_none_or(|at| at >= oldest_kept));
         }
+        // The count stays the same, but open lists must hear of the new run.
         self.ended.send_modify(|_| {});
         Ok(id)
     }
@@ -212,7 +239,7 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
         .filter(|ends| *ends > 0)?
         .min(plan.run.until.time);
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
-    paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
+    paces.find(|pace| ends / pace <= 60 || *pace == MAX_PACE)
 }
 
 /// How long jobs take together if they fill the scarcest resource; `None` unless they wait for it.
@@ -232,6 +259,8 @@ fn time_in_queue(workload: &Workload, jobs: &[Job], container: &Container) -> Op
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
     use super::*;
 
     #[test]

@@ -1,4 +1,4 @@
-//! A run of jobs at one moment, for its live page and for figures: how full nodes are, and which
+//! A run of jobs at one moment, for its live page and for metrics: how full nodes are, and which
 //! are down.
 
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsSnapshot, Move};
 use huddle_sim::workload::WHOLE;
 use huddle_sim::workload::outcome::LoadSample;
+use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use super::micros;
@@ -15,17 +16,16 @@ use super::micros;
 /// A run of jobs at one moment.
 #[derive(Clone, Debug)]
 pub struct Scene {
-    /// What jobs do.
-    pub seen: JobsSnapshot,
-    /// The nodes.
+    pub snapshot: JobsSnapshot,
+    /// The tiles, with all their changes during the run.
     pub stage: Arc<Stage>,
-    /// The state of each tile, as in [`Stage::turns`], and what it has of each resource.
+    /// The state of each tile, as in [`Stage::turns`], and its capacity for each resource.
     pub nodes: Vec<(char, Vec<f64>)>,
 }
 
 impl Scene {
-    /// The nodes at the moment of a glimpse.
-    pub fn new(stage: &Arc<Stage>, seen: JobsSnapshot) -> Self {
+    /// The nodes at the moment of a snapshot.
+    pub fn new(stage: &Arc<Stage>, snapshot: JobsSnapshot) -> Self {
         let mut nodes: Vec<(char, Vec<f64>)> = stage
             .amounts
             .iter()
@@ -34,12 +34,12 @@ impl Scene {
         for (_, node, state, amounts) in stage
             .turns
             .iter()
-            .take_while(|(at, ..)| *at <= micros(seen.at))
+            .take_while(|(at, ..)| *at <= micros(snapshot.at))
         {
             nodes[*node as usize] = (*state, amounts.clone());
         }
         Self {
-            seen,
+            snapshot,
             stage: Arc::clone(stage),
             nodes,
         }
@@ -48,7 +48,7 @@ impl Scene {
     /// What jobs hold of a resource on a tile: one node, or several in a large container.
     pub fn used(&self, tile: usize, resource: usize) -> f64 {
         let nodes = self
-            .seen
+            .snapshot
             .used
             .iter()
             .skip(tile * self.stage.each)
@@ -57,8 +57,8 @@ impl Scene {
     }
 
     /// What the page shows.
-    pub fn picture(&self) -> Json {
-        let seen = &self.seen;
+    pub fn to_json(&self) -> Json {
+        let snapshot = &self.snapshot;
         let letter = |tile: usize, resource: usize| {
             let has = self.nodes[tile].1[resource];
             Replay::letter(if has == 0.0 {
@@ -84,17 +84,17 @@ impl Scene {
                 "to": it.to.map(tile),
             })
         };
-        let mut picture = json!({
-            "at": micros(seen.at),
+        let mut json = json!({
+            "at": micros(snapshot.at),
             "time_series": self.time_series(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
-            "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
+            "moves": snapshot.moves.iter().map(moved).collect::<Vec<_>>(),
         });
         for (state, jobs) in self.jobs() {
-            picture[state] = jobs.into();
+            json[state] = jobs.into();
         }
-        picture
+        json
     }
 
     /// The run so far, as the columns that a report has.
@@ -104,28 +104,33 @@ impl Scene {
             refused,
             outages,
             ..
-        } = &self.seen;
-        let column = |of: &dyn Fn(&LoadSample) -> u64| Vec::from_iter(time_series.iter().map(of));
+        } = &self.snapshot;
+        let column = |of: &dyn Fn(&LoadSample) -> u64| time_series.iter().map(of).collect_vec();
+        let refused_by = |at| refused.partition_point(|arrived| *arrived <= at) as u64;
         let totals = self.totals();
         let shares = |of: fn(&LoadSample, usize) -> f64| {
             let used =
                 |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
-            let column =
-                |resource| Vec::from_iter(time_series.iter().map(|load| used(load, resource)));
-            Vec::from_iter((0..totals.len()).map(column))
+            let column = |resource| {
+                time_series
+                    .iter()
+                    .map(|load| used(load, resource))
+                    .collect_vec()
+            };
+            (0..totals.len()).map(column).collect_vec()
         };
         json!({
             "at": column(&|load| micros(load.at)),
             "arrived": column(&|load| load.arrived),
             "running": column(&|load| load.running),
             "waiting": column(&|load| load.waiting),
-            "refused": column(&|load| refused.partition_point(|arrived| *arrived <= load.at) as u64),
+            "refused": column(&|load| refused_by(load.at)),
             "outages": column(&|load| outages.partition_point(|(lost, _)| *lost <= load.at) as u64),
             "allocated": shares(|load, resource| load.allocated[resource] as f64),
             "means": {
                 "allocated": shares(|load, resource| load.mean_allocated[resource]),
-                "running": Vec::from_iter(time_series.iter().map(|load| load.mean_running)),
-                "waiting": Vec::from_iter(time_series.iter().map(|load| load.mean_waiting)),
+                "running": time_series.iter().map(|load| load.mean_running).collect_vec(),
+                "waiting": time_series.iter().map(|load| load.mean_waiting).collect_vec(),
             },
         })
     }
@@ -139,8 +144,8 @@ impl Scene {
             finished,
             lost,
             ..
-        } = self.seen;
-        let refused = self.seen.refused.len() as u64;
+        } = self.snapshot;
+        let refused = self.snapshot.refused.len() as u64;
         let states = [
             "running", "waiting", "moving", "finished", "refused", "lost",
         ];
@@ -164,7 +169,7 @@ impl Scene {
         ]
     }
 
-    /// The share of each resource that jobs hold, of the most that each node has at any time.
+    /// The share of each resource that jobs hold, of the peak capacity of all nodes.
     pub fn allocated(&self) -> Vec<f64> {
         let used = |resource| {
             (0..self.nodes.len())
@@ -178,19 +183,19 @@ impl Scene {
             .collect()
     }
 
-    /// For each resource, the sum of the most that each node has at any time.
+    /// For each resource, the sum of the peak capacities of the nodes.
     fn totals(&self) -> Vec<f64> {
         let total = |resource: usize| {
-            let mut most: Vec<f64> = self
+            let mut peak: Vec<f64> = self
                 .stage
                 .amounts
                 .iter()
                 .map(|amounts| amounts[resource])
                 .collect();
             for (_, node, _, amounts) in &self.stage.turns {
-                most[*node as usize] = amounts[resource].max(most[*node as usize]);
+                peak[*node as usize] = amounts[resource].max(peak[*node as usize]);
             }
-            most.iter().sum()
+            peak.iter().sum()
         };
         (0..self.stage.resources.len()).map(total).collect()
     }

@@ -1,7 +1,7 @@
 //! A socket to one browser.
 //!
-//! A ping follows each message, and the next message waits for the answer to that ping. So at most
-//! one message is on its way, and the next one contains the newest state.
+//! Flow control is stop-and-wait: a ping follows each message, and its pong is the acknowledgement.
+//! So at most one message is in flight, and the next one contains the newest state.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,17 +15,17 @@ use super::Shared;
 use super::run_handle::RunHandle;
 use super::run_status::{Received, RunStatus};
 
-/// The least time between two messages.
+/// Minimum time between two messages.
 const MESSAGE_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Time between two checks whether the browser is still there.
-const PING_INTERVAL: Duration = Duration::from_secs(15);
+/// Time between two heartbeats.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 
-/// The content of the ping after a message, and so of its answer.
-const RECEIVED: &[u8] = b"received";
+/// The payload of the ping after a message, and so of the pong that acknowledges it.
+const ACK: &[u8] = b"received";
 
 /// A browser that is silent for this long is gone.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Sends the status of a run to a browser until the run is over or the browser leaves.
 pub async fn follow_run(run: Arc<RunHandle>, session: Session, stream: MessageStream) {
@@ -65,42 +65,53 @@ async fn follow<T: Clone>(
     mut session: Session,
     mut stream: MessageStream,
 ) {
-    let mut ping = interval(PING_INTERVAL);
+    let mut heartbeat = interval(HEARTBEAT_INTERVAL);
     let mut last_heard = Instant::now();
-    let mut is_received = true;
+    let mut is_acknowledged = true;
     let mut is_last = false;
+    // A browser that connects gets the current state at once.
     latest.mark_changed();
     loop {
-        let goes_on = tokio::select! {
-                    Ok(()) = latest.changed(), if is_received => {
-                        let message;
-                        let state = latest.borrow_and_update().clone();
-                        (message, is_last) = next(&state);
-        is_received = false;
-                        let sent = async { session.text(message).await.and(session.ping(RECEIVED).await) };
-                        let sent = timeout(PATIENCE, sent).await;
-                        sleep(MESSAGE_INTERVAL).await;
-                        matches!(sent, Ok(Ok(())))
+        let stays_open = tokio::select! {
+            Ok(()) = latest.changed(), if is_acknowledged => {
+                let state = latest.borrow_and_update().clone();
+                let (message, is_final) = next(&state);
+                is_last = is_final;
+                is_acknowledged = false;
+                let is_sent = send(&mut session, message).await;
+                sleep(MESSAGE_INTERVAL).await;
+                is_sent
+            }
+            incoming = stream.recv() => {
+                last_heard = Instant::now();
+                match incoming {
+                    Some(Ok(Message::Ping(bytes))) => session.pong(&bytes).await.is_ok(),
+                    Some(Ok(Message::Pong(bytes))) if *bytes == *ACK => {
+                        is_acknowledged = true;
+                        !is_last
                     }
-                    answer = stream.recv() => {
-                        last_heard = Instant::now();
-                        match answer {
-                            Some(Ok(Message::Ping(bytes))) => session.pong(&bytes).await.is_ok(),
-                            Some(Ok(Message::Close(_)) | Err(_)) | None => false,
-                            Some(Ok(message)) => {
-                                is_received |= matches!(message, Message::Pong(bytes) if *bytes == *RECEIVED);
-                                !(is_received && is_last)
-                            }
-                        }
-                    }
-                    _ = ping.tick() => {
-                        let sent = timeout(PATIENCE, session.ping(b"")).await;
-                        last_heard.elapsed() <= PATIENCE && matches!(sent, Ok(Ok(())))
-                    }
-                };
-        if !goes_on {
+                    Some(Ok(Message::Close(_)) | Err(_)) | None => false,
+                    // Such as the pong of a heartbeat, which only shows that the browser is there.
+                    Some(Ok(_)) => true,
+                }
+            }
+            _ = heartbeat.tick() => {
+                let sent = timeout(TIMEOUT, session.ping(b"")).await;
+                last_heard.elapsed() <= TIMEOUT && matches!(sent, Ok(Ok(())))
+            }
+        };
+        if !stays_open {
             break;
         }
     }
-    let _ = timeout(PATIENCE, session.close(None)).await;
+    let _ = timeout(TIMEOUT, session.close(None)).await;
+}
+
+/// Sends a message and asks for its acknowledgement. Returns whether that succeeded in time.
+async fn send(session: &mut Session, message: String) -> bool {
+    let sending = async {
+        session.text(message).await?;
+        session.ping(ACK).await
+    };
+    matches!(timeout(TIMEOUT, sending).await, Ok(Ok(())))
 }

@@ -13,7 +13,7 @@ use serde_json::Value as Json;
 const MAX_FILE_BYTES: u64 = 32 << 20;
 
 /// The chart that a page starts with.
-const FIRST: &str = "study.svg";
+const FIRST_CHART: &str = "study.svg";
 
 /// Many runs with a common result.
 #[derive(Clone, Debug, Serialize)]
@@ -26,12 +26,20 @@ pub struct Study {
     is_good: bool,
 }
 
+/// Why the summary of a study cannot be listed.
+#[derive(Debug, thiserror::Error)]
+pub enum StudyError {
+    #[error("cannot read {file}: {0}", file = StudySummary::FILE_NAME)]
+    Read(io::Error),
+    #[error("cannot read {file}: {0}", file = StudySummary::FILE_NAME)]
+    Parse(#[from] serde_json::Error),
+}
+
 impl Study {
     /// Reads the summary in a folder. What an earlier version of it lacks counts as empty.
-    pub fn read(folder: &Path) -> Result<Self, String> {
-        let file = StudySummary::FILE_NAME;
-        let summary = read(&folder.join(file)).and_then(|text| Ok(serde_json::from_str(&text)?));
-        let summary: Json = summary.map_err(|error| format!("cannot read {file}: {error}"))?;
+    pub fn read(folder: &Path) -> Result<Self, StudyError> {
+        let text = read(&folder.join(StudySummary::FILE_NAME)).map_err(StudyError::Read)?;
+        let summary: Json = serde_json::from_str(&text)?;
         let [runs, interrupted] =
             ["runs", "interrupted"].map(|key| summary[key].as_u64().unwrap_or(0));
         let variants = summary["variants"]
@@ -79,7 +87,7 @@ pub fn page(folder: &Path) -> io::Result<String> {
             .is_some_and(|extension| extension == "svg")
     });
     charts.retain(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    charts.sort_by_key(|entry| (entry.file_name() != FIRST, entry.path()));
+    charts.sort_by_key(|entry| (entry.file_name() != FIRST_CHART, entry.path()));
     let Study { name, result, .. } = Study::read(folder).map_err(io::Error::other)?;
     let [name, result] = [name, result].map(|text| text.replace('&', "&amp;").replace('<', "&lt;"));
     let mut page = format!(

@@ -23,13 +23,13 @@ use tempfile::{Builder, NamedTempFile};
 use super::milliseconds;
 use super::refusal::Refusal;
 
-/// The most traces that are kept.
+/// Maximum number of traces that are kept.
 const MAX_TRACES: usize = 100;
 
 /// The largest trace, in bytes.
 const MAX_TRACE_BYTES: u64 = 256 << 20;
 
-/// The most bytes of a name. Names of files have up to 255, and each byte may be encoded with
+/// Maximum length of a name in bytes. File names have up to 255, and each byte may be encoded with
 /// three.
 const MAX_NAME_BYTES: usize = 75;
 
@@ -38,12 +38,12 @@ pub const NAME_HEADER: &str = "x-name";
 
 const FOLDER: &str = "traces";
 const SUFFIX: &str = ".txt";
-/// Of traces that are still arriving. The list ignores them, as they have no time, but they take
-/// their place among the others.
+/// Of traces that are still arriving. The list ignores them, as they have no time, but they count
+/// towards the limit.
 const TEMPORARY_PREFIX: &str = ".posted-";
 
-/// An upload that has not grown for so long was given up.
-const PATIENCE: Duration = Duration::from_secs(3_600);
+/// An upload that has not grown for so long was abandoned.
+const UPLOAD_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// Characters that are encoded in names of files.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
@@ -51,8 +51,8 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
 /// The traces that are kept.
 pub struct Traces {
     folder: PathBuf,
-    /// Held while a trace gets its place, so that there are never too many.
-    placing: Mutex<()>,
+    /// Held while a trace reserves its slot, so that there are never too many.
+    reserving: Mutex<()>,
     /// Held while a posted trace is read, as large ones take much memory.
     checking: Mutex<()>,
 }
@@ -60,11 +60,11 @@ pub struct Traces {
 /// A trace as pages list it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Listed {
-    /// Identifies it.
+    /// Its file name without the suffix.
     id: String,
     /// The name that its sender gave it.
     name: String,
-    /// When it arrived, in milliseconds since 1970.
+    /// When it arrived, in milliseconds since the Unix epoch.
     when: u64,
     bytes: u64,
 }
@@ -74,7 +74,7 @@ impl Traces {
     pub fn new(runs: &Path) -> Self {
         Self {
             folder: runs.join(FOLDER),
-            placing: Mutex::default(),
+            reserving: Mutex::default(),
             checking: Mutex::default(),
         }
     }
@@ -90,14 +90,15 @@ impl Traces {
     /// Receives a trace into a temporary file, which [`Traces::keep`] then keeps.
     ///
     /// # Errors
-    /// When it does not arrive as a whole, it is too large, there is no room for it, or the system
+    /// When it does not arrive as a whole, it is too large, too many are kept, or the system
     /// refuses.
     pub async fn receive(&self, mut body: Payload) -> Result<NamedTempFile, Refusal> {
-        let mut file = self.place()?;
+        let mut file = self.reserve()?;
         let mut bytes = 0;
-        let cut = |error| format!("The trace did not arrive as a whole: {error}.");
+        let truncated = |error| format!("The trace did not arrive as a whole: {error}.");
         while let Some(chunk) = body.next().await {
-            let chunk = chunk.map_err(|error| Refusal::new(StatusCode::BAD_REQUEST, cut(error)))?;
+            let chunk =
+                chunk.map_err(|error| Refusal::new(StatusCode::BAD_REQUEST, truncated(error)))?;
             bytes += chunk.len() as u64;
             if bytes > MAX_TRACE_BYTES {
                 let reason = format!(
@@ -106,18 +107,18 @@ impl Traces {
                 );
                 return Err(Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, reason));
             }
-            file.write_all(&chunk).map_err(refused)?;
+            file.write_all(&chunk).map_err(storage_error)?;
         }
         Ok(file)
     }
 
     /// An empty file for a trace, if there are not too many, counting those that are still
     /// arriving.
-    fn place(&self) -> Result<NamedTempFile, Refusal> {
-        let _placing = self.placing.lock();
-        fs::create_dir_all(&self.folder).map_err(refused)?;
-        let entries = fs::read_dir(&self.folder).map_err(refused)?.flatten();
-        if entries.filter(takes_a_place).count() >= MAX_TRACES {
+    fn reserve(&self) -> Result<NamedTempFile, Refusal> {
+        let _reserving = self.reserving.lock();
+        fs::create_dir_all(&self.folder).map_err(storage_error)?;
+        let entries = fs::read_dir(&self.folder).map_err(storage_error)?.flatten();
+        if entries.filter(occupies_slot).count() >= MAX_TRACES {
             let folder = self.folder.display();
             let reason = format!(
                 "{MAX_TRACES} traces are kept, and no more. To make room, delete files in \
@@ -129,13 +130,13 @@ impl Traces {
             .prefix(TEMPORARY_PREFIX)
             .suffix(SUFFIX)
             .tempfile_in(&self.folder)
-            .map_err(refused)
+            .map_err(storage_error)
     }
 
     /// Keeps a trace under a name, if it can be read, and returns its id.
     ///
     /// # Errors
-    /// When it is no trace, or the system refuses. Nothing is left of it then.
+    /// When it is not a trace, or the system refuses. Nothing is left of it then.
     pub fn keep(&self, file: NamedTempFile, name: &str) -> Result<String, Refusal> {
         let shown = &name.trim()[..name.trim().floor_char_boundary(MAX_NAME_BYTES)];
         let shown = if shown.is_empty() { "trace" } else { shown };
@@ -149,7 +150,7 @@ impl Traces {
             .find(|id| !self.file(id).exists());
         let id = free.expect("there are more moments than traces");
         file.persist_noclobber(self.file(&id))
-            .map_err(|error| refused(error.error))?;
+            .map_err(|error| storage_error(error.error))?;
         Ok(id)
     }
 
@@ -180,7 +181,7 @@ impl Traces {
     /// # Errors
     /// When there is no such trace, or the system refuses.
     pub fn posted(&self, id: &str) -> Result<Vec<u8>, Refusal> {
-        fs::read(self.file(&self.find(id)?.id)).map_err(refused)
+        fs::read(self.file(&self.find(id)?.id)).map_err(storage_error)
     }
 
     /// Looks a trace up among all, so that no path is made of what a browser sends.
@@ -199,9 +200,9 @@ impl Traces {
     }
 }
 
-/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was given up,
+/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was abandoned,
 /// or whose server was ended.
-fn takes_a_place(entry: &DirEntry) -> bool {
+fn occupies_slot(entry: &DirEntry) -> bool {
     if !entry
         .file_name()
         .to_string_lossy()
@@ -214,10 +215,10 @@ fn takes_a_place(entry: &DirEntry) -> bool {
         .and_then(|it| it.modified())
         .ok()
         .and_then(|time| time.elapsed().ok());
-    age < Some(PATIENCE) || fs::remove_file(entry.path()).is_err()
+    age < Some(UPLOAD_TIMEOUT) || fs::remove_file(entry.path()).is_err()
 }
 
-/// A file as pages list it; `None` if it is no trace.
+/// A file as pages list it; `None` if it is not a trace.
 fn listed(entry: &DirEntry) -> Option<Listed> {
     let file = entry.file_name().into_string().ok()?;
     let id = file.strip_suffix(SUFFIX)?;
@@ -236,7 +237,7 @@ fn listed(entry: &DirEntry) -> Option<Listed> {
 }
 
 fn read(file: &Path, name: &str) -> Result<Trace, Refusal> {
-    let source = File::open(file).map_err(refused)?;
+    let source = File::open(file).map_err(storage_error)?;
     Ok(perf::read(
         Path::new(name),
         BufReader::with_capacity(1 << 16, source),
@@ -244,7 +245,7 @@ fn read(file: &Path, name: &str) -> Result<Trace, Refusal> {
     )?)
 }
 
-fn refused(error: io::Error) -> Refusal {
+fn storage_error(error: io::Error) -> Refusal {
     Refusal::system(format!("The system refuses to keep the trace: {error}."))
 }
 
@@ -253,7 +254,7 @@ mod tests {
     use super::*;
 
     fn posted(traces: &Traces, text: &str) -> NamedTempFile {
-        let mut file = traces.place().unwrap();
+        let mut file = traces.reserve().unwrap();
         file.write_all(text.as_bytes()).unwrap();
         file
     }
@@ -313,13 +314,13 @@ mod tests {
         }
         let arriving = posted(&traces, text);
         assert_eq!(
-            traces.place().unwrap_err().status,
+            traces.reserve().unwrap_err().status,
             StatusCode::INSUFFICIENT_STORAGE
         );
         traces.keep(arriving, "x").unwrap();
         assert_eq!(traces.list().len(), MAX_TRACES);
         assert_eq!(
-            traces.place().unwrap_err().status,
+            traces.reserve().unwrap_err().status,
             StatusCode::INSUFFICIENT_STORAGE
         );
     }
@@ -329,11 +330,11 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let traces = Traces::new(place.path());
         let left: Vec<_> = (0..MAX_TRACES).map(|_| posted(&traces, "fn")).collect();
-        assert!(traces.place().is_err());
+        assert!(traces.reserve().is_err());
         left[0]
             .as_file()
-            .set_modified(SystemTime::now() - 2 * PATIENCE)
+            .set_modified(SystemTime::now() - 2 * UPLOAD_TIMEOUT)
             .unwrap();
-        assert!(traces.place().is_ok() && !left[0].path().exists());
+        assert!(traces.reserve().is_ok() && !left[0].path().exists());
     }
 }

@@ -106,8 +106,11 @@ pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
 impl From<ServeError> for Failure {
     fn from(error: ServeError) -> Self {
         match error {
-            ServeError::Input(_) => Self::input(error),
-            ServeError::System(_) => Self::system(error),
+            ServeError::UnknownHost { .. } | ServeError::Scenario(_) => Self::input(error),
+            ServeError::Bind { .. }
+            | ServeError::Start(_)
+            | ServeError::Stopped
+            | ServeError::System(_) => Self::system(error),
         }
     }
 }

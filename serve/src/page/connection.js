@@ -173,7 +173,7 @@ export function outcomeText({
     return ["no jobs", expected].filter(Boolean).join(", ");
   }
   const shares = allocated.map(
-    ([resource, share]) => `${formatPercent(share)} of ${resource} allocated`,
+    ({ resource, share }) => `${formatPercent(share)} of ${resource} allocated`,
   );
   return [
     ...shares,

@@ -111,9 +111,15 @@ fn metrics(summary: &Summary) -> Vec<Value> {
         let is_open = metric::waiting_jobs(key)
             .iter()
             .any(|jobs| all.get(jobs) > Some(&Some(0.0)));
-        Some(
-            json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main, "is_open": is_open}),
-        )
+        Some(json!({
+            "key": key,
+            "name": name,
+            "value": value,
+            "unit": unit,
+            "about": about,
+            "is_main": metric.is_main,
+            "is_open": is_open,
+        }))
     };
     all.iter().filter_map(described).collect()
 }

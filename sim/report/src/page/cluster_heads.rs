@@ -8,8 +8,8 @@ use itertools::Itertools;
 
 use crate::style;
 
-/// The colour of each node as a cluster head, by greedy graph colouring. Two heads conflict if there
-/// is a handover between them, or if their clusters are linked. Those with the longest total
+/// The colour of each node as a cluster head, by greedy graph colouring. Two heads conflict if
+/// there is a handover between them, or if their clusters are linked. Those with the longest total
 /// attachment time choose first.
 pub(super) fn colors(MobilityRecording { attachments, map }: &MobilityRecording) -> Vec<String> {
     let mut heads_of: Vec<BTreeSet<&str>> = vec![BTreeSet::new(); map.nodes.len()];

@@ -103,12 +103,13 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
 /// What the page shows of one run. Times are in microseconds since its start.
 fn run(Compared { name, recording }: &Compared) -> Value {
     let summary = &recording.summary;
+    let suffix = if summary.partial { ", interrupted" } else { "" };
     json!({
         "name": name,
         "scenario": summary.scenario,
         "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
-        "verdict": format!("{}{}", summary.verdict, if summary.partial { ", interrupted" } else { "" }),
+        "verdict": format!("{}{}", summary.verdict, suffix),
         "metrics": metrics(summary),
         "end": end(recording).max(1),
         "time_series": request::time_series(recording),
