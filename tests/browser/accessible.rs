@@ -40,7 +40,7 @@ fn checker() -> String {
 ///
 /// # Panics
 /// When a rule is broken.
-pub fn is_accessible(tab: &mut Tab) {
+pub fn assert_accessible(tab: &mut Tab) {
     if tab.value("'axe' in window") == false {
         tab.value(&format!("{}; 1", checker()));
     }

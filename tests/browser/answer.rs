@@ -1,6 +1,6 @@
-//! The page of an answer about a cluster as a reader meets it.
+//! The page of an answer about a cluster in a browser.
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
 use crate::place::Place;
 
@@ -24,5 +24,5 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
         (25.into(), 9.into())
     );
     assert!(tab.text("#cases").contains("statefulset/cache -n shop"));
-    is_accessible(&mut tab);
+    assert_accessible(&mut tab);
 }

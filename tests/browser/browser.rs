@@ -49,10 +49,13 @@ const OPTIONS: [&str; 13] = [
 /// Ends the browser and removes its folder once nobody holds the other end of standard input: also
 /// if the tests are killed. The program can be a script that starts the browser, so this ends its
 /// whole process group, and waits until all have closed their output.
-const GUARD: &str = r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }"#;
+const GUARD: &str = r#"
+folder=$1; shift
+{ "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }
+"#;
 
 /// How long a browser may take to start.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The browser of all tests.
 static SHARED: LazyLock<Browser> = LazyLock::new(Browser::launch);
@@ -162,12 +165,12 @@ pub fn address_of(file: &Path) -> String {
 fn address(guard: &mut Child, profile: &Path) -> String {
     let begun = Instant::now();
     loop {
-        let told = fs::read_to_string(profile.join("DevToolsActivePort")).unwrap_or_default();
-        if let Some((port, path)) = told.split_once('\n').filter(|(_, path)| !path.is_empty()) {
+        let shown = fs::read_to_string(profile.join("DevToolsActivePort")).unwrap_or_default();
+        if let Some((port, path)) = shown.split_once('\n').filter(|(_, path)| !path.is_empty()) {
             return format!("ws://127.0.0.1:{port}{}", path.trim_end());
         }
         let ended = guard.try_wait().expect("the browser's state is known");
-        if ended.is_some() || begun.elapsed() > PATIENCE {
+        if ended.is_some() || begun.elapsed() > TIMEOUT {
             let log = fs::read_to_string(profile.join("log")).unwrap_or_default();
             panic!("the browser does not start ({ended:?}):\n{log}");
         }

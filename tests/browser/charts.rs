@@ -4,7 +4,7 @@ use crate::tab::Tab;
 
 /// A point of the window over a chart: that share of its time, half of its height.
 pub fn over(tab: &mut Tab, lane: &str, share: f64) -> (f64, f64) {
-    let (x, y, width, height) = tab.place(lane);
+    let (x, y, width, height) = tab.bounds(lane);
     (x + width * share, y + height / 2.0)
 }
 
@@ -15,8 +15,8 @@ pub fn drag(tab: &mut Tab, from: f64, to: f64) {
     tab.drag(from, to);
 }
 
-/// What is told at that share of a chart's time, line by line.
-pub fn hint(tab: &mut Tab, lane: &str, share: f64) -> String {
+/// The tooltip at that share of a chart's time, line by line.
+pub fn tooltip(tab: &mut Tab, lane: &str, share: f64) -> String {
     tab.point_at((1.0, 1.0));
     tab.wait_until("document.getElementById('tip').hidden");
     let at = over(tab, lane, share);
@@ -32,9 +32,9 @@ pub fn times(tab: &mut Tab) -> Vec<String> {
     serde_json::from_value(tab.value(times)).expect("texts")
 }
 
-/// A time as charts tell it.
-pub fn milliseconds(told: &str) -> f64 {
-    let (number, unit) = told.split_once(' ').unwrap_or((told, "ms"));
+/// A time as charts show it.
+pub fn milliseconds(shown: &str) -> f64 {
+    let (number, unit) = shown.split_once(' ').unwrap_or((shown, "ms"));
     let factor = match unit {
         "s" => 1e3,
         "ms" => 1.0,

@@ -1,10 +1,10 @@
-//! `comparison.html` as a reader meets it.
+//! `comparison.html` in a browser.
 
 use std::path::PathBuf;
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
-use crate::charts::{drag, hint};
+use crate::charts::{drag, tooltip};
 use crate::runs::{HOSTILE, Run, SIXTY};
 
 /// A run, other runs of its scenario, and the page that compares them.
@@ -24,7 +24,7 @@ fn compared(scenario: &str, others: &[&str]) -> (Run, PathBuf) {
 
 #[test]
 #[ignore = "needs a browser"]
-fn a_comparison_shows_differences_in_settings_and_figures() {
+fn a_comparison_shows_differences_in_settings_and_metrics() {
     let browser = Browser::shared();
     let others = [
         "--seed 9 --set name=sixty",
@@ -42,18 +42,18 @@ fn a_comparison_shows_differences_in_settings_and_figures() {
     };
     assert_eq!(row("network.loss")[1..], ["0.05", "0.05", "≠ 0"]);
     assert_eq!(row("run.seed")[1..], ["not set", "≠ 9", "not set"]);
-    let figures = tab.rows("#metrics");
-    let messages = figures
+    let metrics = tab.rows("#metrics");
+    let messages = metrics
         .iter()
         .find(|row| row[0] == "messages")
-        .expect("messages are a figure");
-    let told = run.summary()["messages"].as_u64().unwrap();
-    assert_eq!(messages[1].replace(',', ""), told.to_string());
+        .expect("messages are a metric");
+    let shown = run.summary()["messages"].as_u64().unwrap();
+    assert_eq!(messages[1].replace(',', ""), shown.to_string());
     assert!(
         messages[3].starts_with("≠ ") && messages[3].ends_with("%)"),
         "{messages:?}"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn two_runs_side_by_side_show_the_same_moment() {
         "(([one, other]) => one === other && one !== {})({clock})",
         end[0]
     ));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 /// Jobs that come and go, with each seed at other times.
@@ -105,7 +105,7 @@ fn runs_of_jobs_side_by_side_begin_at_the_same_moment() {
     tab.wait_until(&format!(
         "(([one, other]) => one && one === other && one !== '1000000')({slider})"
     ));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn a_comparison_lists_request_nodes_with_different_holders_first() {
     );
     tab.click("#all");
     assert_eq!(tab.rows("#stitching").len(), differing);
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -142,17 +142,23 @@ fn the_curves_of_all_visible_runs_have_values_and_zoom_together() {
     let browser = Browser::shared();
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
-    let told = hint(&mut tab, "#charts .lane", 0.3);
-    assert!(told.contains("\nA: ") && told.contains("\nB: "), "{told}");
+    let shown = tooltip(&mut tab, "#charts .lane", 0.3);
+    assert!(
+        shown.contains("\nA: ") && shown.contains("\nB: "),
+        "{shown}"
+    );
     tab.click("#shown input");
-    let told = hint(&mut tab, "#charts .lane", 0.3);
-    assert!(!told.contains("\nA: ") && told.contains("\nB: "), "{told}");
+    let shown = tooltip(&mut tab, "#charts .lane", 0.3);
+    assert!(
+        !shown.contains("\nA: ") && shown.contains("\nB: "),
+        "{shown}"
+    );
     tab.press("Escape");
     drag(&mut tab, 0.2, 0.4);
     assert!(tab.text("#window").contains(" to "));
     tab.click("#chart-all");
     assert_eq!(tab.text("#window"), "the whole run");
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -169,14 +175,14 @@ fn a_comparison_is_accessible_and_fits_a_narrow_window() {
             tab.value("document.querySelectorAll('img, main b').length"),
             0
         );
-        is_accessible(&mut tab);
+        assert_accessible(&mut tab);
         tab.resize(400, 800);
-        is_accessible(&mut tab);
+        assert_accessible(&mut tab);
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
         assert!(
             wide <= Some(400.0),
             "it is {wide:?} wide in a window of 400"
         );
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
     }
 }

@@ -11,7 +11,7 @@ use tungstenite::{Error, Message, WebSocket};
 
 /// How long an answer may take. On a busy machine, a page with a thousand nodes answers within two
 /// seconds.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A connection to a browser.
 pub struct Connection {
@@ -25,7 +25,7 @@ impl Connection {
         let (socket, _) = tungstenite::connect(address).expect("the browser takes the connection");
         if let MaybeTlsStream::Plain(stream) = socket.get_ref() {
             stream
-                .set_read_timeout(Some(PATIENCE))
+                .set_read_timeout(Some(TIMEOUT))
                 .expect("a socket takes a time limit");
         }
         Self { socket, calls: 0 }
@@ -64,7 +64,7 @@ impl Connection {
             .send(Message::text(call.to_string()))
             .expect("the browser listens");
         let begun = Instant::now();
-        while begun.elapsed() < PATIENCE {
+        while begun.elapsed() < TIMEOUT {
             let message = match self.socket.read() {
                 Ok(Message::Text(text)) => text,
                 Ok(_) => continue,
@@ -82,6 +82,6 @@ impl Connection {
                 error => Err(error.to_string()),
             };
         }
-        panic!("no answer to {method} for {PATIENCE:?}")
+        panic!("no answer to {method} for {TIMEOUT:?}")
     }
 }

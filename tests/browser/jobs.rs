@@ -1,8 +1,8 @@
-//! The page of a run of jobs as a reader meets it.
+//! The page of a run of jobs in a browser.
 
 use std::fs;
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
 use crate::runs::Run;
 
@@ -24,8 +24,8 @@ network: {latency: {uniform: [1ms, 10ms]}}
 run: {seed: 1}
 ";
 
-/// What the map says of itself to screen readers.
-const TOLD: &str = "document.getElementById('map').getAttribute('aria-label')";
+/// The label of the map for screen readers.
+const MAP_LABEL: &str = "document.getElementById('map').getAttribute('aria-label')";
 
 /// The three numbers above the map, each with what it is.
 pub fn numbers(tab: &mut crate::tab::Tab) -> Vec<(String, String)> {
@@ -50,7 +50,7 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
     let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
     let summary = run.summary();
     let table = fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written");
     let end = summary["ended_at_ms"].as_f64().expect("a number");
@@ -84,14 +84,14 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
             .iter()
             .filter(|(.., refused)| refused.is_some_and(|refused| refused <= at))
             .count();
-        let told = numbers(&mut tab);
+        let shown = numbers(&mut tab);
         let in_use = (running as f64 / 200.0 * 1e3).round() / 10.0;
         assert_eq!(
-            told[0],
+            shown[0],
             (format!("{in_use}%"), "of all cpu in use".to_owned()),
             "at {share}"
         );
-        assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
+        assert_eq!(shown[1].0, refused.to_string(), "at {share}: {shown:?}");
         let details = tab.text("#inspector");
         let arrived = jobs.iter().filter(|job| job.0 <= at).count();
         let waiting = arrived - running - refused;
@@ -106,19 +106,19 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
                 "at {share}: {details}"
             );
         }
-        let map = tab.value(TOLD);
+        let map = tab.value(MAP_LABEL);
         assert!(
             map.as_str()
                 .is_some_and(|map| map.contains(&format!("{in_use}% of cpu in use"))),
             "{map}"
         );
     }
-    let at_end = tab.value(TOLD);
+    let at_end = tab.value(MAP_LABEL);
     go(&mut tab, 0.0);
     tab.choose("#speed", "whole run in 5 s");
     tab.click("#play");
     tab.wait_until("document.getElementById('play').getAttribute('aria-label') === 'Play'");
-    assert_eq!(tab.value(TOLD), at_end);
+    assert_eq!(tab.value(MAP_LABEL), at_end);
 }
 
 #[test]
@@ -150,24 +150,24 @@ fn a_refused_job_says_what_the_nearest_nodes_lacked() {
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     let refused = tab.rows("#inspector").remove(0);
-    let (x, y, ..) = tab.place("#inspector td button");
+    let (x, y, ..) = tab.bounds("#inspector td button");
     tab.point_at((x + 3.0, y + 3.0));
     tab.wait_until("!document.getElementById('tip').hidden");
-    let hint = tab.text("#tip");
+    let tooltip = tab.text("#tip");
     assert!(
-        hint.contains("nearest misses") && hint.contains(" lacked "),
-        "{hint}"
+        tooltip.contains("nearest misses") && tooltip.contains(" lacked "),
+        "{tooltip}"
     );
     tab.click("#inspector td button");
-    let told = tab.text("#inspector");
-    assert!(told.starts_with(&format!("Job {}", refused[0])), "{told}");
+    let shown = tab.text("#inspector");
+    assert!(shown.starts_with(&format!("Job {}", refused[0])), "{shown}");
     assert!(
-        told.contains("The nearest misses") && told.contains(" free"),
-        "{told}"
+        shown.contains("The nearest misses") && shown.contains(" free"),
+        "{shown}"
     );
     tab.press("Escape");
     assert!(tab.text("#inspector").starts_with("At "));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
     let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
-    let told = "document.getElementById('auction-text').textContent";
+    let shown = "document.getElementById('auction-text').textContent";
     let job = tab
         .value("parseInt(document.querySelector('#auction-job').selectedOptions[0].text.slice(4))")
         .as_u64()
@@ -188,34 +188,36 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
         .and_then(|job| job.split(',').nth(7))
         .expect("the job is listed");
     assert!(!node.is_empty(), "the job runs");
-    tab.wait_until(&format!("{told}.endsWith('; the job runs on {node}')"));
+    tab.wait_until(&format!("{shown}.endsWith('; the job runs on {node}')"));
     tab.value(
         "const at = document.getElementById('auction-time'); at.value = 0; at.dispatchEvent(new \
          Event('input')); 1",
     );
-    assert_eq!(tab.value(told), "0 nodes asked, 0 answered");
+    assert_eq!(tab.value(shown), "0 nodes asked, 0 answered");
     tab.click("#auction-play");
-    tab.wait_until(&format!("/^[1-9].* nodes asked, 0 answered$/.test({told})"));
-    tab.wait_until(&format!("{told}.endsWith('; the job runs on {node}')"));
+    tab.wait_until(&format!(
+        "/^[1-9].* nodes asked, 0 answered$/.test({shown})"
+    ));
+    tab.wait_until(&format!("{shown}.endsWith('; the job runs on {node}')"));
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn the_page_fits_a_telephone_and_everyone_can_read_it() {
+fn the_page_fits_a_phone_and_is_accessible() {
     let browser = Browser::shared();
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.wait_until("document.getElementById('charts').dataset.drawn !== undefined");
-    is_accessible(&mut tab);
+    assert_accessible(&mut tab);
     tab.prefer("dark");
     tab.resize(390, 800);
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
     let wide = tab.value("document.documentElement.scrollWidth").as_f64();
     assert!(
         wide <= Some(390.0),
         "it is {wide:?} wide in a window of 390"
     );
-    is_accessible(&mut tab);
+    assert_accessible(&mut tab);
 }
 
 /// Three zones, one of which is lost for good; two of its jobs find no other node.
@@ -263,11 +265,11 @@ fn the_page_says_what_the_loss_of_a_zone_did() {
     );
     tab.click("#happened td button");
     tab.wait_until("document.getElementById('clock').textContent.startsWith('1 s of')");
-    is_accessible(&mut tab);
-    tab.complains_of_nothing();
+    assert_accessible(&mut tab);
+    tab.assert_no_errors();
 }
 
-/// Cars between two masts, each of which leads itself.
+/// Cars between two masts, each of which is a cluster head.
 const CARS: &str = "\
 version: 1
 name: cars
@@ -278,25 +280,25 @@ clusters: {leaders: [w, e], hysteresis: 10 m, time_to_trigger: 1s}
 
 #[test]
 #[ignore = "needs a browser"]
-fn entities_move_and_change_their_leader_with_the_slider() {
+fn entities_move_and_are_handed_over_with_the_slider() {
     let browser = Browser::shared();
     let run = Run::of(CARS, "");
     assert_eq!(run.summary()["hand_offs"].as_array().map(Vec::len), Some(1));
     let mut tab = browser.open(&run.page());
     tab.choose("#look", "car");
-    for (share, leader, hand_offs) in [(0.2, "w", "0"), (0.9, "e", "1")] {
+    for (share, leader, handovers) in [(0.2, "w", "0"), (0.9, "e", "1")] {
         go(&mut tab, share);
-        let told = tab.text("#inspector");
-        assert!(told.contains(&format!("attached to\n{leader}")), "{told}");
-        assert_eq!(numbers(&mut tab)[0].0, hand_offs);
+        let shown = tab.text("#inspector");
+        assert!(shown.contains(&format!("attached to\n{leader}")), "{shown}");
+        assert_eq!(numbers(&mut tab)[0].0, handovers);
     }
-    is_accessible(&mut tab);
-    tab.complains_of_nothing();
+    assert_accessible(&mut tab);
+    tab.assert_no_errors();
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn entities_obey_a_leader_that_has_no_place() {
+fn entities_attach_to_a_cluster_head_that_has_no_position() {
     let browser = Browser::shared();
     let text = CARS
         .replace("nodes: {", "nodes: {cloud: {type: server}, ")
@@ -307,7 +309,7 @@ fn entities_obey_a_leader_that_has_no_place() {
     assert_eq!(numbers(&mut tab)[1].0, "1 of 1");
     tab.choose("#look", "car");
     assert!(tab.text("#inspector").contains("attached to\ncloud"));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 /// Two hosts' worth of jobs for a framework that takes as many hosts as it needs.
@@ -331,20 +333,20 @@ fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
     let run = Run::of(QUEUE, "");
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.5);
-    let told = numbers(&mut tab);
+    let shown = numbers(&mut tab);
     assert!(
-        told[0].1.starts_with("jobs wait") && told[1].1.starts_with("hosts held"),
-        "{told:?}"
+        shown[0].1.starts_with("jobs wait") && shown[1].1.starts_with("hosts held"),
+        "{shown:?}"
     );
     assert!(tab.text("#charts").contains("tasks: hosts"));
     assert_eq!(tab.rows("#tables")[0][0], "tasks");
-    is_accessible(&mut tab);
-    tab.complains_of_nothing();
+    assert_accessible(&mut tab);
+    tab.assert_no_errors();
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
+fn without_a_replay_the_page_shows_only_the_metrics_of_the_whole_run() {
     let browser = Browser::shared();
     for scenario in [LOST, QUEUE, CARS] {
         let mut tab = browser.open(&Run::of(scenario, "--record summary").page());
@@ -355,7 +357,7 @@ fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
                 && !text.contains("undefined"),
             "{text}"
         );
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
     }
 }
 
@@ -397,7 +399,7 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
 
 #[test]
 #[ignore = "needs a browser"]
-fn the_map_shows_all_room_that_nodes_have_given_also_to_second_copies() {
+fn the_map_shows_all_allocated_capacity_including_that_of_duplicated_jobs() {
     let browser = Browser::shared();
     for strategy in [
         "{contract_net: {reach: all}}",
@@ -420,7 +422,7 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
         let mut tab = browser.open(&run.page());
         let end = run.summary()["ended_at_ms"].as_f64().expect("a number");
         let table = fs::read_to_string(run.folder.join("reservations.csv")).expect("it is written");
-        let mut rows = table.lines().map(|row| Vec::from_iter(row.split(',')));
+        let mut rows = table.lines().map(|row| row.split(',').collect::<Vec<_>>());
         let head = rows.next().expect("it has a head");
         let time =
             |row: &[&str], name| row[head.iter().position(|it| *it == name).expect(name)].parse();
@@ -451,7 +453,7 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
             "{}",
             tab.text("#unplaced")
         );
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
     }
 }
 
@@ -491,32 +493,32 @@ fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_thei
     let at_end = |run: &Run| {
         let mut tab = browser.open(&run.page());
         go(&mut tab, 1.0);
-        tab.complains_of_nothing();
-        (numbers(&mut tab), tab.value(TOLD).to_string())
+        tab.assert_no_errors();
+        (numbers(&mut tab), tab.value(MAP_LABEL).to_string())
     };
     let change =
         |node, cpu| format!("{{at: 0s, attributes: {{node: {node}, values: {{cpu: {cpu}}}}}}}");
     let pools = "a: {count: 2, cpu: 0}, b: {count: 1, cpu: 4}";
-    let (told, _) = at_end(each_second(
+    let (shown, _) = at_end(each_second(
         pools,
         "units: true",
         "until: {jobs: 3}",
         &format!("events: [{}]", change("a-0", 3)),
     ));
     assert_eq!(
-        told[2],
+        shown[2],
         (
             "4".to_owned(),
             "cpu free, 4 of it as whole units".to_owned()
         )
     );
-    let (told, _) = at_end(each_second(
+    let (shown, _) = at_end(each_second(
         pools,
         "",
         "until: {jobs: 40001}",
         &format!("events: [{}]", change("b-0", 2)),
     ));
-    assert_eq!(told[2].0, "50%");
+    assert_eq!(shown[2].0, "50%");
     let pools = "a: {count: 10002, cpu: 1, zone: a}, b: {count: 10000, cpu: 1, zone: b}";
     let (_, map) = at_end(each_second(
         pools,
@@ -552,8 +554,8 @@ fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
     let run = Run::of(&text, "");
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.6);
-    let told = numbers(&mut tab);
-    assert_eq!(told[1].0.trim_start_matches("≈ "), "0", "{told:?}");
+    let shown = numbers(&mut tab);
+    assert_eq!(shown[1].0.trim_start_matches("≈ "), "0", "{shown:?}");
 }
 
 #[test]
@@ -561,9 +563,9 @@ fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
 fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
     let browser = Browser::shared();
     // Each crash interrupts the one job that runs for ever.
-    let crashes = Vec::from_iter(
-        (0..100).map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number)),
-    );
+    let crashes: Vec<_> = (0..100)
+        .map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number))
+        .collect();
     let text = format!(
         "{{version: 1, name: it, container: {{nodes: {{a: {{gpu: 1}}, b: {{cpu: 1}}}}}}, \
          resources: {{cpu: {{}}, gpu: {{}}}},
@@ -576,7 +578,7 @@ fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.8);
     assert_eq!(numbers(&mut tab)[1].0, "80");
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -613,5 +615,5 @@ fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
     assert_eq!(numbers(&mut tab)[1].0, "1");
     go(&mut tab, 0.5);
     assert_eq!(numbers(&mut tab)[0].1, "of 5 jobs run, 4 wait");
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }

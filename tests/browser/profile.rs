@@ -1,6 +1,6 @@
-//! The heat map and the flame graph as a reader meets them.
+//! The heat map and the flame graph in a browser.
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
 use crate::charts::over;
 use crate::place::Place;
@@ -31,8 +31,8 @@ fn bars(tab: &mut Tab) -> String {
     tab.value(texts).as_str().expect("a text").to_owned()
 }
 
-/// What is said of the framed bar.
-fn told(tab: &mut Tab) -> String {
+/// The description of the focused bar.
+fn status(tab: &mut Tab) -> String {
     tab.text("#profile .status")
 }
 
@@ -53,17 +53,17 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
     let to = over(&mut tab, HEAT, 0.45);
     tab.drag(from, to);
     assert!(
-        !bars(&mut tab).contains("late") && told(&mut tab).contains("5 samples"),
+        !bars(&mut tab).contains("late") && status(&mut tab).contains("5 samples"),
         "{}",
-        told(&mut tab)
+        status(&mut tab)
     );
     tab.press("Escape");
-    assert!(told(&mut tab).contains("10 samples"));
+    assert!(status(&mut tab).contains("10 samples"));
     tab.value("document.querySelector('#profile .flames').focus()");
     for key in ["ArrowDown", "ArrowDown", "ArrowDown", "ArrowRight"] {
         tab.press(key);
     }
-    assert_eq!(told(&mut tab), "late</script>%{x} · 5 samples, 50%");
+    assert_eq!(status(&mut tab), "late</script>%{x} · 5 samples, 50%");
     tab.press("Enter");
     assert!(!bars(&mut tab).contains("early"), "the bar fills the width");
     tab.value(
@@ -78,12 +78,12 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
         tab.text("#profile .transport").contains("10 samples, 100%"),
         "both names have an l, and count once"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn runs_are_shown_and_compared_for_everybody() {
+fn runs_are_shown_and_compared_accessibly() {
     let browser = Browser::shared();
     let run = Run::of(SIXTY, "");
     let other = run.again("--strategy classic --no-charts");
@@ -107,21 +107,21 @@ fn runs_are_shown_and_compared_for_everybody() {
     {
         let mut tab = browser.open(page);
         tab.wait_until("document.querySelector('#profile .flames text')");
-        tab.place(FLAMES);
+        tab.bounds(FLAMES);
         assert_eq!(
             tab.value("document.querySelectorAll('img, main b').length"),
             0
         );
         for width in [400, 1280] {
             tab.resize(width, 800);
-            is_accessible(&mut tab);
+            assert_accessible(&mut tab);
             let wide = tab.value("document.documentElement.scrollWidth").as_f64();
             assert!(
                 wide <= Some(width.into()),
                 "it is {wide:?} wide in a window of {width}"
             );
         }
-        tab.picture(name);
-        tab.complains_of_nothing();
+        tab.save_screenshot(name);
+        tab.assert_no_errors();
     }
 }

@@ -1,12 +1,12 @@
-//! `report.html` as a reader meets it.
+//! `report.html` in a browser.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
-use crate::charts::{drag, hint, milliseconds, over, times};
+use crate::charts::{drag, milliseconds, over, times, tooltip};
 use crate::runs::{ALONE, HOSTILE, MANY, PARTS, Run, SIXTY};
 use crate::tab::Tab;
 
@@ -25,10 +25,10 @@ fn stitching(run: &Run) -> BTreeMap<String, String> {
     serde_json::from_value(run.summary()["stitching"].clone()).expect("a stitching")
 }
 
-/// Where in the window the hint beside the picture starts with this name: the pointer is led over
+/// Where in the window the tooltip of the map starts with this name: the pointer is moved over
 /// it, in the page itself, since each move from outside takes a while.
 fn find(tab: &mut Tab, name: &str) -> (f64, f64) {
-    tab.place("#map");
+    tab.bounds("#map");
     let look = "(name => {
         const canvas = document.getElementById('map'), tip = document.getElementById('tip'), at = \
                 canvas.getBoundingClientRect();
@@ -57,10 +57,10 @@ fn the_page_loads_without_errors_or_requests() {
         let run = Run::of(scenario, options);
         let mut tab = browser.open(&run.page());
         assert!(tab.text("#verdict").contains("converged"));
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
         tab.prefer("dark");
         tab.resize(400, 800);
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
         assert!(
             wide <= Some(400.0),
@@ -107,7 +107,7 @@ fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
     );
     tab.wait_until("document.getElementById('play').getAttribute('aria-label') === 'Play'");
     assert_eq!(held(&mut tab), stitching(run));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
     assert_ne!(tab.text("#clock"), before);
     tab.press("Shift+ArrowLeft");
     assert!(seen.contains(&held(&mut tab)));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -148,32 +148,32 @@ fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
     let holder = stitching(run)["w"].clone();
     let at = find(&mut tab, &holder);
     tab.click_at(at);
-    let told = tab.text("#inspector");
+    let shown = tab.text("#inspector");
     assert!(
-        told.starts_with(&format!("Container node {holder}")),
-        "{told}"
+        shown.starts_with(&format!("Container node {holder}")),
+        "{shown}"
     );
     assert!(
-        told.contains("Bids") && told.contains("holds, in most views\nw"),
-        "{told}"
+        shown.contains("Bids") && shown.contains("holds, in most views\nw"),
+        "{shown}"
     );
     let at = find(&mut tab, "request node w");
     tab.click_at(at);
-    let told = tab.text("#inspector");
+    let shown = tab.text("#inspector");
     assert!(
-        told.starts_with("Request node w") && told.contains("Auction"),
-        "{told}"
+        shown.starts_with("Request node w") && shown.contains("Auction"),
+        "{shown}"
     );
     assert!(
         tab.rows("#inspector")
             .iter()
             .any(|row| row[0] == "●" && row[1] == holder),
-        "{told}"
+        "{shown}"
     );
     assert!(tab.text("#charts").contains("Bids on w"));
     tab.press("Escape");
     assert!(tab.text("#inspector").starts_with("Overview"));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -202,8 +202,8 @@ fn hostile_names_show_as_text() {
         tab.text("#inspector")
             .starts_with(&format!("Container node {GROUP_OF_HOSTILE}"))
     );
-    tab.picture("hostile");
-    tab.complains_of_nothing();
+    tab.save_screenshot("hostile");
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -212,18 +212,18 @@ fn expectations_are_described_in_words() {
     let browser = Browser::shared();
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
-    let told = tab.text("#conditions");
+    let shown = tab.text("#conditions");
     for words in [
         "converged or oscillating",
         "at least 1",
         "at most 1",
         "x → C",
     ] {
-        assert!(told.contains(words), "{words}: {told}");
+        assert!(shown.contains(words), "{words}: {shown}");
     }
     assert!(
-        !told.contains("{\"") && !told.contains("at_least"),
-        "{told}"
+        !shown.contains("{\"") && !shown.contains("at_least"),
+        "{shown}"
     );
 }
 
@@ -233,8 +233,8 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
     let browser = Browser::shared();
     for (scenario, is_asked) in [(SIXTY, true), (HOSTILE, false)] {
         let mut tab = browser.open(&Run::of(scenario, "").page());
-        let told = tab.text("#metrics");
-        assert_eq!(told.contains("of the optimum\n100%"), is_asked, "{told}");
+        let shown = tab.text("#metrics");
+        assert_eq!(shown.contains("of the optimum\n100%"), is_asked, "{shown}");
     }
 }
 
@@ -253,7 +253,7 @@ fn without_a_time_series_the_page_shows_only_the_end() {
     let many = Run::of(MANY, "--record summary");
     let mut tab = browser.open(&many.page());
     assert_eq!(held(&mut tab), stitching(many));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -283,15 +283,15 @@ fn charts_zoom_together_and_a_click_on_one_goes_there() {
     assert_eq!(times(&mut tab), seen);
     let at = over(&mut tab, "#charts .lane", 0.4);
     tab.click_at(at);
-    let told = tab
+    let shown = tab
         .value("Number(document.getElementById('time').value) / 1e6")
         .as_f64()
         .unwrap();
     assert!(
-        (told - 0.4).abs() < 0.01,
-        "a click at two fifths of the whole goes to {told}"
+        (shown - 0.4).abs() < 0.01,
+        "a click at two fifths of the whole goes to {shown}"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -308,14 +308,14 @@ fn values_under_the_pointer_match_the_recording() {
         / 1e3;
     let mut seen = BTreeSet::new();
     for share in [0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 0.9] {
-        let hint = hint(&mut tab, "#charts .lane", share);
-        let (time, told) = hint
+        let tooltip = tooltip(&mut tab, "#charts .lane", share);
+        let (time, shown) = tooltip
             .split_once("\nagreement ")
-            .unwrap_or_else(|| panic!("{hint}"));
+            .unwrap_or_else(|| panic!("{tooltip}"));
         let time = milliseconds(time);
         assert!(
             (time - share * whole).abs() < 0.01 * whole,
-            "{hint} at {} ms",
+            "{tooltip} at {} ms",
             share * whole
         );
         // The time is rounded to four digits, so the next sample may have been reached already.
@@ -332,11 +332,14 @@ fn values_under_the_pointer_match_the_recording() {
             told_of(time + 1e-3 * whole),
             told_of((time - 1e-3 * whole).max(0.0)),
         ];
-        assert!(near.iter().any(|one| one == told), "{hint}, not {near:?}");
-        seen.insert(told.to_owned());
+        assert!(
+            near.iter().any(|one| one == shown),
+            "{tooltip}, not {near:?}"
+        );
+        seen.insert(shown.to_owned());
     }
     assert!(seen.len() > 2, "{seen:?}");
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -376,14 +379,14 @@ fn hostile_names_are_shown_as_text_in_charts() {
         );
     }
     let held = stitching(run);
-    let told = format!(
+    let shown = format!(
         "\n{}",
-        hint(&mut tab, "#charts figure:nth-of-type(4) .lane", 0.98)
+        tooltip(&mut tab, "#charts figure:nth-of-type(4) .lane", 0.98)
     );
     for (request, holder) in &held {
         assert!(
-            told.contains(&format!("\n{request}: {holder}")),
-            "{request}: {holder}: {told}"
+            shown.contains(&format!("\n{request}: {holder}")),
+            "{request}: {holder}: {shown}"
         );
     }
     assert!(
@@ -396,7 +399,7 @@ fn hostile_names_are_shown_as_text_in_charts() {
         ),
         0
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -418,7 +421,7 @@ fn a_chart_is_saved_as_it_is_shown() {
             .contains(&json!("Bids on </script><b>y")),
         "{texts}"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -433,14 +436,14 @@ fn every_control_is_reachable_and_labelled() {
     ] {
         let run = Run::of(scenario, options);
         let mut tab = browser.open(&run.page());
-        is_accessible(&mut tab);
+        assert_accessible(&mut tab);
         if options.is_empty() {
             tab.press("n");
             let first = first_container_of(&mut tab);
             tab.choose("#look", &first);
         }
         tab.resize(400, 800);
-        is_accessible(&mut tab);
+        assert_accessible(&mut tab);
     }
 }
 
@@ -507,12 +510,12 @@ fn a_large_container_is_shown_in_groups() {
         "{notes}"
     );
     assert_eq!(held(&mut tab), stitching(run));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn the_report_says_which_part_the_stitching_belongs_to() {
+fn the_report_says_which_component_the_stitching_belongs_to() {
     let browser = Browser::shared();
     let run = Run::of(PARTS, "");
     let mut tab = browser.open(&run.page());
@@ -534,20 +537,20 @@ fn the_report_says_which_part_the_stitching_belongs_to() {
     );
     assert!(charts.contains("the best component's, is 8"), "{charts}");
     tab.choose("#look", "D");
-    let told = tab.text("#inspector");
-    assert!(told.contains("holds, in most views\nnothing"), "{told}");
+    let shown = tab.text("#inspector");
+    assert!(shown.contains("holds, in most views\nnothing"), "{shown}");
     assert!(
-        told.contains("holds, in the reported stitching\nx"),
-        "{told}"
+        shown.contains("holds, in the reported stitching\nx"),
+        "{shown}"
     );
     tab.press("Escape");
     tab.press("Home");
     assert_eq!(
         tab.rows("#inspector"),
         [["x", "A"]],
-        "before the end there is nobody else to be told"
+        "before the end there is nobody else to be shown"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert!(!tab.text("#replay-notes").contains("reported stitching"));
@@ -632,8 +635,8 @@ fn a_printed_report_is_complete_and_light() {
         "{cut:?}"
     );
     assert_eq!(tab.rows("#placed").len(), 40);
-    tab.picture("paper");
-    tab.complains_of_nothing();
+    tab.save_screenshot("paper");
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -663,13 +666,13 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
     assert_eq!(follow(&mut tab, "t=10&request=w").0, "Request node w");
     let clock = tab.text("#clock");
     assert!(clock.starts_with("0.01 s of "), "{clock}");
-    for (link, told) in [
+    for (link, shown) in [
         ("node=n60", "no container node “n60”"),
         ("request=n1", "no request node “n1”"),
         ("t=soon", "“soon”, is not a number"),
     ] {
         let (looked, note) = follow(&mut tab, link);
-        assert!(note.contains(told), "{link}: {note}");
+        assert!(note.contains(shown), "{link}: {note}");
         assert!(
             link.starts_with('t') || looked == "Overview",
             "{link}: {looked}"
@@ -680,7 +683,7 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
         "",
         "what was wrong is forgotten"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
     let member = "(({named, places}) => named.find(({name, place}) => places[place].nodes > 1 && \
@@ -702,7 +705,7 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
         looked == "Overview" && note.contains("“nobody”, which is not on this page"),
         "{looked}: {note}"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -719,7 +722,7 @@ fn a_run_of_no_duration_has_no_invented_times() {
     );
     assert_eq!(tab.text("#replay-notes"), "No message was sent.");
     assert_eq!(held(&mut tab), stitching(run));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -785,5 +788,5 @@ fn a_link_is_dashed_only_while_it_is_down() {
     let [before, during, after] = [0.1, 0.5, 0.9].map(&mut picture);
     assert!(before == after && before != during);
     assert!(tab.text("#legend").contains("link is down"));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }

@@ -53,7 +53,7 @@ events: [{at: 40ms, crash: n3}, {at: 400ms, restart: n3}]
 expect: {optimality: 1}
 ";
 
-/// Two parts; the smaller one has the better stitching.
+/// Two components; the smaller one has the better stitching.
 pub const PARTS: &str = "\
 version: 1
 name: parts
@@ -175,6 +175,6 @@ fn recorded(place: &Place, options: &str, scenario: &Path) -> PathBuf {
     place.path(
         ended.json_lines()[0]["output"]
             .as_str()
-            .expect("the folder is told"),
+            .expect("the folder is shown"),
     )
 }

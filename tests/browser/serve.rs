@@ -1,4 +1,4 @@
-//! The pages of `huddle serve` as a reader meets them.
+//! The pages of `huddle serve` in a browser.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
 
-use crate::accessible::is_accessible;
+use crate::accessible::assert_accessible;
 use crate::browser::Browser;
 use crate::jobs::FULL;
 use crate::place::{LONG, Place};
@@ -62,8 +62,8 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     let mut tab = browser.visit(&format!("http://{}/live?run={run}", proxy.host));
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
     tab.value(
-        "window.told = []; new MutationObserver(() => \
-         told.push(document.getElementById('connection').textContent)).observe(document.\
+        "window.shown = []; new MutationObserver(() => \
+         shown.push(document.getElementById('connection').textContent)).observe(document.\
          getElementById('connection'), {childList: true, characterData: true, subtree: true}); 1",
     );
     proxy.drop_all();
@@ -79,8 +79,8 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
         "[...document.querySelectorAll('#numbers dd')].some(one => one.textContent.replace(',', \
          '') === '{sent}')"
     ));
-    let told = tab.value("told");
-    assert_eq!(told, json!(["Connection lost, trying again …", ""]));
+    let shown = tab.value("shown");
+    assert_eq!(shown, json!(["Connection lost, trying again …", ""]));
     assert_eq!(
         tab.value("document.getElementById('connection').hidden"),
         true
@@ -96,12 +96,12 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     let stitching: BTreeMap<String, String> =
         serde_json::from_value(recorded["stitching"].clone()).unwrap();
     assert_eq!(holders(&mut tab), stitching);
-    let figures = tab.text("#numbers").replace(',', "");
+    let metrics = tab.text("#numbers").replace(',', "");
     assert!(
-        figures.contains(&recorded["messages"].to_string()),
-        "{figures}"
+        metrics.contains(&recorded["messages"].to_string()),
+        "{metrics}"
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -166,7 +166,7 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
         summary(&place, "sixty/seed0-coalition-virtual")["partial"],
         true
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
     tab.press("Enter");
     tab.wait_until(
         "location.pathname === '/report' && document.getElementById('verdict')?.textContent",
@@ -176,7 +176,7 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
         "{}",
         tab.text("#verdict")
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn a_chart_of_a_served_report_can_be_saved() {
 
 #[test]
 #[ignore = "needs a browser"]
-fn the_live_page_ends_with_the_stitching_of_the_best_part() {
+fn the_live_page_ends_with_the_stitching_of_the_best_component() {
     let browser = Browser::shared();
     let place = Place::with(&[("parts.yaml", PARTS)]);
     let serving = Serving::of(&place, "--scenario parts.yaml");
@@ -229,7 +229,7 @@ fn the_live_page_ends_with_the_stitching_of_the_best_part() {
     tab.wait_until(
         "document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('A')",
     );
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -288,7 +288,7 @@ fn the_list_shows_new_runs_and_compares_selected_ones() {
     tab.click("#compare");
     tab.wait_until("location.pathname === '/compare' && document.querySelector('#runs td')");
     assert_eq!(tab.text("h1"), "Comparison of 2 runs");
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -304,7 +304,7 @@ fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
     // One after the other: what is not in front is not painted.
     let mut tab = browser.visit(&page(&serving, "/"));
     assert!(tab.text("#runs").contains("<img src=x onerror=alert(1)>"));
-    is_for_everybody(&mut tab);
+    assert_safe_and_accessible(&mut tab);
     let run = serving.start(&json!({"scenario": "./hostile.yaml", "seed": "9"}));
     tab.go_to(&page(&serving, &format!("/live?run={run}")));
     wait_for_the_end(&mut tab);
@@ -312,30 +312,30 @@ fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
         holders(&mut tab)["</script><b>y"],
         "<img src=x onerror=alert(1)>"
     );
-    is_for_everybody(&mut tab);
+    assert_safe_and_accessible(&mut tab);
     let run = serving.start(&json!({"scenario": "./long.yaml", "paused": true}));
     tab.go_to(&page(&serving, &format!("/live?run={run}")));
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
-    is_for_everybody(&mut tab);
+    assert_safe_and_accessible(&mut tab);
 }
 
-/// Holds what a tab shows against names that became markup, and axe-core, in a wide and in a narrow
+/// Checks that no name became markup, and that axe-core finds nothing, in a wide and in a narrow
 /// window.
-fn is_for_everybody(tab: &mut Tab) {
+fn assert_safe_and_accessible(tab: &mut Tab) {
     assert_eq!(
         tab.value("document.querySelectorAll('img, main b').length"),
         0
     );
     for width in [400, 1280] {
         tab.resize(width, 800);
-        is_accessible(tab);
+        assert_accessible(tab);
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
         assert!(
             wide <= Some(width.into()),
             "it is {wide:?} wide in a window of {width}"
         );
     }
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -363,7 +363,7 @@ fn the_page_of_a_live_run_only_offers_to_stop_it() {
     tab.click("#stop");
     wait_for_the_end(&mut tab);
     assert!(tab.text("#phase").contains("interrupted"));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 #[test]
@@ -379,7 +379,7 @@ fn the_page_of_an_unknown_run_links_to_the_list() {
     tab.wait_until("location.pathname === '/'");
     assert!(tab.text("#start-none").contains("huddle serve --scenario"));
     assert!(tab.text("#runs").contains("No runs yet"));
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
 /// Three zones, one of which is lost after a minute.
@@ -406,24 +406,24 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     let run = serving.start(&json!({"scenario": "zones.yaml", "paused": true}));
     let mut tab = browser.visit(&page(&serving, &format!("/live?run={run}")));
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
-    let told = "document.getElementById('map').getAttribute('aria-label')";
-    tab.wait_until(&format!("{told}?.includes('by zone, 0 down')"));
+    let shown = "document.getElementById('map').getAttribute('aria-label')";
+    tab.wait_until(&format!("{shown}?.includes('by zone, 0 down')"));
     tab.click("#step");
-    tab.wait_until(&format!("{told}.includes('0 down; 5.6% of cpu in use')"));
+    tab.wait_until(&format!("{shown}.includes('0 down; 5.6% of cpu in use')"));
     // The page only gets rounded levels, which are exact for empty nodes.
-    let zones = tab.value(told).to_string();
+    let zones = tab.value(shown).to_string();
     assert_eq!(
         [": ≈ 17%", ": 0%"].map(|share| zones.matches(share).count()),
         [1, 2],
         "{zones}"
     );
     tab.choose("#by", "disk");
-    tab.wait_until(&format!("{told}.includes('by disk')"));
-    is_for_everybody(&mut tab);
+    tab.wait_until(&format!("{shown}.includes('by disk')"));
+    assert_safe_and_accessible(&mut tab);
     tab.click("#pause");
     wait_for_the_end(&mut tab);
     tab.wait_until(&format!(
-        "{told}.includes('by disk, 2 down; 66.7% of cpu in use')"
+        "{shown}.includes('by disk, 2 down; 66.7% of cpu in use')"
     ));
     assert_eq!(
         tab.rows("#inspector")[0],
@@ -436,7 +436,7 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
         Some(4),
         "{moved}"
     );
-    is_for_everybody(&mut tab);
+    assert_safe_and_accessible(&mut tab);
     let mut late = browser.visit(&page(&serving, &format!("/live?run={run}")));
     wait_for_the_end(&mut late);
     crate::jobs::go(&mut late, 0.5);
@@ -445,7 +445,7 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
         ("12".into(), "of 12 jobs run".into())
     );
     late.wait_until(&format!(
-        "{told}.endsWith('66.7% of cpu in use. The map of this moment is missing.')"
+        "{shown}.endsWith('66.7% of cpu in use. The map of this moment is missing.')"
     ));
 }
 

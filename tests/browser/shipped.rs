@@ -27,7 +27,7 @@ const QUICK: [&str; 6] = [
     "islands",
 ];
 
-/// The least size of text in pixels.
+/// The minimum font size in pixels.
 const MIN_TEXT: f64 = 11.0;
 
 /// Notes the size of all text that is written on canvases, before the page does anything.
@@ -106,7 +106,7 @@ fn expected(summary: &Json) -> Vec<String> {
 }
 
 /// Checks a page in every way in which people look at it.
-fn is_fit(tab: &mut Tab, name: &str) {
+fn assert_legible(tab: &mut Tab, name: &str) {
     for (width, scheme) in [
         (1400, "light"),
         (1400, "dark"),
@@ -126,7 +126,7 @@ fn is_fit(tab: &mut Tab, name: &str) {
             smallest >= MIN_TEXT,
             "{name} has text of {smallest} px in a window of {width}"
         );
-        tab.picture(&format!("{name}-{width}-{scheme}"));
+        tab.save_screenshot(&format!("{name}-{width}-{scheme}"));
     }
     tab.resize(1400, 900);
     tab.prefer("light");
@@ -142,29 +142,29 @@ fn is_fit(tab: &mut Tab, name: &str) {
         fs::write(Path::new(&folder).join(format!("{name}.pdf")), printed)
             .expect("it can be written");
     }
-    tab.complains_of_nothing();
+    tab.assert_no_errors();
 }
 
-fn are_fit(names: &[impl Display]) {
+fn assert_reports_legible(names: &[impl Display]) {
     let browser = Browser::shared();
     for name in names {
         let run = Run::of_file(&scenarios().join(format!("{name}.yaml")));
         let mut tab = browser.watched(&address_of(&run.page()), WATCH);
-        tab.complains_of_nothing();
+        tab.assert_no_errors();
         go(&mut tab, 1.0);
-        let told = numbers(&mut tab);
-        for (expected, (value, what)) in expected(&run.summary()).iter().zip(&told) {
+        let shown = numbers(&mut tab);
+        for (expected, (value, what)) in expected(&run.summary()).iter().zip(&shown) {
             assert_eq!(value, expected, "{name}: {what}");
         }
-        is_fit(&mut tab, &name.to_string());
+        assert_legible(&mut tab, &name.to_string());
     }
 }
 
 /// So many samples of a run are shown before its live page is looked at.
 const STEPS: usize = 40;
 
-/// Checks the live pages of runs that are paused on their way.
-fn are_fit_live(names: &[impl Display]) {
+/// Checks the live pages of runs that are paused midway.
+fn assert_live_pages_legible(names: &[impl Display]) {
     let browser = Browser::shared();
     for name in names {
         let file = scenarios().join(format!("{name}.yaml"));
@@ -186,32 +186,32 @@ fn are_fit_live(names: &[impl Display]) {
             "document.readyState === 'complete' && !(location.pathname === '/live' && \
              document.getElementById('stage').hidden)",
         );
-        is_fit(&mut tab, &format!("{name}-live"));
+        assert_legible(&mut tab, &format!("{name}-live"));
     }
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn live_pages_of_shipped_scenarios_are_fit_for_every_window_and_for_paper() {
-    are_fit_live(&["zones-fail", "edge-city", "taxi-day"]);
+fn live_pages_of_shipped_scenarios_are_legible_in_every_window_and_on_paper() {
+    assert_live_pages_legible(&["zones-fail", "edge-city", "taxi-day"]);
 }
 
 #[test]
 #[ignore = "runs all scenarios; run by `just pages`"]
-fn all_shipped_scenarios_have_fit_live_pages() {
-    are_fit_live(&all());
+fn all_shipped_scenarios_have_legible_live_pages() {
+    assert_live_pages_legible(&all());
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn pages_of_shipped_scenarios_are_fit_for_every_window_and_for_paper() {
-    are_fit(&QUICK);
+fn pages_of_shipped_scenarios_are_legible_in_every_window_and_on_paper() {
+    assert_reports_legible(&QUICK);
 }
 
 #[test]
 #[ignore = "runs all scenarios; run by `just pages`"]
-fn all_shipped_scenarios_have_fit_pages() {
-    are_fit(&all());
+fn all_shipped_scenarios_have_legible_pages() {
+    assert_reports_legible(&all());
 }
 
 /// The names of all shipped scenarios.

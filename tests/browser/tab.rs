@@ -11,14 +11,14 @@ use serde_json::{Value as Json, json};
 use crate::connection::Connection;
 
 /// How long a page may take to reach an expected state.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A tab.
+/// A tab, with the errors that its pages have caused so far.
 pub struct Tab {
     connection: Connection,
     session: String,
     address: String,
-    complaints: Vec<String>,
+    errors: Vec<String>,
 }
 
 impl Tab {
@@ -28,7 +28,7 @@ impl Tab {
             connection,
             session,
             address: String::new(),
-            complaints: Vec::new(),
+            errors: Vec::new(),
         };
         for domain in ["Page", "Runtime", "Log", "Network"] {
             tab.call(&format!("{domain}.enable"), json!({}));
@@ -63,10 +63,10 @@ impl Tab {
             connection,
             session,
             address,
-            complaints,
+            errors,
         } = self;
         let answer = connection.try_call(Some(session), "Runtime.evaluate", asked, |event| {
-            complaints.extend(complaint(event, address));
+            errors.extend(error_of(event, address));
         });
         let mut answer = match answer {
             Ok(answer) => answer,
@@ -79,11 +79,11 @@ impl Tab {
             }
             Err(error) => panic!("{expression}: {error}"),
         };
-        let wrong = &answer["exceptionDetails"];
+        let exception = &answer["exceptionDetails"];
         assert!(
-            wrong.is_null(),
+            exception.is_null(),
             "{expression}: {}",
-            wrong["exception"]["description"]
+            exception["exception"]["description"]
         );
         Some(answer["result"]["value"].take())
     }
@@ -112,7 +112,7 @@ impl Tab {
         let begun = Instant::now();
         while self.value_here(&format!("!!({expression})")) != Some(Json::Bool(true)) {
             assert!(
-                begun.elapsed() < PATIENCE,
+                begun.elapsed() < TIMEOUT,
                 "it did not come to `{expression}`"
             );
             sleep(Duration::from_millis(20));
@@ -153,7 +153,12 @@ impl Tab {
         };
         let modifiers = if shift { 8 } else { 0 };
         for kind in ["keyDown", "keyUp"] {
-            let mut event = json!({"type": kind, "key": key, "windowsVirtualKeyCode": code, "modifiers": modifiers});
+            let mut event = json!({
+                "type": kind,
+                "key": key,
+                "windowsVirtualKeyCode": code,
+                "modifiers": modifiers,
+            });
             if let Some(text) = text.filter(|_| kind == "keyDown") {
                 event["text"] = text.into();
             }
@@ -196,12 +201,12 @@ impl Tab {
 
     /// Clicks the middle of an element.
     pub fn click(&mut self, selector: &str) {
-        let (x, y, width, height) = self.place(selector);
+        let (x, y, width, height) = self.bounds(selector);
         self.click_at((x + width / 2.0, y + height / 2.0));
     }
 
     /// Scrolls an element into the window, and returns its left and upper edge, width and height.
-    pub fn place(&mut self, selector: &str) -> (f64, f64, f64, f64) {
+    pub fn bounds(&mut self, selector: &str) -> (f64, f64, f64, f64) {
         let place = format!(
             "(() => {{ const found = document.querySelector({}); found.scrollIntoView({{block: \
              'center', behavior: 'instant'}}); const at = found.getBoundingClientRect(); return \
@@ -245,17 +250,17 @@ impl Tab {
     }
 
     /// Saves a screenshot of the whole page, if there is a folder for them.
-    pub fn picture(&mut self, name: &str) {
+    pub fn save_screenshot(&mut self, name: &str) {
         let Some(folder) = env::var_os("HUDDLE_SCREENSHOTS") else {
             return;
         };
-        let picture = self.drawn(json!({"captureBeyondViewport": true}));
+        let picture = self.screenshot(json!({"captureBeyondViewport": true}));
         std::fs::write(Path::new(&folder).join(format!("{name}.png")), picture)
             .expect("a picture is written");
     }
 
     /// A screenshot, with the options of the protocol.
-    pub fn drawn(&mut self, options: Json) -> Vec<u8> {
+    pub fn screenshot(&mut self, options: Json) -> Vec<u8> {
         let shot = self.call("Page.captureScreenshot", options);
         let coded = shot["data"].as_str().unwrap_or_default();
         BASE64
@@ -267,13 +272,13 @@ impl Tab {
     ///
     /// # Panics
     /// When it has.
-    pub fn complains_of_nothing(&mut self) {
+    pub fn assert_no_errors(&mut self) {
         self.settle();
         assert!(
-            self.complaints.is_empty(),
+            self.errors.is_empty(),
             "{}: {:#?}",
             self.address,
-            self.complaints
+            self.errors
         );
     }
 
@@ -283,10 +288,10 @@ impl Tab {
             connection,
             session,
             address,
-            complaints,
+            errors,
         } = self;
         connection.call(Some(session), method, parameters, |event| {
-            complaints.extend(complaint(event, address));
+            errors.extend(error_of(event, address));
         })
     }
 }
@@ -305,7 +310,7 @@ fn is_own(asked: &str, address: &str) -> bool {
 }
 
 /// The problem that an event reports.
-fn complaint(event: &Json, address: &str) -> Option<String> {
+fn error_of(event: &Json, address: &str) -> Option<String> {
     let parameters = &event["params"];
     match event["method"].as_str()? {
         "Runtime.consoleAPICalled" => Some(format!("console: {}", parameters["args"])),

@@ -1,7 +1,6 @@
 //! `huddle import`: the files of graph_stitcher.
 
 use std::fs;
-use std::path::Path;
 
 use crate::place::{Place, files_below};
 

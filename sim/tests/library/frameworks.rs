@@ -2,7 +2,6 @@
 //! a real log.
 
 use std::collections::BinaryHeap;
-use std::path::Path;
 use std::sync::Arc;
 
 use huddle_samples::real_data;
