@@ -145,11 +145,10 @@ fn every_picture_is_there_with_its_commands_and_no_other_lies_beside_them() {
     assert!(bytes < MAX_BYTES, "the pictures have {bytes} bytes");
 }
 
-/// What the page of a run shows: everything down to the band, and its numbers in words. `None`
-/// without a browser.
-fn photographed(page: &str, output: &Path) -> Option<Drawn> {
+/// What the page of a run shows: everything down to the band, and its numbers in words.
+fn photographed(page: &str, output: &Path) -> Drawn {
     let (file, moment) = page.split_once('#').unwrap_or((page, ""));
-    let mut tab = Browser::start()?.open(&output.join(file));
+    let mut tab = Browser::shared().open(&output.join(file));
     let size = json!({"width": WIDTH, "height": 900, "deviceScaleFactor": 1.5, "mobile": false});
     tab.call("Emulation.setDeviceMetricsOverride", size);
     tab.value(&format!("location.hash = {}; 1", json!(moment)));
@@ -158,18 +157,18 @@ fn photographed(page: &str, output: &Path) -> Option<Drawn> {
                 [...document.querySelectorAll('#numbers div')].map(pair => \
                 pair.lastChild.textContent + ' ' + pair.firstChild.textContent).join('; ')";
     let told = tab.value(told).as_str().expect("a text").to_owned();
-    let (_, top, _, high) = tab.place("#timeline");
+    let (_, top, _, high) = tab.bounds("#timeline");
     let scrolled = tab.value("scrollY").as_f64().expect("a number");
     let clip = json!({"x": 0, "y": 0, "width": WIDTH, "height": (scrolled + top + high).ceil(), "scale": 1});
     let options =
         json!({"captureBeyondViewport": true, "clip": clip, "format": "webp", "quality": 90});
-    Some(Drawn {
+    Drawn {
         told,
-        bytes: tab.drawn(options),
-    })
+        bytes: tab.screenshot(options),
+    }
 }
 
-/// The pictures, by file, as their commands draw them; without a browser only charts.
+/// The pictures, by file, as their commands draw them.
 fn draw(pictures: &[Picture]) -> BTreeMap<&str, Drawn> {
     let output = tempfile::tempdir().expect("a folder can be made");
     let mut done: BTreeSet<&str> = BTreeSet::new();
@@ -183,24 +182,22 @@ fn draw(pictures: &[Picture]) -> BTreeMap<&str, Drawn> {
             photographed(&picture.source, output.path())
         } else {
             let svg = read(&output.path().join(&picture.source));
-            Some(Drawn {
+            Drawn {
                 told: title(&svg),
                 bytes: svg.into_bytes(),
-            })
+            }
         }
     };
     pictures
         .iter()
-        .filter_map(|picture| Some((picture.file.as_str(), drawn(picture)?)))
+        .map(|picture| (picture.file.as_str(), drawn(picture)))
         .collect()
 }
 
 fn compare(pictures: &[Picture]) {
     let drawn = draw(pictures);
     for picture in pictures {
-        let Some(drawn) = drawn.get(&*picture.file) else {
-            continue;
-        };
+        let drawn = &drawn[&*picture.file];
         let there =
             fs::read(workspace().join("docs").join(&picture.file)).expect("the picture is there");
         assert_eq!(picture.told, drawn.told, "docs/{}", picture.file);
@@ -213,9 +210,9 @@ fn compare(pictures: &[Picture]) {
     }
 }
 
+/// The pictures whose commands each make one run.
 #[cfg(unix)]
-#[test]
-fn every_picture_of_a_single_run_is_the_one_that_its_commands_draw() {
+fn of_single_runs() -> Vec<Picture> {
     let is_single = |command: &String| {
         command.starts_with("huddle run") && !command.contains("--repeat")
             || command.contains("--seeds 1 ")
@@ -223,7 +220,26 @@ fn every_picture_of_a_single_run_is_the_one_that_its_commands_draw() {
     let mut pictures = pictures(&read(&page()));
     pictures.retain(|picture| picture.commands.iter().all(is_single));
     assert!(pictures.len() >= 5, "{}", pictures.len());
-    compare(&pictures);
+    pictures
+}
+
+#[cfg(unix)]
+#[test]
+fn every_chart_of_a_single_run_is_the_one_that_its_commands_draw() {
+    let mut charts = of_single_runs();
+    charts.retain(|picture| !picture.source.contains(".html"));
+    assert!(!charts.is_empty());
+    compare(&charts);
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs a browser"]
+fn every_page_of_a_single_run_shows_the_numbers_of_its_picture() {
+    let mut pages = of_single_runs();
+    pages.retain(|picture| picture.source.contains(".html"));
+    assert!(!pages.is_empty());
+    compare(&pages);
 }
 
 #[cfg(unix)]
@@ -237,11 +253,6 @@ fn all_pictures_are_those_that_their_commands_draw() {
     let folder = workspace().join("docs");
     fs::create_dir_all(folder.join("gallery")).expect("the folder can be made");
     let drawn = draw(&pictures);
-    assert_eq!(
-        drawn.len(),
-        pictures.len(),
-        "pictures of pages need a browser"
-    );
     for (text, prefix) in [(page(), ""), (workspace().join("README.md"), "docs/")] {
         let mut shown = read(&text);
         for Picture { told, file, .. } in &pictures {
