@@ -376,7 +376,7 @@ fn the_page_of_an_unknown_run_links_to_the_list() {
     tab.wait_until("!document.getElementById('connection').hidden");
     assert!(tab.text("#connection").contains("does not know this run"));
     tab.click("header a");
-    tab.wait_until("location.pathname === '/'");
+    tab.wait_until("location.pathname === '/' && document.readyState === 'complete'");
     assert!(tab.text("#start-none").contains("huddle serve --scenario"));
     assert!(tab.text("#runs").contains("No runs yet"));
     tab.assert_no_errors();
