@@ -3,8 +3,7 @@
 # A bid is 1 + cores, and both tasks must share a site. Site s is worth 6 + 5 = 11 and site r only 9, so s wins while
 # all nodes are connected. From 1 s to 4 s the two sites cannot reach each other, and the left side uses site r.
 #
-# Look at: the charts `convergence` and `stability`. Agreement is a half during the partition. It drops to 0 for a
-# moment when nodes detect the start and the end of the partition.
+# Look at: the chart `convergence`. During the cut, the two sides hold two views, in two colours.
 # Try: delete the event `heal: true`. The sides stay apart, and each is judged: see `parts` in summary.json.
 version: 1
 name: partition-heals

@@ -12,7 +12,9 @@ use huddle_sim::Registry;
 use huddle_sim::outcome::Placed;
 use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::Recording;
+use huddle_sim::record::TimeSeriesRecord;
 use huddle_sim::recorder::{Recorder, default_level, run_name};
+use huddle_sim::report::page::History;
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
@@ -22,9 +24,10 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use tokio::sync::watch;
 
+use super::micros;
 use super::refusal::Refusal;
 use super::run_list;
-use super::run_status::{Phase, RunStatus};
+use super::run_status::{Now, Phase, RunStatus};
 use super::scene::Scene;
 
 /// A command to a run.
@@ -57,6 +60,7 @@ pub struct RunHandle {
     /// When it ended, by the wall clock.
     pub ended_at: OnceLock<Instant>,
     status: watch::Sender<Arc<RunStatus>>,
+    history: Arc<History>,
     follower: Arc<Follower>,
     control: Control,
     thread: Mutex<Option<JoinHandle<()>>>,
@@ -80,6 +84,11 @@ impl RunHandle {
         let begun = begun(&plan, plan.run.seed);
         let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
         let followed = status.clone();
+        let history = Arc::new(if plan.workload().is_none() {
+            History::new(&begun)
+        } else {
+            History::default()
+        });
         let problem = Arc::clone(&plan.instance);
         let stage = Arc::new(begun.jobs.replay.stage.clone());
         let follower = Arc::new(match plan.workload() {
@@ -87,9 +96,21 @@ impl RunHandle {
                 let scene = Scene::new(&stage, snapshot);
                 followed.send_modify(|status| Arc::make_mut(status).show(scene, is_held));
             }),
-            None => Follower::new(is_paused, move |snapshot| {
-                followed.send_modify(|status| Arc::make_mut(status).update(&snapshot, &problem));
-            }),
+            None => {
+                let history = Arc::clone(&history);
+                Follower::new(is_paused, move |snapshot| {
+                    let series = TimeSeriesRecord::of(&problem, &snapshot.time_series);
+                    let now = Now {
+                        at: micros(snapshot.at),
+                        agreement: series.agreement.last().copied().unwrap_or(0.0),
+                        sent: snapshot.traffic.sent,
+                    };
+                    let data = history.data(&series, now.at as f64 / 1e3, None);
+                    followed.send_modify(|status| {
+                        Arc::make_mut(status).update(now, data, snapshot.is_held);
+                    });
+                })
+            }
         });
         follower.set_pace(pace);
         let about = describe(id, &plan);
@@ -98,6 +119,7 @@ impl RunHandle {
         let handle = Arc::new(Self {
             about,
             begun,
+            history,
             folder,
             ended_at: OnceLock::new(),
             status,
@@ -138,9 +160,21 @@ impl RunHandle {
         let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
         let mut finished =
             Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
-        if let Placed::Request(request) = &finished.outcome.placed {
-            let reassignments = self.follower.hands(&finished.outcome);
-            self.update(|status| status.finish(&finished.outcome, request, &reassignments));
+        let outcome = &finished.outcome;
+        let mut series = None;
+        if let Placed::Request(request) = &outcome.placed {
+            let series =
+                series.insert(TimeSeriesRecord::of(&request.problem, &request.time_series));
+            let now = Now {
+                at: micros(outcome.ended_at),
+                agreement: request.agreement,
+                sent: outcome.messages,
+            };
+            let data = self.history.data(series, now.at as f64 / 1e3, None);
+            self.update(|status| {
+                status.now = Some(now);
+                status.set_history(data);
+            });
         } else if let Some(scene) = &self.status().scene {
             // Time may have passed since the last change of a job.
             let snapshot = JobsSnapshot {
@@ -152,7 +186,18 @@ impl RunHandle {
         self.update(|status| status.phase = Phase::Recording);
         finished.charts = !self.control.is_cancelled();
         let saved = finished.save(plan, seed)?;
-        self.update(|status| status.save(&saved.summary, run_list::id(output, &saved.folder)));
+        let summary = &saved.summary;
+        // Only the summary says which view is the final one.
+        let data = series.map(|series| {
+            self.history
+                .data(&series, summary.ended_at_ms, Some(summary))
+        });
+        self.update(|status| {
+            if let Some(data) = data {
+                status.set_history(data);
+            }
+            status.save(summary, run_list::id(output, &saved.folder));
+        });
         Ok(())
     }
 

@@ -78,6 +78,10 @@ pub struct SavedRun {
     pub lowest: Option<ContainerId>,
     /// The folder of the run.
     pub folder: PathBuf,
+    /// The files of its charts in that folder.
+    pub charts: Vec<PathBuf>,
+    /// Its page in that folder, unless charts were turned off.
+    pub report: Option<PathBuf>,
     /// Whether it replaced that of an earlier run.
     pub has_replaced: bool,
 }
@@ -213,7 +217,7 @@ impl FinishedRun {
     pub fn save(self, plan: &Plan, seed: u64) -> io::Result<SavedRun> {
         let Self {
             mut folder,
-            writer,
+            mut writer,
             outcome,
             measured,
             disturbances,
@@ -222,13 +226,18 @@ impl FinishedRun {
         } = self;
         let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
         summary.disruptions.extend(disturbances);
+        if let Placed::Request(request) = &outcome.placed {
+            writer.optimum = judge.known_optimum(plan, request);
+        }
         let summary = writer.finish(plan, &outcome, summary)?;
         if summary.partial {
             folder.mark_interrupted();
         }
-        if charts {
-            draw(folder.path())?;
-        }
+        let drawn = if charts {
+            draw(folder.path())?
+        } else {
+            Vec::new()
+        };
         let (lowest, problem) = match outcome.placed {
             Placed::Request(request) => (
                 request.headline_component().map(|part| part.lowest),
@@ -237,18 +246,26 @@ impl FinishedRun {
             Placed::Jobs(_) => (None, Arc::clone(&plan.instance)),
         };
         let has_replaced = folder.target().exists();
+        let folder = folder.commit()?;
         Ok(SavedRun {
             summary,
             problem,
             lowest,
-            folder: folder.commit()?,
+            charts: drawn
+                .iter()
+                .filter_map(|file| file.file_name())
+                .map(|name| folder.join(name))
+                .collect(),
+            report: charts.then(|| folder.join(page::FILE_NAME)),
+            folder,
             has_replaced,
         })
     }
 }
 
 /// Draws the charts and the page from the files just written, as `huddle report` does later.
-fn draw(folder: &Path) -> io::Result<()> {
+/// Returns the files of the charts.
+fn draw(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let started = Instant::now();
     let recording = Recording::read(folder).map_err(io::Error::other)?;
     let charts = draw_all(&recording, folder).map_err(io::Error::other)?;
@@ -258,7 +275,7 @@ fn draw(folder: &Path) -> io::Result<()> {
         file.write_all(page::html(&recording).as_bytes())
     })?;
     tracing::info!(took = ?started.elapsed(), "page written");
-    Ok(())
+    Ok(charts)
 }
 
 /// The observer that checks the properties of a request. `None` for jobs, whose properties are

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_sim::wording;
 use serde_json::json;
 
 use crate::accessible::assert_accessible;
@@ -56,7 +57,7 @@ fn the_page_loads_without_errors_or_requests() {
     ] {
         let run = Run::of(scenario, options);
         let mut tab = browser.open(&run.page());
-        assert!(tab.text("#verdict").contains("converged"));
+        assert!(tab.text("#verdict").contains("Converged after"));
         tab.assert_no_errors();
         tab.prefer("dark");
         tab.resize(400, 800);
@@ -154,7 +155,7 @@ fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
         "{shown}"
     );
     assert!(
-        shown.contains("Bids") && shown.contains("holds, in most views\nw"),
+        shown.contains("Bids") && shown.contains("holds, in the leading view\nw"),
         "{shown}"
     );
     let at = find(&mut tab, "request node w");
@@ -311,6 +312,7 @@ fn values_under_the_pointer_match_the_recording() {
         let tooltip = tooltip(&mut tab, "#charts .lane", share);
         let (time, shown) = tooltip
             .split_once("\nagreement ")
+            .map(|(time, rest)| (time, rest.lines().next().unwrap_or_default()))
             .unwrap_or_else(|| panic!("{tooltip}"));
         let time = milliseconds(time);
         assert!(
@@ -538,7 +540,10 @@ fn the_report_says_which_component_the_stitching_belongs_to() {
     assert!(charts.contains("the best component's, is 8"), "{charts}");
     tab.choose("#look", "D");
     let shown = tab.text("#inspector");
-    assert!(shown.contains("holds, in most views\nnothing"), "{shown}");
+    assert!(
+        shown.contains("holds, in the leading view\nnothing"),
+        "{shown}"
+    );
     assert!(
         shown.contains("holds, in the reported stitching\nx"),
         "{shown}"
@@ -716,7 +721,7 @@ fn a_run_of_no_duration_has_no_invented_times() {
     let mut tab = browser.open(&run.page());
     let shown = tab.text("main");
     assert!(
-        shown.contains("At 0, in the view of most live nodes") && !shown.contains("1 µs"),
+        shown.contains("At 0 ms, in the leading view") && !shown.contains("1 µs"),
         "{}",
         shown.replace('\n', "|")
     );
@@ -768,7 +773,7 @@ fn charts_and_the_graph_have_accurate_labels() {
         tab.value(label)
             .as_str()
             .unwrap()
-            .contains("at 0: w held by nobody")
+            .contains("at 0 ms: w held by nobody")
     );
 }
 
@@ -789,4 +794,80 @@ fn a_link_is_dashed_only_while_it_is_down() {
     assert!(before == after && before != during);
     assert!(tab.text("#legend").contains("link is down"));
     tab.assert_no_errors();
+}
+
+/// How many pixels of the map have the colour of the final view.
+fn blue_pixels(tab: &mut Tab) -> u64 {
+    let count = "(() => {
+        const map = document.getElementById('map');
+        const { data } = map.getContext('2d').getImageData(0, 0, map.width, map.height);
+        return new Uint32Array(data.buffer).filter(pixel => pixel === 0xffb27200).length;
+    })()";
+    tab.value(count).as_u64().expect("a number")
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn nodes_have_the_colours_of_their_views_so_that_a_partition_shows_two_sides() {
+    let browser = Browser::shared();
+    let run = Run::of(
+        include_str!("../../scenarios/partition-heals.yaml"),
+        "--record metrics",
+    );
+    let mut tab = browser.open(&run.page());
+    let healed = blue_pixels(&mut tab);
+    crate::jobs::go(&mut tab, 0.5);
+    let split = blue_pixels(&mut tab);
+    assert!(
+        split > healed / 3 && split < healed * 2 / 3,
+        "{split} of {healed}"
+    );
+    assert!(
+        tab.text("#legend")
+            .contains("web → r1, cache → r2 (welfare 9)")
+    );
+    assert_eq!(crate::jobs::numbers(&mut tab)[0].0, "50%");
+    tab.choose("#look", "r2");
+    assert_eq!(tab.rows("#inspector"), [["web", "r1"], ["cache", "r2"]]);
+    tab.choose("#paint", "cores");
+    assert_eq!(blue_pixels(&mut tab), 0);
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn the_page_of_a_run_that_never_settles_opens_as_a_failure() {
+    let browser = Browser::shared();
+    let run = Run::of(include_str!("../../scenarios/never-settles.yaml"), "");
+    let mut tab = browser.open(&run.page());
+    assert_eq!(
+        tab.text("#verdict .bad"),
+        "✗ Never settles: repeats every 105 ms"
+    );
+    assert_eq!(crate::jobs::numbers(&mut tab)[0].0, "66.7%");
+    tab.press("End");
+    let reassignments = format!("and {} reassignments", run.summary()["reassignments"]);
+    assert!(tab.text("#numbers").contains(&reassignments));
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn pages_write_durations_amounts_and_shares_as_the_command_line_does() {
+    let browser = Browser::shared();
+    let mut tab = browser.open(&Run::of(ALONE, "").page());
+    let digits = [0.0, 1.0, 1.234_567_8, 3.113, 6.125, 9.996];
+    let numbers: Vec<f64> = (-3..10)
+        .flat_map(|exponent| digits.map(|digits| digits * 10_f64.powi(exponent)))
+        .collect();
+    let written = tab.value(&format!(
+        "import('huddle/format.js').then(format => {numbers:?}.map(number => [format.formatDuration(number * 1e3), format.formatAmount(-number), format.formatPercent(number)]))"
+    ));
+    for (number, written) in numbers.iter().zip(written.as_array().expect("a list")) {
+        assert_eq!(written[0], wording::milliseconds(*number), "{number}");
+        assert_eq!(written[1], wording::amount(-number), "{number}");
+        if *number <= 1.0 {
+            assert_eq!(written[2], wording::percent(*number), "{number}");
+        }
+    }
 }

@@ -172,7 +172,7 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
         "location.pathname === '/report' && document.getElementById('verdict')?.textContent",
     );
     assert!(
-        tab.text("#verdict").contains("interrupted"),
+        tab.text("#verdict").contains("Interrupted"),
         "{}",
         tab.text("#verdict")
     );
@@ -197,7 +197,7 @@ fn a_chart_of_a_served_report_can_be_saved() {
         json!({"behavior": "allow", "downloadPath": saved}),
     );
     tab.click("#charts figure button");
-    let file = saved.join("Agreement.svg");
+    let file = saved.join("Views.svg");
     let begun = Instant::now();
     while !file.exists() {
         assert!(
@@ -208,7 +208,7 @@ fn a_chart_of_a_served_report_can_be_saved() {
     }
     let text = fs::read_to_string(file).unwrap();
     assert!(
-        text.contains("<svg") && text.contains(">Agreement</text>"),
+        text.contains("<svg") && text.contains(">Views</text>"),
         "{text}"
     );
 }
@@ -224,7 +224,11 @@ fn the_live_page_ends_with_the_stitching_of_the_best_component() {
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
     serving.command(&run, "resume");
     wait_for_the_end(&mut tab);
-    assert_eq!(holders(&mut tab)["x"], "D");
+    assert_eq!(
+        tab.rows("#inspector"),
+        [["x", "B", "D"]],
+        "in the leading view, and as reported"
+    );
     // Most nodes hold another before. Charts follow a little later.
     tab.wait_until(
         "document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('A')",
@@ -516,7 +520,7 @@ fn the_server_finds_out_the_auction_of_any_job() {
 
 #[test]
 #[ignore = "needs a browser"]
-fn a_page_that_is_opened_late_does_not_say_that_nobody_held_anything_before() {
+fn a_page_that_is_opened_late_has_the_views_of_the_whole_run() {
     let browser = Browser::shared();
     let place = Place::with(&[("churn.yaml", include_str!("../../scenarios/churn.yaml"))]);
     let serving = Serving::of(&place, "--scenario churn.yaml");
@@ -526,5 +530,7 @@ fn a_page_that_is_opened_late_does_not_say_that_nobody_held_anything_before() {
     let mut late = browser.visit(&address);
     wait_for_the_end(&mut late);
     late.value("time.value = 1e5; time.dispatchEvent(new Event('input', {bubbles: true}))");
-    late.wait_until("document.querySelector('#numbers dd').textContent === '–'");
+    late.wait_until("document.getElementById('clock').textContent.startsWith('1.')");
+    assert!(holders(&mut late).values().any(|holder| holder != "nobody"));
+    assert!(late.text("#legend").contains("final view"));
 }

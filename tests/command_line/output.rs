@@ -91,6 +91,8 @@ fn one_of_several_runs_can_be_repeated_by_its_seed_on_the_same_random_container(
         "graph.json",
         "events.parquet",
         "timeline.csv",
+        "view_changes.csv",
+        "views.csv",
         "summary.json",
     ] {
         let [one, other] = ["repeated", "replayed"]
@@ -204,11 +206,20 @@ fn options_choose_the_recording_level_and_the_charts() {
     let always = ["graph.json", "scenario.yaml", "summary.json"].map(str::to_owned);
     assert_eq!(left("--no-charts --record summary"), always);
     let mut metrics = always.to_vec();
-    metrics.push("timeline.csv".to_owned());
+    metrics.extend(
+        [
+            "messages.csv",
+            "timeline.csv",
+            "view_changes.csv",
+            "views.csv",
+        ]
+        .map(str::to_owned),
+    );
+    metrics.sort();
     assert_eq!(left("--no-charts --record metrics"), metrics);
     let mut events = metrics.clone();
     events.insert(0, "events.csv".to_owned());
-    events.insert(2, "reasons.json".to_owned());
+    events.insert(3, "reasons.json".to_owned());
     assert_eq!(left("--no-charts --events csv"), events);
     let charted = left("--record events");
     for chart in [

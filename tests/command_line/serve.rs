@@ -306,7 +306,11 @@ fn a_run_from_the_page_writes_the_same_bytes_as_huddle_run() {
 }
 
 fn followed_holders(message: &Json) -> Vec<String> {
-    serde_json::from_value(message["now"]["holders"].clone()).expect("all have holders")
+    let requests = message["stitching"].as_array().expect("the run has ended");
+    requests
+        .iter()
+        .map(|pair| pair[1].as_str().expect("all have holders").to_owned())
+        .collect()
 }
 
 #[test]
@@ -332,12 +336,12 @@ fn steps_advance_time_and_a_late_browser_receives_the_whole_history() {
         (&json!("paused"), at.last().copied())
     );
     assert_eq!(late.points, followed.points);
-    let times: Vec<u64> = late
-        .points
-        .iter()
-        .map(|point| point["at"].as_u64().unwrap())
-        .collect();
-    assert_eq!(times, at);
+    let times: Vec<u64> = late.points.iter().map(|at| at.as_u64().unwrap()).collect();
+    assert!(
+        times.len() > 1 && times.iter().all(|time| at.contains(time)),
+        "{times:?} {at:?}"
+    );
+    assert_eq!(times.last(), at.last());
 }
 
 #[test]

@@ -136,9 +136,14 @@ impl Serving {
 
     /// Steps a paused run, and returns its status at the next sample.
     pub fn step(&self, run: &str, followed: &mut Followed) -> Json {
-        let before = followed.points.len();
+        let before = followed.points.last().cloned();
         assert_eq!(self.command(run, "step").status, 204);
-        followed.until_with(|message, points| points > before && message["phase"] == "paused")
+        loop {
+            let message = followed.until_phase("paused");
+            if followed.points.last() != before.as_ref() {
+                return message;
+            }
+        }
     }
 
     /// Opens a socket that follows a run.
@@ -190,7 +195,7 @@ fn is_interruption(error: &tungstenite::Error) -> bool {
 /// A socket that follows a run.
 pub struct Followed {
     socket: WebSocket<MaybeTlsStream<TcpStream>>,
-    /// The history of the run, combined from all messages.
+    /// The times of the samples in the latest history.
     pub points: Vec<Json>,
 }
 
@@ -209,11 +214,9 @@ impl Followed {
             match message {
                 Message::Text(text) => {
                     let message: Json = serde_json::from_str(&text).expect("a message is JSON");
-                    let trail = &message["trail"];
-                    self.points
-                        .truncate(trail["from"].as_u64().unwrap_or(0) as usize);
-                    self.points
-                        .extend(trail["points"].as_array().into_iter().flatten().cloned());
+                    if let Some(times) = message["history"]["series"]["at"].as_array() {
+                        self.points.clone_from(times);
+                    }
                     return message;
                 }
                 Message::Close(_) => panic!("the server closed the socket"),
@@ -225,16 +228,11 @@ impl Followed {
 
     /// The next message that satisfies a condition.
     pub fn until(&mut self, is_it: impl Fn(&Json) -> bool) -> Json {
-        self.until_with(|message, _| is_it(message))
-    }
-
-    /// As [`Followed::until`], with the number of points so far.
-    pub fn until_with(&mut self, is_it: impl Fn(&Json, usize) -> bool) -> Json {
         let begun = Instant::now();
         loop {
             let message = self.next();
             assert_ne!(message["phase"], "failed", "{}", message["failure"]);
-            if is_it(&message, self.points.len()) {
+            if is_it(&message) {
                 return message;
             }
             assert!(

@@ -29,7 +29,7 @@ fn off_track() -> String {
   stitching: [{r1: A, r2: X}, {r1: A, r2: B}]
   welfare: {at_least: 9}
   optimality: 1
-  reassignments: null
+  converged_at_ms: null
 "
 }
 

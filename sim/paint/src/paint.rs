@@ -25,7 +25,7 @@ use crate::scene::{Mark, Scene, Text};
 use crate::style;
 
 /// Units of an SVG in a point, and pixels of a PNG.
-const SCALE: f64 = 2.0;
+pub const SCALE: f64 = 2.0;
 /// Bytes of a pixel: red, green, blue.
 const CHANNELS: usize = 3;
 /// Bytes of a row that are shrunk together.

@@ -56,11 +56,27 @@ pub struct Scene {
 }
 
 impl Scene {
+    /// The empty space at the left and right edge. A scene that is narrower than usual is a figure
+    /// in a paper, whose page has margins of its own.
+    pub fn margin(&self) -> f64 {
+        if self.width < style::WIDTH {
+            2.0
+        } else {
+            style::MARGIN
+        }
+    }
+
+    /// The width between the margins.
+    pub fn inner_width(&self) -> f64 {
+        self.width - 2.0 * self.margin()
+    }
+
     /// Adds an empty row between the margins, and returns its area.
     pub fn row(&mut self, height: f64) -> Area {
         let top = self.height.ceil();
         self.height = top + height;
-        Area::new(style::MARGIN, top, style::RIGHT, self.height)
+        let margin = self.margin();
+        Area::new(margin, top, self.width - margin, self.height)
     }
 
     /// Adds rows with a cell for each item, in which `draw` draws it. It may write below its cell.

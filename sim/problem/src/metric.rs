@@ -7,10 +7,10 @@
 //! ```
 //! use huddle_problem::metric::{self, Unit};
 //!
-//! let summary = serde_json::json!({"messages": 12, "reassignments": null, "allocated": {"gpu": 0.5}});
+//! let summary = serde_json::json!({"messages": 12, "converged_at_ms": null, "allocated": {"gpu": 0.5}});
 //! let metrics = metric::read(&summary);
 //! assert_eq!(metrics["messages"], Some(12.0));
-//! assert_eq!(metrics["reassignments"], None); // this run never placed every request node
+//! assert_eq!(metrics["converged_at_ms"], None); // this run did not converge
 //! assert_eq!(metrics["allocated.gpu"], Some(0.5));
 //!
 //! let allocated = metric::find("allocated.gpu").expect("it is declared");
@@ -217,9 +217,15 @@ static GROUPS: &[Group] = &[
                 "reassignments",
                 Count,
                 Less,
-                "reassignments after the first full placement",
-            )
-            .or_none("there was none"),
+                "how often a request node passed from one holder to another in the leading view",
+            ),
+            metric(
+                "held_twice",
+                "held twice",
+                Count,
+                Less,
+                "how many request nodes end with several holders, because the network has split",
+            ),
             main(
                 "converged_at_ms",
                 "time to converge",

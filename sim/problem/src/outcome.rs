@@ -4,9 +4,12 @@
 //! connected components cannot gossip, so each component has its own stitching. The best of them is
 //! the *headline* stitching.
 
+mod time_series;
+
 use std::fmt;
 use std::sync::Arc;
 
+pub use self::time_series::{MessageHistogram, NodeView, Sample, TimeSeries, View, ViewHistory};
 use crate::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use crate::plan::Nanos;
 use crate::workload::outcome::JobsOutcome;
@@ -134,8 +137,8 @@ pub struct RequestOutcome {
     pub headline: usize,
     /// Length of the longest causal chain of messages.
     pub hops: u32,
-    /// Reassignments after the first full placement; `None` if there was no full placement.
-    pub reassignments: Option<u64>,
+    /// How often a request node passed from one holder to another in the leading view.
+    pub reassignments: u64,
     /// Share of nodes that agree with the final stitching of their component at the end.
     pub agreement: f64,
     /// The time of the last change of any node's view, if the run converged.
@@ -163,6 +166,19 @@ impl RequestOutcome {
     pub fn headline_component(&self) -> Option<&ComponentOutcome> {
         self.components.get(self.headline)
     }
+
+    /// The container nodes that hold a request node, one for each component that has stitched it
+    /// to one of its own nodes. There can be several only if the network has split.
+    pub fn holders(&self, request: RequestId) -> impl Iterator<Item = ContainerId> + '_ {
+        let container = &self.problem.container;
+        self.components.iter().filter_map(move |component| {
+            let holder = component.stitching.get(request)?;
+            // A view can still name a node that has been cut off since.
+            let is_member =
+                container.component_of(holder) == container.component_of(component.lowest);
+            is_member.then_some(holder)
+        })
+    }
 }
 
 /// One period of an oscillation.
@@ -184,7 +200,7 @@ pub struct HolderChange {
     pub at: Nanos,
     /// The request node.
     pub request: RequestId,
-    /// The holder before; `None` if most nodes named none.
+    /// The holder before; `None` if the leading view had none.
     pub from: Option<ContainerId>,
     /// The holder afterwards.
     pub to: Option<ContainerId>,
@@ -203,51 +219,4 @@ pub struct ComponentOutcome {
     pub welfare: Credits,
     /// Share of nodes that have this view.
     pub agreement: f64,
-}
-
-/// The time series of a run: at most [`TimeSeries::MAX_SAMPLES`] samples.
-#[derive(Clone, Debug, Default)]
-pub struct TimeSeries {
-    /// The shortest time between two samples; 0 means one sample whenever a view changes.
-    pub interval: Nanos,
-    /// Number of sampled nodes, if the container is too large to sample all. They depend only on
-    /// the seed.
-    pub watched: Option<usize>,
-    /// The samples in the order of time, from the start to the end of the run.
-    pub samples: Vec<Sample>,
-}
-
-impl TimeSeries {
-    /// The most samples.
-    pub const MAX_SAMPLES: usize = 1024;
-
-    /// The largest container that the virtual runtime samples whenever a view changes.
-    pub const EXACT_NODES: usize = 256;
-}
-
-/// The state of a run at one moment.
-#[derive(Clone, Debug)]
-pub struct Sample {
-    /// The time.
-    pub at: Nanos,
-    /// Share of live nodes with the view that most nodes of their component hold when nodes next
-    /// crash or return, or at the end.
-    pub agreement: f64,
-    /// Number of different views in the whole container.
-    pub views: usize,
-    /// Welfare of the most frequent view.
-    pub welfare: Credits,
-    /// Number of request nodes stitched in that view.
-    pub stitched: usize,
-    /// Messages sent so far.
-    pub messages: u64,
-    /// Bytes sent so far.
-    pub bytes: u64,
-    /// The most messages in flight at any moment since the previous sample. In containers of more
-    /// than [`TimeSeries::EXACT_NODES`] nodes, those in flight now.
-    pub in_flight: u64,
-    /// For each request node, the holder that most nodes name.
-    pub holders: Vec<Option<ContainerId>>,
-    /// For each request node, its reassignments so far since the first full placement.
-    pub reassignments: Vec<u64>,
 }

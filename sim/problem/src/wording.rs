@@ -41,16 +41,49 @@ pub fn figure(number: f64, places: usize) -> String {
     decimal(number, if first > places { first + 1 } else { places })
 }
 
-/// Milliseconds in a suitable unit.
-pub fn milliseconds(time: f64) -> String {
-    match time.abs() {
-        0.0 => "0 ms".to_owned(),
-        size if size < 0.1 => format!("{} µs", decimal(time * 1e3, 1)),
-        size if size < 1e3 => format!("{} ms", decimal(time, if size < 10.0 { 2 } else { 1 })),
-        size if size < 600e3 => format!("{} s", decimal(time / 1e3, 2)),
-        size if size < 7_200e3 => format!("{} min", decimal(time / 60e3, 1)),
-        _ => format!("{} h", decimal(time / 3_600e3, 1)),
+/// A quantity such as a welfare, with grouped thousands and six significant digits, but all digits
+/// before the point and at most six after it: `1,234.57`, `0.000125`.
+pub fn amount(number: f64) -> String {
+    let whole_digits = (number.abs() as u64)
+        .checked_ilog10()
+        .map_or(0, |log| log + 1);
+    grouped(number, 6_u32.saturating_sub(whole_digits))
+}
+
+/// A number with grouped thousands and at most `places` decimals. Halves are rounded away from
+/// zero, as browsers do, so that pages show the same digits.
+fn grouped(number: f64, places: u32) -> String {
+    if !number.is_finite() || number.abs() >= 1e15 {
+        return format!("{number:.2e}");
     }
+    let scale = 10_u64.pow(places) as f64;
+    let text = decimal((number * scale).round() / scale, places as usize);
+    let digits = text.trim_start_matches('-');
+    let sign = &text[..text.len() - digits.len()];
+    let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
+    format!(
+        "{sign}{}{fraction}",
+        count(whole.parse().unwrap_or_default())
+    )
+}
+
+/// A duration in milliseconds, in a suitable unit and with three significant digits: `311 ms`,
+/// `4.14 s`, `7.56 h`.
+pub fn milliseconds(time: f64) -> String {
+    let (value, unit) = match time.abs() {
+        0.0 => (0.0, "ms"),
+        ..1.0 => (time * 1e3, "µs"),
+        ..1e3 => (time, "ms"),
+        ..600e3 => (time / 1e3, "s"),
+        ..7_200e3 => (time / 60e3, "min"),
+        ..345_600e3 => (time / 3_600e3, "h"),
+        _ => (time / 86_400e3, "days"),
+    };
+    let places = [100.0, 10.0, 1.0, 0.1, 0.01]
+        .into_iter()
+        .filter(|limit| value.abs() < *limit)
+        .count();
+    format!("{} {unit}", grouped(value, places as u32))
 }
 
 /// Bytes in a suitable unit, a power of 1,000.
@@ -137,6 +170,12 @@ mod tests {
     }
 
     #[test]
+    fn an_amount_has_six_significant_digits_and_all_whole_ones() {
+        let shown = [43.0, -12.5, 1_234.567_89, 0.000_125, 12_345_678.9].map(amount);
+        assert_eq!(shown, ["43", "-12.5", "1,234.57", "0.000125", "12,345,679"]);
+    }
+
+    #[test]
     fn no_dash_stands_beside_a_minus_sign() {
         assert_eq!(
             with_interval(-7.0, Some((-9.0, -5.0)), milliseconds),
@@ -149,7 +188,7 @@ mod tests {
         let times = [0.0, 0.0005, 0.25, 12.34, 999.0, 61_000.0].map(milliseconds);
         assert_eq!(
             times,
-            ["0 ms", "0.5 µs", "0.25 ms", "12.3 ms", "999 ms", "61 s"]
+            ["0 ms", "0.5 µs", "250 µs", "12.3 ms", "999 ms", "61 s"]
         );
         assert_eq!(
             [-0.0005, -18.92, -9_000.0].map(milliseconds),

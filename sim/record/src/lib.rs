@@ -4,7 +4,9 @@
 //! ```text
 //! summary.json   result, figures, judged conditions and expectations
 //! graph.json     both graphs by name
-//! timeline.csv    samples over time
+//! timeline.csv   agreement and the leading view over time
+//! views.csv      the views that nodes held; view_changes.csv says who held which, and when
+//! messages.csv   messages sent per interval
 //! events.parquet every bid, message and state change
 //! ```
 //!
@@ -21,6 +23,7 @@ mod folder;
 pub mod frameworks;
 mod graph;
 pub mod jobs;
+mod messages;
 pub mod mobility;
 mod parquet;
 mod reader;
@@ -29,10 +32,12 @@ mod summary;
 pub mod table;
 mod timeline;
 mod traffic;
+mod views;
 
 pub use events::{EventFormat, EventLog};
 pub use file::ReadError;
 pub use folder::RunFolder;
 pub use recording::*;
 pub use summary::*;
-pub use timeline::write_timeline;
+pub use timeline::{Optimum, write_timeline};
+pub use views::{RecordedView, ViewChangeRecord, ViewsRecord};

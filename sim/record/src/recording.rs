@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::outcome::MessageHistogram;
 use huddle_problem::plan::Nanos;
 use huddle_profile::Profile;
 
 use super::jobs::JobsRecording;
 use super::summary::Summary;
+use super::views::ViewsRecord;
 
 /// A run read back from its folder.
 #[derive(Clone, Debug, Default)]
@@ -15,7 +17,7 @@ pub struct Recording {
     pub summary: Summary,
     /// `graph.json`: both graphs; absent if the container was too large to be recorded.
     pub graph: Option<GraphRecord>,
-    /// `timeline.csv`: samples over time; absent at record level `summary`.
+    /// `timeline.csv` and the files beside it; absent at record level `summary`.
     pub time_series: Option<TimeSeriesRecord>,
     /// The bids from `events.parquet`; absent if events were not recorded.
     pub bids: Option<BidRecord>,
@@ -79,23 +81,32 @@ pub struct GraphNode {
     pub attributes: BTreeMap<String, serde_json::Value>,
 }
 
-/// Samples of a run over time, by column; every column has one entry per sample.
+/// How the run of a request unfolded. The vectors are columns with one entry per sample.
+///
+/// Holders, welfare and validity are all those of the *leading view*: the stitching that the most
+/// live nodes believe in.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TimeSeriesRecord {
     /// Time in milliseconds.
     pub time_ms: Vec<f64>,
-    /// Share of nodes whose view equals the final stitching of their own part, 0 to 1.
+    /// The share of live nodes that hold the leading view of their component, from 0 to 1.
     pub agreement: Vec<f64>,
-    /// Welfare of the view that most nodes hold, in credits.
+    /// What the leading view is worth, in credits.
     pub welfare: Vec<f64>,
-    /// Number of request nodes stitched in that view.
+    /// Whether its holders are up and break no hard condition.
+    pub valid: Vec<bool>,
+    /// The welfare of the best stitching, where it has been proven.
+    pub optimum: Vec<Option<f64>>,
+    /// The number of request nodes that the leading view stitches.
     pub stitched: Vec<u64>,
     /// Messages sent so far.
     pub messages: Vec<u64>,
-    /// Most messages in flight at any moment since the sample before.
-    pub in_flight: Vec<u64>,
-    /// One per request node, in request order.
+    /// The holders of each request node, in request order.
     pub requests: Vec<RequestSeries>,
+    /// Which node held which view when.
+    pub views: ViewsRecord,
+    /// When messages were sent.
+    pub histogram: MessageHistogram,
 }
 
 impl TimeSeriesRecord {
@@ -112,9 +123,9 @@ impl TimeSeriesRecord {
 pub struct RequestSeries {
     /// Its name.
     pub name: String,
-    /// Name of its holder at each sample.
+    /// The name of its holder in the leading view, at each sample.
     pub holder: Vec<Option<String>>,
-    /// Changes of holder so far.
+    /// How often it has passed from one holder to another, up to each sample.
     pub reassignments: Vec<u64>,
 }
 

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::RuntimeKind;
 use serde::{Deserialize, Serialize};
 
@@ -124,8 +123,14 @@ pub struct RequestSummary {
     pub messages_per_edge: Option<f64>,
     /// Longest causal chain of messages.
     pub hops: u32,
-    /// Reassignments after the first full placement; `null` if there never was one.
-    pub reassignments: Option<u64>,
+    /// How often a request node passed from one holder to another in the leading view.
+    pub reassignments: u64,
+    /// The number of request nodes that end with several holders, in different components.
+    pub held_twice: usize,
+    /// The request nodes that have a holder besides the one in `stitching`, each with all its
+    /// holders (at most [`RequestSummary::MAX_PARTS`]). Absent unless the network has split.
+    #[serde(default, skip_serializing_if = "indexmap::IndexMap::is_empty")]
+    pub held_elsewhere: indexmap::IndexMap<String, Vec<String>>,
     /// Share of nodes whose final view is the stitching of their part.
     pub agreement: f64,
     /// Minimum time between two samples, in milliseconds; 0 if every change was sampled.
@@ -274,11 +279,6 @@ impl Summary {
         })
     }
 
-    /// Whether messages in flight were counted at every moment, and not only at samples.
-    pub fn watches_all_in_flight(&self) -> bool {
-        self.runtime == RuntimeKind::Virtual.name() && self.nodes <= TimeSeries::EXACT_NODES
-    }
-
     /// Whether all expectations are met and no invariant is violated.
     pub fn passes(&self) -> bool {
         self.meets_expectations() && self.has_no_violations()
@@ -386,7 +386,7 @@ pub struct CycleChange {
     pub at_ms: f64,
     /// The request node.
     pub request: String,
-    /// The old holder; `null` if most nodes named none.
+    /// The old holder; `null` if the leading view had none.
     pub from: Option<String>,
     /// The new holder.
     pub to: Option<String>,

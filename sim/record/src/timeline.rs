@@ -1,28 +1,30 @@
 //! `timeline.csv`: samples of a run over time, one row each.
 //!
 //! Columns: `time_ms`, `agreement`, `views`, `welfare`, `stitched`, `messages`, `bytes`,
-//! `in_flight_max`; then, per request node, `holder[<name>]` (the holder's name, or empty) and
-//! `reassignments[<name>]`. Names are quoted by RFC 4180. A holder whose name is empty reads back
-//! as none.
+//! `in_flight_max`, `valid`, `optimum`; then, per request node, `holder[<name>]` (the holder's name,
+//! or empty) and `reassignments[<name>]`. Names are quoted by RFC 4180. A holder whose name is empty
+//! reads back as none.
 
 use std::io;
 use std::path::Path;
 
 use huddle_problem::model::Instance;
 use huddle_problem::outcome::{Sample, TimeSeries};
-use huddle_problem::plan::MILLISECOND;
+use huddle_problem::plan::{MILLISECOND, Nanos};
 use itertools::Itertools;
 
 use crate::file::{CsvReader, Damage, MAX_WHOLE_BYTES, ReadError, if_present, read_file};
 use crate::recording::{RequestSeries, TimeSeriesRecord};
 use crate::summary::Summary;
 use crate::table::Columns;
+use crate::views::ViewsRecord;
+use crate::{messages, views};
 
 /// Name of the file in the run's folder.
 const FILE_NAME: &str = "timeline.csv";
 
 /// The columns before those of request nodes.
-const COLUMNS: [&str; 8] = [
+const COLUMNS: [&str; 10] = [
     "time_ms",
     "agreement",
     "views",
@@ -31,26 +33,45 @@ const COLUMNS: [&str; 8] = [
     "messages",
     "bytes",
     "in_flight_max",
+    "valid",
+    "optimum",
 ];
 
-/// Writes the samples of a run.
+/// The welfare of the best stitching of the problem that a run ends with.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Optimum {
+    /// In credits.
+    pub welfare: f64,
+    /// From when on this is the run's problem: the time of the last disruption, in milliseconds.
+    pub since_ms: f64,
+}
+
+/// Writes the history of a run: `timeline.csv`, `views.csv`, `view_changes.csv` and `messages.csv`.
 ///
 /// # Errors
-/// When the file cannot be written; the error names it.
+/// When a file cannot be written; the error names it.
 pub fn write_timeline(
     folder: &Path,
     instance: &Instance,
     time_series: &TimeSeries,
+    optimum: Option<Optimum>,
 ) -> io::Result<()> {
+    views::write(folder, instance, &time_series.views)?;
+    messages::write(folder, &time_series.messages)?;
     let mut columns = Columns::<Sample>::new();
-    columns.number("time_ms", |sample| sample.at as f64 / MILLISECOND as f64);
+    columns.number("time_ms", |sample| milliseconds(sample.at));
     columns.number("agreement", |sample| sample.agreement);
     columns.integer("views", |sample| sample.views as u64);
     columns.text("welfare", |sample| sample.welfare);
-    columns.integer("stitched", |sample| sample.stitched as u64);
+    columns.integer("stitched", stitched);
     columns.integer("messages", |sample| sample.messages);
     columns.integer("bytes", |sample| sample.bytes);
     columns.integer("in_flight_max", |sample| sample.in_flight);
+    columns.boolean("valid", |sample| sample.is_valid);
+    columns.number("optimum", |sample| {
+        let applies = optimum.filter(|optimum| optimum.since_ms <= milliseconds(sample.at));
+        applies.map(|optimum| optimum.welfare)
+    });
     for request in instance.request.ids() {
         let name = instance.request.name(request);
         let position = request.index();
@@ -71,7 +92,67 @@ pub fn write_timeline(
         .write(&time_series.samples)
 }
 
+fn stitched(sample: &Sample) -> u64 {
+    sample.holders.iter().flatten().count() as u64
+}
+
+pub(crate) fn milliseconds(at: Nanos) -> f64 {
+    at as f64 / MILLISECOND as f64
+}
+
+/// A cell that holds `true` or `false`.
+pub(crate) fn boolean(row: &CsvReader, column: usize) -> Result<bool, Damage> {
+    let cell = row.text(column).unwrap_or_default();
+    let name = &row.header[column];
+    cell.parse()
+        .map_err(|_| format!("column `{name}` holds `{cell}`, not `true` or `false`").into())
+}
+
+/// Checks that a table begins with these columns.
+pub(crate) fn check_columns(table: &CsvReader, columns: &[&str]) -> Result<(), Damage> {
+    if table
+        .header
+        .iter()
+        .take(columns.len())
+        .eq(columns.iter().copied())
+    {
+        Ok(())
+    } else {
+        Err(format!("its first columns are not {}", columns.join(", ")).into())
+    }
+}
+
 impl TimeSeriesRecord {
+    /// The history of a run that is not recorded yet, as reading its files would give it. The
+    /// optimum is not known.
+    pub fn of(instance: &Instance, time_series: &TimeSeries) -> Self {
+        let samples = || time_series.samples.iter();
+        let requests = instance.request.ids().map(|request| {
+            let name = |node| instance.container.name(node).to_owned();
+            RequestSeries {
+                name: instance.request.name(request).to_owned(),
+                holder: samples()
+                    .map(|sample| sample.holders[request.index()].map(name))
+                    .collect(),
+                reassignments: samples()
+                    .map(|sample| sample.reassignments[request.index()])
+                    .collect(),
+            }
+        });
+        Self {
+            time_ms: samples().map(|sample| milliseconds(sample.at)).collect(),
+            agreement: samples().map(|sample| sample.agreement).collect(),
+            welfare: samples().map(|sample| sample.welfare.to_f64()).collect(),
+            valid: samples().map(|sample| sample.is_valid).collect(),
+            optimum: vec![None; samples().len()],
+            stitched: samples().map(stitched).collect(),
+            messages: samples().map(|sample| sample.messages).collect(),
+            requests: requests.collect(),
+            views: ViewsRecord::of(instance, &time_series.views),
+            histogram: time_series.messages.clone(),
+        }
+    }
+
     /// Reads the samples from the folder of the run with this summary; `None` if they were not
     /// recorded.
     ///
@@ -81,9 +162,12 @@ impl TimeSeriesRecord {
         if_present(&folder.join(FILE_NAME), |path| {
             let time_series = read_timeline(path, summary.request_nodes_named())?;
             let messages = time_series.messages.last().copied().unwrap_or(0);
-            summary
-                .check_count(path, "messages", messages, summary.messages)
-                .map(|()| time_series)
+            summary.check_count(path, "messages", messages, summary.messages)?;
+            Ok(Self {
+                views: ViewsRecord::read(folder, summary.request_nodes_named())?,
+                histogram: messages::read(folder, summary)?,
+                ..time_series
+            })
         })
     }
 }
@@ -102,7 +186,9 @@ fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadE
             time_series.welfare.push(row.finite(3)?);
             time_series.stitched.push(row.number(4)?);
             time_series.messages.push(row.number(5)?);
-            time_series.in_flight.push(row.number(7)?);
+            time_series.valid.push(boolean(row, 8)?);
+            let optimum = row.text(9).map(|_| row.finite(9));
+            time_series.optimum.push(optimum.transpose()?);
             for (request, column) in time_series
                 .requests
                 .iter_mut()
@@ -119,9 +205,7 @@ fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadE
 
 /// Checks the header, and finds the request nodes in it.
 fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeries>, Damage> {
-    if !table.header.iter().take(COLUMNS.len()).eq(COLUMNS) {
-        return Err(format!("its first columns are not {}", COLUMNS.join(", ")).into());
-    }
+    check_columns(table, &COLUMNS)?;
     let found = table.header.len() - COLUMNS.len();
     let wanted = requests.saturating_mul(2);
     if found != wanted {
@@ -159,7 +243,7 @@ mod tests {
 
     fn round_trip(instance: &Instance, time_series: &TimeSeries) -> TimeSeriesRecord {
         let folder = tempfile::tempdir().unwrap();
-        write_timeline(folder.path(), instance, time_series).unwrap();
+        write_timeline(folder.path(), instance, time_series, None).unwrap();
         read_timeline(&folder.path().join(FILE_NAME), instance.request.len()).unwrap()
     }
 
@@ -170,7 +254,7 @@ mod tests {
             agreement: 0.1 + 0.2,
             views: 3,
             welfare: Credits::from_micros(-1_500_000),
-            stitched: holders.iter().flatten().count(),
+            is_valid: true,
             messages: u64::MAX,
             bytes: 5,
             in_flight: 6,
@@ -186,10 +270,30 @@ mod tests {
             folder.path(),
             &samples::instance(),
             &samples::outcome().request().time_series,
+            Some(Optimum {
+                welfare: 2.5,
+                since_ms: 1.0,
+            }),
         )
         .unwrap();
-        let table = std::fs::read(folder.path().join(FILE_NAME)).unwrap();
-        insta::assert_snapshot!(String::from_utf8(table).unwrap());
+        let tables = [FILE_NAME, "views.csv", "view_changes.csv", "messages.csv"]
+            .map(|name| std::fs::read_to_string(folder.path().join(name)).unwrap());
+        insta::assert_snapshot!(tables.join("\n"));
+    }
+
+    #[test]
+    fn the_history_of_a_run_in_progress_equals_what_its_files_would_hold() {
+        let folder = tempfile::tempdir().unwrap();
+        let instance = samples::instance();
+        let outcome = samples::outcome();
+        let time_series = &outcome.request().time_series;
+        write_timeline(folder.path(), &instance, time_series, None).unwrap();
+        let mut summary = Summary::default();
+        summary.request_mut().request_nodes = instance.request.len();
+        assert_eq!(
+            TimeSeriesRecord::read(folder.path(), &summary).unwrap(),
+            Some(TimeSeriesRecord::of(&instance, time_series))
+        );
     }
 
     #[test]
@@ -202,21 +306,21 @@ mod tests {
     #[test]
     fn damage_is_reported_with_its_line() {
         let folder = tempfile::tempdir().unwrap();
-        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,\
+        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,valid,optimum,\
                       holder[x],reassignments[x]\n";
         let cases = [
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),
             (
-                &format!("{header}0,1,1,1,1,1,1,1,A,"),
+                &format!("{header}0,1,1,1,1,1,1,1,true,,A,"),
                 "its last line is cut off",
             ),
             (
-                &format!("{header}0,1,1,1,1,1,1,1,A,one\n"),
+                &format!("{header}0,1,1,1,1,1,1,1,true,,A,one\n"),
                 "line 2: column `reassignments[x]` holds `one`, not a number",
             ),
             (
-                &format!("{header}0,NaN,1,1,1,1,1,1,A,1\n"),
+                &format!("{header}0,NaN,1,1,1,1,1,1,true,,A,1\n"),
                 "line 2: column `agreement` holds `NaN`, not a number",
             ),
             (&format!("{header}0,1,1\n"), "found record with 3 fields"),
@@ -253,7 +357,7 @@ mod tests {
                 .into_iter()
                 .map(|(at, x, y)| sample(at, vec![holder(x, 0), holder(y, 1)]))
                 .collect();
-            let time_series = round_trip(&instance, &TimeSeries { interval: 0, watched: None, samples: samples.clone() });
+            let time_series = round_trip(&instance, &TimeSeries { samples: samples.clone(), ..TimeSeries::default() });
             prop_assert_eq!(time_series.time_ms.len(), samples.len());
             for (request, name) in time_series.requests.iter().zip(&names[2..]) {
                 prop_assert_eq!(&request.name, name);

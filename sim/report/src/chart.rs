@@ -5,10 +5,11 @@ pub mod captions;
 pub mod convergence;
 mod disturbances;
 pub mod ecdf;
+pub mod headline;
 pub mod holders;
+pub mod markers;
+pub mod message_rate;
 pub mod seeds;
 pub mod stability;
 pub mod stitching;
-
-/// The title of charts over time if all nodes have stopped for good.
-const NO_NODE_LEFT: &str = "No node is left at the end, and this chart shows only survivors";
+pub mod view_colors;

@@ -9,6 +9,7 @@ use huddle_results::experiment::Results;
 use super::chart::{convergence, seeds, stability, stitching};
 use super::paint::{self, PaintError};
 use super::scene::Scene;
+use super::{figure, style};
 
 /// A chart could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -27,7 +28,7 @@ pub const MAX_TIME_SERIES: usize = seeds::MAX_PANELS;
 /// A chart of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Chart {
-    /// Agreement and welfare over time, with messages in flight.
+    /// Who agrees with whom over time, with the welfare of the leading view and the messages sent.
     Convergence,
     /// The holder of each request node over time, and the number of reassignments.
     Stability,
@@ -70,11 +71,76 @@ impl Chart {
     pub(super) fn compose(self, recording: &Recording) -> Option<Scene> {
         match self {
             _ if recording.summary.has_jobs() => None,
-            Self::Convergence => convergence::compose(recording),
+            Self::Convergence => convergence::compose(recording, style::WIDTH, &Panel::ALL),
             Self::Stability => stability::compose(recording),
             Self::Stitching => stitching::compose(recording),
         }
     }
+}
+
+/// A panel of the convergence chart.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Panel {
+    /// The container at a few moments, each node in the colour of its view.
+    Maps,
+    /// The shares of the views over time, and the agreement.
+    Agreement,
+    /// The welfare of the leading view over time.
+    Welfare,
+    /// Messages sent per interval.
+    Messages,
+}
+
+impl Panel {
+    /// All panels, from the top down.
+    pub const ALL: [Self; 4] = [Self::Maps, Self::Agreement, Self::Welfare, Self::Messages];
+
+    /// Its name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Maps => "maps",
+            Self::Agreement => "agreement",
+            Self::Welfare => "welfare",
+            Self::Messages => "messages",
+        }
+    }
+}
+
+/// Some panels of the convergence chart as an SVG document, laid out for print: at a width of
+/// `width_mm`, its smallest font has `font_points`. `None` if the recording has no time series.
+///
+/// # Errors
+/// When the drawing library refuses a mark, which no known recording causes.
+pub fn convergence_for_print(
+    recording: &Recording,
+    panels: &[Panel],
+    width_mm: f64,
+    font_points: f64,
+) -> Result<Option<String>, ChartError> {
+    if recording.summary.has_jobs() {
+        return Ok(None);
+    }
+    let width = (width_mm * figure::UNITS_PER_MM * style::LABEL.size / font_points).floor();
+    convergence::compose(recording, width, panels)
+        .map(|scene| svg(&scene, Chart::Convergence.name()))
+        .transpose()
+}
+
+/// An animated SVG document of agreement spreading over the container, beside the shares of the
+/// views over time. `None` if the recording has no graph or no time series.
+///
+/// # Errors
+/// When the drawing library refuses a mark, which no known recording causes.
+pub fn convergence_animation(recording: &Recording) -> Result<Option<String>, ChartError> {
+    let Some((scene, moving)) = convergence::animation::compose(recording) else {
+        return Ok(None);
+    };
+    let still = svg(&scene, "animation")?;
+    let moving = format!(
+        "<g transform=\"scale({})\">\n{moving}</g>\n</svg>",
+        paint::SCALE
+    );
+    Ok(Some(still.replace("</svg>", &moving)))
 }
 
 /// The scene as an SVG document; an error gives the name of the chart.

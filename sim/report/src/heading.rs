@@ -3,41 +3,27 @@
 
 use huddle_record::Summary;
 
+use crate::chart::headline::has_converged;
 use crate::font::Face;
 use crate::scene::Scene;
-use crate::style::{self, NOTE};
+use crate::style::{self, Color, NOTE};
 use crate::wording::counted;
 
 /// The face of the lines below the title.
 pub const SUBTITLE: Face = Face::new(12.5).color(style::MUTED);
-/// The width between the margins.
-const WIDTH: f64 = style::RIGHT - style::MARGIN;
 
 /// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to
 /// read the chart.
 pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
-    let mut scene = Scene {
-        title: title.to_owned(),
-        width: style::WIDTH,
-        height: 10.0,
-        ..Scene::default()
-    };
-    let faces = [19.0, 17.0, 15.0].map(|size| Face::new(size).bold());
-    let face = faces
-        .into_iter()
-        .find(|face| face.width(title) <= WIDTH)
-        .unwrap_or(faces[2]);
-    for line in &face.wrap(title, WIDTH, 2) {
-        scene.text_row(line, face);
-    }
+    let mut scene = titled(style::WIDTH, title, style::INK);
     scene.text_row(which, SUBTITLE);
     scene.text_row(reading, SUBTITLE);
     scene.heading = scene.row(10.0).top;
     scene
 }
 
-/// Does the same for a chart of one run, and warns of limits that the run reached.
-pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
+/// Does the same for a chart of one run with this width, and warns of limits that the run reached.
+pub fn begin_run(summary: &Summary, width: f64, title: &str, reading: &str) -> Scene {
     let which = [
         SUBTITLE.shorten(&summary.scenario, 250.0),
         SUBTITLE.shorten(&summary.strategy_in_words(), 240.0),
@@ -50,9 +36,27 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
         ),
         counted(summary.request().request_nodes, "request node"),
     ];
-    let mut scene = begin(title, &which.join(" · "), reading);
+    let is_failure =
+        !has_converged(summary) || !summary.request().valid || summary.request().held_twice > 0;
+    let mut scene = titled(
+        width,
+        title,
+        if is_failure {
+            style::VERMILLION
+        } else {
+            style::INK
+        },
+    );
+    paragraph(&mut scene, reading, SUBTITLE.color(style::INK), 3);
+    paragraph(&mut scene, &which.join(" · "), SUBTITLE, 3);
+    scene.heading = scene.row(10.0).top;
     for limit in summary.request().limits_reached() {
-        scene.text_row(&format!("{limit}."), SUBTITLE.color(style::VERMILLION));
+        paragraph(
+            &mut scene,
+            &format!("{limit}."),
+            SUBTITLE.color(style::VERMILLION),
+            3,
+        );
     }
     scene
 }
@@ -61,12 +65,33 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
 pub fn end(mut scene: Scene, notes: impl IntoIterator<Item = impl AsRef<str>>) -> Scene {
     scene.row(6.0);
     for note in notes {
-        for line in &NOTE.wrap(note.as_ref(), WIDTH, usize::MAX) {
-            scene.text_row(line, NOTE);
-        }
+        paragraph(&mut scene, note.as_ref(), NOTE, usize::MAX);
     }
     scene.row(10.0);
     scene
+}
+
+/// A scene with nothing but its title, in the largest size that fits on one line.
+fn titled(width: f64, title: &str, color: Color) -> Scene {
+    let mut scene = Scene {
+        title: title.to_owned(),
+        width,
+        height: 10.0,
+        ..Scene::default()
+    };
+    let faces = [19.0, 17.0, 15.0].map(|size| Face::new(size).bold().color(color));
+    let face = faces
+        .into_iter()
+        .find(|face| face.width(title) <= scene.inner_width())
+        .unwrap_or(faces[2]);
+    paragraph(&mut scene, title, face, 3);
+    scene
+}
+
+fn paragraph(scene: &mut Scene, text: &str, face: Face, max_lines: usize) {
+    for line in face.wrap(text, scene.inner_width(), max_lines) {
+        scene.text_row(&line, face);
+    }
 }
 
 #[cfg(test)]

@@ -23,6 +23,7 @@ pub mod study;
 mod adjacency;
 mod axis;
 mod chart;
+mod groups;
 mod heading;
 mod layout;
 mod legend;

@@ -30,7 +30,8 @@ pub mod profile;
 
 mod cluster_heads;
 mod graph;
-mod groups;
+
+mod history;
 mod jobs;
 mod modules;
 mod request;
@@ -38,6 +39,8 @@ mod traffic;
 
 #[cfg(test)]
 mod tests;
+
+pub use history::History;
 
 /// Name of the file in the run's folder.
 pub const FILE_NAME: &str = "report.html";

@@ -36,7 +36,7 @@ pub fn below_heading(scene: &mut Scene, cell: Area, heading: &str) -> Area {
 pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
     let row = scene.row(HEADING_HEIGHT + height);
     Area {
-        left: 92.0,
+        left: row.left + 68.0,
         right: row.right - 12.0,
         ..below_heading(scene, row, heading)
     }

@@ -1,9 +1,10 @@
-//! Numbers and times as charts write them.
+//! Labels of axes. Numbers and durations in sentences are written by [`huddle_problem::wording`].
 //!
 //! The last bit of logarithms and powers differs between machines. So powers of ten are parsed from
 //! text.
 
 use huddle_problem::wording::{self, decimal};
+pub use huddle_problem::wording::{amount, milliseconds, percent};
 
 /// Milliseconds in an hour.
 const HOUR: f64 = 3_600e3;
@@ -25,16 +26,6 @@ pub fn credits(welfare: f64) -> String {
         amount(welfare),
         if welfare == 1.0 { "credit" } else { "credits" }
     )
-}
-
-/// A number in a sentence, with at most three decimals.
-pub fn amount(value: f64) -> String {
-    let is_plain = value == 0.0 || (1e-3..1e9).contains(&value.abs());
-    if is_plain {
-        grouped(&decimal(value, 3))
-    } else {
-        exponential(value)
-    }
 }
 
 /// The label of a tick: with as many decimals as the step needs and grouped thousands, or as a
@@ -101,27 +92,11 @@ pub fn brief(amount: f64) -> String {
 pub fn time_unit(most_ms: f64) -> (&'static str, f64) {
     match most_ms {
         ..1.0 => ("µs", 1e-3),
-        ..10_000.0 => ("ms", 1.0),
+        ..1_000.0 => ("ms", 1.0),
         most if most < 2.0 * HOUR => ("s", 1e3),
         most if most < 100.0 * HOUR => ("h", HOUR),
         _ => ("days", 24.0 * HOUR),
     }
-}
-
-/// A time in a sentence, to four digits: `14.2 ms`, `60 s`, `7.56 h`.
-pub fn time(milliseconds: f64) -> String {
-    let (sign, unit) = match milliseconds.abs() {
-        0.0 => ("ms", 1.0),
-        1_000.0..10_000.0 => ("s", 1e3),
-        size @ ..1e12 => time_unit(size),
-        _ => return format!("{} s", exponential(milliseconds / 1e3)),
-    };
-    let value = milliseconds / unit;
-    let decimals = [1_000.0, 100.0]
-        .into_iter()
-        .filter(|limit| value.abs() < *limit)
-        .count();
-    format!("{} {sign}", grouped(&decimal(value, decimals)))
 }
 
 /// The exponent of the power of ten at or below the size of a number.
@@ -171,7 +146,7 @@ mod tests {
         assert_eq!(number(-0.0, 0.5), "0.0");
         assert_eq!(number(25_000.0, 5_000.0), "25,000");
         assert_eq!(number(2.5e12, 5e11), "2.5e12");
-        assert_eq!(amount(-12.5), "−12.5");
+
         assert_eq!(
             [
                 with_half(2_243.2, Some(34.1), []),
@@ -190,18 +165,5 @@ mod tests {
             ],
             ["170.4", "170"]
         );
-    }
-
-    #[test]
-    fn times_have_a_suitable_unit() {
-        assert_eq!(
-            [time(14.2), time(60_000.0), time(0.05), time(0.0)],
-            ["14.2 ms", "60 s", "50 µs", "0 ms"]
-        );
-        assert_eq!(
-            [time(999.99), time(1_234.5)],
-            ["1000 ms".replace("1000", "1,000"), "1.23 s".into()]
-        );
-        assert_eq!([time(27_220e3), time(864_000e3)], ["7.56 h", "10 days"]);
     }
 }

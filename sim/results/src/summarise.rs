@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
-use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
+use huddle_problem::outcome::{
+    ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, TimeSeries, Verdict,
+};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::*;
 use huddle_runtime::faults::{FaultTimeline, Step};
@@ -109,14 +111,7 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     let section = recording.summary.request_mut();
     section.auction = plan.bidding.auction.name().to_owned();
     section.request_nodes = request.len();
-    let time_series = |id| RequestSeries {
-        name: request.name(id).to_owned(),
-        ..RequestSeries::default()
-    };
-    let time_series = TimeSeriesRecord {
-        requests: request.ids().map(time_series).collect(),
-        ..TimeSeriesRecord::default()
-    };
+    let time_series = TimeSeriesRecord::of(&plan.instance, &TimeSeries::default());
     let graph = crate::graph_with_cuts(plan, &plan.instance, seed, FaultTimeline::END);
     Recording {
         time_series: Some(time_series),
@@ -183,6 +178,12 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
         messages_per_edge: (links > 0).then(|| whole.messages as f64 / links as f64),
         hops: outcome.hops,
         reassignments: outcome.reassignments,
+        held_twice: instance
+            .request
+            .requested()
+            .filter(|request| outcome.holders(*request).count() > 1)
+            .count(),
+        held_elsewhere: held_elsewhere(outcome, &stitching),
         agreement: outcome.agreement,
         sampling_interval_ms: milliseconds(outcome.time_series.interval),
         sampled_nodes: outcome.time_series.watched,
@@ -324,6 +325,26 @@ pub fn validators(instance: &Instance, stitching: &Stitching) -> Vec<ValidatorSu
         }
     });
     verdicts.collect()
+}
+
+/// The request nodes that have a holder besides the one in the reported stitching, with all their
+/// holders.
+fn held_elsewhere(outcome: &RequestOutcome, reported: &Stitching) -> IndexMap<String, Vec<String>> {
+    let Instance {
+        container, request, ..
+    } = &*outcome.problem;
+    let mut held = IndexMap::new();
+    for id in request.requested() {
+        if outcome
+            .holders(id)
+            .any(|holder| Some(holder) != reported.get(id))
+        {
+            let holders = outcome.holders(id).take(RequestSummary::MAX_PARTS);
+            let holders = holders.map(|holder| container.name(holder).to_owned());
+            held.insert(request.name(id).to_owned(), holders.collect());
+        }
+    }
+    held
 }
 
 /// The largest parts; of equal size, those with the lower lowest node first.

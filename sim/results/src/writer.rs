@@ -29,7 +29,9 @@ use huddle_problem::model::{ContainerId, Request};
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_record::file::{write_file, write_json};
-use huddle_record::{EventFormat, EventLog, GraphRecord, Recording, Summary, write_timeline};
+use huddle_record::{
+    EventFormat, EventLog, GraphRecord, Optimum, Recording, Summary, write_timeline,
+};
 
 use crate::explanation::reasons;
 use crate::invariant::Invariants;
@@ -45,6 +47,8 @@ pub struct RunWriter {
     pub scope: Option<Scope>,
     /// If given, invariants are checked; the verdicts become part of the summary.
     pub properties: Option<Invariants>,
+    /// If given, the timeline has this welfare as the optimum from the last disruption on.
+    pub optimum: Option<f64>,
 }
 
 impl RunWriter {
@@ -65,6 +69,7 @@ impl RunWriter {
             events,
             scope: None,
             properties: None,
+            optimum: None,
         })
     }
 
@@ -109,7 +114,9 @@ impl RunWriter {
                     crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
                 graph.map(|graph| graph.write(folder)).transpose()?;
                 if self.level >= RecordLevel::Metrics {
-                    write_timeline(folder, &request.problem, &request.time_series)?;
+                    let since_ms = summary.disruptions.last().map_or(0.0, |last| last.at_ms);
+                    let optimum = self.optimum.map(|welfare| Optimum { welfare, since_ms });
+                    write_timeline(folder, &request.problem, &request.time_series, optimum)?;
                 }
                 if self.level >= RecordLevel::Events {
                     write_json(

@@ -188,11 +188,8 @@ impl Control {
     /// Shows the run to its follower, which may hold it here.
     pub(crate) fn pass(&self, place: PausePoint, at: Nanos, tracker: &Tracker, traffic: Traffic) {
         if let Some(follower) = &self.follower {
-            let holders = tracker.holders();
-            let is_cancelled = || self.is_cancelled();
-            follower.pass(place, at, holders, is_cancelled, || {
-                tracker.glimpse(at, traffic)
-            });
+            let time_series = |until| tracker.time_series(until);
+            follower.pass(place, at, traffic, || self.is_cancelled(), time_series);
         }
     }
 }

@@ -3,7 +3,7 @@
 //! ```text
 //!                     ╭── pause, step, resume, set_pace ◀── user
 //! runtime ──▶ Follower
-//!                     ╰── Sight, at most every 50 ms ──▶ callback
+//!                     ╰── Snapshot, at most every 50 ms ──▶ callback
 //! ```
 //!
 //! The runtime calls its follower at every sample, and now and then in between, so a run that
@@ -11,67 +11,38 @@
 //! slows the run down. It should only store what it gets, for others to read.
 
 mod jobs;
-mod reassignments;
-mod trail;
 
 use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
 
 pub use self::jobs::{JobsSnapshot, Move};
-pub use self::reassignments::Reassignments;
-pub use self::trail::{Point, Trail};
-use huddle_problem::model::{ContainerId, Credits};
-use huddle_problem::outcome::{Outcome, Placed};
+use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::Nanos;
 
 use super::traffic::Traffic;
 
-/// Shortest time between two sights, unless the run is held.
-const SIGHT_INTERVAL: Duration = Duration::from_millis(50);
+/// The shortest time between two snapshots, unless the run is held.
+const SNAPSHOT_INTERVAL: Duration = Duration::from_millis(50);
+
+/// After a snapshot, the run goes on for at least this many times as long as it took. A snapshot has
+/// the whole history, which is long in large runs.
+const RUN_PER_SNAPSHOT: u32 = 10;
 
 /// How often a waiting run checks whether it was cancelled.
-const PATIENCE: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The state of a run at one moment. Views are as of the last sample, messages as of now. In a very
-/// large container, only some of the nodes are watched.
+/// The run of a request so far.
 #[derive(Clone, Debug)]
-pub struct RequestSnapshot {
+pub struct Snapshot {
     /// Simulated time; in live runs, wall-clock time.
     pub at: Nanos,
-    /// Watched nodes that are up.
-    pub live: u32,
-    /// How many of these hold the most common view of their part, if that view stitches anything.
-    pub agreeing: u32,
-    /// Welfare of the most common view.
-    pub welfare: Credits,
-    /// Number of request nodes stitched in the most common view.
-    pub stitched: usize,
-    /// The holder of each request node: the container node that most views name, if any.
-    pub holders: Vec<Option<ContainerId>>,
     /// Messages so far.
     pub traffic: Traffic,
-}
-
-impl RequestSnapshot {
-    /// The share of live nodes that hold the most common view of their part, if that view stitches
-    /// anything. (Agreement with the *final* stitching is known only at the end.)
-    pub fn agreement(&self) -> f64 {
-        f64::from(self.agreeing) / f64::from(self.live.max(1))
-    }
-}
-
-/// What the callback gets.
-#[derive(Debug)]
-pub struct Snapshot<'a> {
-    /// The state of the run.
-    pub glimpse: &'a RequestSnapshot,
+    /// Its history. The last sample has the current leading view.
+    pub time_series: TimeSeries,
     /// Whether the run is held at this moment.
     pub is_held: bool,
-    /// The last reassignments of request nodes.
-    pub hands: &'a Reassignments,
-    /// The time series of the run so far.
-    pub trail: &'a Trail,
 }
 
 /// Where a runtime calls its follower.
@@ -107,16 +78,8 @@ struct Steering {
     waited: Nanos,
 }
 
-#[derive(Debug, Default)]
-struct Seen {
-    hands: Reassignments,
-    trail: Trail,
-    /// The run at the last call.
-    last: Option<RequestSnapshot>,
-}
-
 enum Callback {
-    Request(Box<dyn Fn(Snapshot<'_>) + Send + Sync>),
+    Request(Box<dyn Fn(Snapshot) + Send + Sync>),
     Jobs(Box<dyn Fn(JobsSnapshot, bool) + Send + Sync>),
 }
 
@@ -126,15 +89,17 @@ enum Callback {
 pub struct Follower {
     steering: Mutex<Steering>,
     steered: Condvar,
-    seen: Mutex<Seen>,
-    last_sight: Mutex<Option<Instant>>,
+    /// The time and the traffic of a request's run at the last call.
+    last: Mutex<Option<(Nanos, Traffic)>>,
+    /// When the next snapshot is due.
+    next_snapshot: Mutex<Option<Instant>>,
     see: Callback,
 }
 
 impl Follower {
     /// Follows one run. `see` is called on the thread of the run. If `is_held`, the run waits
     /// before its first event.
-    pub fn new(is_held: bool, see: impl Fn(Snapshot<'_>) + Send + Sync + 'static) -> Self {
+    pub fn new(is_held: bool, see: impl Fn(Snapshot) + Send + Sync + 'static) -> Self {
         Self::seeing(is_held, Callback::Request(Box::new(see)))
     }
 
@@ -157,8 +122,8 @@ impl Follower {
                 waited: 0,
             }),
             steered: Condvar::new(),
-            seen: Mutex::default(),
-            last_sight: Mutex::default(),
+            last: Mutex::default(),
+            next_snapshot: Mutex::default(),
             see,
         }
     }
@@ -186,17 +151,6 @@ impl Follower {
         self.steered.notify_all();
     }
 
-    /// The last reassignments of a finished run, including those after the last sight.
-    pub fn hands(&self, outcome: &Outcome) -> Reassignments {
-        let mut seen = self.seen.lock();
-        if let Placed::Request(request) = &outcome.placed
-            && let Some(last) = request.time_series.samples.last()
-        {
-            seen.hands.note(last.at, &last.holders);
-        }
-        seen.hands.clone()
-    }
-
     fn ask(&self, mode: Mode) {
         let mut steering = self.steering.lock();
         steering.mode = mode;
@@ -204,70 +158,58 @@ impl Follower {
         self.steered.notify_all();
     }
 
-    /// Called by a run of a request.
+    /// Called by a run of a request. `time_series` gives its history up to a moment.
     pub(crate) fn pass(
         &self,
         place: PausePoint,
         at: Nanos,
-        holders: &[Option<ContainerId>],
+        traffic: Traffic,
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl Fn() -> RequestSnapshot,
+        time_series: impl Fn(Nanos) -> TimeSeries,
     ) {
         let Callback::Request(see) = &self.see else {
             return;
         };
-        let Seen { hands, trail, last } = &mut *self.seen.lock();
-        // Until the pace allows this time, the run is where it was at the last call.
+        let show = |(at, traffic), is_held| {
+            see(Snapshot {
+                at,
+                traffic,
+                time_series: time_series(at),
+                is_held,
+            });
+        };
+        // Until the pace allows this time, the run is shown where it was at the last call.
+        let last = self.last.lock().replace((at, traffic));
         let show_last = |is_held| {
-            for glimpse in last.iter() {
-                see(Snapshot {
-                    glimpse,
-                    is_held,
-                    hands,
-                    trail,
-                });
+            if let Some(last) = last {
+                show(last, is_held);
             }
         };
         while self.keep_pace(place, at, &is_cancelled, |_| show_last(false)) != at {
             self.show_and_hold(PausePoint::Between, &is_cancelled, show_last);
         }
-        let glimpse = &*last.insert(glimpse());
-        hands.note(at, holders);
-        if place == PausePoint::Sample {
-            trail.add(glimpse);
-        }
-        self.show_and_hold(place, is_cancelled, |is_held| {
-            if place == PausePoint::Unstoppable || trail.points().is_empty() {
-                trail.add(glimpse);
-            }
-            see(Snapshot {
-                glimpse,
-                is_held,
-                hands,
-                trail,
-            });
-        });
+        self.show_and_hold(place, is_cancelled, |is_held| show((at, traffic), is_held));
     }
 
     /// Called by a run of jobs. Something happened to a job at a `Sample`; otherwise something is
-    /// about to happen. `glimpse` gets the time to show: while the run waits for its pace, that is
+    /// about to happen. `snapshot` gets the time to show: while the run waits for its pace, that is
     /// still the time of the last call.
     pub(crate) fn pass_jobs(
         &self,
         place: PausePoint,
         at: Nanos,
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl Fn(Nanos) -> JobsSnapshot,
+        snapshot: impl Fn(Nanos) -> JobsSnapshot,
     ) {
         let Callback::Jobs(see) = &self.see else {
             return;
         };
         loop {
             let reached = self.keep_pace(place, at, &is_cancelled, |before| {
-                see(glimpse(before), false);
+                see(snapshot(before), false);
             });
             self.show_and_hold(place, &is_cancelled, |is_held| {
-                see(glimpse(reached), is_held);
+                see(snapshot(reached), is_held);
             });
             if reached == at {
                 return;
@@ -275,7 +217,7 @@ impl Follower {
         }
     }
 
-    /// Shows the run if a sight is due, and waits while it is held. `show` is told whether it is.
+    /// Shows the run if a snapshot is due, and waits while it is held. `show` is told whether it is.
     fn show_and_hold(
         &self,
         place: PausePoint,
@@ -286,20 +228,22 @@ impl Follower {
             show(true);
             self.wait(&is_cancelled);
         } else if self
-            .last_sight
+            .next_snapshot
             .lock()
-            .is_some_and(|last| last.elapsed() < SIGHT_INTERVAL)
+            .is_some_and(|due| Instant::now() < due)
         {
             return;
         }
+        let begun = Instant::now();
         show(false);
-        *self.last_sight.lock() = Some(Instant::now());
+        let pause = SNAPSHOT_INTERVAL.max(begun.elapsed() * RUN_PER_SNAPSHOT);
+        *self.next_snapshot.lock() = Some(Instant::now() + pause);
     }
 
     /// Shows the end of a run of jobs.
-    pub(crate) fn end_jobs(&self, glimpse: JobsSnapshot) {
+    pub(crate) fn end_jobs(&self, snapshot: JobsSnapshot) {
         if let Callback::Jobs(see) = &self.see {
-            see(glimpse, false);
+            see(snapshot, false);
         }
     }
 
@@ -316,7 +260,7 @@ impl Follower {
     fn wait(&self, is_cancelled: &impl Fn() -> bool) {
         let mut steering = self.steering.lock();
         while steering.mode == Mode::Held && !is_cancelled() {
-            self.steered.wait_for(&mut steering, PATIENCE);
+            self.steered.wait_for(&mut steering, POLL_INTERVAL);
         }
     }
 
@@ -346,9 +290,12 @@ impl Follower {
             if rest.is_zero() || is_cancelled() {
                 break;
             }
-            match show.take_if(|_| rest > SIGHT_INTERVAL) {
+            match show.take_if(|_| rest > SNAPSHOT_INTERVAL) {
                 Some(show) => MutexGuard::unlocked(&mut steering, || show(passed)),
-                None => drop(self.steered.wait_for(&mut steering, rest.min(PATIENCE))),
+                None => drop(
+                    self.steered
+                        .wait_for(&mut steering, rest.min(POLL_INTERVAL)),
+                ),
             }
             if steering.mode == Mode::Held {
                 let paced = (since.elapsed().as_secs_f64() * pace as f64) as Nanos;

@@ -1,30 +1,36 @@
-//! Tracks which nodes hold which view, and samples the time series of a run.
+//! Tracks which node holds which view, and samples the run over time.
 //!
 //! ```text
-//! runtime ── ViewChange ──▶ Tracker ── sample ──▶ decide the views of changed nodes ──▶ count them ── finish ──▶ Outcome
+//! runtime ── ViewChange ──▶ Tracker ── sample ──▶ decide the views of changed nodes
+//!                                                   ├─▶ Views: who holds what now
+//!                                                   ├─▶ Holders, Samples: the leading view
+//!                                                   └─▶ ViewLog: every change
 //! ```
 //!
-//! Memory stays bounded however long the run is. Equal states are decided once. Equal views are
-//! counted, not stored per node. Agreement is computed at the end, from the recorded counts.
+//! Memory stays bounded however long the run is, and equal states are decided only once.
 //!
-//! In a very large container, the time series follows a fixed random selection, the *watched*
-//! nodes. But the result, and the time of the last view change, must cover all nodes. While few
-//! nodes agree, views change so fast that counting them all would cost much and show little. So
-//! samples cover all nodes once more than half of the watched ones hold the same view, and at the
-//! end at the latest.
+//! In a very large container, the time series follows a fixed random sample, the *watched* nodes.
+//! But the result, and the time of the last view change, must cover all nodes. While few nodes
+//! agree, views change so fast that deciding them all would cost much and show little. So the
+//! others are decided once more than half of the watched ones hold the same view, and at the end at
+//! the latest.
 
 mod holders;
 mod samples;
 #[cfg(test)]
 mod tests;
+mod view_log;
 mod views;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use huddle_agent::Decision;
-use huddle_problem::model::{Components, ContainerId, Credits, Instance, Stitching};
-use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
+use huddle_problem::model::{Components, Container, ContainerId, Credits, Instance, Stitching};
+use huddle_problem::outcome::{
+    ComponentOutcome, MessageHistogram, Outcome, Placed, RequestOutcome, Sample, TimeSeries,
+    Verdict,
+};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
 use rustc_hash::FxHashMap;
@@ -33,11 +39,12 @@ use serde::{Deserialize, Serialize};
 use self::holders::Holders;
 pub use self::samples::GRID;
 use self::samples::Samples;
-use self::views::{View, Views, hash_of};
+use self::view_log::ViewLog;
+use self::views::{HeldView, Views};
 use crate::ending::{Ended, Ending};
 use crate::error::RuntimeError;
 use crate::faults::FaultTimeline;
-use crate::follow::RequestSnapshot;
+
 use crate::traffic::Traffic;
 
 /// Most decisions cached by fingerprint.
@@ -87,15 +94,16 @@ pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> Result<Decision, Run
 /// What the tracker knows about a node.
 #[derive(Clone, Default)]
 struct TrackedNode {
-    /// Its view when it was last sampled; `None` if it is down, or not judged.
+    /// Its view when it was last sampled; `None` if it is down.
     view: Option<Arc<Decision>>,
     fingerprint: u64,
     /// When its state last changed.
     changed_at: Nanos,
     /// Whether it did so since it was sampled.
     is_changed: bool,
-    /// The component in which it is judged.
+    /// The component in which its agreement is measured.
     component: u32,
+    /// Whether it counts for the outcome: it is not down at the end.
     is_judged: bool,
     is_watched: bool,
     /// Whether its view comes from a search that ran out of budget.
@@ -114,12 +122,15 @@ impl TrackedNode {
 
 /// Follows the views of all nodes as they change.
 pub struct Tracker {
+    /// The problem at the end of the run.
     instance: Arc<Instance>,
-    /// The problems before that one that have not ended yet, each with its end.
-    earlier: VecDeque<(Nanos, Arc<Instance>)>,
+    /// The problems before that one, each with the time at which it ends.
+    earlier: Vec<(Nanos, Arc<Instance>)>,
+    /// How many of these had ended at the last sample.
+    ended_problems: usize,
     judged: Components,
     nodes: Vec<TrackedNode>,
-    /// Number of watched nodes that are up.
+    /// The number of watched nodes that are up.
     live: u32,
     /// The views of the watched nodes.
     views: Views,
@@ -128,95 +139,96 @@ pub struct Tracker {
     /// The nodes that the next sample looks at: those that are watched, and the others.
     changed: Vec<ContainerId>,
     changed_unwatched: Vec<ContainerId>,
-    /// When links between components fail for good, from the next such moment on.
-    splits: VecDeque<Nanos>,
-    /// Whether a phase has ended since the last sample, so that other views may count now.
-    is_new_phase: bool,
+    /// Whether a node has gone or come back, or a watched view has changed, since the last sample.
+    has_news: bool,
     decisions: FxHashMap<u64, Arc<Decision>>,
     /// How many decisions took all steps of a sample.
     costly: u32,
     holders: Holders,
     samples: Samples,
+    log: ViewLog,
+    messages: MessageHistogram,
+    /// The number of messages in that histogram.
+    counted_messages: u64,
     last_view_change: Nanos,
     view_changes: u64,
 }
 
 impl Tracker {
     /// A tracker for nodes that have not started yet, so that their views are empty. Nodes that are
-    /// not judged, because they are down at the end, are ignored throughout. `instance` defines the
-    /// welfare.
+    /// not `judged`, because they are down at the end, count only for the time series.
     pub fn new(instance: &Arc<Instance>, judged: Components) -> Self {
-        let count = judged.nodes();
-        let bound =
-            (count > MAX_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
-        let mut nodes = vec![TrackedNode::default(); instance.container.len()];
-        let mut views = Views::new(instance);
-        let mut sizes = Vec::new();
+        let container = &instance.container;
+        let bound = (container.len() > MAX_WATCHED)
+            .then(|| (u64::MAX / container.len() as u64).saturating_mul(WATCHED));
         let empty = empty_view(instance);
-        for (component, members) in (0..).zip(judged.all()) {
-            let mut size = 0;
-            for node in members {
-                let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
-                let view = Some(Arc::clone(&empty));
-                nodes[node.index()] = TrackedNode {
-                    view,
-                    component,
-                    is_judged: true,
-                    is_watched,
-                    ..TrackedNode::default()
-                };
-                size += u32::from(is_watched);
+        let mut views = Views::new(instance);
+        let mut log = ViewLog::default();
+        let mut nodes = Vec::with_capacity(container.len());
+        let mut live = 0;
+        for (node, component) in container
+            .nodes()
+            .zip(nearest_components(container, &judged))
+        {
+            let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
+            if is_watched {
+                live += 1;
+                views.count(&empty.stitching, component, 1);
+                log.push(0, node, Some(Arc::clone(&empty)));
             }
-            views.count(&empty.stitching, component, size as i32);
-            sizes.push(size);
+            nodes.push(TrackedNode {
+                view: Some(Arc::clone(&empty)),
+                component,
+                is_judged: judged.of(node).is_some(),
+                is_watched,
+                ..TrackedNode::default()
+            });
         }
         Self {
             instance: Arc::clone(instance),
-            earlier: VecDeque::new(),
+            earlier: Vec::new(),
+            ended_problems: 0,
             judged,
             nodes,
-            live: sizes.iter().sum(),
-            samples: Samples::new(instance.container.len(), sizes, hash_of(&empty.stitching)),
+            live,
             views,
             covers_unwatched: false,
             changed: Vec::new(),
             changed_unwatched: Vec::new(),
-            splits: VecDeque::new(),
-            is_new_phase: false,
+            has_news: false,
             decisions: FxHashMap::default(),
             costly: 0,
-            holders: Holders::new(&instance.request, instance.request.len()),
+            holders: Holders::new(instance.request.len()),
+            samples: Samples::new(container.len()),
+            log,
+            messages: MessageHistogram::default(),
+            counted_messages: 0,
             last_view_change: 0,
             view_changes: 0,
         }
     }
 
-    /// The same for a run whose problem and links may change before it ends, at `end` at the
-    /// latest.
+    /// The same for a run whose problem may change before it ends, at `end` at the latest.
     #[must_use]
     pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
-        let problems = faults.problems();
         let earlier = faults
             .problem_changes()
             .iter()
             .copied()
-            .zip(problems.iter().cloned());
-        let earlier = earlier.take_while(|(at, _)| *at <= end).collect();
-        let holders = Holders::new(&problems[0].request, self.instance.request.len());
-        Self {
-            holders,
-            earlier,
-            splits: faults.splits(end).into(),
-            ..self
-        }
+            .zip(faults.problems().iter().cloned())
+            .take_while(|(at, _)| *at <= end)
+            .collect();
+        Self { earlier, ..self }
     }
 
-    /// The problem at a moment, if it is not yet the last one.
-    fn earlier_at(&self, at: Nanos) -> Option<&Instance> {
-        self.earlier
-            .iter()
-            .find(|(until, _)| at < *until)
-            .map(|(_, problem)| &**problem)
+    /// How many problems have given way to another one by some moment.
+    fn problems_ended_by(&self, at: Nanos) -> usize {
+        self.earlier.partition_point(|(until, _)| *until <= at)
+    }
+
+    fn problem_at(&self, at: Nanos) -> &Arc<Instance> {
+        let earlier = self.earlier.get(self.problems_ended_by(at));
+        earlier.map_or(&self.instance, |(_, problem)| problem)
     }
 
     /// Records a change.
@@ -228,11 +240,8 @@ impl Tracker {
             ..
         } = self.nodes[node.index()];
         let is_up = self.nodes[node.index()].is_up();
-        self.pass_time(at);
-        if !matches!(change, ViewChange::State(_)) {
-            self.end_phase();
-        }
         match change {
+            // Deciding a view is costly, so that is left to the next sample.
             ViewChange::State(fingerprint) if is_up => {
                 let tracked = &mut self.nodes[node.index()];
                 tracked.fingerprint = fingerprint;
@@ -244,17 +253,20 @@ impl Tracker {
             }
             ViewChange::Gone if is_up => {
                 self.nodes[node.index()].is_changed = false;
-                self.set_view(node, None);
+                self.set_view(at, node, None);
                 self.live -= u32::from(is_watched);
+                self.has_news = true;
+                // A node that is down cannot be asked for its view.
                 if is_changed {
                     self.changed.retain(|changed| *changed != node);
                     self.changed_unwatched.retain(|changed| *changed != node);
                 }
             }
-            ViewChange::Back(fingerprint) if is_judged && !is_up => {
-                self.set_view(node, Some(empty_view(&self.instance)));
-                if is_watched {
-                    self.live += 1;
+            ViewChange::Back(fingerprint) if !is_up => {
+                self.set_view(at, node, Some(empty_view(&self.instance)));
+                self.live += u32::from(is_watched);
+                self.has_news = true;
+                if is_watched && is_judged {
                     self.last_view_change = self.last_view_change.max(at);
                 }
                 self.enter(at, node, ViewChange::State(fingerprint));
@@ -263,32 +275,20 @@ impl Tracker {
         }
     }
 
-    /// Takes note of what has happened to the problem and to links until a moment.
-    fn pass_time(&mut self, at: Nanos) {
-        while self
-            .earlier
-            .pop_front_if(|(until, _)| *until <= at)
-            .is_some()
-        {
-            self.holders.change(
-                &self
-                    .earlier
-                    .front()
-                    .map_or(&self.instance, |(_, problem)| problem)
-                    .request,
-            );
-            self.end_phase();
-        }
-        while self.splits.pop_front_if(|split| *split <= at).is_some() {
-            self.end_phase();
+    /// Notes how many messages have been sent in all by `now`, the time of the last event. `next`
+    /// is the time of the next one.
+    pub fn count_messages(&mut self, now: Nanos, next: Nanos, sent: u64) {
+        // Threads and processes stop at different events, but all of them where a sample can be
+        // due. Counting only there gives the same histogram however a run is divided.
+        if next >= self.next_due(now) {
+            self.add_messages(now, sent);
         }
     }
 
-    /// What most nodes have settled on counts, before nodes crash or return, the container splits,
-    /// or the problem changes.
-    fn end_phase(&mut self) {
-        self.samples.end_phase(|| self.views.leading_hashes());
-        self.is_new_phase = true;
+    fn add_messages(&mut self, at: Nanos, sent: u64) {
+        self.messages
+            .add(at, sent.saturating_sub(self.counted_messages));
+        self.counted_messages = self.counted_messages.max(sent);
     }
 
     /// Adds a node to the next sample, if its view counts.
@@ -301,23 +301,21 @@ impl Tracker {
     }
 
     /// Sets the view of a node; `None` if it is down. Returns whether the view changed.
-    fn set_view(&mut self, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
+    fn set_view(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
         let tracked = &mut self.nodes[node.index()];
         let before = std::mem::replace(&mut tracked.view, view);
         let before = before.as_ref().map(|view| &view.stitching);
         let after = tracked.stitching();
         let is_changed = before != after;
         if is_changed && tracked.is_watched {
-            self.holders.replace(before, after);
-            for (view, change) in after
-                .map(|view| (view, 1))
-                .into_iter()
-                .chain(before.map(|view| (view, -1)))
-            {
-                let holders = self.views.count(view, tracked.component, change);
-                self.samples
-                    .count(tracked.component, hash_of(view), holders);
+            if let Some(after) = after {
+                self.views.count(after, tracked.component, 1);
             }
+            if let Some(before) = before {
+                self.views.count(before, tracked.component, -1);
+            }
+            self.log.push(at, node, tracked.view.clone());
+            self.has_news = true;
         }
         is_changed
     }
@@ -325,8 +323,8 @@ impl Tracker {
     /// Whether to sample between the last event, at `now`, and the next one. That is so if
     /// something changed and time passes a multiple of the interval.
     pub fn is_due(&self, now: Nanos, next: Nanos) -> bool {
-        let is_split = self.splits.front().is_some_and(|split| *split <= now);
-        (self.has_changes() || self.is_new_phase || is_split) && next >= self.next_due(now)
+        let is_new_problem = self.problems_ended_by(now) > self.ended_problems;
+        (self.has_changes() || self.has_news || is_new_problem) && next >= self.next_due(now)
     }
 
     /// The earliest time of a next event before which a sample can be due, if something changes at
@@ -341,10 +339,9 @@ impl Tracker {
         !self.changed.is_empty() || !self.changed_unwatched.is_empty()
     }
 
-    /// The holder of each request node as of the last sample: the container node that most views
-    /// name.
+    /// The holder of each request node in the leading view, as of the last sample.
     pub fn holders(&self) -> &[Option<ContainerId>] {
-        &self.holders.present
+        self.holders.leading.entries()
     }
 
     /// Number of view changes that samples have found.
@@ -352,24 +349,24 @@ impl Tracker {
         self.view_changes
     }
 
-    /// The state of the run: views as of the last sample, messages as of now.
-    pub fn glimpse(&self, at: Nanos, traffic: Traffic) -> RequestSnapshot {
-        let (welfare, stitched, _) = self.views.leading(self.earlier_at(at));
-        let leading = self.views.leading_by_component().into_values();
-        let agreeing = leading
-            .filter(|(view, _)| view.stitching.stitched() > 0)
-            .map(|(_, count)| count)
-            .sum();
-        let live = self.live;
-        let holders = self.holders().to_vec();
-        RequestSnapshot {
-            at,
-            live,
-            agreeing,
-            welfare,
-            stitched,
-            holders,
-            traffic,
+    /// The history of the run up to a moment.
+    pub fn time_series(&self, until: Nanos) -> TimeSeries {
+        let samples = self
+            .samples
+            .all()
+            .iter()
+            .take_while(|sample| sample.at <= until);
+        let watched = self.nodes.iter().filter(|node| node.is_watched).count();
+        let mut messages = self.messages.clone();
+        messages
+            .sent
+            .truncate((until / messages.width) as usize + 1);
+        TimeSeries {
+            interval: self.samples.resolution(),
+            watched: (watched < self.nodes.len()).then_some(watched),
+            samples: samples.cloned().collect(),
+            views: self.log.history(until, |at| self.problem_at(at)),
+            messages,
         }
     }
 
@@ -383,34 +380,46 @@ impl Tracker {
         traffic: Traffic,
         decide: Decide<'_>,
     ) -> Result<(), RuntimeError> {
-        self.pass_time(at);
-        self.look(SAMPLE_STEPS, decide)?;
-        self.is_new_phase = false;
-        self.holders.settle();
-        let (welfare, stitched, leading) = self.views.leading(self.earlier_at(at));
-        if stitched > 0 && leading > self.live / 2 {
-            self.look_at_all(SAMPLE_STEPS, decide)?;
+        self.look(at, SAMPLE_STEPS, decide)?;
+        let ended_problems = self.problems_ended_by(at);
+        if ended_problems > self.ended_problems {
+            self.ended_problems = ended_problems;
+            self.holders.problem_changed();
+            self.has_news = true;
         }
+        let leading = self.views.leading();
+        self.holders.update(leading.map(|view| &view.stitching));
+        if leading.is_some_and(|view| view.nodes > self.live / 2) {
+            self.look_at_all(at, SAMPLE_STEPS, decide)?;
+        }
+        let problem = Arc::clone(self.problem_at(at));
+        let (welfare, breaks_nothing) = self.holders.judge(&problem);
+        let are_up = self
+            .holders
+            .leading
+            .stitches()
+            .all(|(_, holder)| self.nodes[holder.index()].is_up());
         let sample = Sample {
             at,
-            agreement: 0.0,
+            agreement: f64::from(self.views.agreeing()) / f64::from(self.live.max(1)),
             views: self.views.distinct(),
+            holders: self.holders().to_vec(),
             welfare,
-            stitched,
+            is_valid: breaks_nothing && are_up,
+            reassignments: self.holders.reassignments.clone(),
             messages: traffic.sent,
             bytes: traffic.bytes,
             in_flight: traffic.in_flight(),
-            holders: self.holders.present.clone(),
-            reassignments: self.holders.reassignments.clone(),
         };
-        self.samples.push(sample, traffic.most_in_flight, self.live);
+        let is_news = std::mem::take(&mut self.has_news);
+        self.samples.push(sample, traffic.most_in_flight, is_news);
         Ok(())
     }
 
     /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state
     /// is still undecided keep their old view until the next sample. The interval then doubles, as
     /// it does after many costly decisions, so that they do not dominate a run.
-    fn look(&mut self, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
+    fn look(&mut self, at: Nanos, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
         let state = |node: ContainerId| ChangedState {
             node,
             fingerprint: self.nodes[node.index()].fingerprint,
@@ -441,7 +450,8 @@ impl Tracker {
             let tracked = &mut self.nodes[node.index()];
             tracked.is_unsure = decision.budget_exhausted;
             tracked.is_changed = false;
-            if self.set_view(node, Some(decision)) {
+            let is_judged = tracked.is_judged;
+            if self.set_view(at, node, Some(decision)) && is_judged {
                 self.last_view_change = self
                     .last_view_change
                     .max(self.nodes[node.index()].changed_at);
@@ -455,8 +465,13 @@ impl Tracker {
     }
 
     /// From now on, looks at all nodes of a very large container.
-    fn look_at_all(&mut self, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
-        if self.covers_unwatched || self.judged.nodes() <= MAX_WATCHED {
+    fn look_at_all(
+        &mut self,
+        at: Nanos,
+        steps: u64,
+        decide: Decide<'_>,
+    ) -> Result<(), RuntimeError> {
+        if self.covers_unwatched || self.nodes.len() <= MAX_WATCHED {
             return Ok(());
         }
         let is_missing = |node: &ContainerId| {
@@ -464,7 +479,7 @@ impl Tracker {
         };
         self.changed_unwatched = self.instance.container.nodes().filter(is_missing).collect();
         self.covers_unwatched = true;
-        self.look(steps, decide)
+        self.look(at, steps, decide)
     }
 
     /// Takes the last sample and computes the outcome of the run.
@@ -481,9 +496,9 @@ impl Tracker {
             warnings,
         } = ended;
         let steps = FINAL_STEPS.saturating_mul(self.judged.all().len().max(1) as u64);
-        self.look_at_all(steps, decide)?;
-        if self.has_changes() || self.samples.last_at() != Some(at) {
-            self.look(steps, decide)?;
+        self.look_at_all(at, steps, decide)?;
+        if self.has_changes() || self.has_news || self.samples.last_at() != Some(at) {
+            self.look(at, steps, decide)?;
             // If even this budget is too small, some nodes are left with an outdated view.
             for node in self.changed.iter().chain(&self.changed_unwatched) {
                 self.nodes[node.index()].is_unsure = true;
@@ -498,21 +513,6 @@ impl Tracker {
             .map(|(component, live)| component.agreement * *live as f64)
             .sum();
         let agreement = agreed / live.iter().sum::<usize>().max(1) as f64;
-        self.samples.end_phase(|| {
-            (0..)
-                .zip(&components)
-                .map(|(number, component)| (number, hash_of(&component.stitching)))
-                .collect()
-        });
-        let mut time_series = self.samples.time_series();
-        if let Some(last) = time_series
-            .samples
-            .last_mut()
-            .filter(|_| self.covers_unwatched)
-        {
-            last.agreement = agreement;
-            time_series.watched = Some(self.live as usize);
-        }
         let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {
             Ending::Silent
@@ -527,6 +527,19 @@ impl Tracker {
             Ending::Oscillating => Verdict::Oscillating,
             Ending::Limit | Ending::Cancelled => Verdict::Exhausted,
         };
+        let converged_at = (verdict == Verdict::Converged).then_some(self.last_view_change);
+        self.add_messages(at, traffic.sent);
+        let mut time_series = self.time_series(at);
+        // Only now is it known whether an empty view is a result, and what the nodes that are not
+        // watched ended with.
+        let settled_at = converged_at.unwrap_or(at);
+        for sample in time_series
+            .samples
+            .iter_mut()
+            .filter(|sample| sample.at >= settled_at)
+        {
+            sample.agreement = agreement;
+        }
         let rank = |position: &usize| {
             components[*position]
                 .stitching
@@ -537,17 +550,17 @@ impl Tracker {
             headline: (0..components.len()).min_by_key(rank).unwrap_or(0),
             components,
             hops: traffic.hops,
-            reassignments: self
-                .holders
-                .are_counted
-                .then(|| self.holders.reassignments.iter().sum()),
+            reassignments: self.holders.reassignments.iter().sum(),
             agreement,
-            converged_at: (verdict == Verdict::Converged).then_some(self.last_view_change),
+            converged_at,
             quiescent_at: (ending == Ending::Silent).then_some(at),
             retained_max: footprints.bids_max,
             retention_capped: footprints.capped,
             ceiling_budget_exhausted: footprints.pruning_incomplete,
-            decision_budget_exhausted: self.nodes.iter().any(|node| node.is_unsure),
+            decision_budget_exhausted: self
+                .nodes
+                .iter()
+                .any(|node| node.is_judged && node.is_unsure),
             cycle,
             time_series,
         };
@@ -569,17 +582,22 @@ impl Tracker {
     /// For each component, the view that most of its nodes hold, and how many of its nodes are up.
     fn components(&self) -> Vec<(ComponentOutcome, usize)> {
         let mut views = Views::new(&self.instance);
-        for equal in self
+        let is_alike = |one: &TrackedNode, other: &TrackedNode| {
+            (one.is_judged, one.component, &one.view)
+                == (other.is_judged, other.component, &other.view)
+        };
+        for alike in self
             .nodes
-            .chunk_by(|a, b| (a.component, &a.view) == (b.component, &b.view))
+            .chunk_by(is_alike)
+            .filter(|alike| alike[0].is_judged)
         {
-            if let Some(view) = equal[0].stitching() {
-                views.count(view, equal[0].component, equal.len() as i32);
+            if let Some(view) = alike[0].stitching() {
+                views.count(view, alike[0].component, alike.len() as i32);
             }
         }
-        let leading = views.leading_by_component();
+        let leading = views.most_common_by_component();
         let outcome = |(component, members): (u32, &Vec<ContainerId>)| {
-            let (view, count): (Option<&View>, _) = leading.get(&component).copied().unzip();
+            let (view, count): (Option<&HeldView>, _) = leading.get(&component).copied().unzip();
             let live = members
                 .iter()
                 .filter(|node| self.nodes[node.index()].is_up())
@@ -598,6 +616,28 @@ impl Tracker {
         };
         (0..).zip(self.judged.all()).map(outcome).collect()
     }
+}
+
+/// For each node, the component in which its agreement is measured. A node that is down at the end
+/// is in none, so it counts for that of the nearest survivor while it is up.
+fn nearest_components(container: &Container, judged: &Components) -> Vec<u32> {
+    let mut components: Vec<_> = container.nodes().map(|node| judged.of(node)).collect();
+    if judged.nodes() < container.len() {
+        let mut reached: VecDeque<_> = judged.all().iter().flatten().copied().collect();
+        while let Some(node) = reached.pop_front() {
+            for neighbour in container.neighbours(node) {
+                if components[neighbour.index()].is_none() {
+                    components[neighbour.index()] = components[node.index()];
+                    reached.push_back(*neighbour);
+                }
+            }
+        }
+    }
+    let without_survivors = judged.all().len();
+    components
+        .into_iter()
+        .map(|component| component.unwrap_or(without_survivors) as u32)
+        .collect()
 }
 
 /// The view of a node that has not started yet.

@@ -10,7 +10,8 @@ use huddle_problem::model::{
     Credits, Enforce, Instance, Request, RequestId, RequestNode, Stitching, Validator, Value,
 };
 use huddle_problem::outcome::{
-    ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, TimeSeries, Verdict,
+    ComponentOutcome, MessageHistogram, NodeView, Outcome, Placed, RequestOutcome, Sample,
+    TimeSeries, Verdict, View, ViewHistory,
 };
 use huddle_problem::plan::{
     Bidding, Expectations, Expected, MILLISECOND, Network, Plan, Range, RunSettings, Work,
@@ -165,7 +166,7 @@ pub fn outcome() -> Outcome {
         components: vec![part],
         headline: 0,
         hops: 2,
-        reassignments: None,
+        reassignments: 0,
         agreement: 1.0,
         converged_at: Some(2 * MILLISECOND + 250_000),
         quiescent_at: Some(3 * MILLISECOND),
@@ -178,6 +179,11 @@ pub fn outcome() -> Outcome {
             interval: 0,
             watched: None,
             samples: vec![first_sample(), last_sample()],
+            views: views(),
+            messages: MessageHistogram {
+                width: MILLISECOND,
+                sent: vec![3, 0, 1],
+            },
         },
     };
     Outcome {
@@ -195,13 +201,32 @@ pub fn outcome() -> Outcome {
     }
 }
 
+/// All nodes begin with the empty view, and adopt the final one at the last sample.
+fn views() -> ViewHistory {
+    let mut history = ViewHistory::default();
+    for (number, sample) in (0..).zip([first_sample(), last_sample()]) {
+        history.changes.extend((0..3).map(|node| NodeView {
+            at: sample.at,
+            node: ContainerId(node),
+            view: Some(number),
+        }));
+        history.views.push(View {
+            number,
+            stitching: sample.holders.into(),
+            welfare: sample.welfare,
+            is_valid: true,
+        });
+    }
+    history
+}
+
 fn first_sample() -> Sample {
     Sample {
         at: 0,
         agreement: 0.0,
         views: 3,
         welfare: Credits::ZERO,
-        stitched: 0,
+        is_valid: true,
         messages: 0,
         bytes: 0,
         in_flight: 0,
@@ -216,7 +241,7 @@ fn last_sample() -> Sample {
         agreement: 1.0,
         views: 1,
         welfare: Credits::from_micros(2_000_000),
-        stitched: 2,
+        is_valid: true,
         messages: 4,
         bytes: 320,
         in_flight: 0,

@@ -3,7 +3,7 @@
 //!
 //! `HUDDLE_INSTANCES` sets the number of instances. Run with `--nocapture` to see the rates.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::event::{Event, EventKind, Observer};
@@ -14,6 +14,7 @@ use huddle_sim::plan::{
     Auction, Distribution, Latency, Limits, MILLISECOND, Nanos, Plan, SECOND, Start,
 };
 use huddle_sim::solver::exhaustive;
+use itertools::Itertools;
 
 use crate::support::{
     Dice, copy_nodes, from_environment, outcome_of_seed, plan_with, shipped_file, varied_latency,
@@ -229,7 +230,7 @@ struct Views {
     views: Vec<Option<Vec<Option<ContainerId>>>>,
     before: Vec<Option<Vec<Option<ContainerId>>>>,
     holders: Vec<Option<ContainerId>>,
-    is_counted: bool,
+    instance: Instance,
     reassignments: u64,
     last_change: Nanos,
 }
@@ -243,7 +244,7 @@ impl Views {
             before: views.clone(),
             views,
             holders: empty,
-            is_counted: false,
+            instance: instance.clone(),
             reassignments: 0,
             last_change: 0,
         }
@@ -255,20 +256,22 @@ impl Views {
             self.last_change = self.now;
             self.before.clone_from(&self.views);
         }
-        for request in 0..self.holders.len() {
-            let mut named: BTreeMap<ContainerId, usize> = BTreeMap::new();
-            for holder in self.views.iter().flatten().filter_map(|view| view[request]) {
-                *named.entry(holder).or_default() += 1;
-            }
-            let most = named.values().max();
-            let holder = named
-                .iter()
-                .find(|(_, times)| Some(*times) == most)
-                .map(|(node, _)| *node);
-            self.reassignments += u64::from(self.is_counted && holder != self.holders[request]);
-            self.holders[request] = holder;
+        let stitchings = self
+            .views
+            .iter()
+            .flatten()
+            .map(|view| Stitching::from(view.clone()));
+        let counts = stitchings.filter(|view| view.stitched() > 0).counts();
+        let leading = counts.iter().min_by_key(|(view, nodes)| {
+            (
+                std::cmp::Reverse(**nodes),
+                view.rank(self.instance.welfare(view)),
+            )
+        });
+        for (request, holder) in leading.iter().flat_map(|(view, _)| view.stitches()) {
+            let latest = self.holders[request.index()].replace(holder);
+            self.reassignments += u64::from(latest.is_some_and(|latest| latest != holder));
         }
-        self.is_counted |= self.holders.iter().all(Option::is_some);
     }
 }
 
@@ -319,7 +322,7 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
             let case = format!("{strategy}, seed {seed}, order {order}");
             assert_eq!(
                 outcome.request().reassignments,
-                views.is_counted.then_some(views.reassignments),
+                views.reassignments,
                 "{case}"
             );
             if let Some(at) = outcome.request().converged_at {

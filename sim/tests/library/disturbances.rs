@@ -267,9 +267,10 @@ fn ties_go_to_the_lowest_nodes_in_the_order_of_the_latest_request() {
 }
 
 #[test]
-fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
+fn replacing_the_nodes_of_a_request_reassigns_nothing() {
     let text = format!("{ONE}events: [{{at: 1s, request: {{nodes: {{y: {{type: t}}}}}}}}]");
-    assert!(run(&plan(TWO, &text)).0.request().reassignments.is_some());
+    let reassignments = |text: &str| run(&plan(TWO, text)).0.request().reassignments;
+    assert_eq!(reassignments(&text), reassignments(ONE));
 }
 
 #[test]

@@ -66,8 +66,8 @@ fn described(outcome: &Outcome) -> String {
 fn follower(is_held: bool) -> (Arc<Follower>, Receiver<(Nanos, bool)>) {
     let (tell, told) = channel();
     let tell = Mutex::new(tell);
-    let see = move |sight: Snapshot<'_>| {
-        let _ = tell.lock().send((sight.glimpse.at, sight.is_held));
+    let see = move |sight: Snapshot| {
+        let _ = tell.lock().send((sight.at, sight.is_held));
     };
     (Arc::new(Follower::new(is_held, see)), told)
 }
@@ -165,7 +165,13 @@ fn every_step_ends_at_the_next_sample() {
         .map(|sample| sample.at)
         .collect();
     assert_eq!(held[0], 0);
-    assert_eq!(held[1..], sampled[..12]);
+    assert!(held[1..].is_sorted_by(|one, next| one < next), "{held:?}");
+    // A sample in which no view has changed is not kept.
+    let passed: Vec<&Nanos> = sampled.iter().take_while(|at| **at <= held[12]).collect();
+    assert!(
+        passed.len() > 3 && passed.iter().all(|at| held.contains(at)),
+        "{held:?} {passed:?}"
+    );
 }
 
 #[test]

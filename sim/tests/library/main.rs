@@ -35,4 +35,5 @@ mod schema;
 mod shipped_scenarios;
 mod support;
 mod unread_messages;
+mod views;
 mod windows;

@@ -11,7 +11,7 @@ use itertools::Itertools;
 use crate::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::table::Rows;
 use crate::wording::{
-    at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent,
+    amount, at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent,
 };
 
 /// The most rows of one kind; the others are counted.
@@ -39,6 +39,13 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
         false => Some("the nodes had not agreed when the run ended"),
     };
     let unstitched = request.unstitched.iter().map(|name| {
+        if let Some(holders) = request.held_elsewhere.get(name) {
+            let holders = holders_in_words(holders);
+            return format!(
+                "{}: held by {holders}, in another component",
+                styled_name(STRONG, name)
+            );
+        }
         let why = problem
             .request
             .find(name)
@@ -48,10 +55,22 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
         })
     });
     rows.add("unstitched", first_rows(unstitched));
+    let twice = request
+        .held_elsewhere
+        .iter()
+        .filter(|(_, holders)| holders.len() > 1);
+    let twice = twice.map(|(name, holders)| {
+        format!(
+            "{}: by {}",
+            styled_name(WRONG, name),
+            holders_in_words(holders)
+        )
+    });
+    rows.add("held twice", first_rows(twice.collect_vec().into_iter()));
     let quality = quality(request.complete, request.valid);
     rows.add(
         "welfare",
-        [format!("{}; {quality}", decimal(request.welfare, 6))],
+        [format!("{}; {quality}", amount(request.welfare))],
     );
     // What they cost is part of the welfare, but of no bid.
     let is_soft =
@@ -89,16 +108,16 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
         }
     });
     rows.add("validators", first_rows(validators));
-    let never = "not all request nodes ever had a holder".to_owned();
-    let reassignments = request.reassignments.map_or(never, |reassignments| {
-        counted(reassignments, "reassignment")
-    });
-    let best = format!("; shows the best of {} components", summary.components);
-    let best = only_if(summary.components > 1, best);
+    let reassignments = counted(request.reassignments, "reassignment");
+    let components = count(summary.components as u64);
+    let within = only_if(
+        summary.components > 1,
+        format!(" within each of {components} components (the best is shown)"),
+    );
     rows.add(
         "agreement",
         [format!(
-            "{} of the nodes, {reassignments}{best}",
+            "{} of the nodes{within}, {reassignments}",
             percent(request.agreement)
         )],
     );
@@ -117,15 +136,25 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     rows.add("cycle", request.cycle.iter().flat_map(cycle_rows));
 }
 
+fn holders_in_words(holders: &[String]) -> String {
+    let names = holders.iter().map(|holder| printable(holder));
+    list(&at_most(MAX_CHAIN, names, |_| "others".to_owned()))
+}
+
 /// The result in a line.
 pub fn line(summary: &Summary, request: &RequestSummary) -> String {
     let quality = quality(request.complete, request.valid);
-    let welfare = decimal(request.welfare, 6);
+    let welfare = amount(request.welfare);
     let time = milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms));
+    let twice = styled(
+        WRONG,
+        format!("{} held twice", count(request.held_twice as u64)),
+    );
+    let twice = only_if(request.held_twice > 0, format!(", {twice}"));
     let limited = format!(", {}", styled(REMARKABLE, "search limited"));
     let limited = only_if(!request.limits_reached().is_empty(), limited);
     format!(
-        "{quality}  welfare {welfare}, {}, {time}{limited}",
+        "{quality}  welfare {welfare}, {}, {time}{twice}{limited}",
         counted(summary.messages, "message")
     )
 }

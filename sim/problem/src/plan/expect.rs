@@ -145,7 +145,7 @@ mod tests {
         assert!(quota.is_empty());
         assert!(
             !Expectations {
-                metrics: vec![("reassignments".to_owned(), Expected::Absent)],
+                metrics: vec![("converged_at_ms".to_owned(), Expected::Absent)],
                 ..quota
             }
             .is_empty()

@@ -1,60 +1,9 @@
-//! Marks crashes, returns and broken links on charts over time.
+//! What the faults of a run leave behind.
 
 use std::collections::BTreeSet;
 
 use huddle_record::{Disruption, Summary};
 use itertools::Itertools;
-
-use crate::geometry::point;
-use crate::plot::Plot;
-use crate::scene::Scene;
-use crate::style;
-use crate::wording::{count, time};
-
-/// The most disturbances that a note names.
-const MAX_NAMED: usize = 6;
-
-/// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if
-/// it returns.
-pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disruption]) {
-    for is_loss in [true, false] {
-        let places = disturbances
-            .iter()
-            .filter(|one| one.what.is_loss() == is_loss)
-            .map(|one| plot.x(one.at_ms));
-        // Lines that would touch are one line.
-        for x in places.dedup_by(|last, next| next - last < 1.5) {
-            let ends = [point(x, plot.area.top - 3.0), point(x, plot.area.bottom)];
-            if is_loss {
-                scene.line(ends, 1.0, style::MUTED);
-            } else {
-                scene.dashes(ends, 3.0, 1.0, style::MUTED);
-            }
-        }
-    }
-}
-
-/// Says what the lines are; `None` without disturbances.
-pub fn note(summary: &Summary) -> Option<String> {
-    let all = &summary.disruptions;
-    let named = all
-        .iter()
-        .take(MAX_NAMED)
-        .map(|one| format!("{one} at {}", time(one.at_ms)));
-    let more = (all.len() > MAX_NAMED).then(|| {
-        if is_whole(all) {
-            format!("and {} more", count(all.len() - MAX_NAMED))
-        } else {
-            format!("and more; only the first {} are drawn", count(all.len()))
-        }
-    });
-    (!all.is_empty()).then(|| {
-        format!(
-            "Vertical grey lines (dashed: a return): {}.",
-            named.chain(more).join(", ")
-        )
-    })
-}
 
 /// Whether a list is too short to have been cut.
 fn is_whole(disturbances: &[Disruption]) -> bool {

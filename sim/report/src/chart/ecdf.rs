@@ -10,7 +10,7 @@ use crate::geometry::{Area, greatest, point};
 use crate::plot::{KEY_WIDTH, Plot, extra_width, wide_panel};
 use crate::scene::Scene;
 use crate::style::{self, LABEL};
-use crate::wording::{count, counted, time, time_unit};
+use crate::wording::{count, counted, milliseconds, time_unit};
 use crate::{heading, shape};
 
 /// Maximum width of a name; wider ones are given in full below the chart.
@@ -77,7 +77,7 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
             .map(|run| run.0),
     ));
     let title = format!("simulated time since the start of the run, {sign}");
-    panel("Time to converge", |run| run.0, unit, &title, time);
+    panel("Time to converge", |run| run.0, unit, &title, milliseconds);
     let in_words = |messages: f64| counted(messages as u64, "message");
     panel(
         "Messages until silent",

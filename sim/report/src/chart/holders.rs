@@ -67,23 +67,26 @@ pub fn shares<'a, 'b: 'a>(
     shares
 }
 
-/// Whether a request node has lost its holder since the previous sample.
-pub fn is_reassigned(request: &RequestSeries, sample: usize) -> bool {
-    let holder = |sample: usize| request.holder.get(sample).and_then(Option::as_ref);
-    holder(sample - 1).is_some() && holder(sample) != holder(sample - 1)
+/// The reassignments of a request node since the previous sample.
+pub fn reassigned(request: &RequestSeries, sample: usize) -> u64 {
+    let until = |sample: usize| request.reassignments.get(sample).copied().unwrap_or(0);
+    until(sample).saturating_sub(sample.checked_sub(1).map_or(0, until))
 }
 
 /// The reassignments that the samples do not show: how many there were between each sample and the
 /// next.
 pub fn unseen_reassignments(request: &RequestSeries) -> impl Iterator<Item = u64> {
+    let mut latest = request.holder.first().and_then(Option::as_ref);
     request
-        .reassignments
-        .windows(2)
-        .zip(request.holder.windows(2))
-        .map(|(reassignments, holders)| {
-            reassignments[1]
-                .saturating_sub(reassignments[0])
-                .saturating_sub(u64::from(holders[0] != holders[1]))
+        .holder
+        .iter()
+        .enumerate()
+        .skip(1)
+        .map(move |(sample, holder)| {
+            let before = latest;
+            latest = holder.as_ref().or(latest);
+            let is_seen = before.is_some() && before != latest;
+            reassigned(request, sample).saturating_sub(u64::from(is_seen))
         })
 }
 

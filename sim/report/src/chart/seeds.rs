@@ -7,7 +7,7 @@ use huddle_record::TimeSeriesRecord;
 use huddle_results::experiment::{Results, Run};
 use itertools::Itertools;
 
-use super::holders::is_reassigned;
+use super::holders::reassigned;
 use crate::axis::Axis;
 use crate::geometry::{Area, greatest, point, range};
 use crate::heading;
@@ -15,7 +15,7 @@ use crate::plot::Plot;
 use crate::scene::Scene;
 use crate::study::which;
 use crate::style::{self, LABEL, NOTE};
-use crate::wording::{count, counted, time};
+use crate::wording::{count, counted, milliseconds};
 
 /// Maximum number of panels.
 pub const MAX_PANELS: usize = 12;
@@ -60,8 +60,7 @@ pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) 
     let end_ms = Some(greatest(needed))
         .filter(|needed| *needed > 0.0)
         .map_or(longest_ms, |end| end.min(longest_ms));
-    let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what \
-                   their component settles on. Ticks: changes of holder.";
+    let reading = "Each panel is a seed. The curve is the agreement, and each tick a reassignment.";
     let mut scene = heading::begin(&title(results), &which(&results.summary), reading);
     scene.grid(
         &seeds,
@@ -87,7 +86,7 @@ pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) 
         notes.push(format!(
             "The time axis ends at {}. Panels that name a later time have runs that continued \
              without converging.",
-            time(end_ms)
+            milliseconds(end_ms)
         ));
     }
     if interrupted > 0 {
@@ -106,7 +105,10 @@ fn title(results: &Results) -> String {
         .iter()
         .filter_map(|run| results.study.value(run, "converged_at_ms"));
     let (least, most) = range(times.clone()).unwrap_or_default();
-    let when = [time(least), time(most)].iter().dedup().join(" to ");
+    let when = [milliseconds(least), milliseconds(most)]
+        .iter()
+        .dedup()
+        .join(" to ");
     let outcomes = match results.summary.outcomes.len() {
         0 | 1 => String::new(),
         many => format!("; {} different outcomes", count(many)),
@@ -152,7 +154,7 @@ impl Seed<'_> {
                 && time_series
                     .requests
                     .iter()
-                    .any(|request| is_reassigned(request, *sample))
+                    .any(|request| reassigned(request, *sample) > 0)
         };
         let changes = time_series
             .time_ms
@@ -184,9 +186,9 @@ impl Seed<'_> {
         let at = point(cell.left, cell.top + 12.0);
         scene.text(&name, at, LABEL.bold());
         let ended = match self.converged_at_ms {
-            Some(converged) => format!("converged {}", time(converged)),
+            Some(converged) => format!("converged {}", milliseconds(converged)),
             None if self.end_ms > end_ms => {
-                format!("{}, until {}", self.run.verdict, time(self.end_ms))
+                format!("{}, until {}", self.run.verdict, milliseconds(self.end_ms))
             }
             None => self.run.verdict.clone(),
         };
@@ -194,7 +196,7 @@ impl Seed<'_> {
             .into_iter()
             .chain(
                 self.reassignments
-                    .map(|reassignments| counted(reassignments as u64, "change")),
+                    .map(|reassignments| counted(reassignments as u64, "reassignment")),
             )
             .join(", ");
         let at = at + point(LABEL.bold().width(&name) + 8.0, 0.0);

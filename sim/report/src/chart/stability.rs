@@ -7,8 +7,10 @@ use std::collections::BTreeMap;
 use huddle_record::{Recording, RequestSeries, Summary, TimeSeriesRecord};
 use itertools::Itertools;
 
-use super::disturbances;
-use super::holders::{Band, bands, is_reassigned, shares, unseen_reassignments};
+use super::headline::{Headline, has_converged};
+use super::holders::{Band, bands, reassigned, shares, unseen_reassignments};
+use super::markers::Markers;
+use super::view_colors::{FINAL, OTHER};
 use crate::axis::Axis;
 use crate::font::Face;
 use crate::geometry::{Area, point};
@@ -16,13 +18,12 @@ use crate::heading;
 use crate::legend::Legend;
 use crate::plot::{Plot, wide_panel};
 use crate::scene::Scene;
-use crate::style::{self, LABEL, NOTE};
-use crate::wording::{count, counted, number, time};
+use crate::style::{self, Color, LABEL, NOTE};
+use crate::wording::{count, counted, milliseconds, percent};
 
 /// Maximum number of request nodes drawn.
 const MAX_ROWS: usize = 40;
-/// Maximum number of holders in the legend.
-const MAX_IN_LEGEND: usize = 21;
+
 /// A row with more bands than this is drawn in slices, as its bands would be only a few points
 /// wide.
 const MAX_BANDS: usize = 150;
@@ -39,20 +40,32 @@ struct Row<'a> {
 
 /// The chart; `None` without a time series.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let time_series = recording
+    let series = recording
         .time_series
         .as_ref()
-        .filter(|time_series| !time_series.time_ms.is_empty())?;
+        .filter(|series| !series.time_ms.is_empty())?;
     let summary = &recording.summary;
-    let end_ms = time_series.end_ms(summary.ended_at_ms);
-    let reading = "Each band is a request node, coloured by the container node that most nodes \
-                   name as its holder.";
-    let mut scene = heading::begin_run(summary, &title(summary, time_series), reading);
-    let rows = rows(time_series, end_ms);
-    // The position of a holder is that of its colour.
-    let held = shares(rows.iter().flat_map(|row| &row.bands), ALWAYS);
-    let holders: Vec<&str> = held.iter().filter_map(|(holder, _)| *holder).collect();
-    draw_legend(&mut scene, &holders, held.len() > holders.len());
+    let end_ms = series.end_ms(summary.ended_at_ms);
+    let reassignments = reassignments_in_words(summary, series);
+    let bands = "Each band is a request node, with its holder in the leading view.";
+    // The number of reassignments of a run that does not settle only says when it was stopped.
+    let (title, reading) = if has_converged(summary) {
+        (reassignments, bands.to_owned())
+    } else {
+        (
+            Headline::of(recording).title,
+            format!("{reassignments}. {bands}"),
+        )
+    };
+    let mut scene = heading::begin_run(summary, style::WIDTH, &title, &reading);
+    let rows = rows(series, end_ms);
+    let holders: Vec<&str> = rows
+        .iter()
+        .flat_map(|row| &row.bands)
+        .filter_map(|band| band.holder)
+        .unique()
+        .collect();
+    draw_legend(&mut scene, summary);
     let names: Vec<&str> = rows.iter().map(|row| row.request.name.as_str()).collect();
     let left = style::MARGIN + 8.0 + LABEL.widest(&names).clamp(118.0, 320.0);
     let plot = |area: Area| Plot {
@@ -70,36 +83,38 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         ..=20 => 26.0,
         _ => 16.0,
     };
-    let above = scene.row(10.0);
+    let mut markers = Markers::of(summary);
+    let above = scene.row(8.0);
+    markers.write_labels(&mut scene, &plot(above));
+    let above = scene.row(6.0);
     for row in &rows {
         let plot = plot(scene.row(pitch));
         row.write_name(&mut scene, plot.area, &names, &holders);
         if row.is_sliced() {
-            row.draw_slices(&mut scene, &plot, &holders);
+            row.draw_slices(&mut scene, &plot);
         } else {
-            for band in &row.bands {
-                draw_band(&mut scene, &plot, band, &holders);
-            }
+            row.draw_bands(&mut scene, &plot, &holders);
         }
-        row.underline(&mut scene, &plot, &time_series.time_ms);
+        row.underline(&mut scene, &plot, &series.time_ms);
     }
     let all_rows = plot(Area {
         top: above.bottom,
         bottom: scene.height,
         ..above
     });
-    disturbances::mark(&mut scene, &all_rows, &summary.disruptions);
-    draw_changes(&mut scene, time_series, summary, left);
-    Some(heading::end(scene, notes(time_series, summary, &rows)))
+    markers.draw_lines(&mut scene, &all_rows);
+    draw_reassignments(&mut scene, series, &markers, end_ms, left);
+    let notes = markers
+        .notes()
+        .into_iter()
+        .chain(notes(series, summary, &rows));
+    Some(heading::end(scene, notes))
 }
 
-fn title(summary: &Summary, time_series: &TimeSeriesRecord) -> String {
-    let requests = &time_series.requests;
+fn reassignments_in_words(summary: &Summary, series: &TimeSeriesRecord) -> String {
+    let requests = &series.requests;
     if requests.is_empty() {
         return "There are no request nodes".to_owned();
-    }
-    if summary.components == 0 {
-        return super::NO_NODE_LEFT.to_owned();
     }
     if requests
         .iter()
@@ -107,73 +122,44 @@ fn title(summary: &Summary, time_series: &TimeSeriesRecord) -> String {
     {
         return "No request node ever had a holder".to_owned();
     }
-    let Some(reassignments) = summary.request().reassignments else {
-        return "The request nodes never all had a holder at the same time".to_owned();
-    };
-    let changed = requests
-        .iter()
-        .filter(|request| request.reassignments.last() > Some(&0))
-        .count();
-    let last = changes(time_series, summary)
+    let total = summary.request().reassignments;
+    let last = reassignments(series)
         .map(|(at_ms, _)| at_ms)
         .max_by(f64::total_cmp);
-    let (times, at) = match reassignments {
-        1 => ("once".to_owned(), "at"),
-        _ => (format!("{} times", count(reassignments)), "the last at"),
-    };
-    let when = last.map_or(String::new(), |last| format!(", {at} {}", time(last)));
-    let who = match (if reassignments == 0 { 0 } else { changed }, requests.len()) {
-        (0, 1) => return "The request node was never reassigned".to_owned(),
-        (0, _) => {
-            return "No request node was reassigned after the first full placement".to_owned();
-        }
-        (_, 1) => return format!("The request node was reassigned {times}{when}"),
-        (2, 2) => "Both".to_owned(),
-        (changed, all) if changed == all => format!("All {}", count(all)),
-        (changed, all) => format!("{} of {}", count(changed), count(all)),
-    };
-    format!("{who} request nodes were reassigned, {times} in all{when}")
+    match (total, last.map(milliseconds)) {
+        (0, _) | (_, None) => "No request node was reassigned".to_owned(),
+        (1, Some(last)) => format!("1 reassignment, at {last}"),
+        (_, Some(last)) => format!("{}, the last at {last}", counted(total, "reassignment")),
+    }
 }
 
-fn notes(time_series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
-    let all = counted(time_series.requests.len(), "request node");
-    let left_out = format!(
-        "{MAX_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
-    );
-    let sliced = "If holders change too fast to be drawn one by one, the height of a colour is \
-                  the holder's share of the time, as sampled.";
-    let unseen = "Underlined: there were more reassignments between samples than the band shows. \
-                  The bars count all.";
-    let never_placed =
-        "There was never a full placement, so the bars count the reassignments between samples.";
-    let placed = "Reassignments are counted after the first full placement, when every request \
-                  node had a holder.";
-    let apart = "The container ends with several components. Each has its own holders; the bands \
-                 show those that most nodes name.";
-    let notes = [
-        (summary.components > 1, apart),
-        (time_series.requests.len() > MAX_ROWS, left_out.as_str()),
-        (rows.iter().any(Row::is_sliced), sliced),
-        (
-            rows.iter()
-                .flat_map(|row| unseen_reassignments(row.request))
-                .any(|unseen| unseen > 0),
-            unseen,
-        ),
-        (summary.request().reassignments.is_none(), never_placed),
-        (
-            summary.request().reassignments.is_some() && !rows.is_empty(),
-            placed,
-        ),
+fn notes(series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
+    let mut notes = vec![
+        "The leading view is the stitching that the most live nodes believe in. In a reassignment, a request node passes from one holder to another in that view.".to_owned(),
     ];
-    let notes = notes
-        .into_iter()
-        .filter(|(applies, _)| *applies)
-        .map(|(_, note)| note.to_owned());
-    disturbances::note(summary)
-        .into_iter()
-        .chain(notes)
-        .collect()
+    if summary.components > 1 {
+        notes.push(
+            "The container ends with several components, and each has its own holders.".to_owned(),
+        );
+    }
+    if series.requests.len() > MAX_ROWS {
+        let all = counted(series.requests.len(), "request node");
+        notes.push(format!(
+            "{} of {all} are drawn: those with the most reassignments. The bars count all.",
+            count(MAX_ROWS)
+        ));
+    }
+    if rows.iter().any(Row::is_sliced) {
+        notes.push("Where holders change too fast to be drawn one by one, the height of a colour is its share of the time.".to_owned());
+    }
+    if rows
+        .iter()
+        .flat_map(|row| unseen_reassignments(row.request))
+        .any(|unseen| unseen > 0)
+    {
+        notes.push("Underlined: there were more reassignments between samples than the band shows. The bars count all.".to_owned());
+    }
+    notes
 }
 
 /// The request nodes to draw: all, or those with the most reassignments, in request order.
@@ -191,31 +177,58 @@ fn rows(time_series: &TimeSeriesRecord, end_ms: f64) -> Vec<Row<'_>> {
         .collect()
 }
 
-fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
+fn draw_legend(scene: &mut Scene, summary: &Summary) {
     let above = scene.row(0.0);
     let mut legend = Legend::below(scene, above);
-    for (position, holder) in holders.iter().enumerate().take(MAX_IN_LEGEND) {
-        legend.add_color(
-            &LABEL.shorten_among(holder, holders, 190.0),
-            style::kind(position),
-        );
-    }
-    if has_nobody {
-        legend.add("nobody", 12.0, hatch);
-    }
-    if holders.len() > MAX_IN_LEGEND {
-        let more = counted(holders.len() - MAX_IN_LEGEND, "more holder");
-        legend.add(
-            &format!("and {more} with colours of their own"),
-            0.0,
-            |_, _| (),
-        );
-    }
+    let (last, others) = if has_converged(summary) {
+        ("final holder", "earlier holders")
+    } else {
+        ("last holder", "other holders")
+    };
+    legend.add_color(last, FINAL);
+    legend.add_color(others, OTHER);
+    legend.add("nobody", 12.0, hatch);
 }
 
 impl Row<'_> {
     fn is_sliced(&self) -> bool {
         self.bands.len() > MAX_BANDS
+    }
+
+    /// The colour of a holder in this row; `None` for nobody.
+    fn color(&self, holder: Option<&str>) -> Option<Color> {
+        let last = self.bands.last().and_then(|band| band.holder);
+        holder.map(|holder| if Some(holder) == last { FINAL } else { OTHER })
+    }
+
+    /// Draws each band with the name of its holder. The last one runs on to the edge of the plot,
+    /// since a run may end with the message that decides it.
+    fn draw_bands(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
+        for (position, band) in self.bands.iter().enumerate() {
+            let mut area = plot.between((band.start_ms, band.end_ms), (0.0, 1.0));
+            if position + 1 == self.bands.len() {
+                area.right = plot.area.right;
+            }
+            let Some((holder, color)) = band.holder.zip(self.color(band.holder)) else {
+                hatch(scene, area);
+                continue;
+            };
+            // A gap separates neighbours of the same colour.
+            let gap = if area.width() > 2.0 { 1.0 } else { 0.0 };
+            scene.fill(
+                Area {
+                    right: area.right - gap,
+                    ..area
+                },
+                color,
+            );
+            let face =
+                Face::new(LABEL.size.min(area.height() - 2.0)).color(style::readable_on(color));
+            let name = face.shorten_among(holder, holders, (area.width() - 8.0).min(260.0));
+            if !name.contains('…') || area.width() > 60.0 {
+                scene.text(&name, point(area.left + 4.0, area.centre().y), face);
+            }
+        }
     }
 
     /// Writes the name beside the row and, if there is room, the main holders' shares of the time.
@@ -230,7 +243,7 @@ impl Row<'_> {
                     .map(|(holder, share)| {
                         let holder =
                             NOTE.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
-                        format!("{holder} {:.0}%", share * 100.0)
+                        format!("{holder} {}", percent(share))
                     });
             scene.text(
                 &NOTE.cut(&main.join(", "), width),
@@ -246,23 +259,26 @@ impl Row<'_> {
         );
     }
 
-    /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high
-    /// as their shares.
-    fn draw_slices(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
+    /// Draws equal slices of time. In each, the final holder is at the bottom and the others above
+    /// it, as high as their shares of the time.
+    fn draw_slices(&self, scene: &mut Scene, plot: &Plot) {
         let start_ms = self.bands[0].start_ms;
         let end_ms = self.bands[self.bands.len() - 1].end_ms;
         let edges =
             (0..=SLICES).map(|edge| start_ms + (end_ms - start_ms) * edge as f64 / SLICES as f64);
         for slice in edges.tuple_windows() {
-            let stack = shares(&self.bands, slice)
-                .into_iter()
-                .map(|(holder, share)| (position(holder, holders), share));
+            let shares = shares(&self.bands, slice);
             let mut below = 0.0;
-            for (holder, share) in stack.sorted_by_key(|(holder, _)| holder.unwrap_or(usize::MAX)) {
-                match (holder, plot.between(slice, (below, below + share))) {
+            for color in [Some(FINAL), Some(OTHER), None] {
+                let own = shares
+                    .iter()
+                    .filter(|(holder, _)| self.color(*holder) == color);
+                let share: f64 = own.map(|(_, share)| share).sum();
+                let area = plot.between(slice, (below, below + share));
+                match color {
                     _ if share == 0.0 => {}
-                    (Some(holder), area) => scene.fill(area, style::kind(holder)),
-                    (None, area) => hatch(scene, area),
+                    Some(color) => scene.fill(area, color),
+                    None => hatch(scene, area),
                 }
                 below += share;
             }
@@ -289,32 +305,6 @@ impl Row<'_> {
                 style::INK,
             );
         }
-    }
-}
-
-fn position(holder: Option<&str>, holders: &[&str]) -> Option<usize> {
-    holders.iter().position(|known| Some(*known) == holder)
-}
-
-fn draw_band(scene: &mut Scene, plot: &Plot, band: &Band<'_>, holders: &[&str]) {
-    let area = plot.between((band.start_ms, band.end_ms), (0.0, 1.0));
-    let Some(holder) = position(band.holder, holders) else {
-        return hatch(scene, area);
-    };
-    // A thin gap separates neighbours of similar colours.
-    let color = style::kind(holder);
-    let gap = if area.width() > 3.0 { 0.5 } else { 0.0 };
-    scene.fill(
-        Area {
-            right: area.right - gap,
-            ..area
-        },
-        color,
-    );
-    let face = Face::new(LABEL.size.min(area.height() - 2.0)).color(style::readable_on(color));
-    let name = face.shorten_among(holders[holder], holders, (area.width() - 8.0).min(260.0));
-    if !name.contains('…') || area.width() > 60.0 {
-        scene.text(&name, point(area.left + 4.0, area.centre().y), face);
     }
 }
 
@@ -350,48 +340,41 @@ fn hatch(scene: &mut Scene, area: Area) {
     }
 }
 
-/// Times and numbers of reassignments: as recorded or, if there was never a full placement, those
-/// between samples.
-fn changes(time_series: &TimeSeriesRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
-    let samples = time_series
+/// The times of reassignments, each with their number.
+fn reassignments(series: &TimeSeriesRecord) -> impl Iterator<Item = (f64, u64)> {
+    let samples = series
         .time_ms
         .iter()
         .enumerate()
-        .skip(1)
         .filter(|(_, at)| at.is_finite());
-    let changes =
-        time_series
-            .requests
-            .iter()
-            .cartesian_product(samples)
-            .map(|(request, (sample, at))| {
-                let reassignments =
-                    |sample: usize| request.reassignments.get(sample).copied().unwrap_or(0);
-                match summary.request().reassignments {
-                    Some(_) => (
-                        *at,
-                        reassignments(sample).saturating_sub(reassignments(sample - 1)),
-                    ),
-                    None => (*at, u64::from(is_reassigned(request, sample))),
-                }
-            });
-    changes.filter(|(_, changes)| *changes > 0)
+    series
+        .requests
+        .iter()
+        .cartesian_product(samples)
+        .map(|(request, (sample, at))| (*at, reassigned(request, sample)))
+        .filter(|(_, reassignments)| *reassignments > 0)
 }
 
 /// Draws the number of reassignments in each of some 75 intervals.
-fn draw_changes(scene: &mut Scene, time_series: &TimeSeriesRecord, summary: &Summary, left: f64) {
-    let across = Axis::time(time_series.end_ms(summary.ended_at_ms));
-    let step = across.step(75);
+fn draw_reassignments(
+    scene: &mut Scene,
+    series: &TimeSeriesRecord,
+    markers: &Markers,
+    end_ms: f64,
+    left: f64,
+) {
+    let across = Axis::time(end_ms);
+
     let interval_ms = across.step(75) * across.unit;
     let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
-    for (at_ms, changes) in changes(time_series, summary) {
+    for (at_ms, changes) in reassignments(series) {
         let sum = counts.entry((at_ms / interval_ms) as u64).or_default();
         *sum = sum.saturating_add(changes);
     }
     let heading = if counts.is_empty() {
         "Reassignments: none".to_owned()
     } else {
-        format!("Reassignments per {} {}", number(step, step), across.sign)
+        format!("Reassignments per {}", milliseconds(interval_ms))
     };
     let area = Area {
         left,
@@ -406,9 +389,9 @@ fn draw_changes(scene: &mut Scene, time_series: &TimeSeriesRecord, summary: &Sum
                 right: bar.right - if bar.width() > 4.0 { 1.0 } else { 0.0 },
                 ..bar
             },
-            style::BLUE,
+            style::MUTED,
         );
     }
-    disturbances::mark(scene, &plot, &summary.disruptions);
+    markers.draw_lines(scene, &plot);
     plot.draw_axis_below(scene);
 }

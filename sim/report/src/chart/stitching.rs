@@ -80,7 +80,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     };
     let reading =
         format!("Request nodes above, the container graph below; dotted lines are {which}.");
-    let mut scene = heading::begin_run(summary, &title(summary, &stitches), &reading);
+    let mut scene = heading::begin_run(summary, style::WIDTH, &title(summary, &stitches), &reading);
     let withdrawn = BTreeSet::from_iter(&summary.request().withdrawn);
     let withdrawn = graph
         .request

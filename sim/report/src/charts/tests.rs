@@ -3,7 +3,8 @@ mod studies;
 mod titles;
 
 use huddle_record::{
-    BidRecord, GraphNode, GraphRecord, RecordedBid, RequestSeries, TimeSeriesRecord,
+    BidRecord, Change, CycleSummary, Disruption, GraphNode, GraphRecord, RecordedBid,
+    RequestSeries, TimeSeriesRecord,
 };
 use proptest::prelude::*;
 
@@ -155,30 +156,63 @@ fn titles_state_the_result() {
     let texts = |chart: Chart| texts_of(&chart.svg(&recording).unwrap().unwrap()).join("\n");
     let convergence = texts(Chart::Convergence);
     assert!(
-        convergence.starts_with("Agreement after 10.99 ms, silent after 20.65 ms\n"),
+        convergence.starts_with("Converged after 11 ms\nFinal view: r0 → "),
         "{convergence}"
     );
     assert!(
         convergence.contains("100%") && convergence.contains("time since the start of the run, ms")
     );
-    assert!(
-        texts(Chart::Stability).starts_with("Both request nodes were reassigned, 4 times in all, ")
-    );
+    assert!(texts(Chart::Stability).starts_with("4 reassignments, the last at "));
     assert!(
         texts(Chart::Stitching).starts_with("2 request nodes stitched to 2 of 4 container nodes\n")
     );
 }
 
 #[test]
-fn the_title_says_that_a_run_oscillates() {
-    let svg = Chart::Convergence
-        .svg(&example::oscillation(1_024, 3))
-        .unwrap()
-        .unwrap();
-    assert_eq!(
-        texts_of(&svg)[0],
-        "No agreement: oscillating until the end at 60 s"
-    );
+fn a_run_that_oscillates_says_so_and_has_one_period_marked() {
+    let mut recording = example::oscillation(1_024, 3);
+    recording.summary.request_mut().cycle = Some(CycleSummary {
+        period_ms: 586.0,
+        view_changes: 12,
+        changes: Vec::new(),
+        changes_total: 0,
+    });
+    for chart in [Chart::Convergence, Chart::Stability] {
+        let texts = texts_of(&chart.svg(&recording).unwrap().unwrap());
+        assert_eq!(texts[0], "Never settles: repeats every 586 ms");
+        assert!(
+            texts.iter().any(|text| text == "one period: 586 ms"),
+            "{chart:?}"
+        );
+    }
+}
+
+#[test]
+fn in_one_column_no_text_of_the_convergence_chart_overlaps_another_or_is_below_the_font_size() {
+    let mut recording = example::recording(50, example::barabasi_albert(50, 2), 5);
+    let end_ms = recording.summary.ended_at_ms;
+    recording.summary.disruptions = (1..30)
+        .map(|step| Disruption {
+            at_ms: end_ms * f64::from(step) / 30.0,
+            what: Change::Crashes,
+            node: Some(format!("n{step}")),
+            links: 0,
+            until_ms: None,
+        })
+        .collect();
+    let singles = Panel::ALL.iter().map(std::slice::from_ref);
+    for panels in singles.chain([&Panel::ALL[..]]) {
+        let svg = convergence_for_print(&recording, panels, 88.0, 8.0)
+            .unwrap()
+            .unwrap();
+        let smallest = figure::Figure::new(&svg, 88.0, true).unwrap().letters_min;
+        assert!(smallest > 7.95, "{panels:?}: {smallest}");
+        let ([width, _], _) = size_of_svg(&svg);
+        assert_eq!(
+            clash(&convergence::compose(&recording, width, panels).unwrap()),
+            None
+        );
+    }
 }
 
 #[test]
@@ -270,7 +304,16 @@ fn time_series() -> impl Strategy<Value = TimeSeriesRecord> {
             time_ms,
             agreement,
             welfare,
-            in_flight: counts,
+            valid: counts.iter().map(|count| count % 2 == 0).collect(),
+            histogram: huddle_problem::outcome::MessageHistogram {
+                sent: counts,
+                ..Default::default()
+            },
+            optimum: Vec::new(),
+            views: example::recording(4, example::path(4), 2)
+                .time_series
+                .unwrap()
+                .views,
             requests,
             ..TimeSeriesRecord::default()
         },
@@ -333,7 +376,7 @@ proptest! {
         graph in graph(),
         stitches in prop::collection::vec((name(), name()), 0..8),
         moments in (prop::option::of(strange()), prop::option::of(strange()), strange()),
-        reassignments in prop::option::of(0_u64..9),
+        reassignments in 0_u64..9,
     ) {
         let mut recording = example::oscillation(3, 1);
         let summary = &mut recording.summary;

@@ -324,9 +324,8 @@ export function addYAxis(
 
 /**
  * Draws a line through samples, with `describe(value, sample)` as its tooltip.
- * A value is valid until the next sample; with `looksBack`, since the one
- * before; with `isStraight`, lines connect samples; with `isStems`, it holds
- * only at its sample. Where values are null, there is a gap.
+ * A value is valid until the next sample; with `isStraight`, lines connect
+ * samples. Where values are null, there is a gap.
  */
 export function addLine(
   plot,
@@ -334,12 +333,7 @@ export function addLine(
   values,
   { color, dash = [], wide = 2 },
   describe,
-  {
-    looksBack = false,
-    isStraight = false,
-    isStems = false,
-    end = AXIS.end,
-  } = {},
+  { isStraight = false, end = AXIS.end } = {},
 ) {
   let path = "";
   let last = null;
@@ -347,22 +341,17 @@ export function addLine(
     `${plot.x(time).toFixed(1)} ${plot.y(value).toFixed(1)}`;
   at.forEach((time, sample) => {
     const value = values[sample] ?? null;
-    if (isStems) {
-      path += `M${place(time, 0)}`;
-    } else if (last === null && value !== null) {
-      path += `M${place(looksBack && sample === 0 ? 0 : time, value)}`;
+    if (last === null && value !== null) {
+      path += `M${place(time, value)}`;
     } else if (last !== null && !isStraight) {
-      path +=
-        looksBack && value !== null
-          ? `V${plot.y(value).toFixed(1)}`
-          : `H${plot.x(time).toFixed(1)}`;
+      path += `H${plot.x(time).toFixed(1)}`;
     }
     if (value !== null) {
       path += `L${place(time, value)}`;
     }
     last = value;
   });
-  if (last !== null && !isStraight && !looksBack) {
+  if (last !== null && !isStraight) {
     path += `H${plot.x(end).toFixed(1)}`;
   }
   draw(plot.inner, "path", {
@@ -374,11 +363,21 @@ export function addLine(
     "stroke-dasharray": dash.join(" ") || "none",
   });
   plot.tooltips.push((time) => {
-    const sample = looksBack
-      ? Math.min(countUpTo(at, time - 1e-6), at.length - 1)
-      : countUpTo(at, time) - 1;
+    const sample = countUpTo(at, time) - 1;
     const value = values[sample] ?? null;
     return value === null || time > end ? null : describe(value, sample);
+  });
+}
+
+/** Fills the area below a line of steps, each valid until the next one. */
+export function addArea(plot, at, values, color) {
+  const steps = at.map(
+    (time, step) =>
+      `H${plot.x(time).toFixed(1)}V${plot.y(values[step]).toFixed(1)}`,
+  );
+  draw(plot.inner, "path", {
+    d: `M${plot.x(at[0] ?? 0)} ${plot.y(0)}${steps.join("")}H${plot.width}V${plot.y(0)}Z`,
+    fill: color,
   });
 }
 

@@ -431,14 +431,6 @@ function showCurves() {
     formatNumber,
     () => ({ isStraight: true }),
   );
-  addCurves(
-    captions.in_flight,
-    130,
-    "in_flight",
-    false,
-    formatNumber,
-    (series) => ({ looksBack: true, isStems: !series.watches_all_in_flight }),
-  );
   RUNS.forEach((run, position) => {
     if (!run.time_series) {
       return;

@@ -12,8 +12,9 @@ use itertools::Itertools;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::history::curves;
 use super::{Sheet, composed, end, metrics, request};
-use crate::chart::captions::Captions;
+use crate::chart::captions::CAPTIONS;
 
 /// Name of the file where none is given.
 pub const FILE_NAME: &str = "comparison.html";
@@ -75,14 +76,11 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
             .map(|field| json!({"name": field.field, "values": field.values}));
         json!({"rows": rows.collect_vec(), "more": more})
     });
-    let with_time_series = recordings()
-        .filter(|run| run.time_series.is_some())
-        .map(|run| &run.summary);
     let data = json!({
         "runs": runs.iter().map(run).collect_vec(),
         "has_jobs": has_jobs,
         "settings": settings,
-        "captions": Captions::of(&with_time_series.collect_vec()),
+        "captions": CAPTIONS,
         "stitching": bounded(side_by_side(holders.collect(), &json!(false))),
         "conditions": bounded(conditions),
         "panes": recordings().take(PANES).map(super::html).collect_vec(),
@@ -112,7 +110,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "verdict": format!("{}{}", summary.verdict, suffix),
         "metrics": metrics(summary),
         "end": end(recording).max(1),
-        "time_series": request::time_series(recording),
+        "time_series": recording.time_series.as_ref().map(|series| curves(series, series.end_ms(recording.summary.ended_at_ms))),
     })
 }
 

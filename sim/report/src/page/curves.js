@@ -1,14 +1,16 @@
 // The charts of a request: curves, the holders of request nodes, and the bids
 // on one request node.
 
-import { COLORS, byId, element } from "huddle/basics.js";
+import { COLORS, byId, countUpTo, element } from "huddle/basics.js";
 import {
   AXIS,
   ROW_HEIGHT,
   VERTICALS,
   X_AXIS_HEIGHT,
+  addArea,
   addBands,
   addChart,
+  addLegend,
   addLine,
   addYAxis,
   draw,
@@ -19,6 +21,7 @@ import {
   DISRUPTIONS,
   DIVERGENT,
   HEADLINE_TEXT,
+  HISTORY,
   HOLDERS,
   NAMED,
   RECORDED,
@@ -29,10 +32,16 @@ import {
   headlineName,
   standingSpans,
 } from "huddle/data.js";
-import { counted, formatNumber, formatPercent } from "huddle/format.js";
+import {
+  counted,
+  formatAmount,
+  formatNumber,
+  formatPercent,
+} from "huddle/format.js";
 import { addChoice } from "huddle/frame.js";
 import { AUCTIONS, auctionOf } from "huddle/inspector.js";
 import { RUN, SUMMARY } from "huddle/run.js";
+import { shareBelow, viewClasses } from "huddle/views.js";
 
 const MAX_BANDS = 14;
 
@@ -42,19 +51,6 @@ const MAX_MARKS = 2000;
 /** The request node whose bids are shown, and its chart. */
 const AUCTION = { request: 0, chart: null };
 
-/** Colours of holders, by name. */
-const HOLDER_COLORS = new Map();
-
-function holderColor(name) {
-  if (!HOLDER_COLORS.has(name)) {
-    HOLDER_COLORS.set(
-      name,
-      RUN.palette[HOLDER_COLORS.size % RUN.palette.length],
-    );
-  }
-  return HOLDER_COLORS.get(name);
-}
-
 /** The request nodes with the most reassignments, in their order. */
 const bandRows = () =>
   REQUESTS.map((_, request) => request)
@@ -62,69 +58,125 @@ const bandRows = () =>
     .slice(0, MAX_BANDS)
     .sort((a, b) => a - b);
 
+function drawViews(plot) {
+  const { series, views } = HISTORY;
+  const classes = viewClasses().filter(({ isEmpty }) => !isEmpty);
+  const isWide = plot.width >= 900;
+  if (isWide) {
+    addLegend(
+      plot,
+      classes.map(({ label, color }) => [label, color]),
+    );
+  }
+  addYAxis(plot, 0, 1, formatPercent);
+  // Each area reaches down to the axis, and lower ones are drawn over it.
+  for (const { index, color } of [...classes].reverse()) {
+    const tops = views.at.map((_, frame) => shareBelow(index + 1, frame));
+    addArea(plot, views.at, tops, color);
+  }
+  addLine(
+    plot,
+    series.at,
+    series.agreement,
+    { color: COLORS.ink, wide: 1.5 },
+    (share) => `agreement ${formatPercent(share)}`,
+  );
+  plot.tooltips.push((time) => {
+    const frame = countUpTo(views.at, time) - 1;
+    const share = (index) =>
+      shareBelow(index + 1, frame) - shareBelow(index, frame);
+    return classes
+      .filter(({ nodes }) => nodes[frame] > 0)
+      .map(({ label, index }) => `${formatPercent(share(index))}: ${label}`)
+      .join("\n");
+  });
+}
+
+function drawWelfare(plot) {
+  const { at, welfare, optimum, stitched, is_valid: isValid } = HISTORY.series;
+  const values = [0, ...welfare, ...optimum.filter((one) => one !== null)];
+  addYAxis(plot, Math.min(...values), Math.max(...values));
+  at.forEach((time, sample) => {
+    if (!isValid[sample]) {
+      const right =
+        sample + 1 < at.length ? plot.x(at[sample + 1]) : plot.width;
+      draw(plot.inner, "rect", {
+        x: plot.x(time),
+        y: plot.top,
+        width: right - plot.x(time),
+        height: plot.bottom - plot.top,
+        fill: COLORS.bad,
+        opacity: 0.15,
+      });
+    }
+  });
+  addLine(
+    plot,
+    at,
+    optimum,
+    { color: COLORS.good, dash: [6, 4], wide: 2.5 },
+    (best) => `optimum ${formatAmount(best)}`,
+  );
+  addLine(
+    plot,
+    at,
+    welfare,
+    { color: COLORS.ink, wide: 1.5 },
+    (value, sample) =>
+      `welfare ${formatAmount(value)}, ${counted(stitched[sample], "request node")} stitched${isValid[sample] ? "" : ", invalid"}`,
+  );
+}
+
+function drawMessages(plot, chart) {
+  const { interval_ms: intervalMs, sent, caption } = HISTORY.series.rate;
+  const interval = intervalMs * 1e3;
+  // The intervals of a live run grow with it.
+  chart.title.firstChild.textContent = caption;
+  addYAxis(plot, 0, Math.max(1, ...sent));
+  sent.forEach((count, bar) => {
+    const left = plot.x(bar * interval);
+    const width = plot.x((bar + 1) * interval) - left;
+    draw(plot.inner, "rect", {
+      x: left,
+      y: plot.y(count),
+      width: width > 4 ? width - 1 : width,
+      height: plot.y(0) - plot.y(count),
+      fill: RUN.palette[4],
+    });
+  });
+  plot.tooltips.push(
+    (time) =>
+      `${counted(sent[Math.floor(time / interval)] ?? 0, "message")} sent in this interval`,
+  );
+}
+
 function addSeries() {
-  const { time_series: series } = RUN;
-  const caption = (key) => {
-    const [title, note] = RUN.captions[key];
-    return { title, note };
-  };
+  const { series } = HISTORY;
+  const [viewsTitle, viewsNote] = RUN.captions.views;
+  const [welfareTitle, welfareNote] = RUN.captions.welfare;
   const sampled = SUMMARY.sampled_nodes
-    ? `; from ${formatNumber(SUMMARY.sampled_nodes)} nodes chosen at random`
+    ? `; from a random sample of ${formatNumber(SUMMARY.sampled_nodes)} nodes`
     : "";
-  const line = () => ({ color: COLORS.blue });
+  const marks = [
+    series.optimum.some((one) => one !== null) && "; dashed: the optimum",
+    (RUN.isLive || series.is_valid.includes(false)) && "; shaded: invalid",
+  ]
+    .filter(Boolean)
+    .join("");
   addChart(
-    caption("agreement").title,
-    `${caption("agreement").note}${sampled}`,
-    140,
-    (plot) => {
-      addYAxis(plot, 0, 1, formatPercent);
-      addLine(
-        plot,
-        series.at,
-        series.agreement,
-        line(),
-        (share) => `agreement ${formatPercent(share)}`,
-      );
-    },
+    viewsTitle,
+    `${viewsNote}; the line is the agreement${sampled}`,
+    190,
+    drawViews,
   );
   addChart(
-    caption("welfare").title,
-    `${caption("welfare").note}${sampled}${welfareApart(series)}`,
+    welfareTitle,
+    `${welfareNote}${marks}${welfareApart(series)}`,
     130,
-    (plot) => {
-      addYAxis(
-        plot,
-        Math.min(0, ...series.welfare),
-        Math.max(0, ...series.welfare),
-      );
-      addLine(
-        plot,
-        series.at,
-        series.welfare,
-        line(),
-        (welfare, sample) =>
-          `welfare ${formatNumber(welfare)}, ${counted(series.stitched[sample], "request node")} stitched`,
-      );
-    },
+    drawWelfare,
   );
-  addChart(
-    caption("in_flight").title,
-    caption("in_flight").note,
-    120,
-    (plot) => {
-      addYAxis(plot, 0, Math.max(1, ...series.in_flight));
-      addLine(
-        plot,
-        series.at,
-        series.in_flight,
-        line(),
-        (flying, sample) =>
-          series.watches_all_in_flight
-            ? `at most ${counted(flying, "message")} in flight, ${formatNumber(series.messages[sample - 1] ?? 0)} sent before the previous sample`
-            : `${counted(flying, "message")} in flight at the next sample, ${formatNumber(series.messages[sample])} sent before it`,
-        { looksBack: true, isStems: !series.watches_all_in_flight },
-      );
-    },
+  const messages = addChart(series.rate.caption, "", 120, (plot) =>
+    drawMessages(plot, messages),
   );
   const count = Math.min(REQUESTS.length, MAX_BANDS);
   if (count === 0) {
@@ -133,7 +185,7 @@ function addSeries() {
   const note =
     count < REQUESTS.length
       ? `the ${count} of ${REQUESTS.length} request nodes with the most reassignments`
-      : "each bar is a holder, by the view of most nodes";
+      : "in the leading view; the last holder is blue";
   addChart(
     "Stability: holders of request nodes",
     `${note}${DIVERGENT.length > 0 ? `; the reported stitching is ${HEADLINE_TEXT}` : ""}`,
@@ -147,7 +199,10 @@ function addSeries() {
             from,
             to: at[index + 1] ?? Infinity,
             name: name[index],
-            color: name[index] && holderColor(name[index]),
+            color:
+              name[index] === name.at(-1)
+                ? HISTORY.colors.final
+                : HISTORY.colors.other,
           }));
           return {
             name: REQUESTS[request].name,
@@ -163,7 +218,7 @@ function welfareApart({ welfare }) {
   const isApart =
     SUMMARY.components > 1 && Math.abs(welfare.at(-1) - SUMMARY.welfare) > 1e-6;
   return isApart
-    ? `; that of the reported stitching, the best component's, is ${formatNumber(SUMMARY.welfare)}`
+    ? `; that of the reported stitching, the best component's, is ${formatAmount(SUMMARY.welfare)}`
     : "";
 }
 
@@ -171,7 +226,7 @@ export function addCharts() {
   for (const { at_ms, what } of DISRUPTIONS) {
     VERTICALS.push({ at: at_ms * 1e3, isDashed: RECOVERIES.includes(what) });
   }
-  if (RUN.time_series && (RUN.time_series.at.length > 0 || RUN.isLive)) {
+  if (HISTORY && (HISTORY.series.at.length > 0 || RUN.isLive)) {
     addSeries();
   } else {
     byId("charts").append(

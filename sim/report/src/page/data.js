@@ -10,7 +10,10 @@ export const NAMED = GRAPH ? GRAPH.named : [];
 
 export const REQUESTS = GRAPH
   ? GRAPH.requests
-  : RUN.holders.map((held) => ({ name: held.request, kind: "" }));
+  : (RUN.history?.holders ?? []).map((held) => ({
+      name: held.request,
+      kind: "",
+    }));
 
 export const TRAFFIC = RUN.traffic;
 
@@ -40,70 +43,90 @@ export const RECORDED = SUMMARY.event_nodes ?? null;
 
 /**
  * Request node → holder in the reported stitching. If the container has several
- * components, it is that of the best one, while the replay shows the view of
- * most nodes.
+ * components, it is that of the best one, while the replay shows the leading
+ * view.
  */
-export const HEADLINE = new Map(RUN.stitching);
+export let HEADLINE;
+
+/** Curves, holders and views over time; null if they were not recorded. */
+export let HISTORY;
 
 /**
  * Holders over time, for each request node: times, and holders from then on
- * (positions among the named nodes, or null). Without samples only the final
- * holder is known.
+ * (names, and positions among the named nodes, or null). Without samples only
+ * the final holder is known.
  */
-export const HOLDERS = REQUESTS.map((request, position) => {
-  const held = RUN.holders[position];
-  if (!held) {
-    return endOnly(request.name);
+export let HOLDERS;
+
+/** The times at which any request node is reassigned, in order, each once. */
+export let REASSIGNMENTS;
+
+/** Times to step through: changes of views, bids, starts and stops. */
+export let MOMENTS;
+
+/** Request nodes whose final holder in the leading view is another. */
+export let DIVERGENT;
+
+const sortedOnce = (times) => [...new Set(times)].sort((a, b) => a - b);
+
+/** The positions of the named nodes by their names. */
+const NAMED_INDEX = new Map(NAMED.map(({ name }, index) => [name, index]));
+
+/** The position of a node among the named ones, to which it may be added. */
+function named(name, place) {
+  if (!NAMED_INDEX.has(name) && place !== null) {
+    NAMED_INDEX.set(name, NAMED.push({ name, place }) - 1);
   }
-  const { changes, between } = held;
-  return {
-    at: changes.map(([at]) => at),
-    who: changes.map(([, who]) => (typeof who === "number" ? who : null)),
-    name: changes.map(([, who]) =>
-      typeof who === "number" ? NAMED[who].name : who,
-    ),
-    between,
-  };
-});
+  return NAMED_INDEX.get(name) ?? null;
+}
 
 function endOnly(request) {
   const final = HEADLINE.get(request) ?? null;
-  if (final === null) {
-    return { at: [], who: [], name: [], between: 0 };
-  }
-  const holder = NAMED.findIndex(({ name }) => name === final);
+  const name = final === null ? [] : [final];
   return {
-    at: [AXIS.end],
-    who: [holder < 0 ? null : holder],
-    name: [final],
+    at: name.map(() => AXIS.end),
+    name,
+    place: [null],
+    reassignments: { at: [], count: [] },
     between: 0,
   };
 }
 
-/**
- * The stretches of time in which holders changed that a live page has not heard
- * of.
- */
-export const GAPS = [];
-
-export const isInGap = (time) =>
-  GAPS.some(({ from, to }) => from < time && time < to);
-
-/** The times of all reassignments, in order, each once. */
-export const REASSIGNMENTS = [
-  ...new Set(RUN.time_series ? HOLDERS.flatMap((held) => held.at) : []),
-].sort((a, b) => a - b);
-
-/** Times to step through: reassignments, bids, starts and stops. */
-export const MOMENTS = [
-  ...new Set([
+/** Takes over a history: once for a report, again and again for a live run. */
+export function setHistory(history, stitching) {
+  HISTORY = history;
+  HEADLINE = new Map(stitching);
+  HOLDERS = REQUESTS.map((request, position) => {
+    const held = history?.holders[position] ?? endOnly(request.name);
+    const who = held.name.map((name, index) => named(name, held.place[index]));
+    return { ...held, who };
+  });
+  REASSIGNMENTS = sortedOnce(
+    HOLDERS.flatMap(({ reassignments: { at, count } }) =>
+      at.filter((_, index) => count[index] > 0),
+    ),
+  );
+  MOMENTS = sortedOnce([
     0,
-    ...REASSIGNMENTS,
+    ...(history?.series.at ?? []),
     ...(BIDS ? BIDS.at : []),
     ...(STATUSES ? STATUSES.at : []),
     AXIS.end,
-  ]),
-].sort((a, b) => a - b);
+  ]);
+  DIVERGENT = [...REQUESTS.keys()].filter(
+    (request) =>
+      HEADLINE.has(REQUESTS[request].name) &&
+      headlineName(request) !== holderName(request, Infinity),
+  );
+}
+
+setHistory(RUN.history, RUN.stitching);
+
+/** How often a request node has been reassigned up to a time. */
+export function reassignmentsUpTo(request, time) {
+  const { at, count } = HOLDERS[request].reassignments;
+  return count[countUpTo(at, time) - 1] ?? 0;
+}
 
 /**
  * The holder of a request node at a time, as a position among the named nodes;
@@ -121,13 +144,6 @@ export function holderName(request, time) {
 
 export const placeOf = (holder) => NAMED[holder].place;
 
-/** Request nodes whose final holder in the view of most nodes is another. */
-export const DIVERGENT = [...REQUESTS.keys()].filter(
-  (request) =>
-    HEADLINE.has(REQUESTS[request].name) &&
-    headlineName(request) !== holderName(request, AXIS.end),
-);
-
 /**
  * The holder of a request node in the reported stitching; null if there is
  * none.
@@ -138,16 +154,14 @@ export function headlineName(request) {
 
 /** The same as a position among the named nodes. */
 export function headlineHolder(request) {
-  const name = headlineName(request);
-  const holder = NAMED.findIndex((node) => node.name === name);
-  return holder < 0 ? null : holder;
+  return NAMED_INDEX.get(headlineName(request)) ?? null;
 }
 
 /** Explains the reported stitching. */
 export const HEADLINE_TEXT =
   SUMMARY.components > 1
     ? `that of the best of the ${formatNumber(SUMMARY.components)} components`
-    : "the view that most nodes hold as a whole";
+    : "the most common view, counting the empty one";
 
 /** The request nodes for which both holders are shown. */
 export const divergentAt = (time) => (time >= AXIS.end ? DIVERGENT : []);

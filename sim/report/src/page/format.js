@@ -29,15 +29,25 @@ export const TIME_UNITS = [
   { name: "days", unit: 8.64e10, limit: Infinity },
 ];
 
-/** Microseconds as text, in the unit that fits `whole`. */
+/**
+ * Microseconds as text, in the unit that fits `whole`. The same text as that of
+ * `wording::milliseconds` on the command line and in charts.
+ */
 export function formatDuration(micros, whole = micros, digits = 3) {
   if (micros === 0) {
-    return "0";
+    return "0 ms";
   }
   const { name, unit } = TIME_UNITS.find(
     ({ limit }) => Math.abs(whole) < limit,
   );
   return `${formatSignificant(micros / unit, digits)} ${name}`;
+}
+
+/** A quantity such as a welfare, as `wording::amount` writes it. */
+export function formatAmount(value) {
+  const whole = Math.trunc(Math.abs(value));
+  const digits = whole === 0 ? 0 : String(whole).length;
+  return formatNumber(value, Math.max(6 - digits, 0)).replace(/^-0$/, "0");
 }
 
 /** A number with grouped thousands and at most `places` decimals. */
@@ -69,7 +79,7 @@ export function formatInUnit(value, unit) {
     case "s":
       return formatDuration(value * 1e6);
     case "credits":
-      return formatSignificant(value, 5);
+      return formatAmount(value);
     default:
       return formatSignificant(value);
   }

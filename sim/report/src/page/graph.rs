@@ -10,9 +10,9 @@ use itertools::Itertools;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use super::groups;
 use crate::adjacency::{renumbered, thinned};
 use crate::chart::stitching::{cuts_note, positions};
+use crate::groups;
 use crate::layout;
 use crate::shape::Types;
 
@@ -59,6 +59,21 @@ struct Attribute {
     value: String,
 }
 
+/// The place of each container node, and the central node of each place.
+pub(super) fn divide(graph: &GraphRecord, summary: &Summary) -> (Vec<u32>, Vec<usize>) {
+    let nodes = graph.container.len();
+    if nodes <= MAX_NODES {
+        return ((0..nodes as u32).collect(), (0..nodes).collect());
+    }
+    let positions = positions(graph);
+    let holders = summary
+        .request()
+        .stitching
+        .values()
+        .filter_map(|name| positions.get(name.as_str()));
+    groups::divide(graph, holders.copied().collect(), summary.seed)
+}
+
 impl<'r> Graph<'r> {
     /// Lays the graphs out.
     pub(super) fn of(graph: &'r GraphRecord, summary: &Summary) -> Self {
@@ -67,18 +82,7 @@ impl<'r> Graph<'r> {
         let holders = summary.request().stitching.values();
         let position = |name: &String| positions.get(name.as_str()).copied();
         let is_grouped = nodes.len() > MAX_NODES;
-        let (place_of, centres) = if is_grouped {
-            groups::divide(
-                graph,
-                holders.clone().filter_map(position).collect(),
-                summary.seed,
-            )
-        } else {
-            (
-                (0..nodes.len() as u32).collect(),
-                (0..nodes.len()).collect(),
-            )
-        };
+        let (place_of, centres) = divide(graph, summary);
         let centres: Vec<&GraphNode> = centres.into_iter().map(|centre| &nodes[centre]).collect();
         let [edges, shortcuts] = [&graph.container_edges, &graph.container_shortcuts]
             .map(|edges| renumbered(edges, |node| place_of.get(node as usize).copied()));

@@ -8,6 +8,7 @@ import {
   GRAPH,
   HEADLINE,
   HEADLINE_TEXT,
+  HISTORY,
   HOLDERS,
   MESSAGES,
   NAMED,
@@ -20,17 +21,23 @@ import {
   headlineName,
   holderAt,
   holderName,
-  isInGap,
   placeOf,
+  reassignmentsUpTo,
   standingSpans,
 } from "huddle/data.js";
-import { counted, formatDuration, formatNumber } from "huddle/format.js";
+import {
+  counted,
+  formatAmount,
+  formatDuration,
+  formatNumber,
+} from "huddle/format.js";
 import { definitionList } from "huddle/frame.js";
 import { PLACES, UPS, isUnrecorded, statusAt } from "huddle/places.js";
 import { labelOf } from "huddle/replay.js";
 import { RUN } from "huddle/run.js";
 import { table } from "huddle/tables.js";
 import { momentText } from "huddle/time.js";
+import { holderRows, viewAt } from "huddle/views.js";
 
 const MAX_LINES = 14;
 
@@ -138,6 +145,32 @@ function standing(positions, time) {
 const creditText = (bid) =>
   bid.credits === null ? "withdrawn" : formatNumber(bid.credits);
 
+/** What a node believes at a time; of a group, one of its nodes. */
+function inspectView(place, time) {
+  const view = HISTORY && viewAt(place, time);
+  if (!view) {
+    return [];
+  }
+  const heading = element(
+    "h3",
+    GRAPH.grouped ? "The view of one of its nodes" : "Its view",
+  );
+  const since = `Since ${formatDuration(view.since)}`;
+  if (!view.holders) {
+    return [
+      heading,
+      element("p", `${since}: one of many rare views.`, "muted"),
+    ];
+  }
+  const worth = `welfare ${formatAmount(view.welfare)}${view.is_valid ? "" : ", invalid"}`;
+  const rows = holderRows(view);
+  return [
+    heading,
+    element("p", `${since}; ${worth}.`, "muted small"),
+    table(["request node", "holder"], rows.slice(0, MAX_LINES), rows.length),
+  ];
+}
+
 export function inspectNode(place, time) {
   const { name, kind, nodes, attributes } = PLACES[place];
   const parts = [
@@ -161,19 +194,13 @@ export function inspectNode(place, time) {
     ...attributes.map((attribute) => [attribute.name, attribute.value]),
   );
   parts.push(definitionList(known));
-  parts.push(
-    element(
-      "p",
-      `At ${momentText(time)}, according to its events:`,
-      "muted small",
-    ),
-  );
+  parts.push(element("p", `At ${momentText(time)}:`, "muted small"));
   const holds = REQUESTS.flatMap((request, position) => {
     const holder = holderAt(position, time);
     return holder !== null && placeOf(holder) === place ? [request.name] : [];
   });
   const details = [
-    ["holds, in most views", holds.length ? holds.join(", ") : "nothing"],
+    ["holds, in the leading view", holds.length ? holds.join(", ") : "nothing"],
   ];
   const above = divergentAt(time).filter(
     (request) =>
@@ -237,7 +264,7 @@ export function inspectNode(place, time) {
         : `at ${formatDuration(STATES.at[states[count - 1]])} (${counted(count, "change")})`,
     ]);
   }
-  parts.push(definitionList(details));
+  parts.push(definitionList(details), ...inspectView(place, time));
   if (unrecorded) {
     parts.push(
       element(
@@ -276,13 +303,6 @@ export function inspectNode(place, time) {
         : element("p", "None so far.", "muted"),
     );
   }
-  parts.push(
-    element(
-      "p",
-      "This follows from recorded events. A node's memory is not recorded.",
-      "muted small",
-    ),
-  );
   return parts;
 }
 
@@ -293,33 +313,27 @@ export function inspectRequest(request, time) {
   const parts = [element("h3", `Request node ${name}`)];
   const reached = countUpTo(held.at, time);
   const details = kind ? [["type", kind]] : [];
-  details.push([
-    "holder, in most views",
-    isInGap(time) ? "not known" : (holder ?? "nobody"),
-  ]);
+  details.push(["holder, in the leading view", holder ?? "nobody"]);
   if (divergentAt(time).includes(request)) {
     details.push([
       "holder, in the reported stitching",
       headlineName(request) ?? "nobody",
     ]);
   }
-  if (RUN.time_series) {
+  if (HISTORY) {
     if (reached > 0) {
       details.push(["since", formatDuration(held.at[reached - 1])]);
     }
     details.push([
       "reassignments so far",
-      `${formatNumber(reached)} of ${formatNumber(held.at.length)}`,
+      `${formatNumber(reassignmentsUpTo(request, time))} of ${formatNumber(reassignmentsUpTo(request, Infinity))}`,
     ]);
   }
   if (!HEADLINE.has(name)) {
     details.push(["at the end", "no longer requested"]);
   }
   if (held.between > 0) {
-    details.push([
-      "more reassignments between samples",
-      formatNumber(held.between),
-    ]);
+    details.push(["of these, between samples", formatNumber(held.between)]);
   }
   parts.push(
     element("p", `At ${momentText(time)}:`, "muted small"),
@@ -372,7 +386,7 @@ export function inspectRequest(request, time) {
   } else {
     parts.push(element("p", "Bids were not recorded.", "muted"));
   }
-  if (RUN.time_series && reached > 0) {
+  if (HISTORY && reached > 0) {
     parts.push(element("h3", "Holders over time"));
     const rows = [];
     for (
@@ -393,8 +407,7 @@ export function inspectRequest(request, time) {
 export function inspectNothing(time) {
   const shown = REQUESTS.slice(0, 40);
   const divergent = divergentAt(time);
-  const named = (holder) =>
-    isInGap(time) ? "not known" : (holder ?? "nobody");
+  const named = (holder) => holder ?? "nobody";
   const rows = shown.map(({ name }, request) => [
     name,
     named(holderName(request, time)),
@@ -404,7 +417,7 @@ export function inspectNothing(time) {
     element("h3", "Overview"),
     element(
       "p",
-      `At ${momentText(time)}, in the view of most live nodes:`,
+      `At ${momentText(time)}, in the leading view, which the most live nodes hold:`,
       "muted small",
     ),
     table(
@@ -423,7 +436,7 @@ export function inspectNothing(time) {
       : []),
     element(
       "p",
-      "Click a container node to see its events and bids, or a request node to see its auction. You can also select one below the picture.",
+      "Click a container node to see its view and its bids, or a request node to see its auction. You can also select one below the picture.",
       "muted small hint",
     ),
   ];

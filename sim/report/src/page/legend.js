@@ -19,6 +19,7 @@ import {
   DIVERGENT,
   GRAPH,
   HEADLINE_TEXT,
+  HISTORY,
   MESSAGES,
 } from "huddle/data.js";
 import { counted, formatNumber } from "huddle/format.js";
@@ -33,6 +34,7 @@ import {
   fillShape,
 } from "huddle/replay.js";
 import { RUN, SUMMARY } from "huddle/run.js";
+import { viewClasses } from "huddle/views.js";
 
 /** Maximum number of kinds of an attribute that are listed. */
 const MAX_KINDS = 20;
@@ -75,6 +77,11 @@ export function showLegend() {
         ),
       36,
     );
+  if (PAINT.name === null && HISTORY) {
+    for (const { label, color } of viewClasses()) {
+      item(label, shape(0, color));
+    }
+  }
   GRAPH.kinds.forEach(({ name: kind, nodes: count }, position) =>
     item(
       `${kind || "no type"}: ${counted(count, "node")}`,
@@ -127,13 +134,7 @@ export function showLegend() {
     line("link is down", "butt", COLORS.ink, 1.5, CUT_DASH);
   }
   ring("holds a request node", 6.5, COLORS.stitch, 3);
-  line(
-    "stitch, in the view of most nodes",
-    "round",
-    COLORS.stitch,
-    2.6,
-    STITCH_DASH,
-  );
+  line("stitch, in the leading view", "round", COLORS.stitch, 2.6, STITCH_DASH);
   if (DIVERGENT.length > 0) {
     line(
       `final stitch, ${HEADLINE_TEXT}`,

@@ -49,6 +49,7 @@ const BUILT_IN: &[Module] = modules![
     "replay.js",
     "request.js",
     "summary.js",
+    "views.js",
     // For jobs, frameworks and entities.
     "auction.js",
     "cluster.js",

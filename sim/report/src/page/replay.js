@@ -26,6 +26,7 @@ import { AXIS } from "huddle/charts.js";
 import {
   BIDS,
   GRAPH,
+  HISTORY,
   HOLDERS,
   MESSAGES,
   REQUESTS,
@@ -53,6 +54,7 @@ import {
 } from "huddle/places.js";
 import { RUN, SELECTION } from "huddle/run.js";
 import { shorten } from "huddle/shorten.js";
+import { viewAt } from "huddle/views.js";
 
 /** Starts a path with the shape of a type of nodes. */
 function traceShape(context, kind, [x, y], radius) {
@@ -94,6 +96,14 @@ export let PAINT = {
   colors: [],
 };
 
+/** The colour of a place at a time. Without an attribute, it is its view's. */
+function colorOf(place, time) {
+  if (PAINT.name !== null) {
+    return PAINT.colors[place];
+  }
+  return HISTORY ? (viewAt(place, time)?.color ?? COLORS.paper) : NO_COLOR;
+}
+
 /** The attributes that can colour the nodes. */
 export const PAINTABLE = [
   ...new Set(
@@ -103,7 +113,7 @@ export const PAINTABLE = [
 
 /**
  * Colours nodes by an attribute: on a scale if all values are numbers, else by
- * kind, the most frequent first.
+ * kind, the most frequent first. With null, they are coloured by their views.
  */
 export function paintBy(name) {
   const values = PLACES.map(
@@ -231,7 +241,7 @@ export function paintGraph(canvas, time, span) {
   paintNodes(context, time, held);
   paintRims(context, divergent, held);
   if (GRAPH.grouped) {
-    paintCounts(context);
+    paintCounts(context, time);
   }
   context.restore();
   paintBids(context, time, span);
@@ -262,7 +272,7 @@ function paintNodes(context, time, held) {
       kind,
       at,
       radius,
-      status === "up" ? PAINT.colors[place] : COLORS.paper,
+      status === "up" ? colorOf(place, time) : COLORS.paper,
     );
     strokePath(context, status === "up" ? COLORS.ink : COLORS.frame, thin);
     if (status === "down") {
@@ -272,12 +282,12 @@ function paintNodes(context, time, held) {
 }
 
 /** The number of nodes in a group, if the mark is large enough. */
-function paintCounts(context) {
+function paintCounts(context, time) {
   useFont(context, 600, 11, "center");
   PLACES.forEach(({ nodes }, place) => {
     const text = formatNumber(nodes);
     const [x, y] = screenPosition(place);
-    const color = PAINT.colors[place];
+    const color = colorOf(place, time);
     if (radiusOf(place) * 1.8 >= context.measureText(text).width) {
       writeText(context, text, x, y + 0.5, readableOn(color), color);
     }
@@ -389,7 +399,7 @@ function paintBids(context, time, span) {
 }
 
 /**
- * Dashed lines for reported stitches that differ from the view of most nodes.
+ * Dashed lines for reported stitches that differ from the leading view.
  */
 export const DIVERGENT_DASH = [6, 4];
 
@@ -409,7 +419,7 @@ function paintRims(context, divergent, held) {
   }
 }
 
-/** Paints reported stitches that differ from the view of most nodes. */
+/** Paints reported stitches that differ from the leading view. */
 function paintDivergent(context, divergent) {
   const drawn = divergent
     .map(([request, place]) => [chipOf(request), place])
@@ -503,7 +513,7 @@ function paintStitches(context, time, span, holders) {
     const held = HOLDERS[chip.request];
     const since = time - held.at[countUpTo(held.at, time) - 1];
     const fresh =
-      (RUN.time_series && since < span) || chip.request === SELECTION.request;
+      (HISTORY && since < span) || chip.request === SELECTION.request;
     context.beginPath();
     context.moveTo(...footOf(chip));
     context.quadraticCurveTo(

@@ -2,14 +2,14 @@
 // with its controls.
 
 import { COLORS, byId, countUpTo, element, sumOf } from "huddle/basics.js";
-import { useFont, writeText } from "huddle/canvas.js";
+import { fillBox, paintLines, useFont, writeText } from "huddle/canvas.js";
 import { addCharts, showBidsOn } from "huddle/curves.js";
 import {
   DISRUPTIONS,
   DIVERGENT,
-  GAPS,
   GRAPH,
   HEADLINE_TEXT,
+  HISTORY,
   HOLDERS,
   MESSAGES,
   MOMENTS,
@@ -21,19 +21,19 @@ import {
   TRAFFIC,
   bidSampleText,
   holderName,
-  isInGap,
   placeOf,
+  reassignmentsUpTo,
   sampleText,
 } from "huddle/data.js";
 import {
   atLeast,
   counted,
+  formatAmount,
   formatDuration,
   formatNumber,
   formatPercent,
-  formatSignificant,
 } from "huddle/format.js";
-import { addChoice, select, statusText } from "huddle/frame.js";
+import { addChoice, select } from "huddle/frame.js";
 import {
   inspectNode,
   inspectNothing,
@@ -63,12 +63,15 @@ import {
   showStitching,
 } from "huddle/summary.js";
 import {
+  BAND_LEGEND_HEIGHT,
   CLOCK,
+  knownUntil,
   momentText,
   paintArea,
   paintBandLegend,
   requestRepaint,
 } from "huddle/time.js";
+import { shareBelow, viewAt, viewClasses } from "huddle/views.js";
 
 /** Maximum number of request nodes in texts for screen readers. */
 const MAX_DESCRIBED = 12;
@@ -145,15 +148,18 @@ function bindGraph() {
 }
 
 const heldText = (request, time) =>
-  isInGap(time)
-    ? "holder not known"
-    : `held by ${holderName(request, time) ?? "nobody"}`;
+  `held by ${holderName(request, time) ?? "nobody"}`;
 
 function nodeTooltip(place) {
   const { name, kind, nodes } = PLACES[place];
   const value = PAINT.values[place];
+  const view = HISTORY && viewAt(place, CLOCK.time);
   const painted =
-    value === null || value === undefined ? "" : `\n${PAINT.name} ${value}`;
+    PAINT.name !== null && value !== null
+      ? `\n${PAINT.name} ${value}`
+      : view
+        ? `\n${view.label}`
+        : "";
   if (GRAPH.grouped) {
     return `${counted(nodes, "node")} around ${name}${painted}`;
   }
@@ -162,6 +168,35 @@ function nodeTooltip(place) {
       ? GRAPH.kinds[kind].name
       : "one of the rarer types";
   return `${name}${type ? `\ntype ${type}` : ""}${painted}`;
+}
+
+/** Lets the reader colour nodes by their views, the default, or an attribute. */
+function addColorChoice() {
+  // Coordinates say what the picture already shows.
+  const telling = PAINTABLE.filter(
+    (name) => !/^(x|y|lon|lat|longitude|latitude)$/i.test(name),
+  );
+  const attribute =
+    PAINTABLE.find((name) => name.endsWith("rank")) ??
+    telling[0] ??
+    PAINTABLE[0];
+  paintBy(HISTORY ? null : (attribute ?? null));
+  const options = PAINTABLE.map((name, index) => [index, name]);
+  if (HISTORY) {
+    options.unshift([-1, "what they believe"]);
+  }
+  if (options.length > 1) {
+    addChoice(
+      "paint",
+      "Colour nodes by",
+      options,
+      PAINTABLE.indexOf(PAINT.name),
+      (index) => {
+        paintBy(PAINTABLE[index] ?? null);
+        showLegend();
+      },
+    );
+  }
 }
 
 /** What is not on the page, and why. */
@@ -173,12 +208,12 @@ function notes() {
     );
     const more = DIVERGENT.length - names.length;
     notes.push(
-      `The replay shows the holders in the view of most live nodes. The reported stitching is ${HEADLINE_TEXT}. Its final holders of ${names.join(", ")}${more > 0 ? ` and ${formatNumber(more)} more` : ""} are different, and drawn as dashed lines`,
+      `The replay shows the holders in the leading view. The reported stitching is ${HEADLINE_TEXT}. Its final holders of ${names.join(", ")}${more > 0 ? ` and ${formatNumber(more)} more` : ""} are different, and drawn as dashed lines`,
     );
   }
   if (GRAPH.grouped) {
     notes.push(
-      `The container has ${formatNumber(SUMMARY.nodes)} nodes, too many to show each of them. Each mark is a group of neighbouring nodes, with their number and the shape of the central node. There are ${formatNumber(PLACES.length)} groups.`,
+      `The container has ${formatNumber(SUMMARY.nodes)} nodes, too many to show each of them. Each mark is a group of neighbouring nodes, with their number, the shape of the central node, and the colour of the view of one of them. There are ${formatNumber(PLACES.length)} groups.`,
     );
   }
   if (!GRAPH.grouped) {
@@ -228,7 +263,7 @@ function notes() {
       `${counted(hidden, "reassignment")} between samples cannot be shown`,
     );
   }
-  if (!RUN.time_series) {
+  if (!HISTORY) {
     notes.push(
       "There are no samples over time (--record metrics records them), so only the end is shown.",
     );
@@ -244,7 +279,132 @@ function notes() {
     .join(" ");
 }
 
-RUN.isStill = !((RUN.time_series || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
+RUN.isStill = !((HISTORY || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
+
+/**
+ * The moment of least agreement in the last period of an oscillation. Its end
+ * may be one at which all nodes happen to agree, which would look like success.
+ */
+function worstMoment() {
+  const { at, agreement } = HISTORY.series;
+  let worst = at.length - 1;
+  for (let sample = worst; at[sample] >= RUN.period.from; sample--) {
+    worst = agreement[sample] < agreement[worst] ? sample : worst;
+  }
+  return at[worst];
+}
+
+if (RUN.period && HISTORY) {
+  RUN.shown = worstMoment();
+}
+
+/** The state of the run at a time; at its end, that of the summary. */
+function stateAt(time) {
+  if (time >= RUN.end && !RUN.isLive) {
+    return {
+      isOver: true,
+      agreement: SUMMARY.agreement,
+      welfare: SUMMARY.welfare,
+      isValid: SUMMARY.valid,
+      stitched: Object.keys(SUMMARY.stitching).length,
+      reassignments: SUMMARY.reassignments,
+      sent: formatNumber(SUMMARY.messages),
+    };
+  }
+  const series = HISTORY?.series;
+  const sample = series ? countUpTo(series.at, time) - 1 : -1;
+  const sampled = (column) => (sample < 0 ? 0 : series[column][sample]);
+  let sent = atLeast(true) + formatNumber(sampled("messages"));
+  if (MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total) {
+    sent = formatNumber(countUpTo(MESSAGES.at, time));
+  } else if (RUN.isLive && time >= RUN.end) {
+    sent = formatNumber(RUN.sent ?? 0);
+  }
+  return {
+    isOver: false,
+    agreement: sampled("agreement"),
+    welfare: sampled("welfare"),
+    isValid: sample < 0 || series.is_valid[sample],
+    stitched: sampled("stitched"),
+    reassignments: sumOf(
+      REQUESTS.map((_, request) => reassignmentsUpTo(request, time)),
+    ),
+    sent,
+  };
+}
+
+function agreementLabel(isOver) {
+  const agree =
+    SUMMARY.components > 1
+      ? "of the nodes agree within their component"
+      : "of the nodes agree";
+  if (isOver && SUMMARY.converged_at_ms !== null) {
+    return `${agree}, since ${formatDuration(SUMMARY.converged_at_ms * 1e3)}`;
+  }
+  const isUnsettled = ["oscillating", "exhausted"].includes(SUMMARY.verdict);
+  return isUnsettled ? `${agree} at this moment` : agree;
+}
+
+/** Paints the shares of the views into the band, and the agreement over them. */
+function paintViews(frame) {
+  const { context, x, top, bottom, width } = frame;
+  const y = (share) => bottom - share * (bottom - top - BAND_LEGEND_HEIGHT);
+  const { series, views } = HISTORY;
+  const last = views.at.length - 1;
+  // Each area reaches down to the axis, and lower ones are painted over it.
+  for (const { index, color, isEmpty } of viewClasses().reverse()) {
+    if (isEmpty) {
+      continue;
+    }
+    paintArea(
+      frame,
+      views.at,
+      (one) => shareBelow(index + 1, one),
+      () => 0,
+      1,
+      color,
+    );
+    // A run that converges with its last message has the final view for no
+    // time at all, so the last state runs on into the margin.
+    if (x(knownUntil()) > width - 10) {
+      const upper = y(shareBelow(index + 1, last));
+      fillBox(context, [x(knownUntil()), upper, 10, bottom - upper], color);
+    }
+  }
+  const corners = series.at.flatMap((time, sample) =>
+    [time, series.at[sample + 1] ?? knownUntil()].map((end) => [
+      x(end),
+      y(series.agreement[sample]),
+    ]),
+  );
+  paintLines(
+    context,
+    [corners],
+    COLORS.ink,
+    series.at.length > 400 ? 0.7 : 1.5,
+  );
+}
+
+/** Marks the last period of an oscillation in the band. */
+function paintPeriod({ context, x, top, bottom }) {
+  const { from, until } = RUN.period;
+  const y = top + BAND_LEGEND_HEIGHT - 3;
+  const bracket = [
+    [x(from), bottom],
+    [x(from), y],
+    [x(until), y],
+    [x(until), bottom],
+  ];
+  paintLines(context, [bracket], COLORS.bad, 2);
+  useFont(context, 600, 12, "right", "top");
+  writeText(
+    context,
+    `one period: ${formatDuration(until - from)}`,
+    x(from) - 6, top,
+    COLORS.bad,
+    COLORS.paper,
+  );
+}
 
 export const REQUEST_VIEWER = {
   outages: OUTAGES,
@@ -257,106 +417,53 @@ export const REQUEST_VIEWER = {
     SUMMARY.components > 1 && `${formatNumber(SUMMARY.components)} components`,
     counted(SUMMARY.request_nodes, "request node"),
   ],
-  verdict: () => [
-    statusText(
-      SUMMARY.verdict === "converged" && !SUMMARY.partial,
-      `${SUMMARY.verdict}${SUMMARY.partial ? ", interrupted" : ""}`,
-      "verdict",
-    ),
-    statusText(
-      SUMMARY.complete,
-      `${Object.keys(SUMMARY.stitching).length} of ${counted(SUMMARY.request_nodes, "request node")} stitched`,
-      "complete",
-    ),
-    statusText(SUMMARY.valid, SUMMARY.valid ? "valid" : "not valid", "valid"),
-    element(
-      "span",
-      `welfare ${Math.abs(SUMMARY.welfare) < 1 ? formatSignificant(SUMMARY.welfare) : formatNumber(SUMMARY.welfare, 2)}`,
-    ),
-  ],
-  numbers(time) {
-    const { time_series: series } = RUN;
-    const isOver = time >= RUN.end && !RUN.isLive;
-    const sample = series ? countUpTo(series.at, time) - 1 : -1;
-    const agreement =
-      isOver || sample < 0
-        ? isOver
-          ? SUMMARY.agreement
-          : 0
-        : series.agreement[sample];
-    const held = isOver
-      ? Object.keys(SUMMARY.stitching).length
-      : REQUESTS.filter((_, request) => holderName(request, time) !== null)
-          .length;
-    const isComplete =
-      MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total;
-    const sent = isOver
-      ? SUMMARY.messages
-      : isComplete
-        ? countUpTo(MESSAGES.at, time)
-        : sample < 0
-          ? 0
-          : series.messages[sample];
-    const changes = sumOf(HOLDERS.map((held) => countUpTo(held.at, time)));
-    const areMissing =
-      GAPS.length > 0 || HOLDERS.some((held) => held.between > 0);
+  verdict() {
+    const { title, is_settled: isSettled } = RUN.headline;
     return [
+      element(
+        "span",
+        `${isSettled ? "✓" : "✗"} ${title}`,
+        isSettled ? "good" : "bad",
+      ),
+    ];
+  },
+  numbers(time) {
+    const state = stateAt(time);
+    const requested = state.isOver ? SUMMARY.request_nodes : REQUESTS.length;
+    const whose = state.isOver ? "" : " of the leading view";
+    return [
+      [formatPercent(state.agreement), agreementLabel(state.isOver)],
       [
-        isInGap(time)
-          ? "–"
-          : `${formatNumber(held)} of ${formatNumber(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`,
-        "request nodes have a holder",
+        `${formatAmount(state.welfare)}${state.isValid ? "" : " (invalid)"}`,
+        `welfare${whose}; ${formatNumber(state.stitched)} of ${formatNumber(requested)} stitched`,
       ],
       [
-        formatPercent(agreement),
-        isOver && SUMMARY.converged_at_ms !== null
-          ? `of the nodes agree, since ${formatDuration(SUMMARY.converged_at_ms * 1e3)}`
-          : "of the nodes agree",
-      ],
-      [
-        atLeast(!isOver && !RUN.isLive && !isComplete) + formatNumber(sent),
-        `${sent === 1 ? "message" : "messages"} sent${series && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`,
+        state.sent,
+        `${state.sent === "1" ? "message" : "messages"} sent, and ${counted(state.reassignments, "reassignment")}`,
       ],
     ];
   },
   paint: GRAPH ? paintGraph : null,
   band(frame) {
     const { context, x, top, bottom } = frame;
-    const { time_series: series } = RUN;
-    if (series?.at.length > 0) {
-      paintArea(
-        frame,
-        series.at,
-        (sample) => series.agreement[sample],
-        () => 0,
-        1,
-        RUN.palette[4],
-      );
+    if (HISTORY?.series.at.length > 0) {
+      paintViews(frame);
     }
     context.fillStyle = COLORS.stitch;
     for (const time of REASSIGNMENTS) {
-      context.fillRect(x(time) - 0.8, bottom - 16, 1.6, 16);
+      context.fillRect(x(time) - 0.8, bottom - 10, 1.6, 10);
     }
-    let last = -20;
-    useFont(context, 700, 14, "center", "top");
-    for (const [moment, sign] of [
-      [SUMMARY.converged_at_ms, "✓"],
-      [SUMMARY.quiescent_at_ms, "■"],
-    ]) {
-      if (moment === null || moment === undefined) {
-        continue;
-      }
-      const at = Math.min(
-        Math.max(x(moment * 1e3), last + 14, 7),
-        frame.width - 7,
-      );
-      writeText(context, sign, at, top + 18, COLORS.ink);
-      last = at;
+    if (SUMMARY.converged_at_ms !== null) {
+      useFont(context, 700, 14, "center", "top");
+      writeText(context, "✓", x(SUMMARY.converged_at_ms * 1e3), top, COLORS.good);
     }
     paintBandLegend(frame, [
-      ["agreement", RUN.palette[4]],
-      ["changes of a holder", COLORS.stitch],
+      ["agreement", COLORS.ink],
+      ["reassignment", COLORS.stitch],
     ]);
+    if (RUN.period) {
+      paintPeriod(frame);
+    }
   },
   hit: (x, y) => (FRAME ? hit(x, y) : null),
   tooltip: ({ node, request }) =>
@@ -438,6 +545,8 @@ export const REQUEST_VIEWER = {
     for (const limit of RUN.limits) {
       byId("limits").append(element("li", limit));
     }
+    byId("outcome").hidden = Boolean(RUN.isLive);
+    byId("outcome").textContent = RUN.headline.stitching;
     showStitching();
     showConditions();
     addCharts();
@@ -447,28 +556,7 @@ export const REQUEST_VIEWER = {
         "The container is too large, so its graph is not recorded: there is no map.";
       return;
     }
-    // Coordinates say what the picture already shows.
-    const telling = PAINTABLE.filter(
-      (name) => !/^(x|y|lon|lat|longitude|latitude)$/i.test(name),
-    );
-    paintBy(
-      PAINTABLE.find((name) => name.endsWith("rank")) ??
-        telling[0] ??
-        PAINTABLE[0] ??
-        null,
-    );
-    if (PAINTABLE.length > 0) {
-      addChoice(
-        "paint",
-        "Colour nodes by",
-        PAINTABLE.map((name) => [name, name]),
-        PAINT.name,
-        (name) => {
-          paintBy(name);
-          showLegend();
-        },
-      );
-    }
+    addColorChoice();
     bindGraph();
     arrangeChips(byId("map").clientWidth);
     notes();

@@ -1,13 +1,15 @@
 //! What the page shows of a request. Times are in microseconds since the start of the run.
 
-use huddle_record::{Recording, RequestSeries};
+use huddle_record::Recording;
 use itertools::Itertools;
 use serde_json::{Value, json};
 
 use super::graph::Graph;
+use super::history::History;
 use super::{micros, traffic};
-use crate::chart::captions::Captions;
-use crate::chart::holders::{bands, unseen_reassignments};
+use crate::chart::captions::CAPTIONS;
+use crate::chart::headline::Headline;
+use crate::chart::markers::last_period;
 use crate::shape::SHAPES;
 use crate::style;
 
@@ -20,25 +22,24 @@ pub(super) fn data(recording: &Recording) -> Value {
         .graph
         .as_ref()
         .map(|graph| Graph::of(graph, &recording.summary));
-    let requests = recording.time_series.iter().flat_map(|time_series| {
-        time_series
-            .requests
-            .iter()
-            .map(move |one| (time_series, one))
+    let summary = &recording.summary;
+    let series = recording.time_series.as_ref();
+    let history = series.map(|series| {
+        History::new(recording).data(series, series.end_ms(summary.ended_at_ms), Some(summary))
     });
-    let holders = requests
-        .map(|(time_series, request)| holders(request, &time_series.time_ms, graph.as_mut()))
-        .collect_vec();
+    let period = last_period(summary)
+        .map(|(from, until)| json!({"from": micros(from), "until": micros(until)}));
     let traffic = graph
         .as_mut()
         .and_then(|graph| traffic::data(recording, graph));
     json!({
         "stitching": stitching(recording),
         "graph": graph,
-        "captions": Captions::of(&[&recording.summary]),
+        "captions": CAPTIONS,
         "limits": recording.summary.request().limits_reached(),
-        "time_series": time_series(recording),
-        "holders": holders,
+        "headline": Headline::of(recording),
+        "period": period,
+        "history": history,
         "traffic": traffic,
         "shapes": SHAPES,
         // Colours from the lowest rank to the highest.
@@ -63,38 +64,4 @@ pub(super) fn stitching(recording: &Recording) -> Vec<(&String, Option<&String>)
     held.chain(free)
         .sorted_by_key(|(request, _)| positions.get(request).copied().unwrap_or(usize::MAX))
         .collect()
-}
-
-/// The curves of a run; `None` without samples.
-pub(super) fn time_series(recording: &Recording) -> Option<Value> {
-    let time_series = recording.time_series.as_ref()?;
-    Some(json!({
-        "at": time_series.time_ms.iter().copied().map(micros).collect_vec(),
-        "agreement": time_series.agreement,
-        "welfare": time_series.welfare,
-        "stitched": time_series.stitched,
-        "messages": time_series.messages,
-        "in_flight": time_series.in_flight,
-        // Whether that is the maximum since the previous sample, and not the number at the sample.
-        "watches_all_in_flight": recording.summary.watches_all_in_flight(),
-    }))
-}
-
-/// The reassignments of a request node, and the number of those that no sample shows. Each has its
-/// time and the new holder: a position among the named nodes, a name that the graph does not have,
-/// or `null`.
-fn holders(request: &RequestSeries, time_ms: &[f64], mut graph: Option<&mut Graph<'_>>) -> Value {
-    let held = bands(request, time_ms, f64::INFINITY)
-        .into_iter()
-        .skip_while(|band| band.holder.is_none());
-    let changes = held.map(|band| {
-        let named = band.holder.and_then(|name| graph.as_mut()?.named(name));
-        (
-            micros(band.start_ms),
-            named.map_or_else(|| json!(band.holder), Value::from),
-        )
-    });
-    let changes = changes.collect_vec();
-    let between = unseen_reassignments(request).sum::<u64>();
-    json!({"request": request.name, "changes": changes, "between": between})
 }

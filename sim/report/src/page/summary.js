@@ -43,7 +43,7 @@ export function showStitching() {
     stitching.append(
       element(
         "p",
-        `Of the best component.${DIVERGENT.length > 0 ? " The replay shows the view of most nodes, which is different." : ""}`,
+        `Of the best component.${DIVERGENT.length > 0 ? " The replay shows the leading view, which is different." : ""}`,
         "muted small",
       ),
     );

@@ -8,8 +8,8 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw, unit};
 use huddle_record::jobs::JobsRecording;
 use huddle_record::{
-    BidRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid, Recording,
-    RequestSeries, RequestSummary, Summary, TimeSeriesRecord,
+    BidRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid, RecordedView,
+    Recording, RequestSeries, RequestSummary, Summary, TimeSeriesRecord,
 };
 use huddle_results::experiment::{
     About, CONTENDER, Factor, Levels, Results, Run as StudyRun, Study, StudySummary,
@@ -17,13 +17,12 @@ use huddle_results::experiment::{
 
 use crate::geometry::Area;
 use crate::scene::{Scene, Text};
-use crate::style;
 
 pub type Edges = Vec<(u32, u32)>;
 
 /// Describes the first text of a scene that overlaps another or leaves the picture.
 pub fn clash(scene: &Scene) -> Option<String> {
-    let page = Area::new(0.0, 0.0, style::WIDTH, scene.height);
+    let page = Area::new(0.0, 0.0, scene.width, scene.height);
     let texts: Vec<(&Text, Area)> = scene
         .texts()
         .map(|text| (text, text.face.area(&text.text, text.at)))
@@ -104,7 +103,8 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
             .collect(),
         stitched: vec![u64::from(requests); samples],
         messages: (0..samples as u64).map(|sample| sample * 9).collect(),
-        in_flight: (0..samples as u64).map(|sample| 3 + sample % 5).collect(),
+        valid: (0..samples).map(|sample| wave(sample, 14)).collect(),
+        optimum: vec![Some(2.0); samples],
         requests: (0..requests as usize)
             .map(|request| RequestSeries {
                 name: format!("r{request}"),
@@ -126,16 +126,15 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
             })
             .collect(),
         time_ms: times,
+        ..recording.time_series.take().expect("it was sampled")
     };
     let summary = &mut recording.summary;
     summary.verdict = "oscillating".into();
     summary.request_mut().converged_at_ms = None;
     summary.request_mut().quiescent_at_ms = None;
-    summary.request_mut().reassignments = Some(
-        (1..=u64::from(requests))
-            .map(|request| (samples as u64 - 1) / (4 + request))
-            .sum(),
-    );
+    summary.request_mut().reassignments = (1..=u64::from(requests))
+        .map(|request| (samples as u64 - 1) / (4 + request))
+        .sum();
     summary.ended_at_ms = 60_000.0;
     summary.strategy = "classic".into();
     summary.request_mut().agreement = 0.5;
@@ -156,6 +155,8 @@ struct Run {
     named: Vec<BTreeMap<u32, usize>>,
     queue: BinaryHeap<Reverse<(Nanos, u64, u32, Best)>>,
     sent: u64,
+    /// The number of each view so far.
+    numbers: BTreeMap<Best, u32>,
     bids: Vec<RecordedBid>,
     time_series: TimeSeriesRecord,
 }
@@ -200,10 +201,13 @@ impl Run {
             name: format!("r{request}"),
             ..Default::default()
         };
-        let time_series = TimeSeriesRecord {
+        let mut time_series = TimeSeriesRecord {
             requests: (0..requests).map(requested).collect(),
             ..Default::default()
         };
+        for node in 0..nodes {
+            time_series.views.push(0.0, &format!("n{node}"), Some(0));
+        }
         let known = vec![empty; nodes as usize];
         let agreeing = known.iter().filter(|known| **known == highest).count();
         let named = vec![BTreeMap::new(); requests as usize];
@@ -218,6 +222,7 @@ impl Run {
             named,
             queue,
             sent,
+            numbers: BTreeMap::new(),
             bids,
             time_series,
         }
@@ -243,6 +248,7 @@ impl Run {
             return;
         }
         let after = self.known[node as usize].clone();
+        self.record_view(at, node, &after);
         self.agreeing -= usize::from(before == self.highest);
         self.agreeing += usize::from(after == self.highest);
         for (request, (before, after)) in before.iter().zip(&after).enumerate() {
@@ -259,7 +265,30 @@ impl Run {
             self.queue
                 .push(Reverse((at + latency, self.sent, neighbour, after.clone())));
             self.sent += 1;
+            self.time_series.histogram.add(at, 1);
         }
+    }
+
+    fn record_view(&mut self, at: Nanos, node: u32, view: &Best) {
+        let views = &mut self.time_series.views;
+        let next = self.numbers.len() as u32 + 1;
+        let number = *self.numbers.entry(view.clone()).or_insert(next);
+        if number == next {
+            views.views.push(RecordedView {
+                number,
+                holders: view
+                    .iter()
+                    .map(|best| best.map(|(_, Reverse(holder))| format!("n{holder}")))
+                    .collect(),
+                welfare: view
+                    .iter()
+                    .flatten()
+                    .map(|(credits, _)| *credits as f64 / 1e3)
+                    .sum(),
+                valid: true,
+            });
+        }
+        views.push(at as f64 / 1e6, &format!("n{node}"), Some(number));
     }
 
     fn sample(&mut self, at: Nanos) {
@@ -280,7 +309,8 @@ impl Run {
             .stitched
             .push(holders.iter().flatten().count() as u64);
         time_series.messages.push(self.sent - u64::from(self.nodes));
-        time_series.in_flight.push(self.queue.len() as u64);
+        time_series.valid.push(true);
+        time_series.optimum.push(None);
         for (request, holder) in time_series.requests.iter_mut().zip(holders) {
             let holder = holder.map(|holder| format!("n{holder}"));
             let before = request.holder.last().cloned().flatten();
@@ -360,8 +390,10 @@ impl Run {
                 .time_series
                 .requests
                 .iter()
-                .map(|request| request.reassignments.last().copied())
+                .filter_map(|request| request.reassignments.last())
                 .sum(),
+            held_twice: 0,
+            held_elsewhere: Default::default(),
             agreement: self.time_series.agreement.last().copied().unwrap_or(0.0),
             sampling_interval_ms: 0.05,
             sampled_nodes: None,

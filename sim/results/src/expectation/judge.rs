@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use huddle_agent::strategy::QRouting;
 use huddle_problem::metric;
 use huddle_problem::model::Instance;
 use huddle_problem::outcome::{Outcome, Placed, RequestOutcome, Verdict};
@@ -19,6 +20,13 @@ use crate::experiment::OptimumSummary;
 /// on every machine.
 const MAX_STEPS: u64 = 200_000;
 
+/// Charts show the optimum if the solver proves it within this many steps.
+const MAX_QUICK_STEPS: u64 = 300;
+
+/// That is only tried up to this many pairs of a request node and a container node, since a step
+/// of a larger problem can take longer than the run.
+const MAX_QUICK_PAIRS: usize = 1_000;
+
 /// Checks runs of one plan against its expectations. All runs share the optimum, which is solved
 /// when first needed.
 #[derive(Debug)]
@@ -26,6 +34,8 @@ pub struct Judge {
     problem: Arc<Instance>,
     /// `None` if it is not proven.
     optimum: OnceLock<Option<OptimumSummary>>,
+    /// The same for a short search, if no expectation needs the optimum.
+    quick_optimum: OnceLock<Option<OptimumSummary>>,
     cancelled: Arc<AtomicBool>,
 }
 
@@ -35,6 +45,7 @@ impl Judge {
         Self {
             problem: Arc::clone(&plan.instance),
             optimum: OnceLock::new(),
+            quick_optimum: OnceLock::new(),
             cancelled: Arc::default(),
         }
     }
@@ -55,8 +66,8 @@ impl Judge {
     /// One verdict per expectation, in the order of the scenario reference. `summary` summarises
     /// `outcome`.
     ///
-    /// A number that a run does not have is outside all bounds: a run that never placed every
-    /// request node has no `reassignments`.
+    /// A number that a run does not have is outside all bounds: a run that did not converge has no
+    /// `converged_at_ms`.
     pub fn judge(
         &self,
         plan: &Plan,
@@ -140,16 +151,47 @@ impl Judge {
         all
     }
 
-    /// The optimum of the final problem, if it is proven and a node is left to compare it with.
+    /// The optimal welfare of the problem that a run ends with, in credits, if an expectation needs
+    /// it anyway or it is quick to prove.
+    pub fn known_optimum(&self, plan: &Plan, outcome: &RequestOutcome) -> Option<f64> {
+        let pairs = outcome
+            .problem
+            .container
+            .len()
+            .saturating_mul(outcome.problem.request.len());
+        // Each component has an optimum of its own, and routing looks for a short route, not for welfare.
+        let optimum = if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
+            None
+        } else if needs_optimum(plan) {
+            self.optimum(outcome)
+        } else if pairs <= MAX_QUICK_PAIRS {
+            self.solve(outcome, MAX_QUICK_STEPS, &self.quick_optimum)
+        } else {
+            None
+        };
+        optimum.map(|optimum| optimum.welfare)
+    }
+
+    /// The proven optimum of the problem that a run ends with.
     fn optimum(&self, outcome: &RequestOutcome) -> Option<OptimumSummary> {
+        self.solve(outcome, MAX_STEPS, &self.optimum)
+    }
+
+    /// Solves that problem. Unless events have changed it, all runs share the result in `cache`.
+    fn solve(
+        &self,
+        outcome: &RequestOutcome,
+        steps: u64,
+        cache: &OnceLock<Option<OptimumSummary>>,
+    ) -> Option<OptimumSummary> {
         outcome.headline_component()?;
         let solve = || {
-            let limits = Limits::steps(MAX_STEPS).until(self.cancelled.clone());
+            let limits = Limits::steps(steps).until(self.cancelled.clone());
             OptimumSummary::of(&exact::solve(&outcome.problem, limits))
                 .filter(|optimum| optimum.proven)
         };
         if Arc::ptr_eq(&outcome.problem, &self.problem) {
-            *self.optimum.get_or_init(solve)
+            *cache.get_or_init(solve)
         } else {
             solve()
         }

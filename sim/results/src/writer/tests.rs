@@ -101,9 +101,12 @@ fn each_record_level_adds_its_files() {
             RecordLevel::Metrics,
             &[
                 "graph.json",
+                "messages.csv",
                 "scenario.yaml",
                 "summary.json",
                 "timeline.csv",
+                "view_changes.csv",
+                "views.csv",
             ],
         ),
         (
@@ -111,10 +114,13 @@ fn each_record_level_adds_its_files() {
             &[
                 "events.parquet",
                 "graph.json",
+                "messages.csv",
                 "reasons.json",
                 "scenario.yaml",
                 "summary.json",
                 "timeline.csv",
+                "view_changes.csv",
+                "views.csv",
             ],
         ),
     ];

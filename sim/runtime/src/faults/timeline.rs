@@ -140,27 +140,6 @@ impl FaultTimeline {
         changes
     }
 
-    /// When links have failed that lead out of a component that is [judged](Self::judged), and are
-    /// still down at `end`. In time order.
-    pub fn splits(&self, end: Nanos) -> Vec<Nanos> {
-        let mut splits = BTreeSet::new();
-        for (link, outages) in &self.links {
-            let container = &self.problems[0].container;
-            let [one, other] =
-                [*link, container.reverse(*link)].map(|it| self.judged.of(container.target(it)));
-            if one != other && outages.overlap(end.min(Self::END), end.min(Self::END)) {
-                splits.extend(
-                    outages
-                        .spans()
-                        .iter()
-                        .map(|(start, _)| *start)
-                        .rfind(|start| *start <= end),
-                );
-            }
-        }
-        Vec::from_iter(splits)
-    }
-
     /// When the last of the links that fail at a moment works again; `None` if one never does.
     pub fn links_return(&self, at: Nanos) -> Option<Nanos> {
         let spans = self

@@ -28,7 +28,7 @@ const PATIENCE: Nanos = 10 * MILLISECOND;
 const SAMPLING_SHARE: Nanos = 8;
 
 /// Samples are not limited until they have taken this long.
-const SAMPLING_FREE: Nanos = 50 * MILLISECOND;
+const SAMPLING_FREE: Nanos = 500 * MILLISECOND;
 
 pub struct Recorder<'a> {
     run: &'a Run,
@@ -69,6 +69,9 @@ impl<'a> Recorder<'a> {
             looked();
             let now = self.run.now();
             let traffic = status.traffic;
+            // Steps that change no state are in the log only if somebody observes them.
+            self.tracker
+                .count_messages(status.at, Nanos::MAX, traffic.sent);
             if now >= next_report {
                 next_report = now + PROGRESS_INTERVAL;
                 control.report(Progress::of(now, &traffic));
@@ -147,6 +150,7 @@ impl<'a> Recorder<'a> {
             if is_affordable && self.tracker.is_due(self.latest.0, at) {
                 self.sample()?;
             }
+            self.tracker.count_messages(at, Nanos::MAX, traffic.sent);
             let Some((_, node, _)) = changes.first() else {
                 continue;
             };

@@ -144,12 +144,21 @@ impl Replayer<'_> {
             return Err(AgentFailure::error(plan, (node, self.now), reason, None));
         }
         let fingerprint = strategy.fingerprint(self.run.agent(node));
+        let change = match step.kind {
+            StepKind::Crash => Some(ViewChange::Gone),
+            StepKind::Restart => Some(ViewChange::Back(fingerprint)),
+            _ => (fingerprint != before).then_some(ViewChange::State(fingerprint)),
+        };
+        if let Some(change) = change {
+            self.tracker.enter(self.now, node, change);
+        }
         if fingerprint != before {
-            self.tracker
-                .enter(self.now, node, ViewChange::State(fingerprint));
             self.observe(node, EventKind::StateChanged { fingerprint })?;
         }
-        if self.tracker.is_due(self.now, self.now + MILLISECOND) {
+        let next = self.now + MILLISECOND;
+        self.tracker
+            .count_messages(self.now, next, self.traffic.sent);
+        if self.tracker.is_due(self.now, next) {
             self.tracker.sample(self.now, self.traffic, &mut |states| {
                 Ok(decide(&self.run, states))
             })?;

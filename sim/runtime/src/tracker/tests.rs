@@ -1,7 +1,7 @@
 //! The tracker on its own, without a runtime.
 
-use huddle_problem::model::ContainerBuilder;
-use huddle_problem::outcome::TimeSeries;
+use huddle_problem::model::{ContainerBuilder, RequestId};
+use huddle_problem::outcome::ViewHistory;
 use huddle_samples::instances::{self, Mix};
 use itertools::Itertools;
 
@@ -38,6 +38,41 @@ fn silent(at: Nanos) -> Ended {
 
 fn nothing(instance: &Instance) -> Result<Decision, RuntimeError> {
     Ok(Decision::of(Stitching::empty(instance.request.len())))
+}
+
+/// One of two views, depending on whether a state is even.
+fn alternating(instance: &Instance, state: u64) -> Result<Decision, RuntimeError> {
+    let mut decision = nothing(instance)?;
+    decision
+        .stitching
+        .set(RequestId(0), Some(ContainerId(state as u32 % 2)));
+    Ok(decision)
+}
+
+#[test]
+fn a_long_view_log_stays_bounded_and_keeps_the_first_and_the_last_view_of_each_node() {
+    let instance = Arc::new(instances::random(1, &Mix::small()));
+    let mut log = ViewLog::default();
+    let views = [0, 1].map(|state| Arc::new(alternating(&instance, state).unwrap()));
+    let steps = ViewHistory::MAX_CHANGES as u64;
+    for (step, node) in (0..=steps).cartesian_product(0..3) {
+        log.push(
+            step * 1_000,
+            ContainerId(node),
+            Some(Arc::clone(&views[usize::from(step % 3 == 1)])),
+        );
+    }
+    let history = log.history(steps * 1_000, |_| &instance);
+    assert!((1_000..=ViewHistory::MAX_CHANGES).contains(&history.changes.len()));
+    for node in 0..3 {
+        let own: Vec<_> = history
+            .changes
+            .iter()
+            .filter(|change| change.node.0 == node)
+            .collect();
+        assert_eq!((own[0].at, own[0].view), (0, Some(1)));
+        assert_eq!(own[own.len() - 1].view, Some(2));
+    }
 }
 
 #[test]
@@ -90,9 +125,10 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
                 most_in_flight: if sample == peak { 500 } else { 10 },
                 ..Traffic::default()
             };
-            tracker
-                .sample(sample, traffic, &mut |_| nothing(&instance))
-                .unwrap();
+            tracker.enter(sample, ContainerId(0), ViewChange::State(sample / 2));
+            let mut decide =
+                |states: &[ChangedState]| alternating(&instance, states[0].fingerprint);
+            tracker.sample(sample, traffic, &mut decide).unwrap();
         }
         let outcome = tracker
             .finish(silent(3_000), &mut |_| nothing(&instance))
@@ -121,11 +157,10 @@ fn thinning_does_not_make_brief_states_look_long() {
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
     // Four of five states last for 1 ns, and together for 0.4% of the time.
     for (round, step) in (0..5_000).cartesian_product(0..5) {
-        tracker
-            .sample(round * 1_000 + step, Traffic::default(), &mut |_| {
-                nothing(&instance)
-            })
-            .unwrap();
+        let at = round * 1_000 + step;
+        tracker.enter(at, ContainerId(0), ViewChange::State(round * 5 + step));
+        let mut decide = |states: &[ChangedState]| alternating(&instance, states[0].fingerprint);
+        tracker.sample(at, Traffic::default(), &mut decide).unwrap();
     }
     let outcome = tracker
         .finish(silent(5_000_000), &mut |_| nothing(&instance))
@@ -160,9 +195,7 @@ fn many_components_with_costly_decisions_agree() {
             steps: SAMPLE_STEPS,
             ..nothing(&instance)?
         };
-        decision
-            .stitching
-            .set(huddle_problem::model::RequestId(0), Some(states[0].node));
+        decision.stitching.set(RequestId(0), Some(states[0].node));
         Ok(decision)
     };
     let outcome = tracker.finish(silent(2), &mut decide).unwrap();

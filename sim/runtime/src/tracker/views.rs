@@ -1,27 +1,23 @@
 //! The views that nodes hold now. Each view is stored once, with the number of its holders per
 //! component.
 
-use std::hash::BuildHasher;
 use std::sync::Arc;
 
 use huddle_problem::model::{Credits, Instance, Stitching};
-use huddle_problem::random::mix;
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use rustc_hash::FxHashMap;
 
-/// A hash of a stitching that is the same in every run.
-pub fn hash_of(stitching: &Stitching) -> u64 {
-    mix(FxBuildHasher.hash_one(stitching))
-}
-
-pub struct View {
+pub struct HeldView {
     pub stitching: Stitching,
+    /// In the problem at the end of the run.
     pub welfare: Credits,
-    holders: u32,
-    /// The holders in each component that has any.
+    /// How many nodes hold this view.
+    pub nodes: u32,
+    is_empty: bool,
+    /// The same count for each component in which any node holds it.
     by_component: FxHashMap<u32, u32>,
 }
 
-impl View {
+impl HeldView {
     /// Of equally common views, the one with the lowest rank leads.
     fn rank(&self) -> impl Ord + use<> {
         self.stitching.rank(self.welfare)
@@ -30,7 +26,7 @@ impl View {
 
 pub struct Views {
     instance: Arc<Instance>,
-    held: FxHashMap<Stitching, View>,
+    held: FxHashMap<Stitching, HeldView>,
 }
 
 impl Views {
@@ -42,19 +38,20 @@ impl Views {
         }
     }
 
-    /// Changes the number of holders of a view in a component, and returns it. A view without
-    /// holders is dropped.
-    pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) -> u32 {
+    /// Changes the number of nodes that hold a view in a component. A view that no node holds any
+    /// more is dropped.
+    pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) {
         let view = match self.held.get_mut(stitching) {
             Some(view) => view,
-            None => self.held.entry(stitching.clone()).or_insert(View {
+            None => self.held.entry(stitching.clone()).or_insert(HeldView {
                 stitching: stitching.clone(),
                 welfare: self.instance.welfare(stitching),
-                holders: 0,
+                nodes: 0,
+                is_empty: stitching.stitched() == 0,
                 by_component: FxHashMap::default(),
             }),
         };
-        view.holders = view.holders.strict_add_signed(change);
+        view.nodes = view.nodes.strict_add_signed(change);
         let count = view
             .by_component
             .remove(&component)
@@ -62,64 +59,52 @@ impl Views {
             .strict_add_signed(change);
         if count > 0 {
             view.by_component.insert(component, count);
-        } else if view.holders == 0 {
+        } else if view.nodes == 0 {
             self.held.remove(stitching);
         }
-        count
     }
 
-    /// Number of different views held.
+    /// The number of different views.
     pub fn distinct(&self) -> usize {
         self.held.len()
     }
 
-    /// Welfare, stitched request nodes and holders of the most common view. The welfare is that in
-    /// an `earlier` problem, if one is given.
-    pub fn leading(&self, earlier: Option<&Instance>) -> (Credits, usize, u32) {
-        let views = || self.held.values();
-        let most = views().map(|view| view.holders).max();
-        let leading = views()
-            .filter(|view| Some(view.holders) == most)
-            .min_by_key(|view| view.rank());
-        leading.map_or_else(
-            Default::default,
-            |View {
-                 stitching,
-                 welfare,
-                 holders,
-                 ..
-             }| {
-                // In a live run, a view can be a moment ahead of its sample.
-                let earlier =
-                    earlier.filter(|problem| stitching.entries().len() <= problem.request.len());
-                (
-                    earlier.map_or(*welfare, |problem| problem.welfare(stitching)),
-                    stitching.stitched(),
-                    *holders,
-                )
-            },
-        )
+    /// The most common view that stitches anything.
+    pub fn leading(&self) -> Option<&HeldView> {
+        let most = self.non_empty().map(|view| view.nodes).max()?;
+        self.non_empty()
+            .filter(|view| view.nodes == most)
+            .min_by_key(|view| view.rank())
     }
 
-    /// For each component in which any node is up, its most common view and how many nodes hold it.
-    pub fn leading_by_component(&self) -> FxHashMap<u32, (&View, u32)> {
-        let mut leading = FxHashMap::default();
+    /// The number of nodes that hold the leading view of their component.
+    pub fn agreeing(&self) -> u32 {
+        let mut most: FxHashMap<u32, u32> = FxHashMap::default();
+        for view in self.non_empty() {
+            for (&component, &count) in &view.by_component {
+                let most = most.entry(component).or_default();
+                *most = count.max(*most);
+            }
+        }
+        most.values().sum()
+    }
+
+    /// For each component in which any node is up, its most common view and how many nodes hold
+    /// it. This may be the empty view: a run can end without a stitching.
+    pub fn most_common_by_component(&self) -> FxHashMap<u32, (&HeldView, u32)> {
+        let mut most_common = FxHashMap::default();
         for view in self.held.values() {
             for (&component, &count) in &view.by_component {
-                let best = leading.entry(component).or_insert((view, count));
+                let best = most_common.entry(component).or_insert((view, count));
                 if count > best.1 || (count == best.1 && view.rank() < best.0.rank()) {
                     *best = (view, count);
                 }
             }
         }
-        leading
+        most_common
     }
 
-    /// The same components, with the hashes of these views.
-    pub fn leading_hashes(&self) -> Vec<(u32, u64)> {
-        self.leading_by_component()
-            .into_iter()
-            .map(|(component, (view, _))| (component, hash_of(&view.stitching)))
-            .collect()
+    fn non_empty(&self) -> impl Iterator<Item = &HeldView> {
+        self.held.values().filter(|view| !view.is_empty)
     }
 }

@@ -430,6 +430,8 @@ impl Engine<'_> {
 
     /// Takes a sample, if one is due before the next event.
     fn sample_before(&mut self, next: Nanos) -> Result<(), RuntimeError> {
+        self.tracker
+            .count_messages(self.now, next, self.traffic.sent);
         if self.tracker.is_due(self.now, next) {
             self.sample()?;
             self.control

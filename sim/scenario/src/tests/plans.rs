@@ -809,7 +809,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     let plan = load(&with(
         "validate: {max_incoming_edges: {b: 5}}\nexpect: {verdict: [converged, exhausted], \
          stitching: [{x: A}, {x: null, y: B}], validators: {max_incoming_edges.b: true}, \
-         reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95%}}",
+         converged_at_ms: null, optimality: {at_least: 0.9}, runs: {at_least: 95%}}",
     ))
     .unwrap();
     let expect = &plan.expect;
@@ -828,7 +828,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     assert!(
         expect
             .metrics
-            .contains(&("reassignments".to_owned(), Expected::Absent))
+            .contains(&("converged_at_ms".to_owned(), Expected::Absent))
     );
     assert_eq!(expect.runs, Quota::Share(950_000));
     assert!(

@@ -15,52 +15,29 @@ fn changed(reassignments: &[u64]) -> Recording {
         request.reassignments = vec![0; samples];
         request.reassignments[samples - 1] = *reassignments;
     }
-    recording.summary.request_mut().reassignments = Some(reassignments.iter().sum());
+    recording.summary.request_mut().reassignments = reassignments.iter().sum();
     recording
 }
 
 #[test]
 fn the_title_on_stability_counts_reassignments() {
-    let title = |reassignments: &[u64]| title(Chart::Stability, &changed(reassignments));
-    let last = crate::wording::time(*changed(&[1]).time_series.unwrap().time_ms.last().unwrap());
-    assert_eq!(title(&[0]), "The request node was never reassigned");
-    assert_eq!(
-        title(&[0, 0]),
-        "No request node was reassigned after the first full placement"
-    );
-    assert_eq!(
-        title(&[1]),
-        format!("The request node was reassigned once, at {last}")
-    );
-    assert_eq!(
-        title(&[2]),
-        format!("The request node was reassigned 2 times, the last at {last}")
-    );
-    for reassignments in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
-        let title = title(reassignments);
-        let last = crate::wording::time(
-            *changed(reassignments)
-                .time_series
-                .unwrap()
-                .time_ms
-                .last()
-                .unwrap(),
+    for (reassignments, begins) in [
+        (&[1][..], "1 reassignment, at"),
+        (&[2], "2 reassignments, the last at"),
+        (&[3, 0, 1, 4], "8 reassignments, the last at"),
+        (&[1_000, 0, 0, 1], "1,001 reassignments, the last at"),
+    ] {
+        let recording = changed(reassignments);
+        let last = recording.time_series.as_ref().unwrap().end_ms(0.0);
+        assert_eq!(
+            title(Chart::Stability, &recording),
+            format!("{begins} {}", crate::wording::milliseconds(last))
         );
-        let who = reassignments
-            .iter()
-            .filter(|reassignments| **reassignments > 0)
-            .count();
-        let times = reassignments.iter().sum::<u64>();
-        let who = match who {
-            2 if reassignments.len() == 2 => "Both request nodes".to_owned(),
-            all if all == reassignments.len() => format!("All {all} request nodes"),
-            some => format!("{some} of {} request nodes", reassignments.len()),
-        };
-        assert!(title.starts_with(&who), "{title}");
-        let times = format!("{} times", crate::wording::count(times));
-        assert!(title.contains(&times), "{title}");
-        assert!(title.ends_with(&format!("the last at {last}")), "{title}");
     }
+    assert_eq!(
+        title(Chart::Stability, &changed(&[0, 0])),
+        "No request node was reassigned"
+    );
 }
 
 #[test]
@@ -85,13 +62,8 @@ fn an_axis_of_welfare_that_does_not_start_at_0_says_so() {
 }
 
 #[test]
-fn without_a_full_placement_the_title_claims_no_reassignment() {
-    let mut recording = changed(&[3, 1]);
-    recording.summary.request_mut().reassignments = None;
-    assert_eq!(
-        title(Chart::Stability, &recording),
-        "The request nodes never all had a holder at the same time"
-    );
+fn without_any_holder_the_title_claims_no_reassignment() {
+    let mut recording = changed(&[0, 0]);
     for request in &mut recording.time_series.as_mut().unwrap().requests {
         request.holder.fill(None);
     }

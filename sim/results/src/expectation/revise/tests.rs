@@ -62,25 +62,28 @@ fn tally(runs: &[Summary]) -> Tally {
 fn a_number_that_some_runs_lack_is_refused_and_one_that_all_lack_becomes_null() {
     let plan = plan(expecting());
     let none =
-        |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().reassignments = None;
+        |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().converged_at = None;
     let five = |outcome: &mut huddle_problem::outcome::Outcome| {
-        outcome.request_mut().reassignments = Some(5);
+        outcome.request_mut().converged_at = Some(5_000_000);
     };
     let blessed = bless(TEXT, &plan, &tally(&[run(&plan, none), run(&plan, none)]))
         .unwrap()
         .unwrap();
-    assert!(blessed.contains("reassignments: null"), "{blessed}");
+    assert!(blessed.contains("converged_at_ms: null"), "{blessed}");
     let error = bless(TEXT, &plan, &tally(&[run(&plan, none), run(&plan, five)])).unwrap_err();
     assert!(
         error
             .to_string()
-            .contains("`reassignments` fits all runs: 1 of 2 runs have none"),
+            .contains("`converged_at_ms` fits all runs: 1 of 2 runs have none"),
         "{error}"
     );
     let blessed = bless(TEXT, &plan, &tally(&[run(&plan, five), run(&plan, five)]))
         .unwrap()
         .unwrap();
-    assert!(blessed.contains("reassignments: 5"), "{blessed}");
+    assert!(
+        blessed.contains("converged_at_ms: {at_most: 9}"),
+        "{blessed}"
+    );
 }
 
 #[test]
@@ -111,12 +114,12 @@ fn nothing_changes_when_enough_runs_are_as_expected() {
     };
     let plan = plan(share);
     let good = |outcome: &mut huddle_problem::outcome::Outcome| {
-        outcome.request_mut().reassignments = Some(3);
+        outcome.request_mut().reassignments = 3;
         outcome.request_mut().converged_at = Some(1);
     };
     let runs = [
         run(&plan, good),
-        run(&plan, |outcome| outcome.request_mut().reassignments = None),
+        run(&plan, |outcome| outcome.request_mut().reassignments = 0),
     ];
     assert_eq!(bless(TEXT, &plan, &tally(&runs)).unwrap(), None);
 }

@@ -20,11 +20,7 @@ const MAX_HELD: usize = 200;
 const MAX_GROUPS: usize = 600;
 
 /// The group of each node, and the central node of each group.
-pub(super) fn divide(
-    graph: &GraphRecord,
-    holders: BTreeSet<usize>,
-    seed: u64,
-) -> (Vec<u32>, Vec<usize>) {
+pub fn divide(graph: &GraphRecord, holders: BTreeSet<usize>, seed: u64) -> (Vec<u32>, Vec<usize>) {
     let nodes = graph.container.len();
     let random = (0..4 * TARGET_GROUPS as u64)
         .map(|attempt| (draw(seed, Purpose::Layout, u64::MAX, attempt) % nodes as u64) as usize);

@@ -1,0 +1,166 @@
+//! Every change of a sampled node's view, from which charts colour the nodes.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use huddle_agent::Decision;
+use huddle_problem::model::{ContainerId, Instance, Stitching};
+use huddle_problem::outcome::{NodeView, View, ViewHistory};
+use huddle_problem::plan::Nanos;
+use indexmap::IndexMap;
+use itertools::Itertools;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+
+use super::holders::judge;
+
+/// The history describes views until they have this many request nodes together.
+const MAX_DESCRIBED_HOLDERS: usize = 20_000;
+
+/// It describes this many however large the request is: more than any chart has colours.
+const MIN_DESCRIBED_VIEWS: usize = 16;
+
+/// The view of a node from some moment on; `None` if the node is down.
+struct Entry {
+    at: Nanos,
+    node: ContainerId,
+    view: Option<Arc<Decision>>,
+}
+
+#[derive(Default)]
+pub struct ViewLog {
+    /// In time order.
+    entries: Vec<Entry>,
+    /// When the log is full, a node keeps only its last entry in each span of this length.
+    span: Nanos,
+}
+
+/// How prominent a view was.
+#[derive(Clone, Copy, Default)]
+struct Usage {
+    /// The sum of the times for which nodes held it.
+    held_for: u128,
+    /// How many nodes hold it at the end.
+    final_nodes: u32,
+    /// When a node last adopted it.
+    adopted_at: Nanos,
+}
+
+impl ViewLog {
+    pub fn push(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<Decision>>) {
+        // In a live run, a sample can be a moment behind a crash that is already logged.
+        let at = self.entries.last().map_or(at, |last| at.max(last.at));
+        self.entries.push(Entry { at, node, view });
+        if self.entries.len() > ViewHistory::MAX_CHANGES {
+            self.downsample();
+        }
+    }
+
+    /// Drops a quarter of the entries or more. Those at time 0 say which nodes are sampled, so
+    /// they have a span of their own.
+    fn downsample(&mut self) {
+        loop {
+            let span = self.span.max(1);
+            let mut seen = FxHashSet::default();
+            self.entries.reverse();
+            self.entries
+                .retain(|entry| seen.insert((entry.node, entry.at.div_ceil(span))));
+            self.entries.reverse();
+            if self.entries.len() <= ViewHistory::MAX_CHANGES / 4 * 3 {
+                return;
+            }
+            let end = self.entries.last().map_or(0, |last| last.at);
+            self.span = span
+                .saturating_mul(2)
+                .max(end / ViewHistory::MAX_CHANGES as Nanos);
+        }
+    }
+
+    /// The history up to a moment, with numbered views. `problem_at` gives the problem of a moment.
+    pub fn history<'a>(
+        &self,
+        until: Nanos,
+        problem_at: impl Fn(Nanos) -> &'a Instance,
+    ) -> ViewHistory {
+        // The key is the list of stitches, so that a view keeps its number if the request grows.
+        let mut views: IndexMap<&[Option<ContainerId>], Usage, FxBuildHasher> = IndexMap::default();
+        views.insert(&[], Usage::default());
+        let mut latest: FxHashMap<ContainerId, usize> = FxHashMap::default();
+        let mut changes: Vec<NodeView> = Vec::new();
+        for Entry { at, node, view } in self.entries.iter().take_while(|entry| entry.at <= until) {
+            let number = view.as_ref().map(|view| {
+                let entry = views.entry(without_trailing_gaps(&view.stitching));
+                let number = entry.index() as u32;
+                entry.or_default().adopted_at = *at;
+                number
+            });
+            if let Some(previous) = latest.get(node).map(|change| &mut changes[*change]) {
+                if previous.view == number {
+                    continue;
+                }
+                if previous.at == *at {
+                    previous.view = number;
+                    continue;
+                }
+                if let Some(view) = previous.view {
+                    views[view as usize].held_for += u128::from(at - previous.at);
+                }
+            }
+            latest.insert(*node, changes.len());
+            changes.push(NodeView {
+                at: *at,
+                node: *node,
+                view: number,
+            });
+        }
+        for last in latest.values().map(|change| changes[*change]) {
+            if let Some(view) = last.view {
+                views[view as usize].held_for += u128::from(until - last.at);
+                views[view as usize].final_nodes += 1;
+            }
+        }
+
+        let requests = problem_at(Nanos::MAX).request.len();
+        let described = (MAX_DESCRIBED_HOLDERS / requests.max(1)).max(MIN_DESCRIBED_VIEWS);
+        // The result of a run may have spread only in its last moment, so it gets a place, too.
+        let numbers = || 0..views.len();
+        let most_common_at_the_end = numbers()
+            .filter(|number| views[*number].final_nodes > 0)
+            .k_smallest_by_key(MIN_DESCRIBED_VIEWS, |number| {
+                (Reverse(views[*number].final_nodes), *number)
+            });
+        let held_longest = numbers().k_smallest_by_key(described, |number| {
+            (Reverse(views[*number].held_for), *number)
+        });
+        let describe = |number: usize| {
+            let (entries, usage) = views
+                .get_index(number)
+                .expect("it is a position in the map");
+            let mut entries = entries.to_vec();
+            entries.resize(requests, None);
+            let stitching = Stitching::from(entries);
+            let (welfare, is_valid) = judge(problem_at(usage.adopted_at), &stitching);
+            View {
+                number: number as u32,
+                stitching,
+                welfare,
+                is_valid,
+            }
+        };
+        let views = most_common_at_the_end
+            .chain(held_longest)
+            .sorted()
+            .dedup()
+            .map(describe)
+            .collect();
+        ViewHistory { changes, views }
+    }
+}
+
+fn without_trailing_gaps(stitching: &Stitching) -> &[Option<ContainerId>] {
+    let entries = stitching.entries();
+    let length = entries
+        .iter()
+        .rposition(Option::is_some)
+        .map_or(0, |last| last + 1);
+    &entries[..length]
+}
