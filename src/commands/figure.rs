@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use huddle_sim::record::{Recording, Summary};
+use huddle_sim::report::charts::{Chart, Panel, convergence_for_print};
 use huddle_sim::report::figure::Figure;
 use huddle_sim::report::study::{Markup, Paper, PaperError};
 use itertools::Itertools;
@@ -17,26 +19,32 @@ pub const HELP: &str = "\
 Examples:
   huddle figure output/edge-city/seed42-coalition-virtual/*.svg
       every chart of a run, 180 mm wide: both columns of most journals
+  huddle figure --width 88mm output/edge-city/seed42-*/convergence.svg
+      the convergence chart, laid out anew for one column
+  huddle figure --width 88mm --metric agreement RUN/convergence.svg
+      one panel of it: maps, agreement, welfare or messages
   huddle figure --no-title --width 122mm output/boosts/sweep/study.svg
       without title and subtitles, which a caption replaces
 
   huddle figure --metric messages --width 88mm output/loss/sweep/study.json
-      one panel of a study, for one column, with letters of 8 points
+      one panel of a study, for one column, in a font of 8 points
   huddle figure --format latex --name contender=rule output/loss/sweep/study.json
       the table of a study; `contender` is called `rule`
 
 Writes a PDF file beside each chart, and replaces an earlier one. All lines and
-letters are outlines, so the figure is sharp at any size and needs no fonts.
+texts are outlines, so the figure is sharp at any size and needs no fonts.
 Copy what you want to keep: running a study again replaces its whole folder.
 
-The size of the smallest letters is printed: most journals ask for 5 points or
-more.";
+The smallest font size is printed: most journals ask for 5 points or more.";
 
 /// Widths that can be printed, in millimetres.
 const WIDTHS: std::ops::RangeInclusive<f64> = 20.0..=2_000.0;
 
-/// The size of letters that most journals ask for, in points.
-const LETTERS: f64 = 5.0;
+/// The font size that most journals ask for, in points.
+const MIN_FONT_POINTS: f64 = 5.0;
+
+/// The headings of the convergence chart need this many millimetres for each point of the font.
+const MIN_WIDTH_PER_POINT: f64 = 10.0;
 
 const CUT_LABELS: &str =
     "\n  some labels are cut short; try a larger --width, smaller --letters, or a shorter --name";
@@ -53,11 +61,12 @@ pub struct Arguments {
     /// Leave out the title and the lines below it
     #[arg(long)]
     no_title: bool,
-    /// Of a study: the metric to draw, or the columns of a table; such as messages,valid [default:
-    /// messages if they differ, or else what does]
+    /// The panels of a convergence chart [default: all]. Of a study: the metric to draw, or the
+    /// columns of a table, such as messages,valid [default: messages if they differ, or else what
+    /// does]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
-    /// Of a study: the size of letters in points
+    /// Of a study or a convergence chart: the font size in points
     #[arg(long, value_name = "POINTS", default_value_t = 8.0, value_parser = points)]
     letters: f64,
     /// Of a study: another name for a field, a metric or a value. A share that is shown as a gap,
@@ -79,14 +88,14 @@ impl Arguments {
             .count();
         let is_table = matches!(self.format, Format::Latex | Format::Markdown);
         let letters = ("--letters", self.letters != 8.0);
-        let of_studies = [
-            ("--metric", !self.metric.is_empty()),
-            ("--name", !self.names.is_empty()),
-            letters,
-        ];
+        refuse_given(
+            studies == 0 && !self.charts.iter().any(|file| is_convergence(file)),
+            &[("--metric", !self.metric.is_empty()), letters],
+            "this chart is printed as it is; give a convergence.svg or a study.json",
+        )?;
         refuse_given(
             studies == 0,
-            &of_studies,
+            &[("--name", !self.names.is_empty())],
             "a chart is printed as it is; give the study.json",
         )?;
         refuse_given(
@@ -100,7 +109,7 @@ impl Arguments {
             "a table has no size",
         )?;
         refuse_given(
-            !is_table,
+            !is_table && studies > 0,
             &[("a second --metric", self.metric.len() > 1)],
             "a panel shows one",
         )
@@ -168,6 +177,9 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
                 &"a chart can only become a PDF; give the study.json for other formats",
             ));
         }
+        if is_convergence(file) {
+            return of_convergence(arguments, file);
+        }
         let figure = Figure::new(&text, arguments.width, !arguments.no_title)
             .map_err(|error| failed(&error))?;
         Ok(page(file.with_extension("pdf"), arguments.width, figure))
@@ -201,6 +213,57 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
         ))?;
     }
     Ok(Exit::Done)
+}
+
+/// Whether a file is the convergence chart of a run, with its recording beside it.
+fn is_convergence(file: &Path) -> bool {
+    file.file_stem() == Some(Chart::Convergence.name().as_ref())
+        && file.with_file_name(Summary::FILE_NAME).is_file()
+}
+
+/// Lays the convergence chart out anew from its recording. Scaled down to one column, the chart
+/// itself would have a font of 3 points.
+fn of_convergence(arguments: &Arguments, file: &Path) -> Result<Output, Failure> {
+    let mut panels = Vec::new();
+    for name in &arguments.metric {
+        let Some(panel) = Panel::ALL.into_iter().find(|panel| panel.name() == name) else {
+            let known = Panel::ALL.map(Panel::name).join(", ");
+            bail!(
+                "--metric: the convergence chart has no panel `{}`; it has {known}",
+                printable(name)
+            );
+        };
+        panels.push(panel);
+    }
+    let name = std::iter::once(Chart::Convergence.name())
+        .chain(panels.iter().map(|panel| panel.name()))
+        .join("-");
+    if panels.is_empty() {
+        panels.extend(Panel::ALL);
+    }
+    let narrowest = (MIN_WIDTH_PER_POINT * arguments.letters).ceil();
+    if arguments.width < narrowest {
+        bail!(
+            "--width: in a font of {} points, the convergence chart needs {narrowest} mm or more; choose smaller --letters",
+            arguments.letters
+        );
+    }
+    let recording = Recording::read_outline(&file.with_file_name("")).map_err(Failure::input)?;
+    let Some(svg) = convergence_for_print(&recording, &panels, arguments.width, arguments.letters)
+        .map_err(Failure::system)?
+    else {
+        bail!(
+            "{}: the run beside it has no timeline.csv to draw it from",
+            file.display()
+        );
+    };
+    let figure =
+        Figure::new(&svg, arguments.width, !arguments.no_title).map_err(Failure::system)?;
+    Ok(page(
+        file.with_file_name(format!("{name}.pdf")),
+        arguments.width,
+        figure,
+    ))
 }
 
 fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
@@ -255,14 +318,14 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
 
 fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
     let letters = figure.letters_min;
-    let advice = match width * LETTERS / letters {
-        wide if letters > 0.0 && letters < LETTERS => {
-            format!("; {LETTERS} from {} mm on", wide.ceil())
+    let advice = match width * MIN_FONT_POINTS / letters {
+        wide if letters > 0.0 && letters < MIN_FONT_POINTS => {
+            format!("; {MIN_FONT_POINTS} from {} mm on", wide.ceil())
         }
         _ => String::new(),
     };
     let about = format!(
-        ": {} × {} mm, letters of {} points or more{advice}",
+        ": {} × {} mm, font size {} points or more{advice}",
         decimal(width, 1),
         decimal(figure.height_mm, 1),
         decimal(letters, 1)

@@ -28,6 +28,35 @@ fn every_chart_of_a_run_becomes_a_figure_of_the_width_asked_for() {
 }
 
 #[test]
+fn the_convergence_chart_and_its_panels_fit_a_column_in_a_legible_font() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    assert_eq!(place.run("run two.yaml --quiet").code, Some(0));
+    let chart = "output/two-groups/seed42-coalition-virtual/convergence";
+    for (options, suffix) in [("", ""), ("--metric agreement", "-agreement")] {
+        let ended = place.run(&format!("figure --width 88mm {options} {chart}.svg"));
+        let line = &ended.output;
+        assert!(
+            line.contains(&format!("{suffix}.pdf: 88 × ")) && line.contains("font size 8 points"),
+            "{ended:?}"
+        );
+        assert!(place.path(&format!("{chart}{suffix}.pdf")).is_file());
+    }
+    for (options, reason) in [
+        (
+            "--metric agrement",
+            "it has maps, agreement, welfare, messages",
+        ),
+        ("--width 40mm", "needs 80 mm or more"),
+    ] {
+        let ended = place.run(&format!("figure {options} {chart}.svg"));
+        assert!(
+            ended.code == Some(2) && ended.error.contains(reason),
+            "{ended:?}"
+        );
+    }
+}
+
+#[test]
 fn a_panel_that_is_too_narrow_for_its_labels_says_so() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let swept = place
