@@ -22,6 +22,7 @@ use huddle_sim::scenario::source;
 
 use super::study;
 use crate::console::Console;
+use crate::destination::open_in_browser;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
 use crate::load::{load_runnable, refuse_clashes};
@@ -35,6 +36,8 @@ pub const HELP: &str = "\
 Examples:
   huddle run scenarios/two-groups.yaml
       run it, print a summary, write charts and tables under output/
+  huddle run --runtime live --open scenarios/edge-city.yaml
+      run it on live actors, and open its report in the browser
   huddle run --seed 7 --repeat 20 --no-charts scenarios/two-groups.yaml
       20 runs with the seeds 7 to 26: one line each, then how they differ
   huddle run --strategy classic --set run.until.time=5s two-groups.yaml
@@ -55,7 +58,10 @@ Output:
     summary.json    what --format json prints; except for `measured`, it
                     depends on the scenario and the seed alone
     graph.json      the two graphs, for the charts (unless very large)
-    timeline.csv    agreement, welfare, messages and holders over time
+    timeline.csv    agreement, and holders and welfare of the leading view
+    views.csv, view_changes.csv
+                    what each node believed, and when
+    messages.csv    messages sent per interval
     events.parquet  every event
     *.svg, *.png    the charts convergence, stability, stitching
     report.html     everything on one page, with a replay, for any browser
@@ -70,6 +76,9 @@ pub struct Arguments {
     files: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
+    /// Open the report in the browser; of several runs of a scenario, that of the first
+    #[arg(long, conflicts_with = "no_charts")]
+    open: bool,
     /// How much to record [default: events, or metrics if the container has more than 20,000 nodes,
     /// or 1,000 for jobs]
     #[arg(long, value_name = "LEVEL", value_parser = choice([
@@ -254,8 +263,14 @@ impl Session<'_> {
                 progress.end();
                 console.result(&screen::text(&plan, &saved, printing))?;
                 let SavedRun {
-                    summary, folder, ..
+                    summary,
+                    folder,
+                    report,
+                    ..
                 } = saved;
+                if let Some(report) = report.filter(|_| self.arguments.open && runs == 0) {
+                    open_in_browser(report.as_os_str())?;
+                }
                 runs += 1;
                 met += u64::from(summary.meets_expectations());
                 is_sound &= summary.has_no_violations();

@@ -4,6 +4,7 @@
 use huddle_sim::plan::Plan;
 use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::recorder::SavedRun;
+use itertools::Itertools;
 
 use super::{jobs, request};
 use crate::console::{
@@ -96,6 +97,18 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
     );
     let replaced = only_if(run.has_replaced, ", in place of an earlier run");
     rows.add("output", [console::printable_path(&run.folder) + &replaced]);
+    let charts = run
+        .charts
+        .iter()
+        .filter(|file| file.extension() == Some("svg".as_ref()));
+    let charts = charts
+        .filter_map(|file| file.file_name()?.to_str())
+        .join(", ");
+    rows.add(
+        "charts",
+        (!charts.is_empty()).then(|| format!("{charts} (also as PNG)")),
+    );
+    rows.add("report", run.report.as_deref().map(console::printable_path));
     // Further lines are indented, so that they cannot imitate a row of the screen.
     let description: Vec<String> = console::printable_lines(plan.description.trim())
         .lines()
@@ -134,16 +147,18 @@ fn line(
     )
 }
 
-fn verdict(
-    Summary {
+fn verdict(summary: &Summary) -> String {
+    let Summary {
         verdict, partial, ..
-    }: &Summary,
-) -> String {
+    } = summary;
     match verdict.as_str() {
         _ if *partial => styled(
             REMARKABLE,
             format!("{verdict} (interrupted, partial result)"),
         ),
+        "converged" if summary.request().held_twice > 0 => {
+            styled(REMARKABLE, "converged, but split")
+        }
         "converged" | "completed" => styled(GOOD, verdict),
         _ => styled(REMARKABLE, verdict),
     }
