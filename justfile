@@ -97,7 +97,7 @@ placement folder *arguments:
 
 # Redraw the pictures of docs/gallery.md with the commands under them
 gallery:
-    HUDDLE_GALLERY=write cargo test --release --workspace --test documentation -- --ignored all_pictures
+    HUDDLE_GALLERY=write cargo test --release --workspace --test documentation -- --include-ignored all_pictures animation
 
 # Compare random clusters with the real scheduler of Kubernetes: just kubernetes 1 100 (tests/kubernetes/random_clusters.py says what it needs)
 kubernetes first="1" last="20" *arguments:

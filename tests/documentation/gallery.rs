@@ -15,13 +15,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use huddle_sim::record::Recording;
+use huddle_sim::report::charts::convergence_animation;
 use serde_json::json;
 
 use crate::browser::Browser;
 use crate::page::workspace;
 
 /// Most bytes that all pictures together may have.
-const MAX_BYTES: u64 = 1_700_000;
+const MAX_BYTES: u64 = 2_000_000;
 
 /// The width of the window in which pages are photographed.
 const WIDTH: u32 = 1000;
@@ -267,4 +269,27 @@ fn all_pictures_are_those_that_their_commands_draw() {
     for (file, drawn) in drawn {
         fs::write(folder.join(file), drawn.bytes).expect("the picture can be written");
     }
+}
+
+#[cfg(unix)]
+#[test]
+fn the_animation_of_the_readme_is_that_of_its_scenario() {
+    let output = tempfile::tempdir().expect("a folder can be made");
+    run(
+        "huddle run --no-charts scenarios/edge-city.yaml",
+        output.path(),
+    );
+    let folder = output.path().join("edge-city/seed42-coalition-virtual");
+    let recording = Recording::read(&folder).expect("it was just recorded");
+    let drawn = convergence_animation(&recording)
+        .expect("it can be drawn")
+        .expect("it has a graph");
+    let file = workspace().join("docs/images/agreement.svg");
+    if std::env::var_os("HUDDLE_GALLERY").is_some_and(|what| what == "write") {
+        fs::write(&file, &drawn).expect("the picture can be written");
+    }
+    assert!(
+        read(&file) == drawn,
+        "it is out of date: `just gallery` draws it anew"
+    );
 }

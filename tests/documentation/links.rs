@@ -8,7 +8,13 @@ use crate::page::{Page, docs, workspace};
 fn every_link_leads_to_a_file_and_every_anchor_to_a_heading() {
     let mut pages = docs();
     pages.extend(
-        ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"].map(|page| workspace().join(page)),
+        [
+            "README.md",
+            "ARCHITECTURE.md",
+            "CHANGELOG.md",
+            "output/README.md",
+        ]
+        .map(|page| workspace().join(page)),
     );
     let mut followed = 0;
     let mut broken = Vec::new();

@@ -10,6 +10,7 @@ mod connection;
 mod gallery;
 mod links;
 mod page;
+mod readme;
 mod reference;
 #[allow(dead_code, reason = "the tests of pages use the rest of it")]
 #[path = "../browser/tab.rs"]
