@@ -1,6 +1,6 @@
-//! Unmet expectations in words: what was expected, and what was found.
+//! Unmet expectations and unchecked invariants in words.
 
-use huddle_sim::record::ExpectationSummary;
+use huddle_sim::record::{ExpectationSummary, InvariantSummary};
 use itertools::Itertools;
 use serde_json::{Map, Value as Json};
 
@@ -21,6 +21,21 @@ pub fn rows(expectation: &ExpectationSummary) -> Vec<String> {
         }
         _ => vec![described(expectation)],
     }
+}
+
+/// The invariants that were not checked, with one row for each reason.
+pub fn not_checked(invariants: &[InvariantSummary]) -> Vec<String> {
+    let unchecked = invariants
+        .iter()
+        .filter(|it| !it.is_checked())
+        .collect_vec();
+    unchecked
+        .chunk_by(|one, other| one.message == other.message)
+        .map(|group| {
+            let names = group.iter().map(|invariant| &invariant.name).join(", ");
+            printable(&format!("{names}: {}", group[0].message))
+        })
+        .collect()
 }
 
 /// An unmet expectation in one sentence. Of objects, it has only the entries that differ.

@@ -17,12 +17,14 @@ use crate::Registry;
 use crate::event::Observer;
 use crate::model::{ContainerId, Instance};
 use crate::outcome::{Outcome, Placed};
+use crate::parameter::StrategySpec;
 use crate::plan::{Plan, RecordLevel};
+use crate::record::InvariantSummary;
 use crate::record::file::write_file;
 use crate::record::{Change, Disruption, EventFormat, Measured, Recording, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
-use crate::results::invariant::Invariants;
+use crate::results::invariant::{self, Invariants};
 use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::schedule::{Replay, StepKind};
 use crate::runtime::{Control, RuntimeError};
@@ -62,7 +64,9 @@ pub struct FinishedRun {
     pub outcome: Outcome,
     measured: Measured,
     /// The crashes and restarts of a schedule.
-    disturbances: Vec<Disruption>,
+    disruptions: Vec<Disruption>,
+    /// The invariants of a request, if its events were not observed.
+    not_checked: Vec<InvariantSummary>,
     judge: Arc<Judge>,
     /// Whether to draw charts and write the page; `huddle report` can do that later.
     pub charts: bool,
@@ -121,12 +125,16 @@ impl<'a> Recorder<'a> {
         let folder = RunFolder::create(self.output, &plan.name, &name)?;
         let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
         let has_events = self.level == RecordLevel::Events;
-        // Properties need the events of all nodes.
-        if has_events && self.scope.is_none() {
-            writer.properties = properties_of_request(self.registry, plan, seed)?;
+        let mut not_checked = Vec::new();
+        if let Some(spec) = strategy_of_request(self.registry, plan) {
+            if has_events && self.scope.is_none() {
+                writer.invariants = Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?);
+            } else {
+                not_checked = invariant::not_checked(spec, "not all events were recorded");
+            }
         }
-        if let (Some(properties), Some((schedule, _))) = (&mut writer.properties, &self.schedule) {
-            properties.judge_only(schedule.judged(&plan.instance).0);
+        if let (Some(invariants), Some((schedule, _))) = (&mut writer.invariants, &self.schedule) {
+            invariants.judge_only(schedule.judged(&plan.instance).0);
         }
         writer.scope = self.scope;
         let observer = has_events.then_some(&mut writer as &mut dyn Observer);
@@ -152,15 +160,16 @@ impl<'a> Recorder<'a> {
                 .insert("bytes_per_node".to_owned(), outcome.bytes_per_node.into());
         }
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
-        let disturbances = self
+        let disruptions = self
             .schedule
-            .map_or_else(Vec::new, |(schedule, _)| disturbances(schedule, plan));
+            .map_or_else(Vec::new, |(schedule, _)| disruptions(schedule, plan));
         Ok(FinishedRun {
             folder,
             writer,
             outcome,
             measured,
-            disturbances,
+            disruptions,
+            not_checked,
             judge: Arc::clone(judge),
             charts: self.charts,
         })
@@ -168,7 +177,7 @@ impl<'a> Recorder<'a> {
 }
 
 /// When nodes crash and restart in the replay of a schedule, which takes one step per millisecond.
-fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disruption> {
+fn disruptions(schedule: &Replay, plan: &Plan) -> Vec<Disruption> {
     let changes = schedule.steps.iter().zip(0..).filter_map(|(step, at)| {
         let what = match step.kind {
             StepKind::Crash => Change::Crashes,
@@ -220,12 +229,14 @@ impl FinishedRun {
             mut writer,
             outcome,
             measured,
-            disturbances,
+            disruptions,
+            not_checked,
             judge,
             charts,
         } = self;
         let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
-        summary.disruptions.extend(disturbances);
+        summary.disruptions.extend(disruptions);
+        summary.invariants.extend(not_checked);
         if let Placed::Request(request) = &outcome.placed {
             writer.optimum = judge.known_optimum(plan, request);
         }
@@ -278,21 +289,15 @@ fn draw(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(charts)
 }
 
-/// The observer that checks the properties of a request. `None` for jobs, whose properties are
-/// checked with their outcome.
-fn properties_of_request(
-    registry: &Registry,
-    plan: &Plan,
-    seed: u64,
-) -> io::Result<Option<Invariants>> {
-    let spec = registry
+/// The strategy of a plan with a request. `None` for jobs, whose invariants are checked on their
+/// outcome and need no events.
+fn strategy_of_request<'r>(registry: &'r Registry, plan: &Plan) -> Option<&'r StrategySpec> {
+    registry
         .spec(&plan.bidding.strategy)
-        .filter(|_| plan.jobs().is_none());
-    let properties = spec.map(|spec| Invariants::new(plan, seed, spec));
-    Ok(properties.transpose().map_err(RuntimeError::Faults)?)
+        .filter(|_| plan.jobs().is_none())
 }
 
-/// Runs a plan once without recording it. Its properties are checked wherever a recording would
+/// Runs a plan once without recording it. Its invariants are checked wherever a recording would
 /// check them by default.
 ///
 /// # Errors
@@ -305,23 +310,24 @@ pub fn run_unrecorded(
     control: &Control,
 ) -> io::Result<Summary> {
     let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
-    let mut properties = if is_checked {
-        properties_of_request(registry, plan, seed)?
-    } else {
-        None
+    let spec = strategy_of_request(registry, plan);
+    let mut invariants = match spec {
+        Some(spec) if is_checked => Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?),
+        _ => None,
     };
     let outcome = registry.run(
         plan,
         seed,
-        properties.as_mut().map(|it| it as &mut dyn Observer),
+        invariants.as_mut().map(|it| it as &mut dyn Observer),
         control,
     )?;
     let mut summary = summarise_by(judge, plan, seed, &outcome, Measured::default());
-    summary.invariants.extend(
-        properties
-            .iter()
-            .flat_map(|properties| properties.verdicts(&outcome)),
-    );
+    if let Some(invariants) = invariants {
+        summary.invariants = invariants.verdicts(&outcome);
+    } else if let Some(spec) = spec {
+        summary.invariants =
+            invariant::not_checked(spec, "the container is too large to observe all events");
+    }
     Ok(summary)
 }
 
@@ -335,8 +341,8 @@ pub fn default_level(plan: &mut Plan) -> RecordLevel {
     if nodes <= MAX_NODES_WITH_EVENTS {
         return RecordLevel::Events;
     }
-    let warning = "events are not recorded, as the container has more than 20,000 nodes; `--record \
-                  events` records them";
+    let warning = "events are not recorded, as the container has more than 20,000 nodes; \
+                   `--record events` records them";
     plan.warnings.push(warning.to_owned());
     RecordLevel::Metrics
 }

@@ -19,6 +19,7 @@ mod groups;
 mod hostile;
 mod import;
 mod interrupt;
+mod invariants;
 mod jobs;
 mod json;
 mod kubernetes;

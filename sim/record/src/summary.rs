@@ -63,8 +63,7 @@ pub struct Summary {
     pub disruptions: Vec<Disruption>,
     /// The scenario's expectations, and whether they were met.
     pub expectations: Vec<ExpectationSummary>,
-    /// What must hold in every run, and was checked. For requests, runs that record events check
-    /// it.
+    /// The invariants that apply to this run, whatever the scenario expects, each with its verdict.
     #[serde(rename = "properties")]
     pub invariants: Vec<InvariantSummary>,
     /// Warnings to the user, one sentence each.
@@ -291,7 +290,7 @@ impl Summary {
 
     /// Whether no invariant is violated. Some may not have been checked.
     pub fn has_no_violations(&self) -> bool {
-        self.invariants.iter().all(|property| property.ok)
+        !self.invariants.iter().any(InvariantSummary::is_violated)
     }
 }
 
@@ -440,25 +439,26 @@ pub struct ExpectationSummary {
     pub found: serde_json::Value,
 }
 
-/// One property that must hold in every run.
+/// The verdict on one invariant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct InvariantSummary {
     /// Its name, as listed in `huddle_results::invariant`.
     pub name: String,
-    /// Whether it holds.
-    pub ok: bool,
-    /// What is wrong; empty when it holds.
+    /// Whether it holds; `null` if it was not checked.
+    pub ok: Option<bool>,
+    /// How it is violated, or why it was not checked; empty if it holds.
     pub message: String,
 }
 
 impl InvariantSummary {
-    /// The verdict on a property: `Err` says what is wrong.
-    pub fn new(name: &str, verdict: Result<(), String>) -> Self {
-        Self {
-            name: name.to_owned(),
-            ok: verdict.is_ok(),
-            message: verdict.err().unwrap_or_default(),
-        }
+    /// Whether it was checked, and does not hold.
+    pub fn is_violated(&self) -> bool {
+        self.ok == Some(false)
+    }
+
+    /// Whether it is known to hold or to be violated.
+    pub fn is_checked(&self) -> bool {
+        self.ok.is_some()
     }
 }
 

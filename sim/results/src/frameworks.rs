@@ -1,6 +1,6 @@
 //! Figures and files of frameworks, and what must hold for their hosts in every run.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
@@ -15,6 +15,7 @@ use huddle_record::table::Columns;
 use indexmap::IndexMap;
 use itertools::{Itertools, izip};
 
+use crate::invariant::Status;
 use crate::jobs::counts;
 use crate::{milliseconds, percentile};
 
@@ -157,16 +158,19 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
 
 /// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two
 /// at once on a host. `patience` is the time within which an entry notices that a host is gone.
-pub fn jobs_on_own_hosts(
+pub(crate) fn jobs_on_own_hosts(
     frameworks: &[Framework],
     outcome: &JobsOutcome,
     patience: Nanos,
-) -> Result<(), String> {
+) -> Status {
+    if frameworks.is_empty() {
+        return Status::NotApplicable;
+    }
     let held = outcome
         .executions()
         .map(|execution| (execution.job, (execution.started, execution.ended)))
         .into_group_map();
-    let mut used: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
+    let mut used: BTreeMap<u32, Vec<(Nanos, Nanos)>> = BTreeMap::new();
     for (number, (framework, found)) in frameworks.iter().zip(&outcome.frameworks).enumerate() {
         let name = &framework.name;
         for QueuedExecution {
@@ -179,7 +183,7 @@ pub fn jobs_on_own_hosts(
             let to = to.unwrap_or(outcome.ended_at);
             let needs = found.jobs[*job as usize].needs as usize;
             if hosts.len() != needs {
-                return Err(format!(
+                return Status::Violated(format!(
                     "job {job} of {name} needs {needs} hosts, and has {}",
                     hosts.len()
                 ));
@@ -191,7 +195,7 @@ pub fn jobs_on_own_hosts(
                     || !times
                         .any(|(start, end)| start <= from && to <= end.saturating_add(patience))
                 {
-                    return Err(format!(
+                    return Status::Violated(format!(
                         "job {job} of {name} runs on host {host}, which {name} does not hold"
                     ));
                 }
@@ -206,8 +210,8 @@ pub fn jobs_on_own_hosts(
             .tuple_windows()
             .any(|((_, end), (next, _))| next < end)
         {
-            return Err(format!("two jobs run on host {host} at once"));
+            return Status::Violated(format!("two jobs run on host {host} at once"));
         }
     }
-    Ok(())
+    Status::Holds
 }

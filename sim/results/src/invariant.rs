@@ -1,19 +1,22 @@
 //! Checks invariants that every strategy must keep, from the events of a run alone.
 //!
 //! ```text
-//! runtime ──▶ events ──▶ Properties ──(outcome)──▶ one verdict per property ──▶ summary.json, exit code
+//! runtime ──▶ events ──▶ Invariants ──(outcome)──▶ verdicts ──▶ summary.json, exit code
 //! ```
 //!
-//! | property | invariant |
-//! |---|---|
-//! | `versions_rise` | the (incarnation, version) of a node's bids on a request node rises |
-//! | `claims_are_bid` | a claim names a holder with credits that this node did bid on the request node |
-//! | `silence_is_real` | in a quiescent run, every message was delivered or lost, and nothing happened afterwards |
-//! | `one_outcome` | if the strategy promises it: in a quiescent run, all views of a part are equal |
-//! | `shared_state_is_equal` | if the strategy promises it: in a quiescent run, the shared states of a part are equal |
+//! | invariant | applies | what holds |
+//! |---|---|---|
+//! | `versions_rise` | if nodes report bids | the (incarnation, version) of a node's bids on a request node rises |
+//! | `claims_are_bid` | if nodes report claims | a claim names a holder with credits that this node did bid on the request node |
+//! | `silence_is_real` | unless the run oscillates | in a quiescent run, every message was delivered or lost, and nothing happened afterwards |
+//! | `one_outcome` | if the strategy guarantees agreement, too | in a quiescent run, all views of a component are equal |
+//! | `shared_state_is_equal` | if its nodes report their states, too | in a quiescent run, the shared states of a component are equal |
 //!
 //! The first two imply that only its bidder changes a bid: another node that changed it would claim
 //! credits that nobody bid.
+//!
+//! An invariant that does not apply is left out of the summary. One that applies but cannot be
+//! decided, as in a run that a limit ends before it is quiescent, is reported as not checked.
 
 #[cfg(test)]
 mod tests;
@@ -33,12 +36,67 @@ use huddle_runtime::faults::{FaultError, FaultTimeline};
 /// A bidder, a request node, and the credits.
 type Bid = (ContainerId, RequestId, Credits);
 
+/// The result of checking one invariant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Holds,
+    /// With the first counterexample.
+    Violated(String),
+    /// It applies to the run, but all or part of it cannot be decided, for this reason.
+    NotChecked(&'static str),
+    /// The run has nothing that the invariant is about.
+    NotApplicable,
+}
+
+/// The entries of a summary for these invariants, without those that do not apply.
+pub(crate) fn summarise(
+    statuses: impl IntoIterator<Item = (&'static str, Status)>,
+) -> Vec<InvariantSummary> {
+    let mut summaries = Vec::new();
+    for (name, status) in statuses {
+        let (ok, message) = match status {
+            Status::Holds => (Some(true), String::new()),
+            Status::Violated(counterexample) => (Some(false), counterexample),
+            Status::NotChecked(reason) => (None, reason.to_owned()),
+            Status::NotApplicable => continue,
+        };
+        summaries.push(InvariantSummary {
+            name: name.to_owned(),
+            ok,
+            message,
+        });
+    }
+    summaries
+}
+
+/// The invariants of a request, in the order of the table above. The last two are only for
+/// strategies that guarantee agreement.
+const NAMES: [&str; 5] = [
+    "versions_rise",
+    "claims_are_bid",
+    "silence_is_real",
+    "one_outcome",
+    "shared_state_is_equal",
+];
+
+const NOT_QUIESCENT: Status = Status::NotChecked("the run ended before it was quiescent");
+
+/// The verdicts for a run of a request that [`Invariants`] did not observe: none is checked.
+pub fn not_checked(spec: &StrategySpec, reason: &'static str) -> Vec<InvariantSummary> {
+    let names = if spec.one_outcome {
+        &NAMES[..]
+    } else {
+        &NAMES[..3]
+    };
+    summarise(names.iter().map(|name| (*name, Status::NotChecked(reason))))
+}
+
 /// Observes a run, and checks each invariant with one function.
 #[derive(Debug, Default)]
 pub struct Invariants {
     /// The problem at the end, for its names.
     problem: Arc<Instance>,
-    /// The nodes that must agree at the end, if the strategy promises that.
+    /// The nodes that must agree at the end, if the strategy guarantees that.
     must_agree: Option<Components>,
     incarnations: BTreeMap<ContainerId, u16>,
     /// The newest incarnation and version of every bid.
@@ -46,6 +104,7 @@ pub struct Invariants {
     /// The first version or incarnation that did not rise.
     fallen: Option<String>,
     announced: BTreeSet<Bid>,
+    has_claims: bool,
     /// Claims without a bid so far, with the node that first made each. A live run may report a
     /// claim before its bid if both happen at the same time on two cores.
     unfounded: BTreeMap<Bid, ContainerId>,
@@ -90,27 +149,16 @@ impl Invariants {
         self.must_agree = self.must_agree.as_ref().and(Some(judged));
     }
 
-    /// The verdicts in the order of the table above, without properties that do not apply.
+    /// The verdicts in the order of the table above, without invariants that do not apply.
     pub fn verdicts(&self, outcome: &Outcome) -> Vec<InvariantSummary> {
-        let mut broken = vec![
-            ("versions_rise", self.fallen.clone()),
-            ("claims_are_bid", self.claim_without_bid()),
+        let statuses = [
+            self.versions_rise(),
+            self.claims_are_bid(),
+            self.silence_is_real(outcome),
+            self.one_outcome(outcome),
+            self.shared_state_is_equal(outcome),
         ];
-        if matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement) {
-            broken.push(("silence_is_real", self.false_silence(outcome)));
-            if let Some(judged) = self.must_agree.as_ref().filter(|judged| judged.nodes() > 0) {
-                let views = "nodes of one component end with different views".to_owned();
-                broken.push((
-                    "one_outcome",
-                    (outcome.verdict == Verdict::Disagreement).then_some(views),
-                ));
-                broken.push(("shared_state_is_equal", self.different_states(judged)));
-            }
-        }
-        broken
-            .into_iter()
-            .map(|(name, why)| InvariantSummary::new(name, why.map_or(Ok(()), Err)))
-            .collect()
+        summarise(NAMES.into_iter().zip(statuses))
     }
 
     /// The name of a container node, or its number if a faulty strategy has made it up.
@@ -129,56 +177,100 @@ impl Invariants {
         found.map_or_else(|| request.to_string(), |found| found.name.to_string())
     }
 
-    fn claim_without_bid(&self) -> Option<String> {
-        let (&(holder, request, credits), &node) = self.unfounded.first_key_value()?;
+    fn versions_rise(&self) -> Status {
+        match &self.fallen {
+            Some(counterexample) => Status::Violated(counterexample.clone()),
+            None if self.versions.is_empty() => Status::NotApplicable,
+            None => Status::Holds,
+        }
+    }
+
+    fn claims_are_bid(&self) -> Status {
+        if !self.has_claims {
+            return Status::NotApplicable;
+        }
+        let Some((&(holder, request, credits), &node)) = self.unfounded.first_key_value() else {
+            return Status::Holds;
+        };
         let node = self.node(node);
         let holder = self.node(holder);
         let request = self.request(request);
-        Some(format!(
+        Status::Violated(format!(
             "node {node} names {holder} for {request} with {credits} credits, which {holder} \
              never bid"
         ))
     }
 
-    /// What contradicts the end of the run.
-    fn false_silence(&self, outcome: &Outcome) -> Option<String> {
+    fn silence_is_real(&self, outcome: &Outcome) -> Status {
+        if let Some(status) = without_quiescence(outcome) {
+            return status;
+        }
         if let Some(((from, to), count)) = self.in_flight.iter().find(|(_, count)| **count != 0) {
             let from = self.node(*from);
             let to = self.node(*to);
-            return Some(format!(
+            return Status::Violated(format!(
                 "from node {from} to {to}, {count} more messages were sent than arrived or were \
                  lost"
             ));
         }
         if self.sent != outcome.messages {
-            return Some(format!(
+            return Status::Violated(format!(
                 "{} messages were observed, {} were counted",
                 self.sent, outcome.messages
             ));
         }
         let latest = self.latest;
-        let end = outcome.request().quiescent_at?;
-        (latest > end).then(|| {
-            format!("something happened at {latest} ns, but the run was quiescent at {end} ns")
-        })
+        match outcome.request().quiescent_at {
+            None => NOT_QUIESCENT,
+            Some(end) if latest > end => Status::Violated(format!(
+                "something happened at {latest} ns, but the run was quiescent at {end} ns"
+            )),
+            Some(_) => Status::Holds,
+        }
     }
 
-    /// Two nodes of one component whose shared states differ. Events only tell a state when it
-    /// changes. Nodes whose state never changed are left out: others may have returned to that same
-    /// state after a fault. Their views are still compared, in `one_outcome`.
-    fn different_states(&self, judged: &Components) -> Option<String> {
-        judged.all().iter().find_map(|nodes| {
+    /// The components whose nodes must agree; `None` if there is no such guarantee, or no node
+    /// left.
+    fn judged(&self) -> Option<&Components> {
+        self.must_agree.as_ref().filter(|judged| judged.nodes() > 0)
+    }
+
+    fn one_outcome(&self, outcome: &Outcome) -> Status {
+        if self.judged().is_none() {
+            return Status::NotApplicable;
+        }
+        if outcome.verdict == Verdict::Disagreement {
+            return Status::Violated("nodes of one component end with different views".to_owned());
+        }
+        without_quiescence(outcome).unwrap_or(Status::Holds)
+    }
+
+    /// Events only report a state when it changes. Nodes whose state never changed are left out:
+    /// others may have returned to that same state after a fault. Their views are still compared,
+    /// in `one_outcome`.
+    fn shared_state_is_equal(&self, outcome: &Outcome) -> Status {
+        let has_states = self.fingerprints.iter().any(Option::is_some);
+        let Some(judged) = self.judged().filter(|_| has_states) else {
+            return Status::NotApplicable;
+        };
+        if let Some(status) = without_quiescence(outcome) {
+            return status;
+        }
+        for nodes in judged.all() {
             let mut states = nodes
                 .iter()
                 .filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
-            let (first, state) = states.next()?;
-            let (other, _) = states.find(|(_, other)| *other != state)?;
-            let first = self.node(*first);
-            let other = self.node(*other);
-            Some(format!(
-                "nodes {first} and {other} of one component have different shared states"
-            ))
-        })
+            if let Some((first, state)) = states.next()
+                && let Some((other, _)) = states.find(|(_, other)| *other != state)
+            {
+                let first = self.node(*first);
+                let other = self.node(*other);
+                return Status::Violated(format!(
+                    "nodes {first} and {other} of one component have different shared states"
+                ));
+            }
+        }
+        Status::Holds
     }
 
     fn change_bid(&mut self, node: ContainerId, request: RequestId, version: u32) {
@@ -209,6 +301,16 @@ impl Invariants {
     }
 }
 
+/// The status of every invariant about quiescent runs, if this run is not one.
+fn without_quiescence(outcome: &Outcome) -> Option<Status> {
+    match outcome.verdict {
+        Verdict::Converged | Verdict::Disagreement => None,
+        // It is proven never to become quiescent.
+        Verdict::Oscillating => Some(Status::NotApplicable),
+        _ => Some(NOT_QUIESCENT),
+    }
+}
+
 impl Observer for Invariants {
     fn observe(&mut self, &Event { at, node, kind }: &Event) -> io::Result<()> {
         self.latest = self.latest.max(at);
@@ -227,10 +329,13 @@ impl Observer for Invariants {
                 request,
                 holder: Some(holder),
                 credits,
-            } if !self.announced.contains(&(holder, request, credits)) => {
-                self.unfounded
-                    .entry((holder, request, credits))
-                    .or_insert(node);
+            } => {
+                self.has_claims = true;
+                if !self.announced.contains(&(holder, request, credits)) {
+                    self.unfounded
+                        .entry((holder, request, credits))
+                        .or_insert(node);
+                }
             }
             EventKind::Sent { to, .. } | EventKind::Duplicated { to, .. } => {
                 self.sent += u64::from(matches!(kind, EventKind::Sent { .. }));

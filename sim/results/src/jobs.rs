@@ -30,7 +30,7 @@ use itertools::{Itertools, chain};
 
 use crate::{frameworks, milliseconds, mobility, percentile};
 
-pub(crate) use check::properties;
+pub(crate) use check::invariants;
 pub(crate) use replay::stage;
 
 /// The workload of a plan that has one, as all plans in this module do.

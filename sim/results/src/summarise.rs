@@ -36,7 +36,7 @@ pub fn summarise_by(
     outcome: &Outcome,
     measured: Measured,
 ) -> Summary {
-    let (placed, properties, warnings) = match &outcome.placed {
+    let (placed, invariants, warnings) = match &outcome.placed {
         Placed::Request(request) => {
             let section = summarise_request(plan, request, outcome);
             (
@@ -55,13 +55,13 @@ pub fn summarise_by(
                 Verdict::Completed => plan.run.until.time.saturating_sub(outcome.ended_at),
                 _ => 0,
             };
-            let properties = if section.has_jobs() {
-                jobs::properties(plan, seed, found, quiet_for)
+            let invariants = if section.has_jobs() {
+                jobs::invariants(plan, seed, found, quiet_for)
             } else {
                 Vec::new()
             };
             let warnings = jobs::warnings(plan, outcome.verdict, found);
-            (PlacedSummary::Jobs(Box::new(section)), properties, warnings)
+            (PlacedSummary::Jobs(Box::new(section)), invariants, warnings)
         }
     };
     let unused = unused::warning(plan);
@@ -74,7 +74,7 @@ pub fn summarise_by(
         messages_duplicated: outcome.doubled,
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
-        invariants: properties,
+        invariants,
         warnings: chain!(&plan.warnings, &unused, &outcome.warnings, &warnings)
             .unique()
             .cloned()
@@ -133,7 +133,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
         edges: container.edges().len(),
         shortcuts: container.shortcuts().count(),
         components: container.components().len(),
-        disruptions: disturbances(plan, seed, until),
+        disruptions: disruptions(plan, seed, until),
         warnings: plan.warnings.clone(),
         ..Summary::default()
     }
@@ -202,7 +202,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
 }
 
 /// What happened to nodes and links until the end of the run.
-fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
+fn disruptions(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
     let Some(schedule) = fault_timeline(plan, seed) else {
         return Vec::new();
     };
@@ -219,10 +219,10 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
     let links = schedule
         .link_changes()
         .into_iter()
-        .flat_map(|(at, (failed, mended))| {
+        .flat_map(|(at, (failed, restored))| {
             [
                 (at, Change::Fail, None, failed),
-                (at, Change::Work, None, mended),
+                (at, Change::Work, None, restored),
             ]
         });
     let problems = schedule

@@ -46,7 +46,7 @@ pub struct RunWriter {
     /// summary names the nodes.
     pub scope: Option<Scope>,
     /// If given, invariants are checked; the verdicts become part of the summary.
-    pub properties: Option<Invariants>,
+    pub invariants: Option<Invariants>,
     /// If given, the timeline has this welfare as the optimum from the last disruption on.
     pub optimum: Option<f64>,
 }
@@ -68,7 +68,7 @@ impl RunWriter {
             level,
             events,
             scope: None,
-            properties: None,
+            invariants: None,
             optimum: None,
         })
     }
@@ -88,8 +88,8 @@ impl RunWriter {
         let folder = &self.folder;
         let container = &plan.instance.container;
         self.events.map(EventLog::finish).transpose()?;
-        if let Some(properties) = self.properties {
-            summary.invariants = properties.verdicts(outcome);
+        if let Some(invariants) = self.invariants {
+            summary.invariants = invariants.verdicts(outcome);
         }
         summary
             .warnings
@@ -146,7 +146,7 @@ impl RunWriter {
 
 impl Observer for RunWriter {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        self.properties.observe(event)?;
+        self.invariants.observe(event)?;
         let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.covers(event));
         if is_recorded {
             self.events.observe(event)
@@ -157,7 +157,7 @@ impl Observer for RunWriter {
 
     fn wants(&self, node: ContainerId) -> bool {
         let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.contains(node));
-        self.properties.is_some() || self.events.is_some() && is_recorded
+        self.invariants.is_some() || self.events.is_some() && is_recorded
     }
 }
 

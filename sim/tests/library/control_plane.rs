@@ -74,7 +74,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
     let broken: Vec<_> = summary
         .invariants
         .iter()
-        .filter(|property| !property.ok)
+        .filter(|invariant| invariant.is_violated())
         .collect();
     assert!(broken.is_empty(), "seed {seed}: {broken:#?}");
     outcome.into_jobs()

@@ -25,10 +25,10 @@ fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let spec = registry
         .spec(&plan.bidding.strategy)
         .expect("it is registered");
-    let mut properties = Invariants::new(plan, seed, spec).expect("a node is left");
-    let outcome = outcome_of_seed(plan, seed, Some(&mut properties));
-    for InvariantSummary { name, ok, message } in properties.verdicts(&outcome) {
-        assert!(ok, "{name}: {message}; {replay}");
+    let mut invariants = Invariants::new(plan, seed, spec).expect("a node is left");
+    let outcome = outcome_of_seed(plan, seed, Some(&mut invariants));
+    for InvariantSummary { name, ok, message } in invariants.verdicts(&outcome) {
+        assert_eq!(ok, Some(true), "{name}: {message}; {replay}");
     }
     outcome
 }

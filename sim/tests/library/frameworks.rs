@@ -150,12 +150,13 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
         .run(plan, seed, None, &Control::default())
         .expect("it can be run");
     let summary = summarise(plan, seed, &outcome, Measured::default());
-    for property in summary.invariants {
+    for invariant in summary.invariants {
         let strategy = &plan.bidding.strategy;
         assert!(
-            property.ok,
+            !invariant.is_violated(),
             "{strategy}, seed {seed}: {}: {}",
-            property.name, property.message
+            invariant.name,
+            invariant.message
         );
     }
     for node in plan.instance.container.nodes() {
@@ -702,11 +703,12 @@ run: {{until: {{time: {limit}}}}}
         let outcome = Registry::default()
             .run(&plan, 0, None, &Control::default())
             .expect("it can be run");
-        let properties = summarise(&plan, 0, &outcome, Measured::default()).invariants;
-        properties
+        let invariants = summarise(&plan, 0, &outcome, Measured::default()).invariants;
+        invariants
             .iter()
-            .find(|property| property.name == "nothing_leaks")
-            .map(|property| property.ok)
+            .find(|invariant| invariant.name == "nothing_leaks")
+            .expect("it applies to every run of jobs")
+            .ok
     };
     assert_eq!(["2s", "10s", "2min"].map(judged), [None, None, Some(true)]);
 }

@@ -51,7 +51,7 @@ fn run(plan: &Plan) -> JobsOutcome {
     let broken: Vec<_> = summary
         .invariants
         .into_iter()
-        .filter(|property| !property.ok)
+        .filter(|invariant| invariant.is_violated())
         .collect();
     assert!(broken.is_empty(), "{broken:?}");
     outcome.into_jobs()
@@ -308,7 +308,7 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs
             let broken = support::summed_up(&plan, &outcome)
                 .invariants
                 .into_iter()
-                .find(|it| !it.ok);
+                .find(|it| it.is_violated());
             assert!(broken.is_none(), "{strategy}, {seconds} s: {broken:?}");
             let waiting = outcome
                 .jobs()

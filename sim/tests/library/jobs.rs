@@ -348,7 +348,7 @@ fn jobs_that_want_the_same_capacity_at_once_never_get_more_than_there_is_and_lea
         let broken: Vec<_> = summary
             .invariants
             .iter()
-            .filter(|property| !property.ok)
+            .filter(|invariant| invariant.is_violated())
             .collect();
         assert!(broken.is_empty(), "seed {seed}: {broken:?}");
         assert_eq!(
@@ -390,7 +390,7 @@ fn broken(plan: &Plan, seed: u64) -> (JobsOutcome, Vec<String>) {
     let broken = summary
         .invariants
         .into_iter()
-        .filter(|property| !property.ok);
+        .filter(|invariant| invariant.is_violated());
     let mut broken: Vec<String> = broken
         .map(|it| format!("{}: {}", it.name, it.message))
         .collect();

@@ -129,7 +129,7 @@ run: {until: {time: 100h, messages: 100000}}
             summary
                 .invariants
                 .iter()
-                .all(|it| it.ok || it.name == "stays_put"),
+                .all(|it| !it.is_violated() || it.name == "stays_put"),
             "seed {seed}"
         );
     }
@@ -376,7 +376,7 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let broken: Vec<_> = summary
         .invariants
         .iter()
-        .filter(|it| !it.ok)
+        .filter(|it| it.is_violated())
         .map(|it| &it.name)
         .collect();
     assert_eq!(broken, ["fits_others"]);

@@ -24,7 +24,7 @@ pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let broken: Vec<_> = summary
         .invariants
         .iter()
-        .filter(|property| !property.ok)
+        .filter(|invariant| invariant.is_violated())
         .collect();
     assert!(broken.is_empty(), "seed {seed}: {broken:?}\n{text}");
     (summary, outcome)
@@ -379,7 +379,7 @@ fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
     let broken: Vec<_> = summary
         .invariants
         .iter()
-        .filter(|it| !it.ok)
+        .filter(|it| it.is_violated())
         .map(|it| &it.name)
         .collect();
     assert_eq!(broken, ["nothing_leaks", "never_twice"]);

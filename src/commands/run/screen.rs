@@ -10,7 +10,7 @@ use super::{jobs, request};
 use crate::console::{
     self, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name,
 };
-use crate::expectation::described;
+use crate::expectation::{described, not_checked};
 use crate::options::Printing;
 use crate::table::Rows;
 use crate::wording::{bytes, count, counted, fitted, milliseconds, only_if};
@@ -24,7 +24,7 @@ pub fn text(plan: &Plan, run: &SavedRun, printing: Printing) -> String {
             let name = format!("{}, seed {}: ", printable(&summary.scenario), summary.seed);
             unmet(summary)
                 .iter()
-                .chain(&broken(summary))
+                .chain(&violated(summary))
                 .map(|problem| name.clone() + problem + "\n")
                 .collect()
         }
@@ -90,7 +90,8 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
         "expected",
         (all > 0).then_some(met).into_iter().chain(unmet),
     );
-    rows.add("broken", broken(summary));
+    rows.add("violated", violated(summary));
+    rows.add("not checked", not_checked(&summary.invariants));
     rows.add(
         "warnings",
         summary.warnings.iter().map(|warning| printable(warning)),
@@ -175,10 +176,13 @@ fn unmet(summary: &Summary) -> Vec<String> {
         .collect()
 }
 
-/// The properties that do not hold.
-fn broken(summary: &Summary) -> Vec<String> {
-    let broken = summary.invariants.iter().filter(|property| !property.ok);
-    broken
+/// The invariants that do not hold.
+fn violated(summary: &Summary) -> Vec<String> {
+    let violated = summary
+        .invariants
+        .iter()
+        .filter(|invariant| invariant.is_violated());
+    violated
         .map(|one| {
             format!(
                 "{}: {}",

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::{Plan, Quota};
-use huddle_sim::record::{ExpectationSummary, Summary};
+use huddle_sim::record::{ExpectationSummary, InvariantSummary, Summary};
 use huddle_sim::results::expectation::{Judge, Tally, bless};
 use huddle_sim::scenario::{Overrides, load_text, source};
 use itertools::Itertools;
@@ -36,6 +36,9 @@ pub struct Case {
     pub quota: Quota,
     /// What was assumed or left out when it was read.
     pub warnings: Vec<String>,
+    /// The invariants that were not checked in some run, each with the reason in the first such
+    /// run.
+    pub not_checked: Vec<InvariantSummary>,
     /// The complete runs.
     pub tally: Tally,
     /// The first runs that did not meet the expectations.
@@ -159,6 +162,15 @@ impl Case {
             Err(failure) => return self.ending = Ending::Refused(failure),
         };
         self.tally.add(&summary);
+        for invariant in summary.invariants.iter().filter(|it| !it.is_checked()) {
+            if self
+                .not_checked
+                .iter()
+                .all(|known| known.name != invariant.name)
+            {
+                self.not_checked.push(invariant.clone());
+            }
+        }
         if !summary.passes() && self.failures.len() < MAX_FAILURES {
             self.add_failure(plan, summary, overrides.clone());
         }
@@ -183,9 +195,9 @@ impl Case {
             ..
         } = summary;
         // What must hold in every run is expected, too.
-        for property in invariants.into_iter().filter(|property| !property.ok) {
-            let name = property.name;
-            let found = property.message.into();
+        for invariant in invariants.into_iter().filter(InvariantSummary::is_violated) {
+            let name = invariant.name;
+            let found = invariant.message.into();
             expectations.push(ExpectationSummary {
                 name,
                 ok: false,

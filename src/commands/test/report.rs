@@ -62,6 +62,7 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
             "runs": case.tally.runs(),
             "runs_met": case.tally.met(),
             "failures": case.failures,
+            "not_checked": case.not_checked,
             "notices": case.warnings,
             "findings": match &case.ending {
                 Ending::Invalid(diagnostics) => diagnostics.as_slice().iter().map(diagnostic_json).collect(),
@@ -79,7 +80,7 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
             format!(
                 "{label} {}: {result}\n{}",
                 styled(STRONG, file),
-                details(case, is_coloured)
+                details(case, is_coloured) + &not_checked(case)
             )
         }
     }
@@ -183,6 +184,13 @@ fn details(case: &Case, is_coloured: bool) -> String {
         Ending::Invalid(diagnostics) => diagnostics.render(is_coloured),
         _ => String::new(),
     }
+}
+
+/// The invariants about which the result says nothing.
+fn not_checked(case: &Case) -> String {
+    let mut rows = Rows::default();
+    rows.add("not checked", expectation::not_checked(&case.not_checked));
+    rows.text
 }
 
 fn failed_runs(

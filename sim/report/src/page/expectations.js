@@ -62,19 +62,21 @@ function inWords(name, value) {
   );
 }
 
-/** The properties whose names promise too much. */
-const PROPERTIES = {
+/** What invariants mean whose names alone would claim too much. */
+const INVARIANTS = {
   never_twice: "no second copy stays",
   none_is_lost: "no job is lost unless most nodes that knew it are",
 };
 
 /**
- * Expectations, and properties that must hold in every run, each with what was
- * found.
+ * Expectations, and the invariants of the run, each with its verdict.
  */
 export function showExpectations(judged) {
-  const { expectations, properties } = SUMMARY;
-  const broken = properties.filter((one) => !one.ok);
+  const { expectations, properties: invariants } = SUMMARY;
+  const violated = invariants.filter((one) => one.ok === false);
+  const holding = invariants.filter((one) => one.ok === true);
+  const unchecked = invariants.filter((one) => one.ok === null);
+  const inFull = (one) => INVARIANTS[one.name] ?? keyInWords(one.name);
   if (expectations.length) {
     judged.append(
       ...titledTable(
@@ -88,19 +90,32 @@ export function showExpectations(judged) {
       ),
     );
   }
-  if (broken.length) {
+  if (violated.length) {
     judged.append(
       ...titledTable(
-        "Violated properties",
-        ["~judged", "property", "because"],
-        broken.map((one) => [mark(false), keyInWords(one.name), one.message]),
+        "Violated invariants",
+        ["~judged", "invariant", "because"],
+        violated.map((one) => [mark(false), keyInWords(one.name), one.message]),
       ),
     );
-  } else if (properties.length) {
+  }
+  if (holding.length) {
     judged.append(
       element(
         "p",
-        `✓ The properties of every run were checked and hold: ${properties.map((one) => PROPERTIES[one.name] ?? keyInWords(one.name)).join(", ")}.`,
+        `✓ These invariants were checked and hold: ${holding.map(inFull).join(", ")}.`,
+        "muted small",
+      ),
+    );
+  }
+  for (const reason of new Set(unchecked.map((one) => one.message))) {
+    const names = unchecked
+      .filter((one) => one.message === reason)
+      .map((one) => keyInWords(one.name));
+    judged.append(
+      element(
+        "p",
+        `Not checked: ${names.join(", ")} (${reason}).`,
         "muted small",
       ),
     );

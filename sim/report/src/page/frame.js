@@ -68,7 +68,7 @@ export function statusText(isGood, text, name) {
 function showHeading() {
   const { expectations, properties } = SUMMARY;
   const missed = expectations.filter((one) => !one.ok).length;
-  const broken = properties.filter((one) => !one.ok).length;
+  const broken = properties.filter((one) => one.ok === false).length;
   document.title = `${SUMMARY.scenario} · Huddle`;
   byId("title").textContent = SUMMARY.scenario;
   byId("which").textContent = VIEWER.subtitle.filter(Boolean).join(" · ");
@@ -90,12 +90,7 @@ function showHeading() {
     );
   }
   if (broken > 0) {
-    parts.push(
-      statusText(
-        false,
-        `${counted(broken, "property").replace(/ys$/, "ies")} violated`,
-      ),
-    );
+    parts.push(statusText(false, `${counted(broken, "invariant")} violated`));
   }
   byId("verdict").replaceChildren(
     ...parts.flatMap((part, position) =>

@@ -36,7 +36,11 @@ impl Tally {
                 .or_default()
                 .add(&expectation.found, expectation.ok);
         }
-        if let Some(broken) = summary.invariants.iter().find(|property| !property.ok) {
+        if let Some(broken) = summary
+            .invariants
+            .iter()
+            .find(|invariant| invariant.is_violated())
+        {
             self.broken.get_or_insert_with(|| broken.name.clone());
         }
         let mut add = |key: &str, value: Json| {

@@ -3,12 +3,12 @@ use huddle_problem::model::{ContainerId, Credits, RequestId};
 
 use super::*;
 
-fn verdicts(events: &[(u64, u32, EventKind)]) -> Vec<(String, bool)> {
+fn verdicts(events: &[(u64, u32, EventKind)], verdict: Verdict) -> Vec<(String, Option<bool>)> {
     let plan = huddle_samples::plan();
     let spec = huddle_agent::strategy::Coalition::spec();
-    let mut properties = Invariants::new(&plan, 0, &spec).unwrap();
+    let mut invariants = Invariants::new(&plan, 0, &spec).unwrap();
     for (at, node, kind) in events {
-        properties
+        invariants
             .observe(&Event {
                 at: *at,
                 node: ContainerId(*node),
@@ -18,10 +18,11 @@ fn verdicts(events: &[(u64, u32, EventKind)]) -> Vec<(String, bool)> {
     }
     let mut outcome = Outcome {
         messages: 1,
+        verdict,
         ..huddle_samples::outcome()
     };
     outcome.request_mut().quiescent_at = Some(100);
-    properties
+    invariants
         .verdicts(&outcome)
         .into_iter()
         .map(|verdict| (verdict.name, verdict.ok))
@@ -53,15 +54,15 @@ fn bid(version: u32) -> EventKind {
 }
 
 fn broken(events: &[(u64, u32, EventKind)]) -> Vec<String> {
-    verdicts(events)
+    verdicts(events, Verdict::Converged)
         .into_iter()
-        .filter(|(_, ok)| !ok)
+        .filter(|(_, ok)| *ok == Some(false))
         .map(|(name, _)| name)
         .collect()
 }
 
 #[test]
-fn a_correct_run_breaks_no_property() {
+fn a_correct_run_violates_no_invariant() {
     let state = EventKind::StateChanged { fingerprint: 5 };
     let claim = EventKind::Assigned {
         request: RequestId(0),
@@ -76,7 +77,31 @@ fn a_correct_run_breaks_no_property() {
         (9, 0, bid(2)),
     ];
     let states = [(9, 0, state), (9, 1, state), (9, 2, state)];
-    assert_eq!(broken(&[&events[..], &states[..]].concat()), [""; 0]);
+    let found = verdicts(&[&events[..], &states[..]].concat(), Verdict::Converged);
+    assert_eq!(found, NAMES.map(|name| (name.to_owned(), Some(true))));
+}
+
+#[test]
+fn invariants_about_the_end_are_not_checked_if_a_limit_ends_the_run() {
+    let state = EventKind::StateChanged { fingerprint: 5 };
+    let found = verdicts(
+        &[(0, 0, bid(1)), (0, 0, state), (0, 0, SENT)],
+        Verdict::Exhausted,
+    );
+    let expected = [
+        ("versions_rise", Some(true)),
+        ("silence_is_real", None),
+        ("one_outcome", None),
+        ("shared_state_is_equal", None),
+    ];
+    assert_eq!(found, expected.map(|(name, ok)| (name.to_owned(), ok)));
+}
+
+#[test]
+fn invariants_about_events_that_a_strategy_never_reports_are_left_out() {
+    let found = verdicts(&[(0, 0, SENT), (9, 1, DELIVERED)], Verdict::Converged);
+    let names: Vec<&str> = found.iter().map(|(name, _)| name.as_str()).collect();
+    assert_eq!(names, ["silence_is_real", "one_outcome"]);
 }
 
 #[test]

@@ -1,17 +1,21 @@
-//! What must hold in every run of jobs. Looks only at the records of the run and at what nodes
-//! have, and shares no code with what places jobs.
+//! The invariants of a run of jobs. The checks look only at the records of the run and at the
+//! capacities of nodes, and share no code with any scheduler.
 //!
-//! | property | what holds |
-//! |---|---|
-//! | `not_oversubscribed` | at every moment, the tasks on a node need at most what it has, units included |
-//! | `one_state` | every job ended in one state, and its times and nodes fit that state |
-//! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold; beyond a cut that never heals, a job may have another copy |
-//! | `placed_whole` | when a job starts, all of its tasks have room |
-//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has. Room that several tasks gave back before they could start does not count. If nothing fails, no job starts after it has finished |
-//! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
-//! | `none_is_lost` | a job that runs or waits is only lost with most of the nodes that knew it, or with most servers of a control plane |
-//! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
-//! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
+//! | invariant | applies | what holds |
+//! |---|---|---|
+//! | `not_oversubscribed` | always | the tasks on a node never need more than its capacity, unit by unit |
+//! | `one_state` | always | every job ends in one state, and its times and nodes fit that state |
+//! | `nothing_leaks` | always | at the end, exactly what running jobs hold is allocated; beyond a partition that never heals, a job may have another copy |
+//! | `placed_whole` | if nodes report reservations | when a job starts, each of its tasks has a reservation |
+//! | `never_twice` | if nodes report reservations, or nothing fails | once the cluster has settled after a fault, no task is reserved on two nodes, and a task of an at-most-once job never is; reservations of failed attempts do not count. If nothing fails, no job starts after it has finished |
+//! | `stays_put` | always | a running job is interrupted only if a node of it fails or shrinks, if it is preempted, if another copy runs, or if nodes that it depends on may be unreachable |
+//! | `none_is_lost` | except under the oracle with faults | a running or waiting job is lost only with most of the nodes that knew it |
+//! | `fits_others` | with hard conditions between jobs | a job starts only where these allow it, unless the cluster has not settled after a fault |
+//! | `jobs_on_own_hosts` | with frameworks | the jobs of a framework run on its own hosts |
+//!
+//! Nodes report their reservations in runs with faults, except under the oracle `central`. A check
+//! that must skip part of what its invariant covers still reports violations in the rest, but
+//! otherwise says "not checked", never "holds".
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap, VecDeque};
@@ -27,18 +31,20 @@ use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutc
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::InvariantSummary;
+use huddle_runtime::central;
 use huddle_runtime::faults::{FaultTimeline, Step, reliability, slow_hop};
 use itertools::Itertools;
 
 use super::disruption::used_room;
 use crate::frameworks::jobs_on_own_hosts;
+use crate::invariant::{self, Status};
 
 /// A node and a resource; for one unit its position, too.
 type Supply = (ContainerId, usize, Option<u16>);
 
-/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is
-/// at rest. `quiet_for` is how long after its end nothing is known to have happened to jobs.
-pub fn properties(
+/// The verdicts on all invariants that apply to a run. `quiet_for` is how long after its end
+/// nothing is known to have happened to jobs.
+pub fn invariants(
     plan: &Plan,
     seed: u64,
     outcome: &JobsOutcome,
@@ -46,8 +52,8 @@ pub fn properties(
 ) -> Vec<InvariantSummary> {
     let workload = super::workload(plan);
     let network = Network::new(plan, seed);
-    // Messages about room may still be on their way, and a node that is cut off keeps room until
-    // its lease ends.
+    // Releases may still be in flight, and a partitioned node keeps a reservation until its lease
+    // expires.
     let is_at_rest = quiet_for >= SECOND + network.patience;
     let checker = Checker {
         plan,
@@ -61,31 +67,19 @@ pub fn properties(
     } else {
         outcome.ended_at
     };
-    let mut verdicts = vec![
+    // An entry detects the loss of a host only after a delay.
+    let own_hosts = jobs_on_own_hosts(plan.frameworks(), outcome, checker.network.patience);
+    invariant::summarise([
         ("not_oversubscribed", checker.not_oversubscribed()),
-        (
-            "one_state",
-            outcome.jobs.iter().enumerate().try_for_each(one_state),
-        ),
-        ("nothing_leaks", checker.nothing_leaks()),
+        ("one_state", one_state(&outcome.jobs)),
+        ("nothing_leaks", checker.nothing_leaks(is_at_rest)),
         ("placed_whole", checker.placed_whole()),
         ("never_twice", checker.never_twice(cut_at)),
         ("stays_put", checker.stays_put()),
         ("none_is_lost", checker.none_is_lost()),
         ("fits_others", checker.fits_others(cut_at)),
-    ];
-    if !plan.frameworks().is_empty() {
-        // An entry notices late that a host is gone.
-        verdicts.push((
-            "jobs_on_own_hosts",
-            jobs_on_own_hosts(plan.frameworks(), outcome, checker.network.patience),
-        ));
-    }
-    verdicts.retain(|(name, _)| is_at_rest || *name != "nothing_leaks");
-    verdicts
-        .into_iter()
-        .map(|(name, verdict)| InvariantSummary::new(name, verdict))
-        .collect()
+        ("jobs_on_own_hosts", own_hosts),
+    ])
 }
 
 /// A time in whole milliseconds, for messages.
@@ -156,7 +150,7 @@ impl Checker<'_> {
         taken
     }
 
-    fn not_oversubscribed(&self) -> Result<(), String> {
+    fn not_oversubscribed(&self) -> Status {
         // At one moment, jobs that ran leave first, then amounts change, then others start.
         #[derive(PartialEq, Eq, PartialOrd, Ord)]
         enum Change {
@@ -212,17 +206,23 @@ impl Checker<'_> {
                 if used[&(node, resource, unit)] > most {
                     let name = self.name(node);
                     let resource = &self.workload.resources[resource].name;
-                    return Err(format!(
+                    return Status::Violated(format!(
                         "at {} ms, {name} gives more {resource} than it has",
                         ms(at)
                     ));
                 }
             }
         }
-        Ok(())
+        Status::Holds
     }
 
-    fn nothing_leaks(&self) -> Result<(), String> {
+    fn nothing_leaks(&self, is_at_rest: bool) -> Status {
+        if !is_at_rest {
+            return Status::NotChecked("the run ended while releases could still be in flight");
+        }
+        if self.outcome.rooms.len() < self.plan.instance.container.len() {
+            return Status::NotChecked("not all nodes reported their free capacity");
+        }
         let running = self.reservations.iter().filter(|it| {
             let job = &self.outcome.jobs[it.job as usize];
             let runs_there = job.state == JobState::Running
@@ -248,13 +248,13 @@ impl Checker<'_> {
                 if room.amount(resource) + held != has {
                     let name = self.name(node);
                     let resource = &self.workload.resources[resource].name;
-                    return Err(format!(
+                    return Status::Violated(format!(
                         "what {name} has free of {resource} does not match the jobs that run there"
                     ));
                 }
             }
         }
-        Ok(())
+        Status::Holds
     }
 
     /// Whether a job started with this room, and the run ends with the node out of reach of where
@@ -274,9 +274,9 @@ impl Checker<'_> {
                 .is_some_and(is_apart)
     }
 
-    fn placed_whole(&self) -> Result<(), String> {
+    fn placed_whole(&self) -> Status {
         if self.outcome.reservations.is_empty() {
-            return Ok(());
+            return Status::NotApplicable;
         }
         let by_job = self
             .reservations
@@ -307,17 +307,17 @@ impl Checker<'_> {
                 });
                 if !has_room {
                     let name = self.name(place.node);
-                    return Err(format!(
+                    return Status::Violated(format!(
                         "job {job} starts, but {name} gave no room to its task {task}"
                     ));
                 }
             }
         }
-        Ok(())
+        Status::Holds
     }
 
-    /// Room that is not given back is known to stay taken until `end`.
-    fn never_twice(&self, end: Nanos) -> Result<(), String> {
+    /// A reservation that is not released is known to last until `end`.
+    fn never_twice(&self, end: Nanos) -> Status {
         let has_losses = self.plan.network.impairment.worst_loss() > 0.0;
         // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear
         // of that for long.
@@ -330,12 +330,16 @@ impl Checker<'_> {
             || misses_heartbeats
             || has_losses && self.workload.has_priorities();
         if let Some((job, at)) = self.outcome.started_again.filter(|_| !may_repeat) {
-            return Err(format!(
+            return Status::Violated(format!(
                 "at {} ms, job {job} starts again, although it has finished",
                 ms(at)
             ));
         }
-        // Only what nodes have reported can overlap.
+        // Reservations that are derived from the records of jobs cannot overlap.
+        if may_repeat && self.outcome.reservations.is_empty() {
+            return Status::NotApplicable;
+        }
+        let mut status = Status::Holds;
         let lasting = used_room(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
         let tasks =
             lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
@@ -347,6 +351,9 @@ impl Checker<'_> {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             if !is_strict && misses_heartbeats {
+                status = Status::NotChecked(
+                    "with message loss, a scheduler on a node may evict a job that keeps running",
+                );
                 continue;
             }
             for (position, one) in all.iter().enumerate() {
@@ -361,23 +368,34 @@ impl Checker<'_> {
                     } else {
                         self.network.settled_between(both)
                     };
-                    let Some(at) = broken.map(ms) else { continue };
+                    let Some(at) = broken.map(ms) else {
+                        // Both copies last to the end, so it is open whether one of them would have
+                        // stopped.
+                        if one.to.is_none() && other.to.is_none() {
+                            status = Status::NotChecked(
+                                "a job had two copies when the run ended, before the cluster had \
+                                 settled",
+                            );
+                        }
+                        continue;
+                    };
                     let one = self.name(one.node);
                     let two = self.name(other.node);
-                    return Err(format!(
+                    return Status::Violated(format!(
                         "at {at} ms, task {task} of job {job} has room on {one} and on {two}"
                     ));
                 }
             }
         }
-        Ok(())
+        status
     }
 
     fn kind(&self, job: u32) -> &Kind {
         &self.workload.kinds[self.outcome.jobs[job as usize].job.kind as usize]
     }
 
-    fn stays_put(&self) -> Result<(), String> {
+    fn stays_put(&self) -> Status {
+        let mut status = Status::Holds;
         let by_job = self
             .outcome
             .reservations
@@ -412,18 +430,25 @@ impl Checker<'_> {
                 || self.outcome.amounts.iter().any(is_resized)
                 || is_overruled(self.workload, self.outcome, &self.reservations, execution)
                 || self.has_lost_disks(ended)
-                || (has_leases || has_copy || self.has_servers())
-                    && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy)
                 || self.is_separated(execution);
-            if !has_reason {
-                return Err(format!(
-                    "at {} ms, job {job} loses its place for no reason",
+            if has_reason {
+                continue;
+            }
+            let has_losses = self.plan.network.impairment.worst_loss() > 0.0;
+            if has_losses && (has_leases || has_copy || self.has_servers()) {
+                // Lost renewals or heartbeats can end a job at any time, and leave no record.
+                status = Status::NotChecked(
+                    "a job was interrupted, possibly because messages were lost",
+                );
+            } else {
+                return Status::Violated(format!(
+                    "at {} ms, job {job} is interrupted for no reason",
                     ms(ended)
                 ));
             }
         }
-        Ok(())
+        status
     }
 
     /// Whether a stay has ended where other jobs keep it away, after an outage in which they may
@@ -474,14 +499,22 @@ impl Checker<'_> {
                 .any(|relation| !view.allows(relation, &[]))
     }
 
-    fn none_is_lost(&self) -> Result<(), String> {
-        let is_untold = self.outcome.reservations.is_empty() && self.network.schedule.is_some();
-        // A framework that loses a host asks for another one.
-        if is_untold || !self.plan.frameworks().is_empty() {
-            return Ok(());
+    fn none_is_lost(&self) -> Status {
+        if !self.plan.frameworks().is_empty() {
+            return Status::NotChecked(
+                "frameworks replace lost hosts, and the check does not follow their queues",
+            );
+        }
+        if self.outcome.reservations.is_empty() && self.network.schedule.is_some() {
+            // The oracle forgets nothing. For it, a job is lost if no other node has capacity.
+            return if central::is_selected(self.plan) {
+                Status::NotApplicable
+            } else {
+                Status::NotChecked("no node reported a reservation")
+            };
         }
         if self.has_lost_disks(Nanos::MAX) {
-            return Ok(());
+            return Status::NotChecked("most servers lost their disks, so any job may be lost");
         }
         let executions = self
             .outcome
@@ -544,7 +577,7 @@ impl Checker<'_> {
                 self.has_servers() || self.network.stops(*node).next().is_some()
             });
             if !losses.iter().any(may_be_lost) {
-                return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
+                return Status::Violated(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
                         let name = self.name(node);
                         let at = ms(at);
@@ -556,7 +589,7 @@ impl Checker<'_> {
                 });
             }
         }
-        Ok(())
+        Status::Holds
     }
 
     fn has_servers(&self) -> bool {
@@ -624,11 +657,15 @@ impl Checker<'_> {
         (plan.bidding.strategy == ContractNet::spec().name).then_some([news, award])
     }
 
-    fn fits_others(&self, cut_at: Nanos) -> Result<(), String> {
+    fn fits_others(&self, cut_at: Nanos) -> Status {
         let kinds = &self.workload.kinds;
-        if kinds.iter().all(|kind| kind.relations.is_empty()) {
-            return Ok(());
+        let mut relations = kinds.iter().flat_map(|kind| &kind.relations);
+        if !relations.any(|relation| relation.enforce == Enforce::Hard) {
+            return Status::NotApplicable;
         }
+        let mut status = Status::Holds;
+        let mut has_judged = false;
+        let mut has_exempted = false;
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
@@ -672,10 +709,7 @@ impl Checker<'_> {
             let kind = self.kind(*job);
             let is_placed = *started > 0 || !settled.contains(job);
             used.grow_and_insert(places[0].node.index());
-            // Nodes notice late what others have lost.
-            let knows = sees_all
-                && self.network.is_settled(*started)
-                && !self.network.is_narrow_and_fails();
+
             let delay = if self.has_servers() || kind.at_most_once {
                 START_DELAY
             } else {
@@ -686,7 +720,21 @@ impl Checker<'_> {
                 .iter()
                 .filter(|relation| relation.enforce == Enforce::Hard)
                 .collect_vec();
-            if is_placed && knows && !hard.is_empty() {
+            if !is_placed || hard.is_empty() {
+                // No decision of a scheduler, or no condition on it.
+            } else if !self.network.is_settled(*started) {
+                // Failure detection takes time, so nodes may count jobs that are gone.
+                has_exempted = true;
+            } else if !sees_all {
+                status = Status::NotChecked(
+                    "a scheduler on a node cannot see the other components of the container",
+                );
+            } else if self.network.is_narrow_and_fails() {
+                status = Status::NotChecked(
+                    "with faults and a limited `reach`, it is not known which nodes heard of a job",
+                );
+            } else {
+                has_judged = true;
                 let running = |kinds: &[u32]| {
                     let executions = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
                     let runs =
@@ -768,17 +816,22 @@ impl Checker<'_> {
                     self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
                 // Jobs that were counted before this one may start only after the run is cut.
                 let lacks_later = started.saturating_add(delay) > cut_at;
-                let mut judged = hard.iter().filter(|it| match it.composition.key() {
-                    "spread" => !is_blurred && !lacks_later,
-                    "same" | "share" => !lacks_later,
-                    _ => true,
-                });
-                if let Some(broken) = judged.find(|relation| !view.allows(relation, &hard)) {
-                    let name = self.name(view.node);
-                    let key = broken.composition.key();
-                    return Err(format!(
-                        "job {job} starts on {name}, which `{key}` rules out"
-                    ));
+                for relation in &hard {
+                    let key = relation.composition.key();
+                    if key == "spread" && is_blurred {
+                        status = Status::NotChecked(
+                            "with message loss, the order of a scheduler's decisions is not known",
+                        );
+                    } else if matches!(key, "spread" | "same" | "share") && lacks_later {
+                        status =
+                            Status::NotChecked("the run ended while jobs could still be starting");
+                    } else if !view.allows(relation, &hard) {
+                        let name = self.name(view.node);
+
+                        return Status::Violated(format!(
+                            "job {job} starts on {name}, which `{key}` rules out"
+                        ));
+                    }
                 }
             }
             // Stays that are over leave whenever the list would have to grow.
@@ -789,7 +842,10 @@ impl Checker<'_> {
             }
             own.push(execution);
         }
-        Ok(())
+        if has_exempted && !has_judged {
+            return Status::NotChecked("no job started while the cluster was settled");
+        }
+        status
     }
 }
 
@@ -1153,29 +1209,35 @@ impl<'a> Network<'a> {
     }
 }
 
-fn one_state((number, record): (usize, &JobRecord)) -> Result<(), String> {
-    let JobRecord {
-        job,
-        state,
-        started,
-        ended,
-        places,
-        ..
-    } = record;
-    let fits = match (state, started, ended) {
-        (JobState::Finished, Some(from), Some(to)) => {
-            !places.is_empty() && job.runs.is_some_and(|runs| from + runs == *to)
+fn one_state(jobs: &[JobRecord]) -> Status {
+    for (
+        number,
+        JobRecord {
+            job,
+            state,
+            started,
+            ended,
+            places,
+            ..
+        },
+    ) in jobs.iter().enumerate()
+    {
+        let fits = match (state, started, ended) {
+            (JobState::Finished, Some(from), Some(to)) => {
+                !places.is_empty() && job.runs.is_some_and(|runs| from + runs == *to)
+            }
+            (JobState::Running, Some(_), None) => !places.is_empty(),
+            (JobState::Finished | JobState::Running, ..) => false,
+            _ => started.is_none(),
+        };
+        if !fits {
+            return Status::Violated(format!(
+                "job {number} is {}, but its times are those of another state",
+                state.name()
+            ));
         }
-        (JobState::Running, Some(_), None) => !places.is_empty(),
-        (JobState::Finished | JobState::Running, ..) => false,
-        _ => started.is_none(),
-    };
-    fits.then_some(()).ok_or_else(|| {
-        format!(
-            "job {number} is {}, but its times are those of another state",
-            state.name()
-        )
-    })
+    }
+    Status::Holds
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Each property notices when a correct outcome is changed.
+//! Each invariant notices when a correct outcome is changed.
 
 use huddle_problem::model::{ContainerBuilder, Instance};
 use huddle_problem::plan::faults::{Fault, FaultEvent};
@@ -43,21 +43,83 @@ fn plan() -> Plan {
     plan
 }
 
-/// The properties that a changed outcome does not keep.
+fn with_crash(node: ContainerId) -> Plan {
+    let mut plan = plan();
+    plan.faults.events.push(FaultEvent {
+        at: 4 * SECOND,
+        fault: Fault::Crash(node),
+        lasts: None,
+    });
+    plan
+}
+
+/// All verdicts on a changed outcome, in words.
+fn verdicts(plan: &Plan, quiet_for: Nanos, change: impl Fn(&mut JobsOutcome)) -> String {
+    let mut outcome = central::run(plan, 1, &Control::default())
+        .expect("the faults are possible")
+        .into_jobs();
+    change(&mut outcome);
+    let in_words = |invariant: &InvariantSummary| {
+        let verdict = match invariant.ok {
+            Some(true) => "ok",
+            Some(false) => "violated",
+            None => "not checked",
+        };
+        format!("{} {verdict}", invariant.name)
+    };
+    invariants(plan, 1, &outcome, quiet_for)
+        .iter()
+        .map(in_words)
+        .join(", ")
+}
+
+/// The invariants that a changed outcome violates.
 fn broken(plan: &Plan, change: impl Fn(&mut JobsOutcome)) -> Vec<String> {
     let mut outcome = central::run(plan, 1, &Control::default())
         .expect("the faults are possible")
         .into_jobs();
     change(&mut outcome);
-    let found = properties(plan, 1, &outcome, Nanos::MAX)
+    let found = invariants(plan, 1, &outcome, Nanos::MAX)
         .into_iter()
-        .filter(|property| !property.ok);
-    found.map(|property| property.name).collect()
+        .filter(|invariant| invariant.is_violated());
+    found.map(|invariant| invariant.name).collect()
 }
 
 #[test]
-fn a_correct_run_keeps_all_properties() {
-    assert!(broken(&plan(), |_| {}).is_empty());
+fn only_invariants_that_apply_are_listed() {
+    assert_eq!(
+        verdicts(&plan(), Nanos::MAX, |_| {}),
+        "not_oversubscribed ok, one_state ok, nothing_leaks ok, never_twice ok, stays_put ok, \
+         none_is_lost ok"
+    );
+    // Under the oracle, nodes report no reservations.
+    assert_eq!(
+        verdicts(&with_crash(ContainerId(2)), Nanos::MAX, |_| {}),
+        "not_oversubscribed ok, one_state ok, nothing_leaks ok, stays_put ok"
+    );
+}
+
+#[test]
+fn leaks_are_not_checked_in_a_run_that_is_not_at_rest() {
+    assert!(verdicts(&plan(), 0, |_| {}).contains("nothing_leaks not checked"));
+}
+
+#[test]
+fn two_copies_at_the_end_of_a_run_that_has_not_settled_are_not_reported_as_fine() {
+    let copies = |outcome: &mut JobsOutcome| {
+        outcome.ended_at = 5 * SECOND;
+        let copy = |node| Reservation {
+            job: 0,
+            node: ContainerId(node),
+            tasks: vec![(0, Default::default())],
+            from: 4 * SECOND,
+            to: None,
+        };
+        outcome.reservations = vec![copy(0), copy(1)];
+    };
+    let plan = with_crash(ContainerId(2));
+    assert!(verdicts(&plan, 0, copies).contains("never_twice not checked"));
+    assert!(verdicts(&plan, Nanos::MAX, copies).contains("never_twice violated"));
 }
 
 #[test]
@@ -110,15 +172,7 @@ fn a_job_may_leave_its_nodes_only_if_one_of_them_fails() {
         outcome.interrupted.push(execution);
     };
     assert!(broken(&plan(), moved).contains(&"stays_put".to_owned()));
-    let with_crash = |node| {
-        let mut plan = plan();
-        plan.faults.events.push(FaultEvent {
-            at: 4 * SECOND,
-            fault: Fault::Crash(node),
-            lasts: None,
-        });
-        plan
-    };
+
     let place = first.places[0].node;
     let other = plan()
         .instance
