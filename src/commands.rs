@@ -42,8 +42,8 @@ Huddle is an actor-based asynchronous bidding simulator. The nodes of a containe
 const EXIT_CODES: &str = "\
 Exit codes:
   0    success, and every expectation is met
-  1    an expectation of a scenario, or a property that every run
-       must have, does not hold; the answer is no; or a strategy of
+  1    an expectation of a scenario, or an invariant that every run
+       must satisfy, does not hold; the answer is no; or a strategy of
        your own fails
   2    wrong usage or input; nothing was run
   3    the system refused something (disk full, no permission)
@@ -102,7 +102,7 @@ enum Command {
     /// new runs
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(serve::HELP))]
     Serve(serve::Arguments),
-    /// Check scenarios for mistakes without running them
+    /// Check scenarios for errors without running them
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(validate::HELP))]
     Validate(validate::Arguments),
     /// Explore every interleaving of small scenarios: find a proof or a shortest counterexample
@@ -112,7 +112,7 @@ enum Command {
     /// resumed
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(sweep::HELP))]
     Sweep(sweep::Arguments),
-    /// Let nodes learn, in many episodes of a workload, what their free room is worth
+    /// Let nodes learn the value of their free capacity from many episodes of a workload
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(learn::HELP))]
     Learn(learn::Arguments),
     /// Merge the parts of a sweep that ran on several machines

@@ -20,7 +20,7 @@ use crate::options::{Format, Printing, Verbosity};
 pub const STRONG: Style = Style::new().bold();
 /// Good news.
 pub const GOOD: Style = AnsiColor::Green.on_default().bold();
-/// Things to notice.
+/// Warnings and unusual results.
 pub const REMARKABLE: Style = AnsiColor::Yellow.on_default().bold();
 /// Problems.
 pub const WRONG: Style = AnsiColor::Red.on_default().bold();
@@ -121,7 +121,7 @@ impl Console {
         }
     }
 
-    /// Whether to show progress, which would disturb log lines.
+    /// Whether to show progress, which would garble log lines.
     pub fn shows_progress(&self) -> bool {
         !self.verbosity.quiet && self.verbosity.verbose == 0
     }

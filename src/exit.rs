@@ -66,7 +66,7 @@ pub enum Failure {
     /// The arguments or the input are wrong.
     #[error("{0}")]
     Input(String),
-    /// A file has mistakes, each with its place.
+    /// A file has errors, each with its place.
     #[error(transparent)]
     Diagnostics(#[from] Diagnostics),
     /// The system refused something.

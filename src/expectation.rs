@@ -63,7 +63,7 @@ pub fn described(expectation: &ExpectationSummary) -> String {
     printable(&format!("expected {expected}, found {found}"))
 }
 
-/// A figure with four decimals, unless it takes more to see that it is out of bounds.
+/// A number with four decimals, unless it takes more to see that it is out of bounds.
 fn rounded(found: &Json, bounds: &Map<String, Json>) -> String {
     let is_far = |found: &f64| {
         bounds

@@ -115,7 +115,7 @@ fn end_long_steps() {
         std::thread::sleep(PATIENCE);
     }
     console::message(
-        "the step under way takes too long: it is given up, and nothing more is saved\n",
+        "the current step takes too long: it is abandoned, and nothing more is saved\n",
     );
     std::process::exit(Exit::Interrupted.code().into());
 }

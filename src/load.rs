@@ -20,7 +20,7 @@ use crate::wording::at_most;
 /// The most runs that an error lists.
 const MAX_LISTED: usize = 10;
 
-/// Reads a file: its plan, or its mistakes.
+/// Reads a file: its plan, or its diagnostics.
 pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<Plan, Diagnostics> {
     let started = Instant::now();
     let mut plan = scenario::load(file, overrides, &registry.specs())?;
@@ -74,7 +74,7 @@ pub fn load_one(
 /// The plans of all files.
 ///
 /// # Errors
-/// When any file has mistakes. Those of all files are reported.
+/// When any file has errors. Those of all files are reported.
 pub fn load_all(
     files: &[PathBuf],
     overrides: &Overrides,

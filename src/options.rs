@@ -61,7 +61,7 @@ pub struct ResultOptions {
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Overrides of the scenario")]
 pub struct Changes {
-    /// The seed of the run: a different order of messages on the same container (to draw a
+    /// The seed of the run: a different order of messages on the same container (to generate a
     /// different container, use --set container.seed=NUMBER)
     #[arg(long, value_name = "NUMBER")]
     pub seed: Option<u64>,
@@ -167,21 +167,26 @@ fn strategy_names() -> PossibleValuesParser {
     )
 }
 
+/// An argument that lacks the `=`, or the field before it.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error("expected a field and its value, such as run.until.time=5s")]
+pub struct NotAnAssignment;
+
 /// Splits `field=value`. Whether the field exists is checked when the scenario is read.
-pub fn assignment(text: &str) -> Result<(String, String), String> {
+pub fn assignment(text: &str) -> Result<(String, String), NotAnAssignment> {
     match text.split_once('=') {
         Some((field, value)) if !field.trim().is_empty() => {
             Ok((field.trim().to_owned(), value.to_owned()))
         }
-        _ => Err("expected a field and its value, such as run.until.time=5s".to_owned()),
+        _ => Err(NotAnAssignment),
     }
 }
 
 /// Parses a wall-clock time such as `10s`.
-pub fn duration(text: &str) -> Result<Duration, String> {
+pub fn duration(text: &str) -> Result<Duration, Failure> {
     parse_duration(text)
         .map(Duration::from_nanos)
-        .map_err(|error| error.to_string())
+        .map_err(Failure::input)
 }
 
 #[cfg(test)]

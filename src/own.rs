@@ -29,8 +29,8 @@ pub type Registration = Arc<dyn Fn(&mut Registry) + Send + Sync>;
 
 /// The interpreter of the process, if it has one.
 pub struct Python {
-    /// Loads a strategy from its name, such as `mine.py:Loudest`. An error says what is wrong.
-    pub load: fn(&str) -> Result<Registration, String>,
+    /// Loads a strategy from its name, such as `mine.py:Loudest`.
+    pub load: fn(&str) -> Result<Registration, Failure>,
     /// The command that starts this program again, without its arguments.
     pub command: Vec<OsString>,
     /// The file with the compiled code.
@@ -114,7 +114,7 @@ pub fn with_strategies<T>(
                  ./python"
             );
         };
-        all.push((python.load)(&name).map_err(Failure::Input)?);
+        all.push((python.load)(&name)?);
     }
     let before = OWN.replace(all);
     let result = act();

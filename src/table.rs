@@ -25,7 +25,7 @@ impl Rows {
     pub fn add(&mut self, label: &str, rows: impl IntoIterator<Item = String>) {
         for (position, row) in rows
             .into_iter()
-            .flat_map(|row| broken(&row, room_for_rows()))
+            .flat_map(|row| broken(&row, row_width()))
             .enumerate()
         {
             let label = if position == 0 { label } else { "" };
@@ -39,7 +39,7 @@ impl Rows {
 }
 
 /// The columns of the screen beside the labels of [`Rows`].
-pub fn room_for_rows() -> usize {
+pub fn row_width() -> usize {
     console::width().map_or(usize::MAX, |width| width - INDENT - LABEL_WIDTH)
 }
 
@@ -58,9 +58,9 @@ pub fn aligned(table: &[Vec<String>], left: usize) -> String {
     )
 }
 
-/// As [`aligned`], in `room` columns of the screen: leaves out the last numbers, or breaks texts at
-/// the end of rows.
-pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String {
+/// As [`aligned`], in `max_width` columns of the screen: leaves out the last numbers, or breaks
+/// texts at the end of rows.
+pub fn aligned_within(table: &[Vec<String>], left: usize, max_width: usize) -> String {
     let Some(head) = table.first() else {
         return String::new();
     };
@@ -73,7 +73,7 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
     };
     let mut widths: Vec<usize> = (0..head.len()).map(width).collect();
     while widths.len() > left.max(1)
-        && widths.iter().sum::<usize>() + GAP.len() * (widths.len() - 1) > room
+        && widths.iter().sum::<usize>() + GAP.len() * (widths.len() - 1) > max_width
     {
         widths.pop();
     }
@@ -81,7 +81,7 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
         .iter()
         .map(|width| width + GAP.len())
         .sum::<usize>();
-    let ends_with_text = widths.len() <= left && room > before + LABEL_WIDTH;
+    let ends_with_text = widths.len() <= left && max_width > before + LABEL_WIDTH;
     let mut text = String::new();
     for (position, row) in table.iter().enumerate() {
         let cell = |(column, (cell, width)): (usize, (&String, &usize))| {
@@ -96,7 +96,7 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
         let mut lines = broken(
             last.trim_end(),
             if ends_with_text {
-                room - before
+                max_width - before
             } else {
                 usize::MAX
             },

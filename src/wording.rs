@@ -4,7 +4,7 @@ use anstream::adapter::strip_str;
 pub use huddle_sim::wording::*;
 
 use crate::console;
-use crate::table::room_for_rows;
+use crate::table::row_width;
 
 /// The width of texts beside the labels of rows, on a screen of 100 columns.
 const ROW_WIDTH: usize = 86;
@@ -34,7 +34,7 @@ pub fn at_most(
 /// Breaks a text into lines that fit the screen beside the labels of rows. All but the first line
 /// are indented.
 pub fn wrapped(text: &str) -> Vec<String> {
-    broken(text, room_for_rows().min(ROW_WIDTH))
+    broken(text, row_width().min(ROW_WIDTH))
 }
 
 /// Breaks a text that is longer than the terminal is wide.

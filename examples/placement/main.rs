@@ -34,7 +34,7 @@ use indexmap::IndexMap;
 struct Arguments {
     /// The folder with the published lists of jobs, such as openb_pod_list_default.csv
     folder: PathBuf,
-    /// Draws of jobs for each figure
+    /// Sampled workloads for each result
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(2..=1_000))]
     draws: u64,
     /// Measure only what jobs of the published lists get, and leave on the page what it says of the
@@ -58,29 +58,30 @@ pub const MESSAGES: &str = "messages_per_job";
 /// The published lists of jobs.
 pub const LISTS: [&str; 4] = ["default", "gpuspec33", "multigpu50", "cpu050"];
 
-/// Means over all draws for one way to place jobs, by the keys of metrics.
-pub type Figures = IndexMap<String, Estimate>;
+/// Means over all sampled workloads for one variant, by the keys of metrics.
+pub type Means = IndexMap<String, Estimate>;
 
-/// Several ways to place the same jobs.
+/// Several variants that place the same jobs.
 pub struct Compared {
-    /// Draws of jobs.
+    /// The number of sampled workloads.
     pub draws: usize,
-    /// The means of each way.
-    pub ways: Vec<Figures>,
-    /// The means of each way less those of the first, on the same jobs.
-    pub differences: Vec<Figures>,
+    /// The means of each variant.
+    pub variants: Vec<Means>,
+    /// The means of each variant minus those of the first, on the same jobs.
+    pub differences: Vec<Means>,
 }
 
 impl Compared {
-    /// From the metrics of each way, for each draw.
+    /// From the metrics of each variant, for each sampled workload.
     fn of(runs: &[Vec<Metrics>]) -> Self {
-        let means = |way: usize, less: Option<usize>| -> Figures {
-            let keys = runs[0][way].keys();
-            let value =
-                |draw: &Vec<Metrics>, way: usize, key: &str| draw[way].get(key).copied().flatten();
+        let means_of = |variant: usize, less: Option<usize>| -> Means {
+            let keys = runs[0][variant].keys();
+            let value = |draw: &Vec<Metrics>, variant: usize, key: &str| {
+                draw[variant].get(key).copied().flatten()
+            };
             let difference = |draw: &Vec<Metrics>, key: &str| {
                 Some(
-                    value(draw, way, key)?
+                    value(draw, variant, key)?
                         - less.map_or(Some(0.0), |less| value(draw, less, key))?,
                 )
             };
@@ -93,11 +94,14 @@ impl Compared {
             };
             keys.filter_map(mean).collect()
         };
-        let ways = 0..runs[0].len();
+        let variants = 0..runs[0].len();
         Self {
             draws: runs.len(),
-            differences: ways.clone().map(|way| means(way, Some(0))).collect(),
-            ways: ways.map(|way| means(way, None)).collect(),
+            differences: variants
+                .clone()
+                .map(|variant| means_of(variant, Some(0)))
+                .collect(),
+            variants: variants.map(|variant| means_of(variant, None)).collect(),
         }
     }
 }
@@ -159,31 +163,31 @@ pub struct List {
     pub auctions: Compared,
 }
 
-/// One part of the price: what is varied, its unit, and the figures by value.
+/// One part of the price: what is varied, its unit, and the results by value.
 pub struct Variation {
     /// What is varied.
     pub name: &'static str,
-    /// Its values and their figures.
-    pub rows: Vec<(String, Figures)>,
+    /// Its values and their results.
+    pub rows: Vec<(String, Means)>,
 }
 
 /// The price of having no scheduler.
 pub struct Price {
-    /// Draws of jobs for each figure.
+    /// Sampled workloads for each result.
     pub draws: u64,
     /// One scheduler with the same rule, and one with the best fit.
-    pub central: [Figures; 2],
+    pub central: [Means; 2],
     /// Without one: by hops, by jobs per second, by latency, by loss, by topology.
     pub variations: Vec<Variation>,
 }
 
 impl Study {
-    /// Places the same jobs in several ways, which differ from the scenario by these changes.
+    /// Places the same jobs in several variants, which differ from the scenario by these changes.
     fn compare(
         &self,
         name: &str,
         draws: u64,
-        ways: Vec<Changes>,
+        variants: Vec<Changes>,
     ) -> Result<Compared, Box<dyn Error>> {
         let file = self.kept.join(format!("{name}.json"));
         if let Ok(known) = std::fs::read(&file) {
@@ -206,7 +210,10 @@ impl Study {
                 &registry.specs(),
             )
         };
-        let plans = ways.iter().map(plan).collect::<Result<Vec<Plan>, _>>()?;
+        let plans = variants
+            .iter()
+            .map(plan)
+            .collect::<Result<Vec<Plan>, _>>()?;
         let run = |seed| {
             let each = plans.iter().map(|plan| {
                 summary(
@@ -226,8 +233,8 @@ impl Study {
         Ok(Compared::of(&runs))
     }
 
-    /// Learns what free room is worth for these jobs, as `huddle learn --seed 1` does, and writes
-    /// the table to a file.
+    /// Learns the value of free capacity for these jobs, as `huddle learn --seed 1` does, and
+    /// writes the table to a file.
     fn learn(&self, workload: &str, file: &Path) -> Result<(), Box<dyn Error>> {
         const PAIRS: usize = 10;
         const ROUNDS: u64 = 30;
@@ -244,7 +251,7 @@ impl Study {
         let training = Training::new(&plan, Learned::untrained(workload), 1);
         let mut learner = Evolution::new(training.settings(), PAIRS, 1);
         for round in 0..ROUNDS {
-            let tries = learner.tries();
+            let tries = learner.candidates();
             let episode = |number: u64| {
                 let rule = Rule::Learned(training.table(&tries[number as usize]).into());
                 Ok(training.episode(rule, round, &Control::default())?)
@@ -285,7 +292,7 @@ impl Study {
         }
         let learned = format!("{{learned: {table:?}}}");
         let compare = |name: &str, strategy: &str, rules: &[&str]| {
-            let way = |rule: &&str| {
+            let variant = |rule: &&str| {
                 vec![
                     ("workload", workload.clone()),
                     ("bidding.strategy", strategy.to_owned()),
@@ -295,7 +302,7 @@ impl Study {
             self.compare(
                 &format!("{list}-{name}"),
                 self.draws,
-                rules.iter().map(way).collect(),
+                rules.iter().map(variant).collect(),
             )
         };
         Ok(List {
@@ -312,26 +319,26 @@ impl Study {
         })
     }
 
-    /// What a setting changes. These runs take longest, so there are half as many draws.
+    /// What a setting changes. These runs take longest, so there are half as many samples.
     fn price(&self) -> Result<Price, Box<dyn Error>> {
         let draws = self.draws.div_ceil(2);
-        let figures = |name: &str, changes: Changes| {
-            Ok::<_, Box<dyn Error>>(self.compare(name, draws, vec![changes])?.ways.remove(0))
+        let means = |name: &str, changes: Changes| {
+            Ok::<_, Box<dyn Error>>(self.compare(name, draws, vec![changes])?.variants.remove(0))
         };
         let central = |rule: &str| {
             let changes = vec![
                 ("bidding.strategy", "central".to_owned()),
                 ("credits", rule.to_owned()),
             ];
-            figures(&format!("central-{rule}"), changes)
+            means(&format!("central-{rule}"), changes)
         };
         let vary = |name: &'static str, field: &'static str, values: &[(&str, &str)]| {
             let row = |(position, (value, setting)): (usize, &(&str, &str))| {
-                let figures = figures(
+                let means = means(
                     &format!("{name}-{position}"),
                     vec![(field, (*setting).to_owned())],
                 )?;
-                Ok::<_, Box<dyn Error>>(((*value).to_owned(), figures))
+                Ok::<_, Box<dyn Error>>(((*value).to_owned(), means))
             };
             let rows = values
                 .iter()
@@ -419,35 +426,35 @@ fn in_parallel<T: Send>(
 /// GPUs that no job gets, and messages, by hops.
 fn chart(price: &Price) -> Lines {
     let rows = &price.variations[0].rows;
-    let idle = |figures: &Figures| {
+    let idle = |means: &Means| {
         let Estimate {
             mean, low, high, ..
-        } = figures[ALLOCATED];
+        } = means[ALLOCATED];
         let idle = |share: f64| (1.0 - share) * 100.0;
         Some(Point {
             mean: idle(mean),
             interval: high.map(idle).zip(low.map(idle)),
         })
     };
-    let messages = |figures: &Figures| {
+    let messages = |means: &Means| {
         let Estimate {
             mean, low, high, ..
-        } = figures[MESSAGES];
+        } = means[MESSAGES];
         Some(Point {
             mean,
             interval: low.zip(high),
         })
     };
-    let own = |name: &str, of: &dyn Fn(&Figures) -> Option<Point>| Series {
+    let own = |name: &str, of: &dyn Fn(&Means) -> Option<Point>| Series {
         name: name.to_owned(),
-        points: rows.iter().map(|(_, figures)| of(figures)).collect(),
+        points: rows.iter().map(|(_, means)| of(means)).collect(),
     };
-    let flat = |name: &str, figures: &Figures| Series {
+    let flat = |name: &str, means: &Means| Series {
         name: name.to_owned(),
         points: rows
             .iter()
             .map(|_| {
-                idle(figures).map(|point| Point {
+                idle(means).map(|point| Point {
                     interval: None,
                     ..point
                 })

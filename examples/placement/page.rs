@@ -2,7 +2,7 @@
 
 use huddle_sim::results::experiment::Estimate;
 
-use crate::{ALLOCATED, Compared, Figures, LISTS, List, MESSAGES, Price, Variation};
+use crate::{ALLOCATED, Compared, LISTS, List, MESSAGES, Means, Price, Variation};
 
 /// GPU allocation in percent, by rule and list of jobs: Weng et al., 2023, figure 9, from
 /// `analysis_allo_discrete.csv` in their repository.
@@ -32,7 +32,7 @@ mod rule {
 
 /// The page as Markdown.
 pub fn write(lists: &[List], price: &str) -> String {
-    let row = |name: &str, mark: &str, of: &dyn Fn(&List) -> &Figures| {
+    let row = |name: &str, mark: &str, of: &dyn Fn(&List) -> &Means| {
         let cells = lists
             .iter()
             .map(|list| format!(" {mark}{}{mark} |", percent(of(list))));
@@ -50,18 +50,18 @@ pub fn write(lists: &[List], price: &str) -> String {
         let published = published.map(|share| format!("{share:.1}")).join(" | ");
         table += &format!("| published, central: {name} | {published} |\n");
         table += &row(&format!("Huddle, central: {name}"), "", &|list| {
-            &list.central.ways[rule]
+            &list.central.variants[rule]
         });
     }
     table += &row("Huddle, central: learned", "", &|list| {
-        &list.central.ways[rule::LEARNED]
+        &list.central.variants[rule::LEARNED]
     });
     for (rule, name) in [
         (rule::FRAGMENTATION, "least fragmentation"),
         (rule::LEARNED, "learned"),
     ] {
         let name = format!("Huddle, no scheduler, three hops: {name}");
-        table += &row(&name, "**", &|list| &list.auctions.ways[rule]);
+        table += &row(&name, "**", &|list| &list.auctions.variants[rule]);
     }
     let draws = lists[0].central.draws;
     let learned: String = LISTS
@@ -69,7 +69,7 @@ pub fn write(lists: &[List], price: &str) -> String {
         .zip(lists)
         .map(|(name, list)| against_published(name, list))
         .collect();
-    let cost = &lists[0].auctions.ways[rule::FRAGMENTATION];
+    let cost = &lists[0].auctions.variants[rule::FRAGMENTATION];
     let messages = cost[MESSAGES].mean;
     let median = cost[MEDIAN].mean;
     let one_in = 1.0 / refused(cost).max(1e-9);
@@ -137,14 +137,14 @@ pub fn price_in(page: &str) -> Option<String> {
 }
 
 /// GPUs that jobs hold, in percent.
-fn percent(figures: &Figures) -> String {
-    format!("{:.1}", figures[ALLOCATED].mean * 100.0)
+fn percent(means: &Means) -> String {
+    format!("{:.1}", means[ALLOCATED].mean * 100.0)
 }
 
 /// The rows that set the learned rule beside the best published one, for one list of jobs.
 fn against_published(name: &str, list: &List) -> String {
     let row = |(placed_by, summary): (&str, &Compared)| {
-        let of = |rule: usize, figure: &str| summary.ways[rule][figure].mean;
+        let of = |rule: usize, figure: &str| summary.variants[rule][figure].mean;
         let [published, learned] = [rule::FRAGMENTATION, rule::LEARNED];
         // Differences are those from the first rule.
         let differences = &summary.differences[learned];
@@ -183,26 +183,26 @@ fn difference(
 }
 
 /// Reservation requests that nodes refused, as a share of all.
-fn refused(figures: &Figures) -> f64 {
-    let [made, refused] = ["awards.made", "awards.refused"].map(|name| figures[name].mean);
+fn refused(means: &Means) -> f64 {
+    let [made, refused] = ["awards.made", "awards.refused"].map(|name| means[name].mean);
     refused / (made + refused).max(1.0)
 }
 
 fn section(variation: &Variation) -> String {
-    let row = |(value, figures): &(String, Figures)| {
-        let Estimate { mean, high, .. } = figures[ALLOCATED];
-        let median_ms = figures[MEDIAN].mean;
+    let row = |(value, means): &(String, Means)| {
+        let Estimate { mean, high, .. } = means[ALLOCATED];
+        let median_ms = means[MEDIAN].mean;
         format!(
             "| {value} | {:.1} ± {:.1} | {:.0} | {} | {:.1} |\n",
             mean * 100.0,
             (high.unwrap_or(mean) - mean) * 100.0,
-            figures[MESSAGES].mean,
+            means[MESSAGES].mean,
             if median_ms < 1000.0 {
                 format!("{median_ms:.0} ms")
             } else {
                 format!("{:.1} s", median_ms / 1000.0)
             },
-            refused(figures) * 100.0,
+            refused(means) * 100.0,
         )
     };
     let rows: String = variation.rows.iter().map(row).collect();

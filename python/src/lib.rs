@@ -250,7 +250,7 @@ fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> Strate
 
 /// Loads a strategy from its name, such as `mine.py:Loudest`. The arguments of the class are its
 /// parameters.
-fn load(name: &str) -> Result<Registration, String> {
+fn load(name: &str) -> Result<Registration, huddle::Failure> {
     Python::attach(|py| {
         let loaded = py
             .import("huddle.files")
@@ -261,10 +261,10 @@ fn load(name: &str) -> Result<Registration, String> {
                 let traceback = error
                     .traceback(py)
                     .and_then(|traceback| traceback.format().ok());
-                format!(
+                huddle::Failure::Input(format!(
                     "cannot load `{name}`: {error}\n{}",
                     traceback.unwrap_or_default()
-                )
+                ))
             })?;
         let parameters = defaults
             .iter()

@@ -128,7 +128,8 @@ impl<'a> Recorder<'a> {
         let mut not_checked = Vec::new();
         if let Some(spec) = strategy_of_request(self.registry, plan) {
             if has_events && self.scope.is_none() {
-                writer.invariants = Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?);
+                writer.invariants =
+                    Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?);
             } else {
                 not_checked = invariant::not_checked(spec, "not all events were recorded");
             }
@@ -312,7 +313,9 @@ pub fn run_unrecorded(
     let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
     let spec = strategy_of_request(registry, plan);
     let mut invariants = match spec {
-        Some(spec) if is_checked => Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?),
+        Some(spec) if is_checked => {
+            Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?)
+        }
         _ => None,
     };
     let outcome = registry.run(

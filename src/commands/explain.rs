@@ -31,7 +31,7 @@ Examples:
       one JSON object per request node and line
   huddle explain scenarios/gpu-cluster.yaml 5000 --set credits=\"{learned: room.json}\"
       for a scenario or a run with jobs: the highest bids for job 5,000 (its
-      number in jobs.csv), and what the nodes would then have no room for
+      number in jobs.csv), and what the nodes would then have no capacity for
 
 A request is explained as it is at the end of the run, after the events of the
 scenario, and a job at the time of its last start. Bids and reassignments are
@@ -117,7 +117,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     }
     ensure!(
         recording.summary.strategy != QRouting::NAME,
-        "`q_routing` finds a way, and no node competes for a step; report.html of the run shows \
+        "`q_routing` finds a route, and no node competes for a step; report.html of the run shows \
          what each step is worth"
     );
     let time = arguments.limit.unwrap_or(Duration::from_secs(2));

@@ -1,4 +1,4 @@
-//! `huddle learn`: nodes learn in many episodes what their free room is worth.
+//! `huddle learn`: nodes learn the value of their free capacity from many episodes.
 
 mod picture;
 
@@ -26,7 +26,7 @@ use crate::wording::{count, counted, decimal, list, percent};
 pub const HELP: &str = "\
 Examples:
   huddle learn scenarios/gpu-cluster.yaml -o scenarios/room.json
-      what free room is worth on this cluster, from 600 episodes
+      the value of free capacity on this cluster, from 600 episodes
   huddle run scenarios/gpu-cluster.yaml --set credits=\"{learned: room.json}\"
       nodes bid by it; the file is relative to the scenario
   huddle learn scenarios/gpu-cluster.yaml --from scenarios/room.json --seed 2 -o better.json
@@ -38,14 +38,14 @@ Episodes:
   which no run with a seed of its own will ever see. The reward is the share of
   the scarcest resource that jobs get. If some jobs are worth more than others
   (`worth`), it is the share of all worth that runs, and nodes may learn to
-  refuse a job to keep room for better ones.
+  refuse a job to keep capacity for more valuable ones.
 
 Output:
   FILE.json            the table
-  FILE.svg, FILE.png   what free room is worth
+  FILE.svg, FILE.png   the value of free capacity
   FILE-reward.svg      how much better the table became, round by round; also PNG
   The screen says whether learning helped: it compares the table with the one from
-  which learning started, and with the named rules, on 20 draws of jobs that
+  which learning started, and with the named rules, on 20 sampled workloads that
   learning never saw.";
 
 /// Arguments of `huddle learn`.
@@ -58,7 +58,7 @@ pub struct Arguments {
     /// each
     #[arg(long, value_name = "NUMBER", default_value_t = 600, value_parser = clap::value_parser!(u64).range(4..=10_000_000))]
     episodes: u64,
-    /// What the jobs of all episodes, and the tables that are tried, are drawn from
+    /// The seed for the jobs of all episodes and for the candidate tables
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
     /// Where to write the table; replaces an earlier table
@@ -76,17 +76,17 @@ pub struct Arguments {
     parallel: Option<u32>,
 }
 
-/// Tables that are tried in one round.
-const TRIES: u64 = 20;
+/// The candidate tables of one round.
+const CANDIDATES: u64 = 20;
 
-/// Draws of jobs on which the table is compared with others at the end.
-const DRAWS: u64 = 20;
+/// The test set: held-out workloads on which the table is compared with others at the end.
+const TEST_SAMPLES: u64 = 20;
 
-/// How often during learning the table is tried on other draws of jobs, and how many. The best one
-/// is kept: settings that hardly matter drift from round to round, and can make the table worse
-/// again.
-const CHECKS: u64 = 10;
-const CHECK_DRAWS: u64 = 8;
+/// How often during learning the table is validated on held-out workloads, and on how many. The
+/// best one is kept: settings that hardly matter drift from round to round, and can make the table
+/// worse again.
+const VALIDATIONS: u64 = 10;
+const VALIDATION_SAMPLES: u64 = 8;
 
 /// What a round brought.
 struct Round {
@@ -252,7 +252,7 @@ impl Trainer<'_> {
         seed: u64,
         shows_progress: bool,
     ) -> Result<(Vec<f64>, Vec<Round>), Failure> {
-        let pairs = (TRIES / 2).min(episodes / 8).max(2);
+        let pairs = (CANDIDATES / 2).min(episodes / 8).max(2);
         let all_rounds = (episodes / (2 * pairs)).max(1);
         let start = vec![0.0; self.training.settings()];
         let mut best = (f64::MIN, start.clone());
@@ -263,11 +263,12 @@ impl Trainer<'_> {
         let mut learner =
             Evolution::new(start.len(), pairs as usize, seed).starting_at(best.1.clone());
         for round in 1..=all_rounds {
-            let tries = chain(
-                learner.tries(),
+            let candidates = chain(
+                learner.candidates(),
                 [learner.settings().to_vec(), start.clone()],
             );
-            let rewards = self.rewards(tries.map(|settings| (self.rule(&settings), round - 1)))?;
+            let rewards =
+                self.rewards(candidates.map(|settings| (self.rule(&settings), round - 1)))?;
             let (false, [tried @ .., learned, untrained]) =
                 (self.pipeline.is_interrupted(), &rewards[..])
             else {
@@ -278,7 +279,7 @@ impl Trainer<'_> {
                 episodes: round * 2 * pairs,
                 gain: learned - untrained,
             });
-            if round.is_multiple_of(all_rounds.div_ceil(CHECKS)) || round == all_rounds {
+            if round.is_multiple_of(all_rounds.div_ceil(VALIDATIONS)) || round == all_rounds {
                 self.keep_better(&mut best, learner.settings())?;
             }
             if shows_progress {
@@ -309,10 +310,10 @@ impl Trainer<'_> {
         Rule::Learned(Arc::new(self.training.table(settings)))
     }
 
-    /// The episodes that check some settings. Nothing is learned from their draws of jobs.
+    /// The episodes that check some settings. Nothing is learned from their workloads.
     fn check(&self, settings: &[f64]) -> impl Iterator<Item = (Rule, u64)> {
         let rule = self.rule(settings);
-        (0..CHECK_DRAWS).map(move |draw| (rule.clone(), u64::MAX / 2 - draw))
+        (0..VALIDATION_SAMPLES).map(move |draw| (rule.clone(), u64::MAX / 2 - draw))
     }
 
     /// Replaces the best settings and their mean reward if others do better in a whole check.
@@ -324,7 +325,7 @@ impl Trainer<'_> {
         Ok(())
     }
 
-    /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an
+    /// The rewards of episodes, each with a rule and the number of its workload. After an
     /// interrupt, some are missing.
     fn rewards(&self, episodes: impl Iterator<Item = (Rule, u64)>) -> Result<Vec<f64>, Failure> {
         let episodes = episodes.collect_vec();
@@ -342,7 +343,7 @@ impl Trainer<'_> {
     }
 
     /// Whether learning helped: the table beside the one from which it started, with its name, and
-    /// the named rules, on draws of jobs that no episode had.
+    /// the named rules, on workloads that no episode had.
     fn compare(
         &self,
         workload: &Workload,
@@ -362,7 +363,7 @@ impl Trainer<'_> {
         let rewards = self.rewards(
             rules
                 .into_iter()
-                .cartesian_product((0..DRAWS).map(|draw| u64::MAX - draw)),
+                .cartesian_product((0..TEST_SAMPLES).map(|draw| u64::MAX - draw)),
         )?;
         if self.pipeline.is_interrupted() {
             return Ok(String::new());
@@ -373,8 +374,8 @@ impl Trainer<'_> {
             .iter()
             .map(|reward| (reward * 1e9).round() / 1e9)
             .collect_vec();
-        let (learned, others) = rewards.split_at(DRAWS as usize);
-        let others = others.chunks(DRAWS as usize).collect_vec();
+        let (learned, others) = rewards.split_at(TEST_SAMPLES as usize);
+        let others = others.chunks(TEST_SAMPLES as usize).collect_vec();
         let differences = |other: &&[f64]| {
             learned
                 .iter()
@@ -382,10 +383,13 @@ impl Trainer<'_> {
                 .map(|(own, other)| own - other)
                 .collect_vec()
         };
-        // Draws may not differ at all. The rule `random` says nothing about that.
+        // Workloads may not differ at all. The rule `random` says nothing about that.
         let varies =
             |(name, rewards): (&&str, &[f64])| *name != "random" && !rewards.iter().all_equal();
-        let is_sample = names.iter().zip(rewards.chunks(DRAWS as usize)).any(varies);
+        let is_sample = names
+            .iter()
+            .zip(rewards.chunks(TEST_SAMPLES as usize))
+            .any(varies);
         let compared = others
             .iter()
             .filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
@@ -419,7 +423,10 @@ impl Trainer<'_> {
             );
         }
         let own = heads(&[names[0], &percent(mean(learned)), "", ""]);
-        let mut rows = vec![heads(&["credits", "reward", "learned less this", "p"]), own];
+        let mut rows = vec![
+            heads(&["credits", "reward", "learned minus this", "p"]),
+            own,
+        ];
         rows.extend(others.map(|(name, reward, found)| {
             let p = found.p.map(|p| {
                 if p < 0.001 {
@@ -435,7 +442,7 @@ impl Trainer<'_> {
                 p.unwrap_or_default(),
             ]
         }));
-        let tests = "paired t-tests, corrected after Holm";
+        let tests = "paired t-tests, Holm-adjusted";
         let only = "so this may hold only for the jobs that were learned from";
         let note = match (is_sample, &workload.source) {
             (false, _) if workload.has_worth() && mean(learned) >= 1.0 => {
@@ -443,20 +450,21 @@ impl Trainer<'_> {
                  how much is allocated"
                     .to_owned()
             }
-            (false, _) => format!("every draw gave the same result, {only}"),
+            (false, _) => format!("every sample gave the same result, {only}"),
             (true, Source::Listed(_)) => {
                 format!(
-                    "means of {DRAWS} draws; {tests}\n  every draw has the same list in the same \
-                     order, {only}"
+                    "means of {TEST_SAMPLES} samples; {tests}\n  every sample has the same list \
+                     in the same order, {only}"
                 )
             }
             (true, Source::Shuffled(_)) => {
                 format!(
-                    "means of {DRAWS} draws; {tests}\n  every draw shuffles the same list, {only}"
+                    "means of {TEST_SAMPLES} samples; {tests}\n  every sample shuffles the same \
+                     list, {only}"
                 )
             }
             (true, Source::Kinds) => {
-                format!("means of {DRAWS} draws of jobs that were not learned from; {tests}")
+                format!("means of {TEST_SAMPLES} held-out workloads; {tests}")
             }
         };
         Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))

@@ -104,12 +104,12 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         .iter()
         .map(|path| read(path, event.as_deref()))
         .try_collect()?;
-    let scopes = sources.iter().filter_map(|source| match source {
+    let mut scopes = sources.iter().filter_map(|source| match source {
         Source::Run { summary, .. } => Some(&summary.event_nodes),
         Source::Trace { .. } => None,
     });
     ensure!(
-        { scopes }.all_equal(),
+        scopes.all_equal(),
         "these runs recorded the events of different nodes, so their messages cannot be compared; \
          record both with the same --events-of"
     );
@@ -144,8 +144,8 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
             }
         };
         if !folded {
-            (json["samples"], json["cells"]) =
-                (profile.samples().len().into(), json!(profile.cells()));
+            json["samples"] = profile.samples().len().into();
+            json["cells"] = json!(profile.cells());
         }
         return console
             .result(&if *folded {

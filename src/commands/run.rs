@@ -334,7 +334,7 @@ impl Session<'_> {
         if !events_of.is_empty() || events_sample.is_some() {
             let container = &plan.instance.container;
             let named = Scope::named(container, events_of).map_err(Failure::input)?;
-            let drawn = Scope::drawn(container, events_sample.unwrap_or(0) as usize, seed);
+            let drawn = Scope::sampled(container, events_sample.unwrap_or(0) as usize, seed);
             recorder.scope = Some(Scope::of(
                 container,
                 named.nodes().iter().chain(drawn.nodes()).copied(),

@@ -29,7 +29,7 @@ listens. Runs started from the page are recorded under DIR, exactly as huddle
 run records them. A run that is stopped from the page or by Ctrl-C is recorded
 as a partial result, like an interrupted huddle run.
 
-/metrics has the figures of runs started from the page, for Prometheus.
+/metrics has the metrics of runs started from the page, for Prometheus.
 
 The server only answers this machine, unless --host says otherwise. There is no
 password: with another --host, anyone who can reach the address can see the

@@ -82,7 +82,7 @@ pub struct Arguments {
     changes: RunChanges,
 }
 
-/// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the
+/// Tests all valid scenarios, also if others have errors. Prints the results in the order of the
 /// files, each as soon as possible.
 pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments {
@@ -102,9 +102,9 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         "--bless changes scenarios, which continuous integration must not do (the environment \
          variable CI is set); use it where you can review and commit the changes"
     );
-    junit
-        .iter()
-        .try_for_each(|file| files::check_replaces(file, "<testsuite", "a JUnit report"))?;
+    if let Some(file) = &junit {
+        files::check_replaces(file, "<testsuite", "a JUnit report")?;
+    }
     let files = find(&paths, &filter).map_err(Failure::input)?;
     let pipeline = Pipeline::start(false)?;
     let (mut cases, plans): (Vec<Case>, Vec<_>) = files

@@ -774,7 +774,7 @@ fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
 fn a_comparison_says_what_its_figures_are_about() {
     let output = comparison("--with central,contract_net --vary credits=best_fit,spread");
     assert!(
-        output.contains("on average over credits") && output.contains("keeps jobs in line"),
+        output.contains("on average over credits") && output.contains("first come, first served"),
         "{output}"
     );
     let output =

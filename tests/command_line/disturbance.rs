@@ -90,10 +90,7 @@ fn jobs_of_a_lost_zone_move_to_the_others_and_no_other_job_does() {
         );
         // Jobs that had arrived in the same zone are forgotten with it.
         for unplaced in event["unplaced"].as_array().expect("a list") {
-            assert_eq!(
-                unplaced["why"],
-                "the node that looked after it was lost, too"
-            );
+            assert_eq!(unplaced["why"], "the node that managed it was lost, too");
         }
     }
 }
@@ -280,7 +277,7 @@ fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_re
         .replace("{cpu: 1}}", "{cpu: 1}, where: {zone: c}}")
         .replace("10ms}", "20s}");
     for (strategy, lasts, said) in [
-        ("central", "", "no room"),
+        ("central", "", "lack of capacity"),
         ("contract_net", ", lasts: 60s", "2 down"),
     ] {
         let rest = format!(

@@ -144,7 +144,9 @@ fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
         events: [{at: 30s, crash: a, lasts: 5s}]}";
     let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert!(
-        ended.output.contains("car obeys b after a from 30.3 s on"),
+        ended
+            .output
+            .contains("car is handed over from a to b at 30.3 s"),
         "{ended:?}"
     );
 }

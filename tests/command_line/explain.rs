@@ -225,7 +225,7 @@ fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_starte
         .run("explain output/apart/seed0-contract_net-virtual 0")
         .output;
     assert!(
-        told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"),
+        told.ends_with("  no node bid\n  with capacity, but out of reach: 1 node\n"),
         "{told}"
     );
 }
@@ -287,7 +287,7 @@ fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_b
                 third: {demand: {cpu: 1}}";
     let told = explain(jobs, "credits: least_allocated", "third");
     assert!(
-        told.contains("2 nodes bid") && !told.contains("other room"),
+        told.contains("2 nodes bid") && !told.contains("was different"),
         "{told}"
     );
     let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, \
@@ -417,7 +417,7 @@ events: [{at: 10s, crash: c}]",
         );
         let why = crate::place::summary(&text, "")["unplaced"].to_string();
         assert!(
-            why.contains("with too little cpu") && !why.contains("with room, but out of reach"),
+            why.contains("with too little cpu") && !why.contains("with capacity, but out of reach"),
             "{why}"
         );
     }

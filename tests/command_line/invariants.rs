@@ -15,7 +15,7 @@ container:
 const JOBS: &str = "\
 resources: {cpu: {}}
 workload:
-  jobs: {web: {demand: {cpu: 1}, lifetime: 1min, where: [diff]}}
+  jobs: {web: {demand: {cpu: 1}, lifetime: 1min, where: [{at_most: {count: 1}}]}}
   arrivals: {interval: 1s}
   until: {jobs: 2}
 ";

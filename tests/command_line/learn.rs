@@ -59,7 +59,7 @@ fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does
                workload.arrivals.interval=4s";
     let output = place.run(run).output;
     assert!(
-        output.contains("1 with room that is kept for better jobs"),
+        output.contains("1 with capacity that is kept for more valuable jobs"),
         "{output}"
     );
     let output = place
@@ -98,7 +98,7 @@ workload: {file: list.csv, columns: {demand: {slots: slots}}, arrivals: {rate: 1
     ]);
     let ended = place.run("learn list.yaml --episodes 4");
     assert!(
-        ended.output.contains("every draw has the same list"),
+        ended.output.contains("every sample has the same list"),
         "{ended:?}"
     );
 }

@@ -105,7 +105,7 @@ fn a_way_without_a_step_to_its_goal_is_not_complete_and_no_way_is_explained_as_a
         place
             .run("explain output/row/seed0-q_routing-virtual")
             .error
-            .contains("finds a way")
+            .contains("finds a route")
     );
 }
 

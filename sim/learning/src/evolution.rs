@@ -1,22 +1,22 @@
-//! The cross-entropy method: tries settings around a centre, and moves the centre to the best of
-//! them.
+//! The cross-entropy method: samples candidates from a normal distribution, and fits that to the
+//! best of them (the elite).
 //!
 //! After Rubinstein and Kroese, "The Cross-Entropy Method" (Springer 2004), with smoothed updates
-//! of the mean and of the deviations. Tries come in pairs, one on each side of the centre, which
-//! makes their mean exact.
+//! of the mean and of the deviations. Candidates come in antithetic pairs, one on each side of the
+//! centre, which makes their mean exact.
 
 use huddle_problem::random::{Purpose, draw, standard_normal};
 
 use crate::Learner;
 
 /// How far the centre moves towards the mean of the best.
-const STEP: f64 = 0.6;
+const MEAN_SMOOTHING: f64 = 0.6;
 
 /// How much of the deviations is new after each round.
-const NEW: f64 = 0.2;
+const VARIANCE_SMOOTHING: f64 = 0.2;
 
 /// The least deviation.
-const LEAST: f64 = 0.1;
+const MIN_DEVIATION: f64 = 0.1;
 
 /// The cross-entropy method.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub struct Evolution {
     pairs: usize,
     centre: Vec<f64>,
     deviations: Vec<f64>,
-    tries: Vec<Vec<f64>>,
+    candidates: Vec<Vec<f64>>,
 }
 
 impl Evolution {
@@ -40,7 +40,7 @@ impl Evolution {
             pairs: pairs.max(2),
             centre,
             deviations,
-            tries: Vec::new(),
+            candidates: Vec::new(),
         }
     }
 
@@ -51,8 +51,8 @@ impl Evolution {
 }
 
 impl Learner for Evolution {
-    fn tries(&mut self) -> Vec<Vec<f64>> {
-        self.tries.clear();
+    fn candidates(&mut self) -> Vec<Vec<f64>> {
+        self.candidates.clear();
         for pair in 0..self.pairs {
             let number = self.round * self.pairs as u64 + pair as u64;
             let step = |(setting, deviation): (usize, &f64)| {
@@ -71,32 +71,34 @@ impl Learner for Evolution {
                     .iter()
                     .zip(&steps)
                     .map(|(centre, step)| centre + side * step);
-                self.tries.push(tried.collect());
+                self.candidates.push(tried.collect());
             }
         }
         self.round += 1;
-        self.tries.clone()
+        self.candidates.clone()
     }
 
     fn learn(&mut self, rewards: &[f64]) {
-        let mut order: Vec<usize> = (0..self.tries.len()).collect();
+        let mut order: Vec<usize> = (0..self.candidates.len()).collect();
         order.sort_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
-        let best = &order[..self.pairs.div_ceil(2)];
+        let elite = &order[..self.pairs.div_ceil(2)];
         let mean = |of: &dyn Fn(&[f64]) -> f64| {
-            best.iter()
-                .map(|position| of(&self.tries[*position]))
+            elite
+                .iter()
+                .map(|position| of(&self.candidates[*position]))
                 .sum::<f64>()
-                / best.len() as f64
+                / elite.len() as f64
         };
         for (setting, (centre, deviation)) in
             self.centre.iter_mut().zip(&mut self.deviations).enumerate()
         {
             let before = *centre;
             let spread = mean(&|tried| (tried[setting] - before).powi(2));
-            *centre += STEP * (mean(&|tried| tried[setting]) - before);
-            *deviation = ((1.0 - NEW) * deviation.powi(2) + NEW * spread)
+            *centre += MEAN_SMOOTHING * (mean(&|tried| tried[setting]) - before);
+            *deviation = ((1.0 - VARIANCE_SMOOTHING) * deviation.powi(2)
+                + VARIANCE_SMOOTHING * spread)
                 .sqrt()
-                .max(LEAST);
+                .max(MIN_DEVIATION);
         }
     }
 
@@ -124,7 +126,12 @@ mod tests {
                         .map(|(tried, top)| (tried - top).powi(2))
                         .sum::<f64>()
             };
-            let rewards: Vec<f64> = learner.tries().iter().enumerate().map(reward).collect();
+            let rewards: Vec<f64> = learner
+                .candidates()
+                .iter()
+                .enumerate()
+                .map(reward)
+                .collect();
             learner.learn(&rewards);
         }
         let missed = learner

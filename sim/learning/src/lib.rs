@@ -1,7 +1,7 @@
-//! How nodes learn what their free room is worth.
+//! How nodes learn the value of their free capacity.
 //!
 //! ```text
-//!            settings to try              table              jobs placed by it
+//!            candidates              table              jobs placed by it
 //! Learner ───────────────────▶ Training ───────▶ one episode ─────────────────┐
 //!    ▲                                          (`central`)                   │
 //!    └──────────────────────────────── reward ◀───────────────────────────────┘
@@ -11,9 +11,9 @@
 //! table ([`Learned`]). Its reward is the share of the scarcest resource that jobs get, or, if some
 //! jobs are worth more than others, the share of all worth that runs.
 //!
-//! A [`Learner`] knows nothing of jobs: it looks for the numbers that give the highest reward.
-//! [`Evolution`] is one. All tables of a round are tried on the same jobs, so that luck with the
-//! jobs does not decide between them.
+//! A [`Learner`] is a black-box optimiser that knows nothing of jobs: it looks for the parameters
+//! that give the highest reward. [`Evolution`] is one. All tables of a round are tried on the same
+//! jobs, so that sampling noise does not decide between them (common random numbers).
 //!
 //! [`Learned`]: huddle_problem::workload::Learned
 
@@ -25,11 +25,11 @@ pub use training::{Training, reward_in_words};
 
 /// Looks for numbers that give a high reward.
 pub trait Learner {
-    /// What to try next: in each, one number for each setting, all around 0. What is at 0 stays as
-    /// it is; 1 is a large step.
-    fn tries(&mut self) -> Vec<Vec<f64>>;
+    /// The candidates to evaluate next: parameter vectors around 0. A parameter of 0 leaves the
+    /// table as it is; 1 is a large step.
+    fn candidates(&mut self) -> Vec<Vec<f64>>;
 
-    /// Takes the rewards of what [`tries`](Self::tries) gave last, in this order.
+    /// Takes the rewards of what [`candidates`](Self::candidates) gave last, in this order.
     fn learn(&mut self, rewards: &[f64]);
 
     /// The numbers that it would use now.

@@ -8,9 +8,9 @@ use huddle_runtime::{Control, RuntimeError, central};
 
 /// Episodes of a plan's workload, and the tables that are tried in them.
 ///
-/// A table has a row for each popular kind of job, and a draw of jobs says too little about each
-/// single one. So learners do not set rows one by one. They set how the worth of a row follows from
-/// what its jobs need, and what they are worth.
+/// A table has a row for each popular kind of job, and one sampled workload says too little about
+/// each single one. So learners do not set rows one by one. They set how the worth of a row follows
+/// from what its jobs need, and what they are worth.
 pub struct Training {
     plan: Plan,
     base: Learned,
@@ -19,17 +19,17 @@ pub struct Training {
     scarcest: usize,
     /// For each row, what the worth of a row can depend on: what a job needs of each resource, and
     /// what it is worth. Multiples of the mean.
-    traits: Vec<Vec<f64>>,
+    features: Vec<Vec<f64>>,
 }
 
 /// What a step of 1 adds to the exponent of the number of jobs that fit.
 const EXPONENT_STEP: f64 = 0.15;
 
-/// What a step of 1 adds to the exponent of a trait.
-const TRAIT_STEP: f64 = 0.5;
+/// What a step of 1 adds to the exponent of a feature.
+const FEATURE_STEP: f64 = 0.5;
 
 /// The least multiple of the mean, so that jobs that need nothing of a resource count, too.
-const TRAIT_LEAST: f64 = 0.1;
+const MIN_FEATURE: f64 = 0.1;
 
 /// So many prices are tried at the start, each a tenth of the one before.
 const PRICES: usize = 4;
@@ -43,21 +43,21 @@ impl Training {
     pub fn new(plan: &Plan, base: Learned, seed: u64) -> Self {
         let workload = plan.workload().expect("the plan has a workload");
         let worth = workload.relative_worth();
-        let mut traits: Vec<Vec<f64>> = vec![Vec::new(); base.rows.len()];
+        let mut features: Vec<Vec<f64>> = vec![Vec::new(); base.rows.len()];
         for resource in 0..workload.resources.len() {
             let needs = |row: &Row| {
                 workload.kinds[row.kind as usize].demands[usize::from(row.task)][resource] as f64
             };
             let mean = base.rows.iter().map(needs).sum::<f64>() / base.rows.len().max(1) as f64;
-            let of_rows = traits.iter_mut().zip(&base.rows);
-            for (traits, row) in of_rows {
-                traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST));
+            let of_rows = features.iter_mut().zip(&base.rows);
+            for (features, row) in of_rows {
+                features.push((needs(row) / mean.max(1.0)).max(MIN_FEATURE));
             }
         }
         if workload.has_worth() {
-            let of_rows = traits.iter_mut().zip(&base.rows);
-            for (traits, row) in of_rows {
-                traits.push(worth[row.kind as usize].max(TRAIT_LEAST));
+            let of_rows = features.iter_mut().zip(&base.rows);
+            for (features, row) in of_rows {
+                features.push(worth[row.kind as usize].max(MIN_FEATURE));
             }
         }
         Self {
@@ -65,21 +65,21 @@ impl Training {
             base,
             seed,
             scarcest: scarcest(plan),
-            traits,
+            features,
         }
     }
 
     /// How many settings a learner has to find.
     pub fn settings(&self) -> usize {
-        let traits = self.traits.first().map_or(0, Vec::len);
-        1 + traits
+        let features = self.features.first().map_or(0, Vec::len);
+        1 + features
             + self.base.together.iter().map(Vec::len).sum::<usize>()
             + usize::from(self.base.price.is_some())
     }
 
     /// Settings to start from: first those of 0, then the same with ever lower prices. Where the
-    /// price is far too high, all tries near it refuse the same jobs, and a learner sees no way
-    /// out.
+    /// price is far too high, all candidates near it refuse the same jobs, and a learner sees no
+    /// gradient.
     pub fn starts(&self) -> Vec<Vec<f64>> {
         let mut starts =
             vec![vec![0.0; self.settings()]; if self.base.price.is_some() { PRICES } else { 1 }];
@@ -92,13 +92,13 @@ impl Training {
     /// The table that settings stand for. Settings of 0 give the one from which learning started.
     pub fn table(&self, settings: &[f64]) -> Learned {
         let (exponent, settings) = settings.split_at(1);
-        let (traits, settings) = settings.split_at(self.traits.first().map_or(0, Vec::len));
+        let (features, settings) = settings.split_at(self.features.first().map_or(0, Vec::len));
         let mut table = self.base.clone();
         table.exponent = (table.exponent + EXPONENT_STEP * exponent[0]).clamp(0.0, 2.0);
-        for (row, of_row) in table.rows.iter_mut().zip(&self.traits) {
-            let factors = of_row.iter().zip(traits);
+        for (row, of_row) in table.rows.iter_mut().zip(&self.features) {
+            let factors = of_row.iter().zip(features);
             row.worth *= factors
-                .map(|(of_row, setting)| libm::pow(*of_row, TRAIT_STEP * setting))
+                .map(|(of_row, setting)| libm::pow(*of_row, FEATURE_STEP * setting))
                 .product::<f64>();
         }
         let others = table.together.iter_mut().flatten().chain(&mut table.price);
@@ -176,7 +176,7 @@ pub fn reward_in_words(plan: &Plan) -> String {
 
 /// The position of the resource that jobs need most of, compared with what all nodes have. If they
 /// have run times, each counts for as long as it runs, but no longer than jobs keep arriving. All
-/// episodes go by the same draw of jobs.
+/// episodes go by the same sampled workload.
 fn scarcest(plan: &Plan) -> usize {
     let workload = plan.workload().expect("the plan has a workload");
     let jobs = Workload {

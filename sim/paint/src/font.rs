@@ -1,9 +1,9 @@
 //! The font of all charts: DejaVu Sans, which is part of the program. So pictures look the same on
 //! machines without fonts.
 //!
-//! Its metrics are used to compose charts (does a text fit?), and to draw letters in PNG files. SVG
+//! Its metrics are used to compose charts (does a text fit?), and to draw glyphs in PNG files. SVG
 //! files have real text, for which viewers may use a similar font. DejaVu covers Latin, Greek,
-//! Cyrillic, Hebrew, Arabic and many symbols. A missing letter is an empty box in PNG, and taken
+//! Cyrillic, Hebrew, Arabic and many symbols. A missing glyph is an empty box in PNG, and taken
 //! from the viewer's fonts in SVG.
 
 use std::sync::LazyLock;
@@ -35,16 +35,16 @@ fn load(bytes: &'static [u8]) -> FontRef<'static> {
 pub struct Face {
     /// Size of an em, in points.
     pub size: f64,
-    /// Whether the letters are bold.
+    /// Selects DejaVu Sans Bold.
     pub is_bold: bool,
-    /// The colour of the letters.
+    /// The text colour.
     pub color: Color,
     /// The share of a text's width that is left of its place: 0, a half, or 1.
     pub anchor: f64,
 }
 
 impl Face {
-    /// Regular black letters that start at their place.
+    /// Regular black text that is left-aligned at its position.
     pub const fn new(size: f64) -> Self {
         Self {
             size,
@@ -100,7 +100,7 @@ impl Face {
                 .replace(glyph)
                 .map_or(0.0, |before| font.kern_unscaled(before, glyph));
             let left = right + points(kerning);
-            // Viewers take a missing letter from another font, where it may be one em wide.
+            // Viewers take a missing glyph from another font, where it may be one em wide.
             right = left
                 + if glyph.0 == 0 {
                     self.size

@@ -1,8 +1,8 @@
-//! Places and rectangles on a picture, with y downwards.
+//! Points and rectangles in a picture, with y downwards.
 
 use std::ops::{Add, Mul, Sub};
 
-/// A place, or the way from one place to another.
+/// A position, or a vector between two positions.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
     /// The distance from the left edge, in points.
@@ -11,18 +11,18 @@ pub struct Point {
     pub y: f64,
 }
 
-/// The place with these coordinates.
+/// The point with these coordinates.
 pub const fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
 impl Point {
-    /// The length of a way.
+    /// The Euclidean length of a vector.
     pub fn length(self) -> f64 {
         (self.x * self.x + self.y * self.y).sqrt()
     }
 
-    /// The place at this distance on the way to another one.
+    /// The point at this distance in the direction of another one.
     pub fn towards(self, target: Self, distance: f64) -> Self {
         self + (target - self) * (distance / (target - self).length().max(1e-9))
     }
@@ -61,7 +61,7 @@ impl Mul<f64> for Point {
     }
 }
 
-/// An upright rectangle.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Area {
     /// The least `x`.
@@ -90,7 +90,7 @@ impl Area {
         Self::new(centre.x, centre.y, centre.x, centre.y).grown(radius)
     }
 
-    /// The smallest area that contains all places.
+    /// The bounding box of some points.
     pub fn of(places: &[Point]) -> Self {
         let (left, right) = range(places.iter().map(|place| place.x)).unwrap_or_default();
         let (top, bottom) = range(places.iter().map(|place| place.y)).unwrap_or_default();
@@ -139,7 +139,7 @@ impl Area {
             && (self.top <= other.top && other.bottom <= self.bottom)
     }
 
-    /// The place within that is nearest to another one.
+    /// The point within that is nearest to another one.
     pub fn nearest(&self, place: Point) -> Point {
         point(
             place.x.clamp(self.left, self.right),
@@ -147,17 +147,16 @@ impl Area {
         )
     }
 
-    /// Whether a straight line touches it. It does unless they are apart across, downwards, or at a
-    /// right angle to the line.
+    /// Whether a line segment touches it, by the separating axis test.
     pub fn meets_line(&self, from: Point, to: Point) -> bool {
         let is_apart_across = from.x.max(to.x) < self.left || from.x.min(to.x) > self.right;
         if is_apart_across || from.y.max(to.y) < self.top || from.y.min(to.y) > self.bottom {
             return false;
         }
-        let way = to - from;
+        let direction = to - from;
         let centre = self.centre() - from;
-        let reach = (way.x.abs() * self.height() + way.y.abs() * self.width()) / 2.0;
-        (way.x * centre.y - way.y * centre.x).abs() <= reach
+        let reach = (direction.x.abs() * self.height() + direction.y.abs() * self.width()) / 2.0;
+        (direction.x * centre.y - direction.y * centre.x).abs() <= reach
     }
 }
 

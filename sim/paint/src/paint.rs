@@ -31,8 +31,22 @@ const CHANNELS: usize = 3;
 /// Bytes of a row that are shrunk together.
 const BLOCK: usize = 32 * CHANNELS;
 
-/// An error of any backend.
-pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
+/// Why a scene could not be painted.
+#[derive(Debug, thiserror::Error)]
+pub enum PaintError {
+    /// The file cannot be written.
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+    /// The SVG backend refused a mark.
+    #[error(transparent)]
+    Svg(#[from] DrawingErrorKind<std::io::Error>),
+    /// The bitmap backend refused a mark.
+    #[error(transparent)]
+    Bitmap(DrawingErrorKind<<BitMapBackend<'static> as DrawingBackend>::ErrorType>),
+    /// The bitmap cannot be encoded.
+    #[error(transparent)]
+    Png(#[from] png::EncodingError),
+}
 
 /// The scene as an SVG document.
 ///
@@ -71,7 +85,8 @@ pub fn png(scene: &Scene, path: &Path) -> Result<(), PaintError> {
         scene,
         2,
         BitMapBackend::with_buffer(&mut large, (2 * wide, 2 * high)),
-    )?;
+    )
+    .map_err(PaintError::Bitmap)?;
     let mut encoder = png::Encoder::new(BufWriter::new(File::create(path)?), wide, high);
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_compression(png::Compression::Fast);
@@ -149,7 +164,7 @@ fn paint<Backend: DrawingBackend>(
                 points,
                 width,
                 color,
-            } if points.windows(2).all(is_upright) => {
+            } if points.windows(2).all(is_axis_aligned) => {
                 let half = (width * SCALE).round().max(1.0) / SCALE / 2.0;
                 for piece in points.windows(2) {
                     fill(&mut backend, &Area::of(piece).grown(half), color)?;
@@ -193,7 +208,7 @@ fn paint<Backend: DrawingBackend>(
     backend.present()
 }
 
-fn is_upright(piece: &[Point]) -> bool {
+fn is_axis_aligned(piece: &[Point]) -> bool {
     piece[0].x == piece[1].x || piece[0].y == piece[1].y
 }
 
@@ -213,7 +228,7 @@ fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
     pieces
 }
 
-/// Lets plotters write with the font of the program, anchored at the top of the letters.
+/// Lets plotters write with the font of the program, anchored at the top of the glyphs.
 impl BackendTextStyle for Face {
     type FontError = Infallible;
 

@@ -45,7 +45,7 @@ pub enum Mark {
 pub struct Scene {
     /// The result in one sentence, also for screen readers.
     pub title: String,
-    /// Its width.
+    /// In points.
     pub width: f64,
     /// Its height so far: it grows with each row, and with each text below the rows.
     pub height: f64,

@@ -52,7 +52,7 @@ pub struct Metric {
     pub needs_valid_stitching: bool,
     /// The least and the greatest value that it can have.
     bounds: (f64, f64),
-    /// How it is computed, if it is no field of `summary.json` itself.
+    /// How it is computed, if it is not a field of `summary.json` itself.
     computed: Option<fn(&Value) -> Option<Value>>,
 }
 
@@ -254,7 +254,7 @@ static GROUPS: &[Group] = &[
                 "messages per link",
                 Number,
                 Less,
-                "messages by links between nodes",
+                "messages sent, divided by the number of links",
             )
             .or_none("there are no links"),
             metric(
@@ -305,7 +305,7 @@ static GROUPS: &[Group] = &[
                 "finished jobs",
                 Count,
                 More,
-                "ran as long as they should",
+                "ran to completion",
             ),
             metric("refused", "refused jobs", Count, Less, "never ran"),
             metric(
@@ -323,22 +323,10 @@ static GROUPS: &[Group] = &[
         about: "seconds from arrival to start, or so far",
         metrics: &[
             main("mean", "mean wait", Seconds, Less, "the mean").or_none("there are no jobs"),
-            metric(
-                "median",
-                "median wait",
-                Seconds,
-                Less,
-                "half of all jobs wait at most this long",
-            )
-            .or_none("there are no jobs"),
-            metric(
-                "p99",
-                "wait of 99%",
-                Seconds,
-                Less,
-                "99% of all jobs wait at most this long",
-            )
-            .or_none("there are no jobs"),
+            metric("median", "median wait", Seconds, Less, "the median")
+                .or_none("there are no jobs"),
+            metric("p99", "p99 wait", Seconds, Less, "the 99th percentile")
+                .or_none("there are no jobs"),
         ],
     },
     Group {
@@ -353,31 +341,37 @@ static GROUPS: &[Group] = &[
                 Less,
                 "how many it holds on average",
             ),
-            metric("taken", "hosts taken", Count, Neither, "how many it takes"),
             metric(
-                "returned",
-                "hosts given back",
+                "taken",
+                "hosts acquired",
                 Count,
                 Neither,
-                "how many it gives back",
+                "how many it acquires",
+            ),
+            metric(
+                "returned",
+                "hosts released",
+                Count,
+                Neither,
+                "how many it releases",
             ),
             main(
                 "taken_per_day",
-                "hosts taken per day",
+                "hosts acquired per day",
                 Number,
                 Less,
-                "how many it takes per day",
+                "how many it acquires per day",
             ),
             metric(
                 "returned_per_day",
-                "hosts given back per day",
+                "hosts released per day",
                 Number,
                 Neither,
-                "how many it gives back per day",
+                "how many it releases per day",
             ),
             metric(
                 "hours",
-                "hours of hosts",
+                "host hours",
                 Number,
                 Less,
                 "the time for which it holds hosts, in hours; the sum of all",
@@ -410,7 +404,7 @@ static GROUPS: &[Group] = &[
             .or_none("it did not"),
             metric(
                 "steady_error",
-                "steady error",
+                "steady-state error",
                 Number,
                 Neither,
                 "the target minus the mean in the last quarter of the run",
@@ -444,7 +438,7 @@ static GROUPS: &[Group] = &[
                 "finished jobs",
                 Count,
                 Neither,
-                "ran as long as they should",
+                "ran to completion",
             ),
             metric("refused", "refused jobs", Count, Less, "never ran"),
             metric(
@@ -463,10 +457,10 @@ static GROUPS: &[Group] = &[
         metrics: &[
             metric(
                 "no_room",
-                "jobs without room",
+                "jobs lacking capacity",
                 Count,
                 Less,
-                "no node had room, or none has the attributes that they ask for",
+                "no node had enough free capacity, or none has the attributes that they ask for",
             ),
             metric(
                 "too_large",
@@ -499,15 +493,15 @@ static GROUPS: &[Group] = &[
                 "median time to place",
                 Milliseconds,
                 Less,
-                "of half of the jobs",
+                "the median",
             )
             .or_none(NO_JOB),
             main(
                 "p99",
-                "time to place 99%",
+                "p99 time to place",
                 Milliseconds,
                 Less,
-                "of 99% of the jobs",
+                "the 99th percentile",
             )
             .or_none(NO_JOB),
             metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
@@ -547,7 +541,7 @@ static GROUPS: &[Group] = &[
                 "refused reservations",
                 Count,
                 Less,
-                "refused, since the room had been given to another job",
+                "refused, since another job had reserved the capacity first",
             ),
         ],
     },
@@ -568,7 +562,7 @@ static GROUPS: &[Group] = &[
                 "preemptions",
                 Count,
                 Less,
-                "how often that was to make room for a job of a higher priority",
+                "how many of these interruptions were preemptions by a higher priority",
             ),
             metric(
                 "resumed",
@@ -596,7 +590,7 @@ static GROUPS: &[Group] = &[
                 "median outage",
                 Milliseconds,
                 Less,
-                "half of the outages that ended were at most so long",
+                "the median of the outages that ended",
             )
             .or_none("there was none"),
             main(
@@ -624,7 +618,7 @@ static GROUPS: &[Group] = &[
             ),
             metric(
                 "repeated",
-                "jobs done again",
+                "jobs repeated",
                 Count,
                 Less,
                 "how many jobs ran again although they had finished, since nobody else had heard \
@@ -665,8 +659,8 @@ static GROUPS: &[Group] = &[
                 "earned",
                 Share,
                 More,
-                "the share of the worth of all jobs that those had which ran, if kinds differ in \
-                 `worth`",
+                "the worth of the jobs that ran as a share of that of all jobs, if kinds differ \
+                 in `worth`",
             )
             .with_gap("not earned"),
             main(
@@ -682,7 +676,7 @@ static GROUPS: &[Group] = &[
                 "messages per job",
                 Number,
                 Less,
-                "all messages by all jobs",
+                "messages sent, divided by jobs arrived",
             ),
             main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),
             metric(
@@ -702,54 +696,54 @@ static GROUPS: &[Group] = &[
         metrics: &[
             metric(
                 "hand_offs",
-                "hand-offs",
+                "handovers",
                 Count,
                 Less,
-                "how often entities changed their leader",
+                "how often entities changed their cluster head",
             ),
             main(
                 "hand_offs_per_km",
-                "hand-offs per km",
+                "handovers per km",
                 Number,
                 Less,
-                "the same by kilometre",
+                "the same per kilometre",
             )
             .or_none("nothing moved"),
             main(
                 "undone",
-                "undone hand-offs",
+                "ping-pong handovers",
                 Share,
                 Less,
-                "the share of hand-offs that are undone within 300 s",
+                "the share of handovers that are reversed within 300 s",
             )
             .or_none("there was none"),
             main(
                 "dead_leader_ms",
-                "time under a dead leader",
+                "time with a dead cluster head",
                 Milliseconds,
                 Less,
-                "milliseconds under a dead leader, all together",
+                "total milliseconds for which entities are attached to a cluster head that is down",
             ),
             metric(
                 "two_leaders_ms",
-                "time under two leaders",
+                "time with two cluster heads",
                 Milliseconds,
                 Less,
-                "milliseconds under one of two leaders of a cluster",
+                "total milliseconds for which they are attached to one of two heads of one cluster",
             ),
             main(
                 "no_leader_ms",
-                "time without a leader",
+                "time detached",
                 Milliseconds,
                 Less,
-                "milliseconds without a leader",
+                "total milliseconds without a cluster head",
             ),
             main(
                 "election_messages",
-                "messages of elections",
+                "election messages",
                 Count,
                 Less,
-                "messages with which nodes elected and watched their leaders",
+                "messages with which nodes elected and monitored their cluster heads",
             ),
         ],
     },
@@ -1029,7 +1023,7 @@ mod tests {
             wait.path("frameworks.a.b.wait_s.p99").unwrap(),
             ["frameworks", "a.b", "wait_s", "p99"]
         );
-        assert_eq!(wait.label("frameworks.a.b.wait_s.p99"), "a.b: wait of 99%");
+        assert_eq!(wait.label("frameworks.a.b.wait_s.p99"), "a.b: p99 wait");
     }
 
     #[test]

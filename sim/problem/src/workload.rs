@@ -302,14 +302,18 @@ impl Workload {
     /// `spread` counts only nodes that have a certain value of it.
     pub fn relates_by(&self, attribute: &str) -> bool {
         self.kinds.iter().any(|kind| {
-            let asks =
-                |it: &Condition| matches!(it, Condition::Attribute(test) if *test.attribute == *attribute);
+            let asks = |it: &Condition| {
+                it.as_attribute()
+                    .is_some_and(|test| *test.attribute == *attribute)
+            };
             let selects = attribute == TYPE_ATTRIBUTE || kind.conditions.iter().any(asks);
             let between_jobs = kind.relations.iter().map(|it| &it.composition);
-            between_jobs.chain(kind.between_tasks().map(|it| &it.composition)).any(|composition| {
-                composition.attribute() == Some(attribute)
-                    || selects && matches!(composition, Composition::Spread { .. })
-            })
+            between_jobs
+                .chain(kind.between_tasks().map(|it| &it.composition))
+                .any(|composition| {
+                    composition.attribute() == Some(attribute)
+                        || selects && matches!(composition, Composition::Spread { .. })
+                })
         })
     }
 
@@ -346,7 +350,7 @@ impl Workload {
     }
 
     /// The same workload, with resources of their own for what jobs count as in scores. They come
-    /// last and limit nothing; [`Workload::room`] has them.
+    /// last and limit nothing; [`Workload::capacity`] has them.
     #[must_use]
     pub fn with_counts(self: &Arc<Self>) -> Arc<Self> {
         let is_scored = self.rule.is_kubernetes();

@@ -41,9 +41,8 @@ pub const CELL: Nanos = 20 * MILLISECOND;
 /// Hash tables are those of the standard library, which no choice of names can slow down.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
-    /// Names of all frames. Each has the positions of the stacks that end in it, by their callers.
-    /// The messages about one job come close together, so its small table stays in the cache.
-    /// Tables of all stacks took about a fifth of the time for the page of a long run.
+    /// The interned names of frames. Each has the positions of the stacks that end in it, by their
+    /// callers.
     names: IndexMap<Box<str>, HashMap<Option<u32>, u32>>,
     stacks: Vec<Stack>,
     samples: Vec<Sample>,
@@ -65,7 +64,7 @@ pub struct Stack {
 /// Something that was seen at one moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Sample {
-    /// When.
+    /// Nanoseconds on the clock of the source.
     pub at: Nanos,
     /// Position of its stack among the stacks.
     pub stack: u32,

@@ -153,7 +153,7 @@ pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Tr
     };
     let mut text = Vec::new();
     reader.read(source, &mut text).map_err(
-        |Mistake {
+        |ParseError {
              column,
              message,
              hint,
@@ -192,13 +192,13 @@ fn read_line(source: &mut impl BufRead, line: &mut Vec<u8>) -> io::Result<usize>
 
 /// Why a trace is not accepted; without a column if it is not about one line.
 #[derive(Debug)]
-struct Mistake {
+struct ParseError {
     column: Option<usize>,
     message: String,
     hint: String,
 }
 
-impl Mistake {
+impl ParseError {
     fn of_line(message: impl Into<String>, hint: &str) -> Self {
         Self {
             column: Some(1),
@@ -247,9 +247,9 @@ struct OpenEvent {
 
 impl Reader {
     /// Reads all lines. After a mistake, `line` is the last one that was read.
-    fn read(&mut self, mut source: impl BufRead, line: &mut Vec<u8>) -> Result<(), Mistake> {
+    fn read(&mut self, mut source: impl BufRead, line: &mut Vec<u8>) -> Result<(), ParseError> {
         let refused = |error| {
-            Mistake::of_file(
+            ParseError::of_file(
                 format!("the trace cannot be read: {error}"),
                 "read a copy of the file",
             )
@@ -265,7 +265,7 @@ impl Reader {
             self.lines += 1;
             size += bytes as u64;
             if size > MAX_TRACE_BYTES {
-                return Err(Mistake::of_line(
+                return Err(ParseError::of_line(
                     format!("the trace has more than {MAX_TRACE_BYTES} bytes"),
                     SHORTER,
                 ));
@@ -277,7 +277,7 @@ impl Reader {
                 && !line.trim_ascii_end().ends_with(b")")
             {
                 let hint = "copy the whole trace, or remove its last event";
-                return Err(Mistake::of_line(
+                return Err(ParseError::of_line(
                     "the trace ends in the middle of a frame",
                     hint,
                 ));
@@ -287,7 +287,7 @@ impl Reader {
         self.finish()
     }
 
-    fn take(&mut self, line: &str) -> Result<(), Mistake> {
+    fn take(&mut self, line: &str) -> Result<(), ParseError> {
         // The name of a thread can begin like a comment.
         let is_comment =
             line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
@@ -326,7 +326,7 @@ impl Reader {
         frames.extend(frame.into_iter().flat_map(Frame::names));
         if frames.len() > MAX_FRAMES {
             let hint = format!("print fewer: `perf script --max-stack {MAX_FRAMES}`");
-            return Err(Mistake::of_line(
+            return Err(ParseError::of_line(
                 format!("the event has more than {MAX_FRAMES} frames"),
                 &hint,
             ));
@@ -344,14 +344,14 @@ impl Reader {
             event,
             rest,
         }: Header,
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), ParseError> {
         self.events += 1;
         let Trace {
             profile, others, ..
         } = &mut self.trace;
         if profile.samples().len() > MAX_SAMPLES || profile.stacks().len() > MAX_STACKS {
             let limits = format!("{MAX_SAMPLES} events, or {MAX_STACKS} different stacks");
-            return Err(Mistake::of_line(
+            return Err(ParseError::of_line(
                 format!("the trace has more than {limits}"),
                 SHORTER,
             ));
@@ -366,13 +366,13 @@ impl Reader {
                 .is_some_and(|time| time.len() > 7 && nanos(time).is_some())
         };
         if is_time(process) {
-            return Err(Mistake::of_line(
+            return Err(ParseError::of_line(
                 "the event names no program",
                 "add `comm` to the fields of `perf script -F`",
             ));
         }
         if has_frames || self.lines == 1 && rest.split(' ').any(is_time) {
-            return Err(Mistake::of_line(
+            return Err(ParseError::of_line(
                 "several lines have become one: line breaks are missing",
                 KEEP_LINES,
             ));
@@ -433,7 +433,7 @@ impl Reader {
         }
     }
 
-    fn finish(&mut self) -> Result<(), Mistake> {
+    fn finish(&mut self) -> Result<(), ParseError> {
         self.close();
         let Trace {
             profile,
@@ -448,7 +448,10 @@ impl Reader {
             } else {
                 EXPECTED
             };
-            return Err(Mistake::of_file("there are no events in this trace", hint));
+            return Err(ParseError::of_file(
+                "there are no events in this trace",
+                hint,
+            ));
         }
         if others.values().sum::<u64>() == self.events {
             let kinds: Vec<String> = others
@@ -457,7 +460,7 @@ impl Reader {
                 .map(|kind| quoted(kind))
                 .collect();
             let hint = format!("it has {}", kinds.join(", "));
-            return Err(Mistake::of_file(
+            return Err(ParseError::of_file(
                 format!("the trace has no events {}", quoted(event)),
                 &hint,
             ));
@@ -468,22 +471,22 @@ impl Reader {
     }
 }
 
-fn not_an_event(line: &str) -> Mistake {
+fn not_an_event(line: &str) -> ParseError {
     let is_binary = line.contains(|character: char| character.is_control() && character != '\t');
-    let mistake = if is_binary {
-        Mistake::of_file
+    let error = if is_binary {
+        ParseError::of_file
     } else {
-        Mistake::of_line
+        ParseError::of_line
     };
     if line.starts_with("PERFILE") {
         let hint = "print it: `perf script -i FILE > trace.txt`";
-        return mistake("this was written by `perf record`, and is not a text", hint);
+        return error("this was written by `perf record`, and is not text", hint);
     }
-    mistake(
+    error(
         if is_binary {
-            "this is not a text"
+            "this is not text"
         } else {
-            "this line is no event"
+            "this line is not an event"
         },
         EXPECTED,
     )
@@ -517,7 +520,7 @@ struct Header<'a> {
 
 impl<'a> Header<'a> {
     /// Reads the first line of an event; `None` if the line is none.
-    fn parse(line: &'a str) -> Result<Option<Self>, Mistake> {
+    fn parse(line: &'a str) -> Result<Option<Self>, ParseError> {
         // Most lines are frames.
         let headers = if line.starts_with('\t') {
             &[][..]
@@ -529,10 +532,10 @@ impl<'a> Header<'a> {
         };
         let part = |name| found.name(name).map_or("", |part| part.as_str());
         let at = found.name("time").map(|time| {
-            nanos(time.as_str()).ok_or_else(|| Mistake {
+            nanos(time.as_str()).ok_or_else(|| ParseError {
                 column: Some(line[..time.start()].chars().count() + 1),
-                message: format!("{} is no time in seconds", quoted(time.as_str())),
-                hint: "a time is like `5076.100000`".to_owned(),
+                message: format!("invalid time {}", quoted(time.as_str())),
+                hint: "expected seconds, such as `5076.100000`".to_owned(),
             })
         });
         let mut process = part("process");
@@ -558,7 +561,8 @@ impl<'a> Header<'a> {
         let event = part("event");
         let mut rest = part("rest");
         if at.is_some() && event.is_empty() && end("period") > end("time") + ADDRESS_WIDTH {
-            (period, rest) = ("", &line[end("period") - period.len()..]);
+            rest = &line[end("period") - period.len()..];
+            period = "";
         }
         let period = period.parse().unwrap_or(1).max(1);
         Ok(Some(Self {
@@ -594,7 +598,7 @@ struct Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    /// Reads a line; `None` if it is no frame.
+    /// Reads a line; `None` if it is not a frame.
     fn parse(line: &'a str) -> Option<Self> {
         let (address, named) = line.trim().split_once(char::is_whitespace)?;
         if !address.bytes().all(|byte| byte.is_ascii_hexdigit()) {
@@ -1157,12 +1161,12 @@ mod tests {
             ),
             (
                 b"PERFILE2\0\0",
-                "trace.txt: this was written by `perf record`, and is not a text",
+                "trace.txt: this was written by `perf record`, and is not text",
             ),
-            (b"\x7fELF\x02\x01\0", "trace.txt: this is not a text"),
+            (b"\x7fELF\x02\x01\0", "trace.txt: this is not text"),
             (
                 b"main;run;work 12\n",
-                "trace.txt:1:1: this line is no event",
+                "trace.txt:1:1: this line is not an event",
             ),
             (
                 b"fn 1 1.5: cycles: \t1 f (/fn)\t2 main (/fn)fn 1 1.6:",
@@ -1170,15 +1174,15 @@ mod tests {
             ),
             (
                 b"fn 1 1.5: cycles:\n\n{\"a\": 1}\n",
-                "trace.txt:3:1: this line is no event",
+                "trace.txt:3:1: this line is not an event",
             ),
             (
                 b"fn 1 99999999999999.5: cycles:\n",
-                "trace.txt:1:6: `99999999999999.5` is no time in seconds",
+                "trace.txt:1:6: invalid time `99999999999999.5`",
             ),
             (
                 b"fn 1 1.2.3: cycles:\n",
-                "trace.txt:1:6: `1.2.3` is no time in seconds",
+                "trace.txt:1:6: invalid time `1.2.3`",
             ),
         ];
         for (text, expected) in cases {

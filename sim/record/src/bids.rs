@@ -13,8 +13,8 @@ use huddle_problem::random::{Purpose, draw};
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::FileError;
 use crate::events::EventRow;
-use crate::file::Damage;
 use crate::recording::{BidRecord, GraphRecord, RecordedBid};
 
 /// A bid or a withdrawal in the table of events.
@@ -68,13 +68,18 @@ impl BidSelection {
     /// # Errors
     /// When a column is empty, or the run has no such node: the file is damaged, or belongs to
     /// another run.
-    pub fn take_event(&mut self, row: &EventRow) -> Result<(), Damage> {
+    pub fn take_event(&mut self, row: &EventRow) -> Result<(), FileError> {
         let credits = match row.kind {
-            "bid" => Some(row.credits.ok_or("a bid without credits")?),
+            "bid" => Some(
+                row.credits
+                    .ok_or(FileError::IncompleteEvent("a bid without credits"))?,
+            ),
             "bid_withdrawn" => None,
             _ => return Ok(()),
         };
-        let request = row.request.ok_or("a bid without its request node")?;
+        let request = row
+            .request
+            .ok_or(FileError::IncompleteEvent("a bid without its request node"))?;
         self.take(BidRow {
             at: row.at,
             node: row.node,
@@ -83,12 +88,11 @@ impl BidSelection {
         })
     }
 
-    fn take(&mut self, row: BidRow) -> Result<(), Damage> {
-        let pair @ (node, request) = (row.node, row.request);
+    fn take(&mut self, row: BidRow) -> Result<(), FileError> {
+        let BidRow { node, request, .. } = row;
+        let pair = (node, request);
         if node as usize >= self.nodes || request as usize >= self.requests {
-            return Err(
-                format!("a bid of node {node} on request node {request}: no such node").into(),
-            );
+            return Err(FileError::UnknownBidder { node, request });
         }
         let mut ranked = Ranked {
             row,

@@ -1,6 +1,5 @@
 //! Reads and writes single files of a run's folder, with errors that name the file.
 
-use std::error::Error;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -10,6 +9,7 @@ use csv::StringRecord;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::FileError;
 pub use huddle_problem::diagnostic::located;
 
 pub(crate) fn create(path: &Path) -> io::Result<File> {
@@ -87,10 +87,6 @@ pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
     File::open(path)
 }
 
-/// What is wrong with a file: an error of the system or of a parser, or a sentence that says where
-/// the file is damaged.
-pub(crate) type Damage = Box<dyn Error + Send + Sync>;
-
 /// A file of a run's folder that cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot read {}: {reason}", path.display())]
@@ -99,7 +95,7 @@ pub struct ReadError {
     pub path: PathBuf,
     /// What is wrong with it.
     #[source]
-    pub reason: Damage,
+    pub reason: FileError,
 }
 
 /// The largest file that is read into memory as a whole, in bytes.
@@ -109,9 +105,9 @@ pub(crate) const MAX_WHOLE_BYTES: u64 = 1 << 30;
 pub(crate) fn read_file<T>(
     path: &Path,
     most: u64,
-    read: impl FnOnce(File) -> Result<T, Damage>,
+    read: impl FnOnce(File) -> Result<T, FileError>,
 ) -> Result<T, ReadError> {
-    let file = open_regular(path, most).map_err(Damage::from);
+    let file = open_regular(path, most).map_err(FileError::from);
     file.and_then(read).map_err(|reason| ReadError {
         path: path.to_owned(),
         reason,
@@ -137,10 +133,10 @@ pub(crate) fn read_rows<T: DeserializeOwned>(path: &Path) -> Result<Vec<T>, Read
 /// Passes on each row of a CSV file whose columns depend on the run.
 pub(crate) fn read_csv(
     path: &Path,
-    take: impl FnMut(&CsvReader) -> Result<(), Damage>,
+    take: impl FnMut(&CsvReader) -> Result<(), FileError>,
 ) -> Result<(), ReadError> {
     read_file(path, MAX_WHOLE_BYTES, |file| {
-        CsvReader::new(file)?.try_for_each(take)
+        CsvReader::new(file)?.for_each_row(take)
     })
 }
 
@@ -164,7 +160,7 @@ pub(crate) struct CsvReader {
 
 impl CsvReader {
     /// Reads the header, and refuses a file that does not end with a whole line.
-    pub fn new(mut file: File) -> Result<Self, Damage> {
+    pub fn new(mut file: File) -> Result<Self, FileError> {
         let mut last = [0];
         if file.metadata()?.len() > 0 {
             file.seek(SeekFrom::End(-1))?;
@@ -172,7 +168,7 @@ impl CsvReader {
             file.rewind()?;
         }
         if last != *b"\n" {
-            return Err("its last line is cut off".into());
+            return Err(FileError::Truncated);
         }
         let mut table = csv::Reader::from_reader(file);
         Ok(Self {
@@ -182,14 +178,17 @@ impl CsvReader {
         })
     }
 
-    /// Moves to each row in turn.
-    pub fn try_for_each(
+    /// Calls `take` with the reader at each row in turn.
+    pub fn for_each_row(
         mut self,
-        mut take: impl FnMut(&Self) -> Result<(), Damage>,
-    ) -> Result<(), Damage> {
+        mut take: impl FnMut(&Self) -> Result<(), FileError>,
+    ) -> Result<(), FileError> {
         while self.table.read_record(&mut self.row)? {
             let line = self.row.position().map_or(0, csv::Position::line);
-            take(&self).map_err(|reason| format!("line {line}: {reason}"))?;
+            take(&self).map_err(|reason| FileError::InLine {
+                line,
+                reason: Box::new(reason),
+            })?;
         }
         Ok(())
     }
@@ -199,41 +198,43 @@ impl CsvReader {
         self.row.get(column).filter(|cell| !cell.is_empty())
     }
 
-    pub fn number<T: FromStr>(&self, column: usize) -> Result<T, Damage> {
-        self.optional(column)?.ok_or_else(|| self.no_number(column))
+    pub fn number<T: FromStr>(&self, column: usize) -> Result<T, FileError> {
+        self.optional(column)?
+            .ok_or_else(|| self.not_a_number(column))
     }
 
     /// A number; `None` if the cell is empty.
-    pub fn optional<T: FromStr>(&self, column: usize) -> Result<Option<T>, Damage> {
+    pub fn optional<T: FromStr>(&self, column: usize) -> Result<Option<T>, FileError> {
         match self.row.get(column) {
             None | Some("") => Ok(None),
-            Some(cell) => cell.parse().map(Some).map_err(|_| self.no_number(column)),
+            Some(cell) => cell
+                .parse()
+                .map(Some)
+                .map_err(|_| self.not_a_number(column)),
         }
     }
 
     /// The finite numbers in `count` columns, from the column `first` on.
-    pub fn numbers(&self, first: usize, count: usize) -> Result<Vec<f64>, Damage> {
+    pub fn numbers(&self, first: usize, count: usize) -> Result<Vec<f64>, FileError> {
         (first..first + count)
             .map(|column| self.finite(column))
             .collect()
     }
 
-    pub fn finite(&self, column: usize) -> Result<f64, Damage> {
+    pub fn finite(&self, column: usize) -> Result<f64, FileError> {
         Some(self.number::<f64>(column)?)
             .filter(|number| number.is_finite())
-            .ok_or_else(|| self.no_number(column))
+            .ok_or_else(|| self.not_a_number(column))
     }
 
-    fn no_number(&self, column: usize) -> Damage {
+    fn not_a_number(&self, column: usize) -> FileError {
         let Some(name) = self.header.get(column) else {
-            return "columns are missing".into();
+            return FileError::MissingColumns;
         };
-        format!(
-            "column `{}` holds `{}`, not a number",
-            name.escape_debug(),
-            self.row[column].escape_debug()
-        )
-        .into()
+        FileError::NotANumber {
+            column: name.to_owned(),
+            cell: self.row[column].to_owned(),
+        }
     }
 }
 

@@ -1,19 +1,19 @@
 //! What a run records of frameworks.
 //!
 //! ```text
-//! summary.json     figures of each framework, under `frameworks`
+//! summary.json     metrics of each framework, under `frameworks`
 //! queue.csv        one row per job of a framework
 //! frameworks.csv   queues and hosts over time
 //! ```
 //!
-//! In such a run the other files are about hosts: each is a job that runs until its framework gives
-//! it back.
+//! In such a run the other files are about hosts: each is a job that runs until its framework
+//! releases it.
 
 use serde::{Deserialize, Serialize};
 
 use crate::jobs::JobCounts;
 
-/// The figures of a framework.
+/// The metrics of a framework.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FrameworkSummary {
     /// How many of its jobs ended in each state.

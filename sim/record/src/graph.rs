@@ -9,6 +9,7 @@ use huddle_problem::model::{
     ContainerId, Instance, RequestNode, Resource, TYPE_ATTRIBUTE, Value, WHOLE,
 };
 
+use crate::FileError;
 use crate::file::{ReadError, read_json, write_file};
 use crate::recording::{GraphNode, GraphRecord};
 use crate::summary::Summary;
@@ -113,39 +114,37 @@ impl GraphRecord {
     /// Reads the graphs of the run with this summary.
     pub(crate) fn read(path: &Path, summary: &Summary) -> Result<Self, ReadError> {
         let graph: Self = read_json(path)?;
-        let damage = graph.damage(summary.nodes, summary.request_nodes_named());
-        damage.map_or(Ok(graph), |reason| {
-            Err(ReadError {
-                path: path.to_owned(),
-                reason: reason.into(),
-            })
-        })
+        let checked = graph.check(summary.nodes, summary.request_nodes_named());
+        checked.map_err(|reason| ReadError {
+            path: path.to_owned(),
+            reason,
+        })?;
+        Ok(graph)
     }
 
-    /// Why these are not the graphs of a run with so many nodes, or the first edge that names a
-    /// missing node.
-    fn damage(&self, nodes: usize, requests: usize) -> Option<String> {
-        let container = self.container.len();
-        let request = self.request.len();
-        if (container, request) != (nodes, requests) {
-            return Some(format!(
-                "it has {container} container and {request} request nodes, the run had {nodes} \
-                 and {requests}"
-            ));
+    /// Checks that the graphs have these numbers of nodes, and that no edge names another one.
+    fn check(&self, nodes: usize, requests: usize) -> Result<(), FileError> {
+        let found = (self.container.len(), self.request.len());
+        if found != (nodes, requests) {
+            return Err(FileError::GraphSize {
+                found,
+                expected: (nodes, requests),
+            });
         }
         let graphs = [
             ("container edge", &self.container, &self.container_edges),
             ("shortcut", &self.container, &self.container_shortcuts),
             ("request edge", &self.request, &self.request_edges),
         ];
-        graphs.into_iter().find_map(|(kind, nodes, edges)| {
-            let (from, to) = edges
+        for (kind, nodes, edges) in graphs {
+            if let Some(&(from, to)) = edges
                 .iter()
-                .find(|(from, to)| (*from).max(*to) as usize >= nodes.len())?;
-            Some(format!(
-                "{kind} [{from}, {to}] names a node that does not exist"
-            ))
-        })
+                .find(|(from, to)| (*from).max(*to) as usize >= nodes.len())
+            {
+                return Err(FileError::DanglingEdge { kind, from, to });
+            }
+        }
+        Ok(())
     }
 }
 

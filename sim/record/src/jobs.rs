@@ -1,9 +1,9 @@
 //! The files of a run of jobs.
 //!
 //! ```text
-//! summary.json           result and figures
+//! summary.json           result and metrics
 //! jobs.csv, .parquet     one row per job
-//! moves.csv, .parquet    one row for each time that a job lost its node, if events or priorities disturb the run
+//! moves.csv, .parquet    one row for each time that a job lost its node, if events or priorities disrupt it
 //! load.csv               requested and allocated amounts over time
 //! nodes.csv              what each node has, and what is free at the end
 //! replay.json            where every job ran, and when, for the page
@@ -20,6 +20,7 @@ use indexmap::IndexMap;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
+use crate::FileError;
 use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
 use crate::frameworks::{FrameworkSampleRecord, FrameworkSummary, TIME_SERIES_FILE_NAME};
@@ -72,7 +73,7 @@ pub struct JobsSummary {
     /// The metrics of entities, if there are any. Their keys are flattened into the summary.
     #[serde(flatten)]
     pub mobility: Option<MobilitySummary>,
-    /// Figures of each framework, by name. The jobs above are then their hosts.
+    /// Metrics of each framework, by name. The jobs above are then their hosts.
     #[serde(default, skip_serializing_if = "IndexMap::is_empty")]
     pub frameworks: IndexMap<String, FrameworkSummary>,
 }
@@ -108,7 +109,7 @@ pub struct JobCounts {
 /// How many jobs were refused for each reason.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RefusedCounts {
-    /// No node had room.
+    /// No node had capacity.
     pub no_room: u64,
     /// They would not fit even if nothing else ran.
     pub too_large: u64,
@@ -221,7 +222,7 @@ pub struct JobsRecording {
 
 /// Names of files, without extension for `jobs`.
 pub const JOBS: &str = "jobs";
-/// When each node had room for which tasks of a job, in runs with events; without extension.
+/// When each node had capacity for which tasks of a job, in runs with events; without extension.
 pub const RESERVATIONS: &str = "reservations";
 /// The jobs that lost their node; without extension.
 pub const MOVES: &str = "moves";
@@ -300,7 +301,7 @@ impl JobsRecording {
             if !map.has_all_nodes() {
                 return Err(ReadError {
                     path,
-                    reason: "a link or a leader names a node that it does not list".into(),
+                    reason: FileError::DanglingMapNode,
                 });
             }
             let attachments = read_rows(&folder.join(MobilityRecording::ATTACHMENTS_FILE_NAME))?;

@@ -2,7 +2,7 @@
 //! [`Recording`], the only input of charts and pages.
 //!
 //! ```text
-//! summary.json   result, figures, judged conditions and expectations
+//! summary.json   result, metrics, judged conditions and expectations
 //! graph.json     both graphs by name
 //! timeline.csv   agreement and the leading view over time
 //! views.csv      the views that nodes held; view_changes.csv says who held which, and when
@@ -17,6 +17,7 @@
 mod background;
 mod bids;
 mod deliveries;
+mod error;
 mod events;
 pub mod file;
 mod folder;
@@ -34,6 +35,7 @@ mod timeline;
 mod traffic;
 mod views;
 
+pub use error::FileError;
 pub use events::{EventFormat, EventLog};
 pub use file::ReadError;
 pub use folder::RunFolder;

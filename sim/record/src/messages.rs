@@ -33,7 +33,7 @@ pub(crate) fn read(folder: &Path, summary: &Summary) -> Result<MessageHistogram,
         let table = CsvReader::new(file)?;
         check_columns(&table, &["from_ms", "until_ms", "sent"])?;
         let mut histogram = MessageHistogram::default();
-        table.try_for_each(|row| {
+        table.for_each_row(|row| {
             if histogram.sent.is_empty() {
                 let width = (row.finite(1)? * MILLISECOND as f64).round();
                 histogram.width = (width as u64).max(1);

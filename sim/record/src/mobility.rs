@@ -1,14 +1,14 @@
 //! What a run records of mobile entities, and of the cluster heads (`leaders`) that they attach to.
 //!
 //! ```text
-//! summary.json   hand-offs and figures, beside those of jobs
+//! summary.json   handovers and metrics, beside those of jobs
 //! terms.csv      the attachments of each entity
 //! map.json       positions of nodes, trajectories of entities, and cluster heads
 //! ```
 
 use serde::{Deserialize, Serialize};
 
-/// Figures of entities in a summary.
+/// Metrics of entities in a summary.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MobilitySummary {
     /// Number of entities.

@@ -20,7 +20,7 @@ use parquet::file::properties::WriterPropertiesBuilder;
 use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::types::Type;
 
-use crate::file::Damage;
+use crate::FileError;
 use crate::table::Cell;
 
 /// Key of the seal among the footer's metadata.
@@ -154,7 +154,7 @@ impl Column {
 
 /// Compares a file with its seal. A file without one was written by another program, and is
 /// accepted.
-pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Damage> {
+pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), FileError> {
     let mut pairs = metadata
         .file_metadata()
         .key_value_metadata()
@@ -171,7 +171,7 @@ pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Dam
             u32::from_str_radix(checksum, 16).ok()?,
         ))
     });
-    let (rows, bytes, checksum): (i128, u64, u32) = seal.ok_or("its seal is damaged")?;
+    let (rows, bytes, checksum): (i128, u64, u32) = seal.ok_or(FileError::MalformedSeal)?;
     if metadata
         .row_groups()
         .iter()
@@ -179,7 +179,7 @@ pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Dam
         .sum::<i128>()
         != rows
     {
-        return Err(format!("its row groups do not add up to {rows} rows").into());
+        return Err(FileError::RowCount(rows));
     }
     file.rewind()?;
     let mut sealed = CrcWriter::new(io::sink());
@@ -188,7 +188,7 @@ pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Dam
     if fits {
         Ok(())
     } else {
-        Err("its content does not match its checksum".into())
+        Err(FileError::Checksum)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use crate::FileError;
 use crate::bids::BidSelection;
 use crate::deliveries::Deliveries;
 use crate::events::read_events;
@@ -56,14 +57,11 @@ impl Recording {
         let holder = |request| has_request.then(|| summary.request().stitching.get(request))?;
         for (request, rivals) in &recording.reasons {
             if let Some(node) = holder(request).filter(|node| rivals.contains_key(*node)) {
-                let reason = format!(
-                    "it says that {node} did not get {request}, but it did; the file belongs to \
-                     another run"
-                );
-                return Err(ReadError {
-                    path,
-                    reason: reason.into(),
-                });
+                let reason = FileError::ContradictsStitching {
+                    node: node.clone(),
+                    request: request.clone(),
+                };
+                return Err(ReadError { path, reason });
             }
         }
         Ok(recording)

@@ -9,6 +9,7 @@ use std::time::Duration;
 use huddle_problem::plan::RuntimeKind;
 use serde::{Deserialize, Serialize};
 
+use crate::FileError;
 use crate::file::{ReadError, read_json};
 use crate::jobs::JobsSummary;
 
@@ -69,7 +70,7 @@ pub struct Summary {
     /// Warnings to the user, one sentence each.
     #[serde(rename = "notices")]
     pub warnings: Vec<String>,
-    /// Figures that differ between machines and runs.
+    /// Metrics that differ between machines and runs.
     pub measured: Measured,
 }
 
@@ -193,7 +194,12 @@ impl Summary {
                 PlacedSummary::Request(request),
                 "coalition" | "classic" | "classic_sync" | "cbba",
             ) => {
-                format!("{}, {} auction", self.strategy, request.auction)
+                let auction = match request.auction.as_str() {
+                    "english" => "English",
+                    "dutch" => "Dutch",
+                    other => other,
+                };
+                format!("{}, {auction} auction", self.strategy)
             }
             _ => self.strategy.clone(),
         }
@@ -202,7 +208,7 @@ impl Summary {
     /// Name of the file in the run's folder.
     pub const FILE_NAME: &str = "summary.json";
 
-    /// Maximum number of disturbances listed.
+    /// Maximum number of disruptions listed.
     pub const MAX_DISRUPTIONS: usize = 1_000;
 
     /// Reads `summary.json` from a run's folder.
@@ -261,20 +267,21 @@ impl Summary {
     pub(crate) fn check_count(
         &self,
         path: &Path,
-        what: &str,
+        what: &'static str,
         found: u64,
         own: u64,
     ) -> Result<(), ReadError> {
         if found == own || self.partial || self.runtime != RuntimeKind::Virtual.name() {
             return Ok(());
         }
-        let reason = format!(
-            "it has {found} {what}, but the run had {own}; it is cut off, or belongs to another \
-             run"
-        );
+
         Err(ReadError {
             path: path.to_owned(),
-            reason: reason.into(),
+            reason: FileError::Count {
+                what,
+                found,
+                expected: own,
+            },
         })
     }
 
@@ -477,7 +484,7 @@ pub struct ComponentSummary {
     pub agreement: f64,
 }
 
-/// Figures that differ between machines and runs.
+/// Metrics that differ between machines and runs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Measured {
     /// Wall-clock seconds of the run, without reading the scenario and drawing charts.
@@ -486,13 +493,13 @@ pub struct Measured {
     pub peak_memory_bytes: Option<u64>,
     /// Messages sent per wall-clock second.
     pub messages_per_second: f64,
-    /// Further figures by name.
+    /// Further metrics by name.
     #[serde(flatten)]
     pub more: BTreeMap<String, serde_json::Value>,
 }
 
 impl Measured {
-    /// The figures of a run that took this wall-clock time and delivered this many messages.
+    /// The metrics of a run that took this wall-clock time and delivered this many messages.
     pub fn of(wall: Duration, delivered: u64) -> Self {
         let wall_seconds = wall.as_secs_f64();
         let messages_per_second = if wall.is_zero() {

@@ -1,9 +1,9 @@
 //! `timeline.csv`: samples of a run over time, one row each.
 //!
 //! Columns: `time_ms`, `agreement`, `views`, `welfare`, `stitched`, `messages`, `bytes`,
-//! `in_flight_max`, `valid`, `optimum`; then, per request node, `holder[<name>]` (the holder's name,
-//! or empty) and `reassignments[<name>]`. Names are quoted by RFC 4180. A holder whose name is empty
-//! reads back as none.
+//! `in_flight_max`, `valid`, `optimum`; then, per request node, `holder[<name>]` (the holder's
+//! name, or empty) and `reassignments[<name>]`. Names are quoted by RFC 4180. A holder whose name
+//! is empty reads back as none.
 
 use std::io;
 use std::path::Path;
@@ -13,7 +13,8 @@ use huddle_problem::outcome::{Sample, TimeSeries};
 use huddle_problem::plan::{MILLISECOND, Nanos};
 use itertools::Itertools;
 
-use crate::file::{CsvReader, Damage, MAX_WHOLE_BYTES, ReadError, if_present, read_file};
+use crate::FileError;
+use crate::file::{CsvReader, MAX_WHOLE_BYTES, ReadError, if_present, read_file};
 use crate::recording::{RequestSeries, TimeSeriesRecord};
 use crate::summary::Summary;
 use crate::table::Columns;
@@ -101,15 +102,20 @@ pub(crate) fn milliseconds(at: Nanos) -> f64 {
 }
 
 /// A cell that holds `true` or `false`.
-pub(crate) fn boolean(row: &CsvReader, column: usize) -> Result<bool, Damage> {
+pub(crate) fn boolean(row: &CsvReader, column: usize) -> Result<bool, FileError> {
     let cell = row.text(column).unwrap_or_default();
     let name = &row.header[column];
-    cell.parse()
-        .map_err(|_| format!("column `{name}` holds `{cell}`, not `true` or `false`").into())
+    cell.parse().map_err(|_| FileError::NotABoolean {
+        column: name.to_owned(),
+        cell: cell.to_owned(),
+    })
 }
 
 /// Checks that a table begins with these columns.
-pub(crate) fn check_columns(table: &CsvReader, columns: &[&str]) -> Result<(), Damage> {
+pub(crate) fn check_columns(
+    table: &CsvReader,
+    columns: &'static [&'static str],
+) -> Result<(), FileError> {
     if table
         .header
         .iter()
@@ -118,7 +124,7 @@ pub(crate) fn check_columns(table: &CsvReader, columns: &[&str]) -> Result<(), D
     {
         Ok(())
     } else {
-        Err(format!("its first columns are not {}", columns.join(", ")).into())
+        Err(FileError::LeadingColumns(columns))
     }
 }
 
@@ -180,7 +186,7 @@ fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadE
             requests: request_columns(&table, requests)?,
             ..Default::default()
         };
-        table.try_for_each(|row| {
+        table.for_each_row(|row| {
             time_series.time_ms.push(row.finite(0)?);
             time_series.agreement.push(row.finite(1)?);
             time_series.welfare.push(row.finite(3)?);
@@ -204,12 +210,12 @@ fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadE
 }
 
 /// Checks the header, and finds the request nodes in it.
-fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeries>, Damage> {
+fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeries>, FileError> {
     check_columns(table, &COLUMNS)?;
     let found = table.header.len() - COLUMNS.len();
     let wanted = requests.saturating_mul(2);
     if found != wanted {
-        return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
+        return Err(FileError::RequestColumnCount { found, wanted });
     }
     let all_series =
         table
@@ -228,9 +234,7 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeri
                 })
             });
     let all_series: Option<Vec<RequestSeries>> = all_series.collect();
-    Ok(all_series.ok_or(
-        "its columns of request nodes are not pairs of `holder[..]` and `reassignments[..]`",
-    )?)
+    all_series.ok_or(FileError::RequestColumnNames)
 }
 
 #[cfg(test)]

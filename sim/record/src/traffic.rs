@@ -15,8 +15,8 @@ use std::collections::hash_map::Entry;
 use huddle_problem::thinned::Thinned;
 use rustc_hash::FxHashMap;
 
+use crate::FileError;
 use crate::events::EventRow;
-use crate::file::Damage;
 use crate::recording::{Flight, FlightEnd, StateChange, StatusChange, TrafficRecord};
 
 /// Sender, receiver and size of a message.
@@ -53,16 +53,20 @@ impl TrafficSelection {
     ///
     /// # Errors
     /// When the run has no such node, or a message has no sender or receiver.
-    pub fn take(&mut self, row: &EventRow) -> Result<(), Damage> {
+    pub fn take(&mut self, row: &EventRow) -> Result<(), FileError> {
         let nodes = self.nodes;
         let known = |node: u32| {
             if (node as usize) < nodes {
                 Ok(node)
             } else {
-                Err(format!("node {node}: no such node"))
+                Err(FileError::UnknownNode(node))
             }
         };
-        let peer = || known(row.peer.ok_or("a message without sender or receiver")?);
+        let peer = || {
+            known(row.peer.ok_or(FileError::IncompleteEvent(
+                "a message without sender or receiver",
+            ))?)
+        };
         let at = row.at;
         let node = known(row.node)?;
         let bytes = row.bytes;

@@ -2,8 +2,8 @@
 //!
 //! `view_changes.csv` has the columns `time_ms`, `node` and `view`: from this time on, the node
 //! holds the view with this number. The cell is empty while the node is down, and 0 is the view
-//! that stitches nothing. `views.csv` describes views in the columns `view`, `welfare`, `valid` and,
-//! per request node, `holder[<name>]`.
+//! that stitches nothing. `views.csv` describes views in the columns `view`, `welfare`, `valid`
+//! and, per request node, `holder[<name>]`.
 
 use std::io;
 use std::path::Path;
@@ -12,6 +12,7 @@ use huddle_problem::model::Instance;
 use huddle_problem::outcome::{NodeView, View, ViewHistory};
 use indexmap::IndexSet;
 
+use crate::FileError;
 use crate::file::{CsvReader, MAX_WHOLE_BYTES, ReadError, read_file};
 use crate::table::Columns;
 use crate::timeline::{boolean, check_columns, milliseconds};
@@ -96,12 +97,13 @@ impl ViewsRecord {
             let holders = VIEW_COLUMNS.len()..table.header.len();
             if holders.len() != requests {
                 let found = holders.len();
-                return Err(
-                    format!("it has {found} columns of request nodes, not {requests}").into(),
-                );
+                return Err(FileError::RequestColumnCount {
+                    found,
+                    wanted: requests,
+                });
             }
             let mut views = Vec::new();
-            table.try_for_each(|row| {
+            table.for_each_row(|row| {
                 views.push(RecordedView {
                     number: row.number(0)?,
                     welfare: row.finite(1)?,
@@ -122,10 +124,10 @@ impl ViewsRecord {
                 views,
                 ..Self::default()
             };
-            table.try_for_each(|row| {
+            table.for_each_row(|row| {
                 let at_ms = row.finite(0)?;
                 if record.changes.last().is_some_and(|last| at_ms < last.at_ms) {
-                    return Err("its time is earlier than that of the line before".into());
+                    return Err(FileError::OutOfOrder);
                 }
                 record.push(at_ms, row.text(1).unwrap_or_default(), row.optional(2)?);
                 Ok(())

@@ -48,5 +48,5 @@ mod tally;
 
 pub use judge::Judge;
 pub(crate) use judge::OF_OPTIMUM;
-pub use revise::{BlessError, bless};
+pub use revise::{BlessError, Inexpressible, bless};
 pub use tally::Tally;

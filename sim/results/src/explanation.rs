@@ -8,7 +8,7 @@
 //! The plan and the recording are enough; agents are not asked. For each container node:
 //!
 //! - `obstacle`: why it cannot bid at all.
-//! - `swap`: which conditions would break, or be mended, if it took the request node and those that
+//! - `swap`: which conditions would break, or be fixed, if it took the request node and those that
 //!   `same` ties to it, and nothing else changed.
 //! - the exact solver: the best stitching in which it holds the request node.
 //! - `why`: one sentence from the two above.
@@ -63,7 +63,7 @@ impl Default for Settings {
 /// Why one request node is stitched as it is.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Explanation {
-    /// The request node.
+    /// The name of the request node.
     pub request: String,
     /// Whether the stitching as a whole is valid.
     pub valid: bool,
@@ -84,7 +84,8 @@ pub struct Explanation {
     /// Number of unlisted rivals with as many credits as the last listed one.
     pub rivals_more_equal: usize,
     /// Its holders over time, as most nodes saw it; `None` if the time series was not recorded.
-    pub hands: Option<Vec<Reassignment>>,
+    #[serde(rename = "hands")]
+    pub reassignments: Option<Vec<Reassignment>>,
     /// Why it is unstitched.
     pub shortfall: Option<Shortfall>,
 }
@@ -92,7 +93,7 @@ pub struct Explanation {
 /// The container node that holds a request node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Holder {
-    /// The container node.
+    /// Its name.
     pub node: String,
     /// Its base credits.
     pub credits: f64,
@@ -135,8 +136,9 @@ pub struct Rival {
     /// Conditions that would break if it took the request node and those that `same` ties to it,
     /// and nothing else changed.
     pub breaks: Vec<String>,
-    /// Broken conditions that this would mend.
-    pub mends: Vec<String>,
+    /// Broken conditions that this would fix.
+    #[serde(rename = "mends")]
+    pub fixes: Vec<String>,
     /// Whether the stitching would then be valid.
     pub valid: bool,
     /// Welfare that this would add, in credits; `None` if it breaks a condition.
@@ -194,8 +196,8 @@ pub struct Alternative {
 #[non_exhaustive]
 pub enum ExplainError {
     /// The recording belongs to another plan.
-    #[error("the scenario does not match the recorded run: {0}")]
-    OtherPlan(String),
+    #[error("the scenario does not match the recorded run: it has {0}")]
+    OtherPlan(#[from] Mismatch),
     /// The request node does not exist.
     #[error("no request node {name:?}; the request has {known}")]
     UnknownRequest {
@@ -207,6 +209,23 @@ pub enum ExplainError {
     /// The events of the scenario cannot be carried out.
     #[error(transparent)]
     Events(#[from] FaultError),
+}
+
+/// How a scenario differs from the one of a recorded run.
+#[derive(Debug, thiserror::Error)]
+pub enum Mismatch {
+    /// The number of container nodes, in the scenario and in the run.
+    #[error("{0} container nodes, the run had {1}")]
+    NodeCount(usize, usize),
+    /// It lacks this container node.
+    #[error("no container node {0:?}")]
+    ContainerNode(String),
+    /// It lacks a request node that the run stitched.
+    #[error("other request nodes")]
+    RequestNodes,
+    /// The welfare of the recorded stitching, in the scenario and in the run.
+    #[error("credits that give a welfare of {0}, the run had {1}")]
+    Welfare(f64, f64),
 }
 
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it
@@ -308,13 +327,11 @@ impl<'a> Explainer<'a> {
         let changed_ms = told.min().map_or(0.0, |(_, at)| crate::milliseconds(at));
         let container = &instance.container;
         let found = recording.summary.request();
-        let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
+
         let nodes = container.len();
         let ran = recording.summary.nodes;
         if nodes != ran {
-            return Err(other_plan(format!(
-                "{nodes} container nodes, the run had {ran}"
-            )));
+            return Err(Mismatch::NodeCount(nodes, ran).into());
         }
         let ids: HashMap<_, _> = container
             .nodes()
@@ -322,22 +339,20 @@ impl<'a> Explainer<'a> {
             .collect();
         let node_of = |name: &str| {
             ids.get(name)
-                .ok_or_else(|| other_plan(format!("no container node {name:?}")))
+                .ok_or_else(|| Mismatch::ContainerNode(name.to_owned()))
         };
         let mut stitching = Stitching::empty(instance.request.len());
         for (request, node) in &found.stitching {
             let request = instance
                 .request
                 .find(request)
-                .ok_or_else(|| other_plan("other request nodes".into()))?;
+                .ok_or(Mismatch::RequestNodes)?;
             stitching.set(request, Some(*node_of(node)?));
         }
         let welfare = instance.welfare(&stitching).to_f64();
         let ran = found.welfare;
         if (welfare - ran).abs() > ran.abs() * 1e-12 {
-            return Err(other_plan(format!(
-                "credits that give a welfare of {welfare}, the run had {ran}"
-            )));
+            return Err(Mismatch::Welfare(welfare, ran).into());
         }
         let headline = found
             .parts
@@ -436,8 +451,8 @@ impl<'a> Explainer<'a> {
             rivals_more_equal: more.iter().take_while(is_equal).count(),
             // Holders are recorded for the whole container, so those of other components would be
             // among them.
-            hands: if self.recording.summary.components > 1 {
-                Default::default()
+            reassignments: if self.recording.summary.components > 1 {
+                None
             } else {
                 auction::reassignments(self.recording, &name)
             },
@@ -505,7 +520,7 @@ impl<'a> Explainer<'a> {
         } = self.holder(request, node);
         let bids_recorded = auction::are_recorded(self.recording, &node);
         let breaks = swap.breaks;
-        let mends = swap.mends;
+        let fixes = swap.fixes;
         let gain = swap.gain.map(Credits::to_f64);
         Rival {
             node,
@@ -514,7 +529,7 @@ impl<'a> Explainer<'a> {
             bids_recorded,
             boost,
             breaks,
-            mends,
+            fixes,
             valid,
             gain,
             alternative,

@@ -1,4 +1,4 @@
-//! Figures and files of frameworks, and what must hold for their hosts in every run.
+//! The metrics and files of frameworks, and the invariant about their hosts.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -68,7 +68,7 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<WaitTimes> {
     })
 }
 
-/// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of
+/// The metrics of hosts, as the cluster reports them: each is a job whose kind is the position of
 /// its framework.
 fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostMetrics> {
     let mut all = vec![HostMetrics::default(); frameworks];
@@ -157,7 +157,7 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
 }
 
 /// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two
-/// at once on a host. `patience` is the time within which an entry notices that a host is gone.
+/// at once on a host. `patience` is the time within which an entry detects that a host is gone.
 pub(crate) fn jobs_on_own_hosts(
     frameworks: &[Framework],
     outcome: &JobsOutcome,

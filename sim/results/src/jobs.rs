@@ -75,7 +75,7 @@ pub fn summarise(
         [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
             .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.time_series.last();
-    // A host has no run time until it is given back.
+    // A host has no run time until it is released.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
     let most = outcome.peak_amounts(workload, container);
     let shares = |amount: &dyn Fn(usize) -> f64| {
@@ -180,7 +180,7 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 
 /// What the user should know about a run of jobs.
 pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
-    let cut_short = Some(outcome.truncated_searches)
+    let truncated = Some(outcome.truncated_searches)
         .filter(|jobs| *jobs > 0)
         .map(|jobs| {
             format!(
@@ -196,7 +196,7 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
         .filter(|kept| *kept > 0);
     let kept = kept.map(|kept| {
         format!(
-            "{} never arrived: no entity was on its way, or it had no leader until the end.",
+            "{} never arrived: no entity was present, or it had no cluster head until the end.",
             counted(kept as u64, "job")
         )
     });
@@ -231,7 +231,7 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
                 .filter(|most| *most < needs)
             {
                 Some(most) => format!("its controller holds at most {most}"),
-                None => "the nodes in its reach have no room for so many".to_owned(),
+                None => "the nodes in its reach lack the capacity for so many".to_owned(),
             };
             Some(format!(
                 "{} has refused jobs that need {} or more: {limit}.",
@@ -244,23 +244,21 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     let late = late.map(|_| outcome.jobs.iter().filter(is_late).count());
     let late = late.filter(|late| *late > 0).map(|late| {
         format!(
-            "{} did not start within a second, or had to start again. Jobs are cut at hand-offs \
+            "{} did not start within a second, or had to start again. Jobs are split at handovers \
              as if each ran from its arrival, so the rest of one may have run without it, or \
              beside it.",
             counted(late as u64, "job")
         )
     });
-    let unheard = (verdict == Verdict::Completed)
-        .then(|| unheard(plan, outcome))
+    let starved_by_message_loss = (verdict == Verdict::Completed)
+        .then(|| starved_by_message_loss(plan, outcome))
         .flatten();
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
     let time_up = is_time_up.then(|| huddle_runtime::time_limit_warning(plan));
     let has_unused_priorities =
         ControlPlane::is_selected(&plan.bidding.parameters) && workload(plan).has_priorities();
-    let no_preemption = has_unused_priorities.then(|| {
-        "A scheduler on a node serves jobs by priority, but lets none take the room of another."
-            .to_owned()
-    });
+    let no_preemption = has_unused_priorities
+        .then(|| "A scheduler on a node serves jobs by priority, but does not preempt.".to_owned());
     let is_silent = ControlPlane::is_selected(&plan.bidding.parameters) && !plan.needs_resilience();
     let no_heartbeats = is_silent.then(|| {
         "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would \
@@ -290,13 +288,13 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     let has_no_line = !huddle_runtime::central::is_selected(plan) && plan.frameworks().is_empty();
     let overtakes = (has_no_line && is_in_line && workload(plan).kinds.len() > 1).then(|| {
         "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only \
-         `central` without `at` keeps jobs in line."
+         `central` without `at` serves jobs first come, first served."
             .to_owned()
     });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(
-            "{} still had bids in the last attempt, but the room was gone before the award. If \
-             other nodes have room, more `attempts` can help.",
+            "{} still had bids in the last attempt, but the capacity was gone before the award. \
+             If other nodes have free capacity, more `attempts` can help.",
             counted(outcome.awards.outbid, "refused job")
         )
     });
@@ -304,12 +302,12 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
         time_up,
         forgotten(plan, outcome),
         late_servers(plan),
-        cut_short,
+        truncated,
         kept,
         late,
         stuck,
         too_large,
-        unheard,
+        starved_by_message_loss,
         outbid,
         beyond_reach(plan, outcome),
         no_preemption,
@@ -361,7 +359,8 @@ fn late_servers(plan: &Plan) -> Option<String> {
 fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let reach =
         Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MAX_HOPS)?;
-    let job = (0..outcome.jobs.len()).find(|job| outcome.refusal(*job).is_some_and(has_room))?;
+    let job =
+        (0..outcome.jobs.len()).find(|job| outcome.refusal(*job).is_some_and(has_feasible_node))?;
     let nodes = plan
         .instance
         .container
@@ -375,7 +374,7 @@ fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     })
 }
 
-fn has_room(refusal: &Refusal) -> bool {
+fn has_feasible_node(refusal: &Refusal) -> bool {
     refusal
         .obstacles
         .iter()
@@ -399,7 +398,7 @@ fn unseen_by_clusters(plan: &Plan) -> Option<String> {
 
 /// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and
 /// elections, which a real one never does.
-fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
+fn starved_by_message_loss(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     if !ControlPlane::is_selected(&plan.bidding.parameters)
         || plan.network.impairment.worst_loss() == 0.0
     {
@@ -420,11 +419,11 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
         .positions(|job| job.state == JobState::Waiting);
     let jobs = waiting
         .filter(|job| !held_back.contains(job))
-        .filter(|job| outcome.refusal(*job).is_some_and(has_room))
+        .filter(|job| outcome.refusal(*job).is_some_and(has_feasible_node))
         .count();
     (jobs > 0).then(|| {
         format!(
-            "Nodes may have room for {} that still waited at the end. Messages get lost, and \
+            "Nodes may have capacity for {} that still waited at the end. Messages get lost, and \
              heartbeats and elections stop some time after the last arrival or event so that the \
              run can end. A real scheduler would keep trying.",
             counted(jobs as u64, "job")

@@ -1,7 +1,7 @@
 //! Judges runs: one by one, side by side, and why one ended as it did.
 //!
 //! ```text
-//! conditions, property, expectation ──▶ summarise ──▶ writer ──▶ experiment    many runs, compared
+//! conditions, invariant, expectation ─▶ summarise ──▶ writer ──▶ experiment    many runs, compared
 //!   what holds for a run's outcome      one run       its files  explanation   why a node holds a request node
 //! ```
 //!
@@ -51,8 +51,7 @@ fn milliseconds(time: Nanos) -> f64 {
     time as f64 / MILLISECOND as f64
 }
 
-/// The smallest of some sorted values that so many percent of them do not exceed; `None` if there
-/// are none.
+/// The nearest-rank percentile of sorted values; `None` if there are none.
 fn percentile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
     sorted
         .get((sorted.len() * percent).div_ceil(100).max(1) - 1)

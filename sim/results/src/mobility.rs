@@ -1,4 +1,4 @@
-//! Figures and files of entities that move, and of the clusters that they obey.
+//! The metrics and files of mobile entities and their clusters.
 
 use std::io;
 use std::path::Path;
@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use crate::milliseconds;
 
-/// Points of a way that are nearer to each other than this share of the map's size are hard to tell
+/// Waypoints that are nearer to each other than this share of the map's size are hard to tell
 /// apart.
 const NEAR: f64 = 1.0 / 400.0;
 
@@ -25,33 +25,33 @@ pub fn summarise(
     mobility: &Mobility,
     outcome: &MobilityOutcome,
 ) -> MobilitySummary {
-    let hand_offs = outcome.handovers(&mobility.entities);
+    let handovers = outcome.handovers(&mobility.entities);
     // An interrupted run has not followed all of them.
     let entities = &mobility.entities[..outcome.attachments.len()];
     let km = entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
-    // A large fleet is on its way for more nanoseconds than 64 bits can count.
-    let obeyed: u128 = outcome
+    // A large fleet travels for more nanoseconds than 64 bits can count.
+    let attached: u128 = outcome
         .attachments
         .iter()
         .flatten()
         .map(|term| u128::from(term.to - term.from))
         .sum();
-    let on_the_way: u128 = entities
+    let present: u128 = entities
         .iter()
         .map(|entity| u128::from(entity.travel_time()))
         .sum();
-    let undone = hand_offs
+    let ping_pongs = handovers
         .windows(2)
-        .filter(|pair| is_undone(&pair[0], &pair[1]))
+        .filter(|pair| is_ping_pong(&pair[0], &pair[1]))
         .count();
     let head_of = container.nodes().zip(outcome.clusters[0].head_of.iter());
-    let record = |hand_off: &Handover| HandoverRecord {
-        entity: mobility.entities[hand_off.entity].name.to_string(),
-        from: container.name(hand_off.from).to_owned(),
-        to: container.name(hand_off.to).to_owned(),
-        at_ms: milliseconds(hand_off.at),
-        x: hand_off.place.x,
-        y: hand_off.place.y,
+    let record = |handover: &Handover| HandoverRecord {
+        entity: mobility.entities[handover.entity].name.to_string(),
+        from: container.name(handover.from).to_owned(),
+        to: container.name(handover.to).to_owned(),
+        at_ms: milliseconds(handover.at),
+        x: handover.place.x,
+        y: handover.place.y,
     };
     MobilitySummary {
         entities: entities.len(),
@@ -59,17 +59,18 @@ pub fn summarise(
             .filter(|(node, leader)| **leader == Some(*node))
             .count(),
         km,
-        handovers_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),
-        ping_pong_rate: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
+        handovers_per_km: (km > 0.0).then_some(handovers.len() as f64 / km),
+        ping_pong_rate: (!handovers.is_empty())
+            .then_some(ping_pongs as f64 / handovers.len() as f64),
         dead_leader_ms: milliseconds(outcome.under_dead_head),
         two_leaders_ms: milliseconds(outcome.under_two_heads),
-        no_leader_ms: (on_the_way - obeyed) as f64 / 1e6,
+        no_leader_ms: (present - attached) as f64 / 1e6,
         election_messages: outcome.messages,
-        handovers: hand_offs.iter().map(record).collect(),
+        handovers: handovers.iter().map(record).collect(),
     }
 }
 
-fn is_undone(one: &Handover, next: &Handover) -> bool {
+fn is_ping_pong(one: &Handover, next: &Handover) -> bool {
     let is_soon = next.at.saturating_sub(one.at) <= MobilityOutcome::PING_PONG_WINDOW;
     one.entity == next.entity && (next.from, next.to) == (one.to, one.from) && is_soon
 }
@@ -106,12 +107,12 @@ pub fn write(
     )
 }
 
-/// The moment of the map: the hand-off in the middle of all, or half of the time without any.
+/// The moment of the map: the median handover, or half of the time without any.
 fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
     let times = outcome
         .handovers(&mobility.entities)
         .into_iter()
-        .map(|hand_off| hand_off.at);
+        .map(|handover| handover.at);
     let middle = times.len() / 2;
     let mut times = times.sorted_unstable();
     times.nth(middle).unwrap_or(mobility.ends() / 2)
@@ -154,9 +155,9 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
     }
 }
 
-/// The ways of entities. If they have too many points, those near the one before are left out. If
-/// that is not enough, only every second, third, ... entity has its trips; that number is returned,
-/// too. To leave out more points would put entities where they never were.
+/// The trajectories of entities. If they have too many points, those near the one before are left
+/// out. If that is not enough, only every second, third, ... entity has its trips; that number is
+/// returned, too. To leave out more points would put entities where they never were.
 fn ways(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
     let points = || entities.iter().flat_map(|entity| &entity.trajectory);
     let size = |of: fn(&Waypoint) -> f64| {
@@ -218,7 +219,7 @@ fn thinned(trip: &[Waypoint], near: Option<f64>) -> Vec<&Waypoint> {
     kept
 }
 
-/// Every change of a node's leader, by time. Both are positions on the map.
+/// Every change of a node's cluster head, by time. Both are positions on the map.
 fn leaders_over_time(
     outcome: &MobilityOutcome,
     position: &[Option<usize>],

@@ -68,8 +68,8 @@ impl Scope {
         nodes.process_results(|nodes| Self::of(container, nodes))
     }
 
-    /// `count` nodes drawn at random, all equally likely, or every node if there are no more.
-    pub fn drawn(container: &Container, count: usize, seed: u64) -> Self {
+    /// A uniform random sample of `count` nodes, or every node if there are no more.
+    pub fn sampled(container: &Container, count: usize, seed: u64) -> Self {
         let chance =
             |node: &ContainerId| (draw(seed, Purpose::Recording, u64::from(node.0), 0), *node);
         Self::of(
@@ -117,7 +117,7 @@ mod tests {
     #[test]
     fn nodes_are_drawn_evenly_and_by_the_seed() {
         let container = container(300);
-        let drawn = |count, seed| Scope::drawn(&container, count, seed).nodes().to_vec();
+        let drawn = |count, seed| Scope::sampled(&container, count, seed).nodes().to_vec();
         assert_eq!(drawn(40, 7), drawn(40, 7));
         assert_ne!(drawn(40, 7), drawn(40, 8));
         for (count, wanted) in [(0, 0), (1, 1), (299, 299), (300, 300), (1000, 300)] {

@@ -50,7 +50,7 @@ pub fn summarise_by(
             let quiet_for = match outcome.verdict {
                 _ if outcome.messages == 0 => Nanos::MAX,
                 Verdict::Completed if plan.frameworks().is_empty() => Nanos::MAX,
-                // Frameworks may give back their last hosts just before the limit, and their run
+                // Frameworks may release their last hosts just before the limit, and their run
                 // still counts as completed.
                 Verdict::Completed => plan.run.until.time.saturating_sub(outcome.ended_at),
                 _ => 0,
@@ -388,7 +388,8 @@ fn warnings_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
         .flatten();
     let out_of_range = out_of_range.filter(|warning| !plan.warnings.contains(warning));
     let out_of_range = out_of_range.map(|warning| format!("at the end of the run, {warning}"));
-    let [most_parts, most_conditions] = [RequestSummary::MAX_PARTS, RequestSummary::MAX_CONDITIONS];
+    let most_parts = RequestSummary::MAX_PARTS;
+    let most_conditions = RequestSummary::MAX_CONDITIONS;
     let parts = outcome.components.len();
     let cut = (parts > most_parts)
         .then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));

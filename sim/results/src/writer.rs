@@ -128,7 +128,7 @@ impl RunWriter {
             Placed::Jobs(found) => {
                 let mut instance = Cow::Borrowed(&*plan.instance);
                 if plan.mobility().is_some() {
-                    // Entities look for leaders with a request of their own.
+                    // Entities look for cluster heads with a request of their own.
                     instance.to_mut().request = Request::default();
                 }
                 GraphRecord::of(&instance)

@@ -186,7 +186,7 @@ pub fn random(seed: u64, mix: &Mix) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 0);
     let types = source.random_range(mix.types.clone());
     let mut builder = container(&mut source, mix, types);
-    let limits = Limits::draw(&mut builder, seed, mix);
+    let limits = Limits::sample(&mut builder, seed, mix);
     with_further(
         limits.apply(complete(&mut source, mix, types, builder.build())),
         seed,
@@ -202,11 +202,11 @@ pub fn random(seed: u64, mix: &Mix) -> Instance {
 pub fn over(seed: u64, mix: &Mix, mut graph: ContainerBuilder) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 0);
     let types = source.random_range(mix.types.clone());
-    let attributes = AttributeSource::draw(&mut source, mix, types);
+    let attributes = AttributeSource::sample(&mut source, mix, types);
     for position in 0..graph.len() {
         attributes.assign(&mut graph, ContainerId::at(position), &mut source);
     }
-    let limits = Limits::draw(&mut graph, seed, mix);
+    let limits = Limits::sample(&mut graph, seed, mix);
     with_further(
         limits.apply(complete(&mut source, mix, types, graph.build())),
         seed,
@@ -240,8 +240,8 @@ struct Limits {
 }
 
 impl Limits {
-    /// Draws a capacity, and the attributes `slots`, `cpu` and `gpu`.
-    fn draw(builder: &mut ContainerBuilder, seed: u64, mix: &Mix) -> Self {
+    /// Samples a capacity, and the attributes `slots`, `cpu` and `gpu`.
+    fn sample(builder: &mut ContainerBuilder, seed: u64, mix: &Mix) -> Self {
         let mut source = stream(seed, Purpose::Sampling, 1);
         let capacity = source
             .random_bool(mix.capacity)
@@ -350,7 +350,7 @@ fn capacity(source: &mut ChaCha8Rng) -> Capacity {
     }
 }
 
-/// Draws the attributes of the container nodes of one instance.
+/// Samples the attributes of the container nodes of one instance.
 struct AttributeSource {
     types: u32,
     groupings: u32,
@@ -359,7 +359,7 @@ struct AttributeSource {
 }
 
 impl AttributeSource {
-    fn draw(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> Self {
+    fn sample(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> Self {
         let ties = source.random_bool(mix.ties);
         Self {
             types,
@@ -391,7 +391,7 @@ impl AttributeSource {
 fn container(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> ContainerBuilder {
     let count = source.random_range(mix.nodes.clone());
     let mut builder = ContainerBuilder::default();
-    let attributes = AttributeSource::draw(source, mix, types);
+    let attributes = AttributeSource::sample(source, mix, types);
     for position in 0..count {
         let node = builder.node(format!("n{position}"));
         attributes.assign(&mut builder, node, source);

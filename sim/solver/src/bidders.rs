@@ -22,7 +22,7 @@ pub fn solve_components(
     limits: Limits,
     heuristic: impl Fn(&Bidders<'_>, &mut ChaCha8Rng, &mut Meter) -> Stitching,
 ) -> Solved {
-    Solved::part_by_part(
+    Solved::by_component(
         &instance.container,
         Meter::new(limits),
         |number, nodes, meter| {
@@ -50,7 +50,7 @@ pub fn bids_on(
 /// The bids of one component.
 pub struct Bidders<'a> {
     instance: &'a Instance,
-    /// Whether some container node has no room for the whole request.
+    /// Whether some container node has no capacity for the whole request.
     limited: bool,
     /// For each request node, the container nodes that bid on it: most credits first, then the
     /// lowest position.
@@ -92,13 +92,13 @@ impl<'a> Bidders<'a> {
     }
 
     /// A random bidder of a request node; `None` if there is none.
-    pub fn draw(&self, request: RequestId, source: &mut ChaCha8Rng) -> Option<ContainerId> {
+    pub fn sample(&self, request: RequestId, source: &mut ChaCha8Rng) -> Option<ContainerId> {
         let bids = &self.bids[request.index()];
         (!bids.is_empty()).then(|| bids[below(bids.len(), source)].0)
     }
 
     /// A random bidder of a request node, or `None`, which is as likely as each bidder.
-    pub fn draw_or_leave_out(
+    pub fn sample_or_leave_out(
         &self,
         request: RequestId,
         source: &mut ChaCha8Rng,
@@ -109,11 +109,11 @@ impl<'a> Bidders<'a> {
     }
 
     /// Stitches every request node to a random bidder, whatever that breaks.
-    pub fn draw_all(&self, source: &mut ChaCha8Rng) -> Stitching {
+    pub fn sample_all(&self, source: &mut ChaCha8Rng) -> Stitching {
         self.instance
             .request
             .ids()
-            .map(|request| self.draw(request, source))
+            .map(|request| self.sample(request, source))
             .collect_vec()
             .into()
     }

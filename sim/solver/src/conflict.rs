@@ -1,8 +1,8 @@
 //! Explains why no stitching is complete: finds a smallest set of demands that cannot be met
-//! together.
+//! together (a smallest minimal unsatisfiable subset, MUS).
 //!
-//! A *demand* is anything that restricts stitchings, such as a condition. It is *lifted* when it is
-//! ignored.
+//! A *demand* is anything that restricts stitchings, such as a condition. It is *lifted* (relaxed)
+//! when it is ignored.
 //!
 //! 1. Deletion. Lifts one demand after the other, and keeps it lifted if there is still no complete
 //!    stitching, which [`exact`] decides. The remaining demands are a *minimal* conflict: without
@@ -105,11 +105,11 @@ impl Conflict {
     }
 }
 
-/// The result of the search for a conflict.
+/// Whether an instance is feasible, and if not, why.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Finding {
+pub enum Feasibility {
     /// There is a complete valid stitching.
-    Completable,
+    Feasible,
     /// There is none, because of this conflict.
     Conflict(Conflict),
     /// A limit was reached before either was proven.
@@ -119,7 +119,7 @@ pub enum Finding {
 /// Finds a smallest conflict, or the smallest found before a limit is reached.
 ///
 /// A step is a step of [`exact`], or one choice for a hitting set.
-pub fn find(instance: &Instance, limits: Limits) -> Finding {
+pub fn find(instance: &Instance, limits: Limits) -> Feasibility {
     let demands = demands(instance);
     let mut lifting = Lifting::new(instance);
     let corrections = HittingSet::new(demands.len());
@@ -134,8 +134,8 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
     };
     let all: Vec<usize> = (0..search.demands.len()).collect();
     match search.ask(&all) {
-        Answer::Met(_) => return Finding::Completable,
-        Answer::Unknown => return Finding::Unknown,
+        Answer::Met(_) => return Feasibility::Feasible,
+        Answer::Unknown => return Feasibility::Unknown,
         Answer::Unmet => {}
     }
     let mut kept = search.delete_blocks(all);
@@ -159,7 +159,7 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
         .into_iter()
         .map(|position| search.demands[position])
         .collect();
-    Finding::Conflict(Conflict {
+    Feasibility::Conflict(Conflict {
         demands,
         minimal,
         at_least,

@@ -21,7 +21,7 @@ use super::solved::Solved;
 use super::solver::{number, whole};
 
 /// The largest population.
-const MAX_ALIVE: usize = 100_000;
+const MAX_POPULATION: usize = 100_000;
 
 /// A stitching with its score.
 type Individual = (Score, Stitching);
@@ -74,7 +74,7 @@ impl Evolution {
             whole(
                 "population",
                 1,
-                MAX_ALIVE as i64,
+                MAX_POPULATION as i64,
                 population,
                 first_generation,
             ),
@@ -149,10 +149,10 @@ impl Evolution {
         let fitness = |(score, _): &Individual| {
             (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64
         };
-        let drawn = (0..self.population)
-            .take(MAX_ALIVE)
-            .map(|_| bidders.draw_all(source));
-        let mut population = drawn
+        let sampled = (0..self.population)
+            .take(MAX_POPULATION)
+            .map(|_| bidders.sample_all(source));
+        let mut population = sampled
             .map(|stitching| (bidders.score(&stitching), stitching))
             .sorted()
             .collect_vec();
@@ -187,7 +187,7 @@ impl Evolution {
         // Otherwise a small population would die out, or never mutate.
         let some =
             |length: usize, part: f64| share(length, part).max(length.min(usize::from(part > 0.0)));
-        let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MAX_ALIVE);
+        let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MAX_POPULATION);
         let mut unfit = next.split_off(some(next.len(), self.cutoff));
         for _ in 0..share(unfit.len(), self.diversity) {
             next.push(unfit.swap_remove(below(unfit.len(), source)));
@@ -197,11 +197,13 @@ impl Evolution {
         for _ in 0..some(survivors, self.mutation) {
             let (score, stitching) = &mut next[below(survivors, source)];
             let request = RequestId::at(below(bidders.bids.len(), source));
-            stitching.set(request, bidders.draw_or_leave_out(request, source));
+            stitching.set(request, bidders.sample_or_leave_out(request, source));
             *score = bidders.score(stitching);
         }
         while survivors > 0 && next.len() < size {
-            let [one, other] = [(); 2].map(|()| next[below(survivors, source)].1.entries());
+            let one = next[below(survivors, source)].1.entries();
+            let other = next[below(survivors, source)].1.entries();
+            // Uniform crossover.
             let inherited = one.iter().zip(other).map(|(one, other)| {
                 if source.random_bool(0.5) {
                     *one

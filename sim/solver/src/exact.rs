@@ -34,7 +34,7 @@ use super::solved::{Bound, Solved, SolvedComponent, Status};
 
 /// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    Solved::part_by_part(
+    Solved::by_component(
         &instance.container,
         Meter::new(limits),
         |_, nodes, meter| {
@@ -181,7 +181,10 @@ fn lower(
                 Found {
                     best: Some((_, lower)),
                     ..
-                } => (*choice, lower_exists) = (lower, true),
+                } => {
+                    *choice = lower;
+                    lower_exists = true;
+                }
                 Found {
                     unexplored: Some(_),
                     ..
@@ -216,7 +219,7 @@ pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
     }
     let mut known = true;
     for nodes in instance.container.components() {
-        match complete_part(instance, nodes, meter) {
+        match complete_component(instance, nodes, meter) {
             Completion::Possible(stitching) => return Completion::Possible(stitching),
             Completion::Impossible => {}
             Completion::Unknown => known = false,
@@ -229,7 +232,7 @@ pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
     }
 }
 
-fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) -> Completion {
+fn complete_component(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) -> Completion {
     let programs = compile::compile(instance, nodes);
     let is_wanted = |item: &Item| {
         item.members
@@ -247,7 +250,7 @@ fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) 
     let mut stitching = Stitching::empty(instance.request.len());
     let mut known = true;
     for program in &programs {
-        let may_rest = program.items.iter().map(|item| !is_wanted(item)).collect();
+        let may_be_left_out = program.items.iter().map(|item| !is_wanted(item)).collect();
         let all: i64 = program
             .items
             .iter()
@@ -255,7 +258,7 @@ fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) 
             .map(|item| item.members.len() as i64)
             .sum();
         let start = Subproblem {
-            may_rest,
+            may_be_left_out,
             ..Subproblem::everything(program)
         };
         match search(

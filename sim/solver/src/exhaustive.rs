@@ -27,7 +27,7 @@ pub fn solve(instance: &Instance, limits: Limits) -> Solved {
         steps: limits.steps.min(MAX_STEPS),
         ..limits
     });
-    Solved::part_by_part(&instance.container, meter, |_, nodes, meter| {
+    Solved::by_component(&instance.container, meter, |_, nodes, meter| {
         let search = BruteForce::new(instance, nodes);
         if meter.take(search.stitchings()) {
             search.run(meter)
@@ -39,7 +39,7 @@ pub fn solve(instance: &Instance, limits: Limits) -> Solved {
 
 /// The best valid stitching of every component, however long it takes.
 pub fn best(instance: &Instance) -> Solved {
-    Solved::part_by_part(
+    Solved::by_component(
         &instance.container,
         Meter::new(Limits::NONE),
         |_, nodes, meter| BruteForce::new(instance, nodes).run(meter),
@@ -245,7 +245,7 @@ impl<'a> BruteForce<'a> {
         for choice in 0..self.bids[position].len() {
             let (node, credits) = self.bids[position][choice];
             self.current[position] = Some(node);
-            if self.has_room(node, position)
+            if self.has_capacity(node, position)
                 && let Some(costs) = self.costs_due(position)
             {
                 self.decide(position + 1, stitched + 1, welfare + credits - costs, meter);
@@ -257,7 +257,7 @@ impl<'a> BruteForce<'a> {
         }
     }
 
-    fn has_room(&self, node: ContainerId, position: usize) -> bool {
+    fn has_capacity(&self, node: ContainerId, position: usize) -> bool {
         let held = self.current[..=position]
             .iter()
             .positions(|holder| *holder == Some(node));

@@ -52,7 +52,7 @@ pub(super) fn grow(
     stitching
 }
 
-/// The shuffle of Fisher and Yates, in which all orders are equally likely. Without a source, the
+/// A Fisher–Yates shuffle. Without a source, the
 /// order stays.
 fn shuffled<T>(
     items: impl Iterator<Item = T>,

@@ -50,7 +50,7 @@ impl Repair {
         source: &mut ChaCha8Rng,
         meter: &mut Meter,
     ) -> Stitching {
-        let mut stitching = bidders.draw_all(source);
+        let mut stitching = bidders.sample_all(source);
         let mut best = (bidders.score(&stitching), stitching.clone());
         for _ in 0..self.max_steps {
             let broken = bidders.broken(&stitching);
@@ -86,7 +86,7 @@ impl Repair {
     ) -> Vec<Option<ContainerId>> {
         let bids = &bidders.bids[request.index()];
         if source.random_bool(self.noise.clamp(0.0, 1.0)) {
-            vec![bidders.draw_or_leave_out(request, source)]
+            vec![bidders.sample_or_leave_out(request, source)]
         } else if bids.len() as u64 <= self.bidders {
             bids.iter()
                 .map(|(node, _)| Some(*node))
@@ -94,7 +94,7 @@ impl Repair {
                 .collect()
         } else {
             (0..self.bidders)
-                .map(|_| bidders.draw(request, source))
+                .map(|_| bidders.sample(request, source))
                 .chain([None])
                 .collect()
         }

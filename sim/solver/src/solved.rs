@@ -47,7 +47,7 @@ pub struct Bound {
 pub struct SolvedComponent {
     /// One entry per request node.
     pub stitching: Stitching,
-    /// Its welfare.
+    /// The sum of its base credits, minus the costs of soft conditions.
     pub welfare: Credits,
     /// What is proven about it.
     pub status: Status,
@@ -97,7 +97,8 @@ pub struct Solved {
     /// [`Container::components`](huddle_problem::model::Container::components). A container without
     /// nodes has one component, with nothing stitched.
     pub components: Vec<SolvedComponent>,
-    /// Position in `parts` of the best stitching: valid ones first, then by [`Stitching::rank`].
+    /// Position in `components` of the best stitching: valid ones first, then by
+    /// [`Stitching::rank`].
     pub headline: usize,
     /// Number of steps taken.
     pub steps: u64,
@@ -122,7 +123,7 @@ impl Solved {
 
     /// Solves each connected component, given by its number and its nodes, within limits for all
     /// together. A container without nodes has one empty component.
-    pub(crate) fn part_by_part(
+    pub(crate) fn by_component(
         container: &Container,
         mut meter: Meter,
         mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedComponent,

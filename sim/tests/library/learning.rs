@@ -141,7 +141,7 @@ fn a_node_that_has_learned_refuses_small_jobs_and_earns_1_a_tick_where_taking_al
                 .episode(rule, round, &Control::default())
                 .expect("it runs")
         };
-        let rewards: Vec<f64> = learner.tries().iter().map(reward).collect();
+        let rewards: Vec<f64> = learner.candidates().iter().map(reward).collect();
         learner.learn(&rewards);
     }
     let learned = rate(

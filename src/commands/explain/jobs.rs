@@ -1,5 +1,5 @@
 //! Why a job runs where it does: what each node would have bid when it arrived, and for which other
-//! jobs it would have had no room any more.
+//! jobs it would have had no capacity any more.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -28,10 +28,10 @@ use crate::table::{aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if};
 
 /// The most kinds of jobs that are named for each node.
-const LOSSES: usize = 3;
+const MAX_LOSSES: usize = 3;
 
 /// The most jobs of a kind that are explained.
-const OF_KIND: usize = 10;
+const MAX_JOBS_OF_KIND: usize = 10;
 
 /// The most tasks of one job on the screen.
 const MAX_TASKS: usize = 20;
@@ -110,16 +110,16 @@ pub fn explain(
             !found.is_empty(),
             "there is no {noun} `{name}`; name {noun}s by {numbers}, or by their {group}"
         );
-        if found.len() > OF_KIND {
+        if found.len() > MAX_JOBS_OF_KIND {
             let all = count(found.len() as u64);
             let name = printable(name);
             console::message(&format!(
-                "warning: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a \
-                 place first; name others by their numbers\n"
+                "warning: {MAX_JOBS_OF_KIND} of the {all} {noun}s of {name} are explained, those \
+                 without a place first; name others by their numbers\n"
             ));
             found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());
         }
-        wanted.extend(found.into_iter().take(OF_KIND));
+        wanted.extend(found.into_iter().take(MAX_JOBS_OF_KIND));
     }
     // A scorer takes long to make, and most runs have one problem throughout.
     let mut scorers = HashMap::new();
@@ -157,7 +157,7 @@ struct Moment<'a> {
     left: Option<&'a Execution>,
     /// Whether it has never run, and waits when the run ends.
     still_waits: bool,
-    /// The jobs whose room it took.
+    /// The jobs that it preempted.
     victims: Vec<u32>,
     /// Whether it still is on the node that the scenario names for it.
     is_settled: bool,
@@ -183,8 +183,8 @@ impl<'a> Moment<'a> {
     ) -> Self {
         let record = &outcome.jobs[job];
         let mut tasks = Vec::new();
-        // After a cut, a job may go on with its first copy. The end of the second one then is no
-        // part of its story.
+        // After a partition, a job may go on with its first copy. The end of the second one then is
+        // irrelevant.
         let is_earlier = |execution: &Execution| {
             record
                 .started
@@ -234,11 +234,11 @@ impl<'a> Moment<'a> {
                 // A framework that gives up returns its other hosts in the same moment.
                 let is_own = !plan.frameworks().is_empty()
                     && outcome.jobs[other.job as usize].job.kind == record.job.kind;
-                let takes_its_room = |it: &JobRecord| {
+                let preempts_it = |it: &JobRecord| {
                     it.started == Some(moment) && it.turns.start == other.turns.end
                 };
                 let leaves_later =
-                    || other.is_preempted && outcome.jobs.iter().skip(position).any(takes_its_room);
+                    || other.is_preempted && outcome.jobs.iter().skip(position).any(preempts_it);
                 (other.started, other.job as usize) < (moment, position)
                     && (other.ended > moment || other.ended == moment && (is_own || leaves_later()))
             }
@@ -259,7 +259,8 @@ impl<'a> Moment<'a> {
                 tasks.push((kind, place.node));
             }
         }
-        // A job that has lost one node keeps its room on the others until they notice.
+        // A job that has lost one node keeps its reservations on the others until they detect the
+        // failure.
         let open = outcome
             .reservations
             .iter()
@@ -274,7 +275,7 @@ impl<'a> Moment<'a> {
                     .map(|(task, held)| (&demands[usize::from(*task)], held)),
             );
         }
-        let made_room = |execution: &&Execution| {
+        let is_victim = |execution: &&Execution| {
             execution.is_preempted
                 && execution.turns.end == record.turns.start
                 && record
@@ -285,7 +286,7 @@ impl<'a> Moment<'a> {
         let victims = outcome
             .interrupted
             .iter()
-            .filter(made_room)
+            .filter(is_victim)
             .map(|execution| execution.job)
             .collect();
         let kind = &workload.kinds[record.job.kind as usize];
@@ -397,7 +398,7 @@ impl<'a> Moment<'a> {
         ))
     }
 
-    /// For a job of several tasks: where each went, and how many nodes had room for it alone.
+    /// For a job of several tasks: where each went, and how many nodes had capacity for it alone.
     /// `refusal` is that of its kind.
     fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
         let Self {
@@ -418,7 +419,7 @@ impl<'a> Moment<'a> {
             .zip(&kind.demands)
             .enumerate()
             .map(|(task, (own, demand))| {
-                let has_room = |node: &ContainerId| {
+                let fits = |node: &ContainerId| {
                     !down.contains(node)
                         && scorer.may_run(number, task, *node)
                         && rooms[node.index()].fits(demand)
@@ -430,7 +431,7 @@ impl<'a> Moment<'a> {
                 (
                     &*own.name,
                     node,
-                    container.nodes().filter(has_room).count() as u64,
+                    container.nodes().filter(fits).count() as u64,
                 )
             });
         if format == Format::Json {
@@ -439,11 +440,15 @@ impl<'a> Moment<'a> {
             );
             let tasks = tasks.collect_vec();
             let state = record.state.name();
-            return json_line(
-                &json!({"job": job, "kind": &*kind.name, "state": state, "tasks": tasks, "why": why}),
-            );
+            return json_line(&json!({
+                "job": job,
+                "kind": &*kind.name,
+                "state": state,
+                "tasks": tasks,
+                "why": why,
+            }));
         }
-        let mut table = vec![heads(&["task", "node", "nodes with room for it alone"])];
+        let mut table = vec![heads(&["task", "node", "nodes with capacity for it alone"])];
         table.extend(tasks.take(MAX_TASKS).map(|(task, node, nodes)| {
             vec![
                 printable(task),
@@ -518,14 +523,14 @@ impl<'a> Moment<'a> {
                     None => Either::Left((node, credits)),
                 }
             });
-        let with_room = bids.len();
+        let feasible = bids.len();
         let reached = self.reached();
         bids.retain(|(node, _)| {
             reached
                 .as_ref()
                 .is_none_or(|reached| reached.contains(node))
         });
-        let out_of_reach = with_room - bids.len();
+        let out_of_reach = feasible - bids.len();
         bids.retain(|_| !self.is_orphan);
         if !scorer.affinities().is_plain(kind) {
             scorer
@@ -537,7 +542,7 @@ impl<'a> Moment<'a> {
             let losses = scorer
                 .losses(kind, node, &rooms[node.index()])
                 .into_iter()
-                .take(LOSSES);
+                .take(MAX_LOSSES);
             (
                 container.name(node),
                 credits.to_f64(),
@@ -552,7 +557,7 @@ impl<'a> Moment<'a> {
             .map(|place| container.name(place.node));
         let why = if self.is_orphan {
             Some("its framework went down, so nobody looked for another node".to_owned())
-        } else if node.is_none() && with_room + unwilling == 0 {
+        } else if node.is_none() && feasible + unwilling == 0 {
             let nodes = Nodes {
                 container,
                 before: &plan.instance.container,
@@ -571,10 +576,18 @@ impl<'a> Moment<'a> {
                 json!({"node": node, "credits": credits, "no_room_for": losses})
             });
             let bids = bids.collect_vec();
-            let ruled_out = BTreeMap::from_iter(ruled_out);
+            let ruled_out: BTreeMap<_, _> = ruled_out.into_iter().collect();
             return json_line(&json!({
-                "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
-                "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims, "why": why,
+                "job": job,
+                "kind": name,
+                "state": state,
+                "node": node,
+                "bids": bids,
+                "ruled_out": ruled_out,
+                "out_of_reach": out_of_reach,
+                "down": down.len(),
+                "without_bid": unwilling,
+                "preempted": victims, "why": why,
             }));
         }
         let head = self.head();
@@ -587,7 +600,7 @@ impl<'a> Moment<'a> {
             format!("  ruled out by where other jobs run: {named}\n"),
         );
         let far = format!(
-            "  with room, but out of reach: {}\n",
+            "  with capacity, but out of reach: {}\n",
             counted(out_of_reach as u64, "node")
         );
         let gone = format!(
@@ -595,7 +608,7 @@ impl<'a> Moment<'a> {
             counted(down.len() as u64, "node")
         );
         let kept = format!(
-            "  with room, but `credits` gives no bid: {}\n",
+            "  with capacity, but `credits` gives no bid: {}\n",
             counted(unwilling as u64, "node")
         );
         let named = at_most(rivals, victims.iter().map(u32::to_string), |_| {
@@ -603,7 +616,7 @@ impl<'a> Moment<'a> {
         })
         .join(", ");
         let jobs = if victims.len() == 1 { "job" } else { "jobs" };
-        let took = format!("  It preempted {jobs} {named}, whose room counts as free here.\n");
+        let took = format!("  It preempted {jobs} {named}, whose capacity counts as free here.\n");
         let ruled_out = ruled_out
             + &only_if(out_of_reach > 0, far)
             + &only_if(!down.is_empty(), gone)
@@ -631,13 +644,13 @@ impl<'a> Moment<'a> {
                 .unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");
         }
-        let mut table = vec![heads(&["node", "bid", "then it has no room any more for"])];
+        let mut table = vec![heads(&["node", "bid", "jobs that then no longer fit"])];
         table.extend(best.map(|(node, credits, losses)| {
             let losses = losses
                 .map(|(jobs, kind)| format!("{jobs} × {}", printable(kind)))
                 .join("; ");
             let losses = if losses.is_empty() {
-                "no job less".to_owned()
+                "none".to_owned()
             } else {
                 losses
             };
@@ -654,7 +667,7 @@ impl<'a> Moment<'a> {
         let verb = if node.is_some() && is_known && victims.is_empty() {
             "bid"
         } else {
-            "had room"
+            "had capacity"
         };
         let own = bids.iter().find(|(node, _)| {
             record
@@ -669,21 +682,22 @@ impl<'a> Moment<'a> {
                 "  Better nodes may have been kept for the first job that waited.\n"
             }
             (Some(_), _) => {
-                "  These bids are those at its start. When it was placed, nodes had other room, or \
-                 not all were compared.\n"
+                "  These bids are those at its start. When it was placed, the free capacity of \
+                 nodes was different, or not all were compared.\n"
             }
             (None, WhenFull::Wait | WhenFull::Backfill)
                 if central::is_selected(plan) && !workload.overtaking =>
             {
-                "  Jobs wait in line, so an earlier one may have come first.\n"
+                "  Jobs are served first come, first served, so an earlier one may have blocked \
+                 it.\n"
             }
             (None, _) if ControlPlane::is_selected(&plan.bidding.parameters) => {
-                "  The scheduler may not have heard of the job, or may have given this room away \
+                "  The scheduler may not have heard of the job, or may have assigned this capacity \
                  already.\n"
             }
             (None, _) if !is_known && !central::is_selected(plan) => {
-                "  Another job may have taken this room first, or these nodes were out of `reach`, \
-                 or their bids were lost.\n"
+                "  Another job may have taken this capacity first, or these nodes were out of \
+                 `reach`, or their bids were lost.\n"
             }
             (None, _) => "",
         };

@@ -84,7 +84,7 @@ pub fn whole(explanation: &Explanation) -> String {
     let ruled_out = explanation.ruled_out.iter().map(ruled_out).join("; ");
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));
-    lines.extend(explanation.hands.as_deref().map(reassignments));
+    lines.extend(explanation.reassignments.as_deref().map(reassignments));
     lines.extend(explanation.shortfall.as_ref().map(conflict));
     format!(
         "\n{}\n{}",

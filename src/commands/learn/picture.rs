@@ -1,4 +1,4 @@
-//! The picture of a learned table: what free room is worth, and how the reward rose.
+//! The picture of a learned table: the value of free capacity, and how the reward rose.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -70,7 +70,7 @@ pub fn draw(
     Ok(files)
 }
 
-/// What free room is worth by the first two resources; everything else is free. `None` with one
+/// The value of free capacity by the first two resources; everything else is free. `None` with one
 /// resource.
 fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     let workload = plan.workload()?;
@@ -137,7 +137,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
             .collect()
     };
     let mut maps = vec![HeatMap {
-        name: "worth of what is free".to_owned(),
+        name: "value of free capacity".to_owned(),
         is_share: false,
         cells: cells(&|first, second| scorer.worth(node, &room(first, second))),
     }];
@@ -157,14 +157,14 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     Some(HeatMaps {
         words: Words {
             title: format!(
-                "What free room is worth on a node like {}",
+                "The value of free capacity on a node like {}",
                 container.name(node)
             ),
             which: format!("{MARK} {}", plan.name),
             reading: format!(
-                "A bid is what the node loses with a job. –: it has no room{}.",
+                "A bid is what the node loses with a job. –: it lacks the capacity{}.",
                 if table.price.is_some() && workload.when_full == WhenFull::Refuse {
-                    ", or keeps it for better jobs"
+                    ", or keeps it for more valuable jobs"
                 } else {
                     ""
                 }

@@ -8,7 +8,7 @@ use huddle_sim::record::mobility::MobilitySummary;
 use itertools::Itertools;
 
 use crate::console::{WRONG, printable, styled};
-use crate::table::{Rows, aligned_within, heads, room_for_rows};
+use crate::table::{Rows, aligned_within, heads, row_width};
 use crate::wording::{at_most, count, counted, decimal, figure, milliseconds, only_if, percent};
 
 /// The most kinds without a place on the screen.
@@ -35,9 +35,9 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
             "",
             "finished",
             "mean wait",
-            "99%",
+            "p99 wait",
             "hosts",
-            "taken per day",
+            "acquired per day",
             "host hours",
         ])];
         table.extend(
@@ -45,7 +45,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
                 .iter()
                 .map(|(name, framework)| framework_row(name, framework)),
         );
-        let table = aligned_within(&table, 1, room_for_rows());
+        let table = aligned_within(&table, 1, row_width());
         rows.add(
             "frameworks",
             table.lines().map(|line| line.trim().to_owned()),
@@ -85,21 +85,25 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
         "refused",
         counts(
             reasons,
-            ["no room", "too large even for empty nodes", "entry down"],
+            [
+                "for lack of capacity",
+                "too large even for empty nodes",
+                "entry down",
+            ],
         ),
     );
     let unplaced = summary.unplaced.iter().map(|Unplaced { kind, jobs, why }| {
         only_if(*jobs != 1, count(*jobs) + " × ") + &printable(&format!("{kind}: {why}"))
     });
     rows.add(
-        "no place",
+        "unplaced",
         at_most(MAX_KINDS, unplaced, |_| {
             "and other kinds: see `why` in jobs.csv".into()
         }),
     );
-    rows.add("disturbed", disturbed(summary, noun));
+    rows.add("disruptions", disruptions(summary, noun));
     rows.add(
-        "placing",
+        "placement",
         summary.has_jobs().then(|| placing(summary, noun)),
     );
     rows.add("traffic", traffic(summary));
@@ -108,7 +112,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
 /// The result in a line.
 pub fn line(summary: &JobsSummary) -> String {
     if let Some(mobility) = summary.mobility.as_ref().filter(|_| !summary.has_jobs()) {
-        return hand_offs(mobility);
+        return handovers(mobility);
     }
     if summary.frameworks.is_empty() {
         let shares = summary
@@ -186,12 +190,12 @@ fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
 }
 
 /// What each event did to jobs.
-fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
-    let Some(disturbed) = summary.disruptions.as_ref().filter(|_| summary.has_jobs()) else {
+fn disruptions(summary: &JobsSummary, noun: &str) -> Vec<String> {
+    let Some(disrupted) = summary.disruptions.as_ref().filter(|_| summary.has_jobs()) else {
         return Vec::new();
     };
     let mut rows = Vec::new();
-    let worst = disturbed
+    let worst = disrupted
         .events
         .iter()
         .enumerate()
@@ -223,21 +227,21 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         }
     }
     // Lost messages can stop jobs, too.
-    let by_events: u64 = disturbed.events.iter().map(|event| event.interrupted).sum();
-    let more = disturbed.events_total.saturating_sub(MAX_EVENTS) as u64;
-    if more > 0 || disturbed.interrupted > by_events + disturbed.preempted {
+    let by_events: u64 = disrupted.events.iter().map(|event| event.interrupted).sum();
+    let more = disrupted.events_total.saturating_sub(MAX_EVENTS) as u64;
+    if more > 0 || disrupted.interrupted > by_events + disrupted.preempted {
         let [lost, again] =
-            [disturbed.interrupted, disturbed.resumed].map(|times| counted(times, "time"));
+            [disrupted.interrupted, disrupted.resumed].map(|times| counted(times, "time"));
         let more = only_if(more > 0, format!("and {}; ", counted(more, "more event")));
         rows.push(format!(
             "{more}in all, {noun}s lost their node {lost} and ran again {again}"
         ));
     }
-    if disturbed.preempted > 0 {
-        let preemptions = counted(disturbed.preempted, "preemption");
-        let longest = disturbed
+    if disrupted.preempted > 0 {
+        let preemptions = counted(disrupted.preempted, "preemption");
+        let longest = disrupted
             .longest_outage_ms
-            .filter(|longest| *longest > 0.0 && disturbed.waiting + disturbed.lost == 0);
+            .filter(|longest| *longest > 0.0 && disrupted.waiting + disrupted.lost == 0);
         let longest = longest.map(|longest| {
             format!(
                 "; the longest of all outages lasted {}",
@@ -245,21 +249,21 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
             )
         });
         rows.push(format!(
-            "{preemptions} to make room for a higher priority{}",
+            "{preemptions} by jobs of a higher priority{}",
             longest.unwrap_or_default()
         ));
     }
-    if disturbed.duplicated > 0 {
-        let jobs = counted(disturbed.duplicated, "job");
-        let time = milliseconds(disturbed.duplicated_ms);
-        rows.push(if disturbed.duplicated_ms > 0.0 {
+    if disrupted.duplicated > 0 {
+        let jobs = counted(disrupted.duplicated, "job");
+        let time = milliseconds(disrupted.duplicated_ms);
+        rows.push(if disrupted.duplicated_ms > 0.0 {
             format!("{jobs} ran on two nodes at once, for {time} all together")
         } else {
             format!("{jobs} began to run on two nodes at once as the run ended")
         });
     }
-    if disturbed.repeated > 0 {
-        let jobs = counted(disturbed.repeated, "job");
+    if disrupted.repeated > 0 {
+        let jobs = counted(disrupted.repeated, "job");
         rows.push(format!(
             "{jobs} ran again although finished, since nobody else had heard of it"
         ));
@@ -363,7 +367,7 @@ fn ratio(name: &str, FrameworkSummary { ratio, .. }: &FrameworkSummary) -> Optio
 
 fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
     let entities = counted(mobility.entities as u64, "entity");
-    let leaders = counted(mobility.leaders as u64, "leader");
+    let leaders = counted(mobility.leaders as u64, "cluster head");
     rows.add(
         "entities",
         [format!(
@@ -376,32 +380,32 @@ fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
         "elections",
         (elections > 0).then(|| counted(elections, "message")),
     );
-    rows.add("hand-offs", [hand_offs(mobility)]);
+    rows.add("handovers", [handovers(mobility)]);
     let times = [
         mobility.dead_leader_ms,
         mobility.two_leaders_ms,
         mobility.no_leader_ms,
     ];
-    let obeyed = ["a dead leader", "one of two leaders", "nobody"]
+    let attached = ["a dead cluster head", "one of two cluster heads", "none"]
         .into_iter()
         .zip(times);
-    let obeyed = obeyed.filter(|(_, time)| *time > 0.0);
-    let obeyed = obeyed
+    let attached = attached.filter(|(_, time)| *time > 0.0);
+    let attached = attached
         .map(|(whom, time)| format!("{whom} for {}", milliseconds(time)))
         .join(", ");
-    rows.add("obeyed", (!obeyed.is_empty()).then_some(obeyed));
+    rows.add("attached to", (!attached.is_empty()).then_some(attached));
 }
 
-/// How often entities changed their leader.
-fn hand_offs(mobility: &MobilitySummary) -> String {
+/// How often entities changed their cluster head.
+fn handovers(mobility: &MobilitySummary) -> String {
     if let [only] = mobility.handovers.as_slice() {
         let at = milliseconds(only.at_ms);
         return format!(
-            "{} obeys {} after {} from {at} on",
-            only.entity, only.to, only.from
+            "{} is handed over from {} to {} at {at}",
+            only.entity, only.from, only.to
         );
     }
-    let mut text = counted(mobility.handovers.len() as u64, "hand-off");
+    let mut text = counted(mobility.handovers.len() as u64, "handover");
     text.extend(
         mobility
             .handovers_per_km
@@ -410,7 +414,7 @@ fn hand_offs(mobility: &MobilitySummary) -> String {
     text.extend(
         mobility
             .ping_pong_rate
-            .map(|share| format!(", {} undone within 5 min", percent(share))),
+            .map(|share| format!(", {} ping-pong within 5 min", percent(share))),
     );
     text
 }

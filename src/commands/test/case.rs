@@ -63,7 +63,7 @@ pub enum Ending {
     NotBlessed(Failure),
     /// The scenario has no expectations.
     NoExpectations,
-    /// The file has mistakes.
+    /// The file has errors.
     Invalid(Diagnostics),
     /// The scenario cannot be run.
     Refused(Failure),

@@ -177,7 +177,9 @@ impl LongName {
 
 /// Letters as they stand beside an ellipsis: without a space or a second ellipsis.
 fn trimmed(letters: &[char]) -> String {
-    String::from_iter(letters)
+    letters
+        .iter()
+        .collect::<String>()
         .trim_matches([' ', '…'])
         .to_owned()
 }

@@ -228,7 +228,7 @@ impl Affinities {
         self.kinds[kind].is_empty() && self.wishes[kind].is_none()
     }
 
-    /// The kinds whose jobs may find room once a job of this kind has started.
+    /// The kinds whose jobs may become schedulable once a job of this kind has started.
     pub fn watchers(&self, kind: usize) -> impl Iterator<Item = usize> {
         self.watching[kind]
             .iter()

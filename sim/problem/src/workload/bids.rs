@@ -13,7 +13,7 @@ use super::{FreeCapacity, Scorer};
 use crate::model::{ContainerId, Credits};
 use crate::random::below;
 
-/// The bids of all nodes, for a central scheduler. It must report each change of a room, and
+/// The bids of all nodes, for a central scheduler. It must report each change of free capacity, and
 /// [`forget`](Self::forget) the bids when it gets another scorer.
 #[derive(Clone)]
 pub struct BidCache {
@@ -30,7 +30,7 @@ pub struct BidCache {
     /// For the first of all kinds that get the same bids: what nodes bid, by state; `None` until
     /// one is asked.
     known: Vec<Vec<Option<Option<Credits>>>>,
-    /// How many entries `known` has room for.
+    /// How many entries `known` has allocated.
     entries: usize,
     /// Where the round-robin over nodes continues, if not all are scored.
     next: usize,
@@ -164,7 +164,7 @@ impl BidCache {
             let id = ContainerId::at(node);
             let state = states[node] as usize;
             let ask =
-                || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
+                || scorer.bid_cached(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
             if is_up(id)
                 && scorer.may_run(kind, 0, id)
                 && let Some(bid) = *known[state].get_or_insert_with(ask)
@@ -211,7 +211,7 @@ impl BidCache {
                 continue;
             }
             let ask = || {
-                scorer.bid_again(
+                scorer.bid_cached(
                     job,
                     kind,
                     &[0],

@@ -110,9 +110,9 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
 struct Kinds<'w> {
     source: &'w Source,
     seed: u64,
-    /// For kinds drawn by weight: the sum of weights up to each kind.
+    /// For kinds sampled by weight: the sum of weights up to each kind.
     sums: Vec<f64>,
-    /// Kinds that run already, or are never drawn. They come once before any is drawn.
+    /// Kinds that run already, or are never sampled. They come once before any is sampled.
     once: Vec<u32>,
     /// For a shuffled list: its jobs in the present order.
     order: Vec<u32>,

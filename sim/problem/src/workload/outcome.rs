@@ -23,11 +23,11 @@ named! {
         Running = "running",
         /// It was still waiting when a limit ended the run.
         Waiting = "waiting",
-        /// No node had room for it.
+        /// No node had capacity for it.
         NoRoom = "refused: no room",
         /// It would not fit even if nothing else ran.
         TooLarge = "refused: too large",
-        /// The node at which it arrived was down, or went down before any node had room for it.
+        /// The node at which it arrived was down, or went down before any node had capacity for it.
         EntryDown = "refused: entry down",
         /// A node that ran it went down, and no other place was found.
         Lost = "lost",
@@ -177,7 +177,7 @@ named! {
         Announce = "announce",
         /// They answer with bids, of their own or of others behind them.
         Bid = "bid",
-        /// Neither they nor others behind them have room.
+        /// Neither they nor others behind them have capacity.
         Decline = "decline",
         /// The entry and the best nodes agree.
         Award = "award",

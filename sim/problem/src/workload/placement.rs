@@ -2,7 +2,7 @@
 //!
 //! Tasks that must run on one node (`same`) are one *item*. The credit of an item on a node is that
 //! of taking it alone; the best placement has the largest sum of credits, meets all conditions, and
-//! has room for every task.
+//! has capacity for every task.
 //!
 //! Equal items without conditions, or with one hard `diff` over all of them, take the best nodes in
 //! turn. For other jobs, a search tries all placements that may be better than the best so far.
@@ -70,7 +70,7 @@ pub struct Place {
 /// The best placement of a job.
 #[derive(Clone, Debug, Default)]
 pub struct Best {
-    /// The place of every task; `None` if there is no room.
+    /// The place of every task; `None` if there is no capacity.
     pub places: Option<Vec<Place>>,
     /// Whether the search used up its budget, so that a better placement may exist.
     pub is_truncated: bool,
@@ -149,8 +149,8 @@ fn is_diff(condition: &CompositionCondition) -> bool {
     condition.composition == Composition::Diff && condition.enforce == Enforce::Hard
 }
 
-/// Whether one job of each of these kinds needs more of some resource than all rooms have together.
-/// A search takes much longer than this sum.
+/// Whether one job of each of these kinds needs more of some resource than is free on all nodes
+/// together. A search takes much longer than this sum.
 pub fn exceeds_total_capacity(kinds: &[&Kind], rooms: &[FreeCapacity]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
         let needed = kinds
@@ -507,7 +507,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
         }
     }
 
-    /// Places the next item on one of its candidates. Returns whether there is room.
+    /// Places the next item on one of its candidates. Returns whether it fits.
     fn choose(&mut self, position: usize) -> bool {
         let item = self.chosen.len();
         let held = self.take(item, self.candidates[item][position].node);
@@ -568,7 +568,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
         Some(held.collect())
     }
 
-    /// Whether the item placed last meets its conditions, as far as further items cannot mend that.
+    /// Whether the item placed last meets its conditions, as far as further items cannot fix that.
     /// After the last of all, all conditions count.
     fn keeps_conditions(&self) -> bool {
         let last = self.chosen.len() - 1;

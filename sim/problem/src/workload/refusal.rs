@@ -2,7 +2,7 @@
 //! of the Kubernetes scheduler.
 //!
 //! ```text
-//! up? ──▶ attributes? ──▶ room? ──▶ volumes? ──▶ other jobs?
+//! up? ──▶ attributes? ──▶ capacity? ──▶ volumes? ──▶ other jobs?
 //! ```
 
 use std::cmp::Reverse;
@@ -31,7 +31,7 @@ const ALLOWED: [(&str, &str); 4] = [
     (VOLUMES, "that cannot use its volumes"),
     ("fits:", "that its node affinity rules out"),
     ("beside:", "without pods that it needs nearby"),
-    ("apart:", "beside pods that it avoids"),
+    ("apart:", "violating its pod anti-affinity"),
 ];
 
 /// The filters that a node must pass, in this order.
@@ -122,7 +122,7 @@ impl Refusal {
         let view = scorer.affinities().view(number, tally, nodes.is_up);
         let without_bid = match &workload.rule {
             Rule::Learned(table) if table.price.is_some() => {
-                Some("with room that is kept for better jobs")
+                Some("with capacity that is kept for more valuable jobs")
             }
             Rule::Formula(_) => Some("for which `credits` gives no number, or one beyond ±10⁹"),
             _ => None,
@@ -178,7 +178,7 @@ impl Refusal {
             miss.lacks.iter().map(share).sum::<u128>() as u64
         };
         let nearness = |(position, miss): (usize, &NearMiss)| match miss.obstacle.filter {
-            // A node that cannot use the volumes is further away than one that only lacks room.
+            // A node that cannot use the volumes is further away than one that only lacks capacity.
             Filter::Capacity | Filter::Volumes if miss.lacks.is_empty() => {
                 (Reverse(Filter::Capacity), u64::MAX, position)
             }
@@ -304,7 +304,7 @@ fn obstacle(
         } else {
             format!("with too little {}", names.join(" and "))
         };
-        // The scheduler looks at room first, but more of it would be no help.
+        // The scheduler looks at capacity first, but more of it would be no help.
         return match unmet(true) {
             Some(volumes) => miss(Filter::Capacity, format!("{volumes} ({what})"), Vec::new()),
             None => miss(Filter::Capacity, what, lacking.iter().map(lacks).collect()),
@@ -317,12 +317,13 @@ fn obstacle(
         Some(what) => miss(Filter::Jobs, what, Vec::new()),
         None if kind.at_most_once => miss(
             Filter::Passed,
-            "with room, but without permits, out of reach or ruled out by conditions".to_owned(),
+            "with capacity, but without a quorum, out of reach or ruled out by conditions"
+                .to_owned(),
             Vec::new(),
         ),
         None => miss(
             Filter::Passed,
-            "with room, but out of reach or ruled out by conditions".to_owned(),
+            "with capacity, but out of reach or ruled out by conditions".to_owned(),
             Vec::new(),
         ),
     }
@@ -392,7 +393,9 @@ fn relation_text(
         .map_or(String::new(), |attribute| format!(" in their {attribute}"));
     match composition {
         Composition::Same | Composition::Share(_) => format!("without {others}{place}"),
-        Composition::Diff | Composition::Nshare(_) => format!("beside {others}{place}"),
+        Composition::Diff | Composition::Nshare(_) => {
+            format!("violating anti-affinity with {others}{place}")
+        }
         Composition::AtMost { count, .. } => format!("with {count} of {others}{place}"),
         _ => format!("that would have too many of {others}{place}"),
     }

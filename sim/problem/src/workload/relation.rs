@@ -40,7 +40,7 @@ pub struct Relation {
 
 /// The jobs that run when the run starts, by position, and where: the first ones of each kind, on
 /// the nodes that the kind names. No condition keeps them from there, since they started under
-/// other circumstances. A job for which its node has no room is placed like any other.
+/// other circumstances. A job for which its node has no capacity is placed like any other.
 pub fn initial_placements(
     workload: &Workload,
     jobs: &[Job],

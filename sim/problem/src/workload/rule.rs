@@ -6,8 +6,8 @@
 //! | `best_fit` | the less is left free, the better | the study below |
 //! | `spread` | the more is left free, the better | `LeastAllocated` of the Kubernetes scheduler |
 //! | `least_allocated`, `most_allocated` | the emptier, or the fuller, the better, by `cpu` and `memory` alone; and the more evenly both are used | the scores of the Kubernetes scheduler: [`Affinities`] |
-//! | `fragmentation` | the less room becomes useless for popular jobs, the better | Weng et al., "Beware of Fragmentation", USENIX ATC 2023 |
-//! | `learned` | the less the room that it takes is worth, the better | a table from `huddle learn` |
+//! | `fragmentation` | the less it fragments the node for popular jobs, the better | Weng et al., "Beware of Fragmentation", USENIX ATC 2023 |
+//! | `learned` | the less the capacity that it takes is worth, the better | a table from `huddle learn` |
 
 mod allocated;
 mod fragments;
@@ -46,7 +46,7 @@ pub enum Rule {
     MostAllocated,
     /// The increase in fragmentation that the job causes; negative.
     Fragmentation,
-    /// What the room that it takes is worth, from a table; negative.
+    /// What the capacity that it takes is worth, from a table; negative.
     Learned(Arc<Learned>),
     /// A formula over the node's attributes, its base credits, and what it has free (`free.cpu`).
     Formula(Box<Expression>),
@@ -58,7 +58,7 @@ impl Rule {
         matches!(self, Self::LeastAllocated | Self::MostAllocated)
     }
 
-    /// Whether a node with room may give no bid.
+    /// Whether a node with capacity may give no bid.
     pub fn may_decline(&self) -> bool {
         matches!(self, Self::Formula(_) | Self::Learned(_))
     }
@@ -75,11 +75,10 @@ impl Rule {
 
     /// The rule of that name.
     pub fn named(name: &str) -> Option<Self> {
-        let [random, best_fit, spread] = [Self::Random, Self::BestFit, Self::Spread];
         [
-            random,
-            best_fit,
-            spread,
+            Self::Random,
+            Self::BestFit,
+            Self::Spread,
             Self::LeastAllocated,
             Self::MostAllocated,
             Self::Fragmentation,
@@ -221,23 +220,23 @@ impl Scorer {
     }
 
     /// For each node, the number of its class. Nodes of one class bid the same if they have the
-    /// same room.
+    /// same free capacity.
     pub fn classes(&self) -> Vec<u32> {
         // Kinds of one group have the same lists: see `Sharing`.
-        let sets = Vec::from_iter(
-            self.may_run
-                .iter()
-                .flatten()
-                .flatten()
-                .unique_by(|set| set.as_ptr()),
-        );
-        let worth = Vec::from_iter(
-            self.worth
-                .iter()
-                .flatten()
-                .flatten()
-                .unique_by(|worth| worth.as_ptr()),
-        );
+        let sets = self
+            .may_run
+            .iter()
+            .flatten()
+            .flatten()
+            .unique_by(|set| set.as_ptr())
+            .collect_vec();
+        let worth = self
+            .worth
+            .iter()
+            .flatten()
+            .flatten()
+            .unique_by(|worth| worth.as_ptr())
+            .collect_vec();
         let key = |node: usize| -> Vec<u64> {
             let runs = sets.iter().map(|nodes| u64::from(nodes[node]));
             let worth = worth.iter().map(|nodes| nodes[node].to_bits());
@@ -285,8 +284,8 @@ impl Scorer {
         matches!(self.workload.rule, Rule::Random)
     }
 
-    /// Whether the only task of a job fits into this room, and a formula or a learned table would
-    /// give a bid there.
+    /// Whether the only task of a job fits into this capacity, and a formula or a learned table
+    /// would give a bid there.
     pub fn has_place(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> bool {
         if self.workload.rule.may_decline() {
             self.bid(0, kind, &[0], node, room).is_some()
@@ -295,8 +294,8 @@ impl Scorer {
         }
     }
 
-    /// What a node bids for tasks that must run together, if there is room for all of them. Does
-    /// not ask whether it may run them.
+    /// What a node bids for tasks that must run together, if there is capacity for all of them.
+    /// Does not ask whether it may run them.
     pub fn bid(
         &self,
         job: usize,
@@ -305,12 +304,12 @@ impl Scorer {
         node: ContainerId,
         room: &FreeCapacity,
     ) -> Option<Credits> {
-        self.bid_again(job, kind, tasks, (node, &mut None), room)
+        self.bid_cached(job, kind, tasks, (node, &mut None), room)
     }
 
-    /// As [`bid`](Self::bid), where the node's room may not have changed since an earlier bid: that
-    /// leaves in `known` what it need not compute again.
-    pub fn bid_again(
+    /// As [`bid`](Self::bid), where the node's free capacity may not have changed since an earlier
+    /// bid: that leaves in `known` what it need not compute again.
+    pub fn bid_cached(
         &self,
         job: usize,
         kind: usize,
@@ -333,7 +332,7 @@ impl Scorer {
                 .sum::<f64>()
         };
         // A soft condition rules no node out, however much it is worth.
-        let with_wishes =
+        let with_preferences =
             |credits: f64| Credits::from_f64((credits + worth()).min(Credits::LIMIT.to_f64()));
         let random = || {
             unit(draw(
@@ -344,17 +343,17 @@ impl Scorer {
             ))
         };
         if let (Rule::Random, [_]) = (&self.workload.rule, tasks) {
-            return with_wishes(random());
+            return with_preferences(random());
         }
         let mut before = |valuer: &Valuer| *known.get_or_insert_with(|| valuer.worth(node, room));
         if let (Some(valuer), [task]) = (&self.valuer, tasks) {
             let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
-            return with_wishes(valuer.credits(kind, before(valuer) - after)?);
+            return with_preferences(valuer.credits(kind, before(valuer) - after)?);
         }
         // The search for the best unit has already counted the fragments that are left.
         if let (Some(fragments), [task]) = (&self.fragments, tasks) {
             let (after, _) = fragments.after(node, room, &demands[usize::from(*task)]);
-            return with_wishes(fragments.credits(node, room, after));
+            return with_preferences(fragments.credits(node, room, after));
         }
         let mut after = room.clone();
         self.take_all(kind, tasks, node, &mut after)?;
@@ -396,15 +395,15 @@ impl Scorer {
                 return Credits::from_f64(self.evaluate(formula, kind, tasks, node, room)?);
             }
         };
-        with_wishes(credits)
+        with_preferences(credits)
     }
 
-    /// What a node's free room is worth, if credits come from a learned table.
+    /// What a node's free capacity is worth, if credits come from a learned table.
     pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> Option<f64> {
         Some(self.valuer.as_ref()?.worth(node, room))
     }
 
-    /// The jobs for which a node would no longer have room if it took the only task of a job of
+    /// The jobs for which a node would no longer have capacity if it took the only task of a job of
     /// this kind, with what that costs. Empty unless credits come from a learned table.
     pub fn losses(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> Vec<Loss> {
         let mut after = room.clone();
@@ -426,7 +425,7 @@ impl Scorer {
         room: &mut FreeCapacity,
     ) -> Option<Vec<HeldUnits>> {
         let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
-        // A single task needs no copy of the room.
+        // A single task needs no copy of the capacity.
         if let [task] = tasks {
             return room
                 .fits(demand(task))
@@ -445,8 +444,8 @@ impl Scorer {
         room.take_together(&tasks.iter().map(demand).collect::<Vec<_>>())
     }
 
-    /// Takes what a task needs from a node, from the unit that suits the rule best. There must be
-    /// room.
+    /// Takes what a task needs from a node, from the unit that suits the rule best. The task must
+    /// fit.
     pub fn take(
         &self,
         kind: usize,
@@ -604,8 +603,9 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Arc<[f64]>>>]) -> Vec<usize> {
         .collect()
 }
 
-/// The most that a room can be worth after it has taken a task, and the unit from which the task
-/// then takes its part of the `divided` resource; of several, the fullest. There must be room.
+/// The highest value that a node's free capacity can have after it has taken a task, and the unit
+/// from which the task then takes its part of the `divided` resource; of several, the fullest. The
+/// task must fit.
 fn best_unit(
     room: &FreeCapacity,
     demand: &Demand,

@@ -20,7 +20,8 @@ use parquet::errors::{ParquetError, Result};
 use parquet::file::reader::{FileReader, RowGroupReader, SerializedFileReader};
 
 use super::{EventFormat, HEADER};
-use crate::file::{CsvReader, Damage, ReadError, if_present, read_file};
+use crate::FileError;
+use crate::file::{CsvReader, ReadError, if_present, read_file};
 use crate::parquet::check_seal;
 
 /// Rows decoded at a time.
@@ -68,7 +69,7 @@ pub struct EventRow {
 }
 
 /// Receives each row, and may refuse it.
-type Receiver<'a> = &'a mut dyn FnMut(&EventRow) -> Result<(), Damage>;
+type Receiver<'a> = &'a mut dyn FnMut(&EventRow) -> Result<(), FileError>;
 
 /// Passes all events in a run's folder on, in file order. Returns their file, if events were
 /// recorded. If there are two files, the Parquet file is read.
@@ -81,9 +82,7 @@ pub fn read_events(folder: &Path, take: Receiver) -> Result<Option<PathBuf>, Rea
             EventFormat::Csv => read_csv(file, take),
             // Some damage makes the Parquet library panic. What was taken until then is not used.
             EventFormat::Parquet => catch_unwind(AssertUnwindSafe(|| read_parquet(file, take)))
-                .unwrap_or_else(|_| {
-                    Err("it is damaged in a way that the Parquet library does not expect".into())
-                }),
+                .unwrap_or_else(|_| Err(FileError::ParquetPanic)),
         };
         let path = folder.join(format.file_name());
         if if_present(&path, |path| read_file(path, u64::MAX, read))?.is_some() {
@@ -93,28 +92,28 @@ pub fn read_events(folder: &Path, take: Receiver) -> Result<Option<PathBuf>, Rea
     Ok(None)
 }
 
-fn event_kind(name: &[u8]) -> Result<&'static str, String> {
+fn event_kind(name: &[u8]) -> Result<&'static str, FileError> {
     let known = KINDS.iter().find(|kind| kind.as_bytes() == name);
     known
         .copied()
-        .ok_or_else(|| format!("unknown kind `{}`", name.escape_ascii()))
+        .ok_or_else(|| FileError::UnknownEventKind(name.to_vec()))
 }
 
-fn message_kind(name: &[u8]) -> Result<MessageKind, String> {
+fn message_kind(name: &[u8]) -> Result<MessageKind, FileError> {
     let known = MessageKind::ALL
         .iter()
         .find(|kind| kind.name().as_bytes() == name);
     known
         .copied()
-        .ok_or_else(|| format!("unknown kind of message `{}`", name.escape_ascii()))
+        .ok_or_else(|| FileError::UnknownMessageKind(name.to_vec()))
 }
 
-fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
+fn read_csv(file: File, take: Receiver) -> Result<(), FileError> {
     let table = CsvReader::new(file)?;
     if !table.header.iter().eq(HEADER.split(',')) {
-        return Err(format!("its columns are not {}", HEADER.split(',').join(", ")).into());
+        return Err(FileError::Header(HEADER));
     }
-    table.try_for_each(|row| {
+    table.for_each_row(|row| {
         let credits = row.text(5).map(|_| row.finite(5)).transpose()?;
         take(&EventRow {
             at: row.number(0)?,
@@ -132,19 +131,22 @@ fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
     })
 }
 
-fn read_parquet(file: File, take: Receiver) -> Result<(), Damage> {
+fn read_parquet(file: File, take: Receiver) -> Result<(), FileError> {
     let reader = SerializedFileReader::new(file.try_clone()?)?;
     check_seal(&file, reader.metadata())?;
     for number in 0..reader.num_row_groups() {
-        let group = reader.get_row_group(number).map_err(Damage::from);
+        let group = reader.get_row_group(number).map_err(FileError::from);
         group
             .and_then(|group| read_group(&*group, take))
-            .map_err(|reason| format!("row group {number}: {reason}"))?;
+            .map_err(|reason| FileError::InRowGroup {
+                number,
+                reason: Box::new(reason),
+            })?;
     }
     Ok(())
 }
 
-fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> {
+fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), FileError> {
     let mut time = Column::<Int64Type>::open(group, "time_ns", false)?;
     let mut node = Column::<Int32Type>::open(group, "node", false)?;
     let mut kind = Column::<ByteArrayType>::open(group, "kind", false)?;
@@ -153,7 +155,8 @@ fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> 
     let mut credits = Column::<Int64Type>::open(group, "credits", true)?;
     let mut bytes = Column::<Int32Type>::open(group, "bytes", true)?;
     let mut message = Column::<ByteArrayType>::open(group, "message", true)?;
-    for _ in 0..u64::try_from(group.metadata().num_rows())? {
+    let rows = u64::try_from(group.metadata().num_rows()).map_err(|_| FileError::MissingRows)?;
+    for _ in 0..rows {
         take(&EventRow {
             at: time.required()?.cast_unsigned(),
             node: node.required()?.cast_unsigned(),
@@ -180,7 +183,11 @@ struct Column<T: DataType> {
 }
 
 impl<T: DataType> Column<T> {
-    fn open(group: &dyn RowGroupReader, name: &str, nullable: bool) -> Result<Self, Damage> {
+    fn open(
+        group: &dyn RowGroupReader,
+        name: &'static str,
+        nullable: bool,
+    ) -> Result<Self, FileError> {
         let found = group
             .metadata()
             .schema_descr()
@@ -191,8 +198,7 @@ impl<T: DataType> Column<T> {
                     && column.physical_type() == T::get_physical_type()
                     && (column.max_def_level(), column.max_rep_level()) == (nullable.into(), 0)
             });
-        let (position, column) =
-            found.ok_or_else(|| format!("column `{name}` is missing or has another type"))?;
+        let (position, column) = found.ok_or(FileError::MissingColumn(name))?;
         let pages = GuardedPages(group.get_column_page_reader(position)?);
         let reader = ColumnReaderImpl::new(column.clone(), Box::new(pages));
         Ok(Self {
@@ -203,7 +209,7 @@ impl<T: DataType> Column<T> {
     }
 
     /// The next cell; `None` if it is empty.
-    fn next(&mut self) -> Result<Option<T::T>, Damage> {
+    fn next(&mut self) -> Result<Option<T::T>, FileError> {
         match self.levels.next() {
             Some(0) => Ok(None),
             Some(_) => Ok(self.values.next()),
@@ -211,7 +217,7 @@ impl<T: DataType> Column<T> {
         }
     }
 
-    fn read_batch(&mut self) -> Result<(), Damage> {
+    fn read_batch(&mut self) -> Result<(), FileError> {
         let mut levels = Vec::new();
         let mut values = Vec::new();
         let (rows, ..) =
@@ -222,14 +228,14 @@ impl<T: DataType> Column<T> {
         self.levels = levels.into_iter();
         self.values = values.into_iter();
         if rows == 0 {
-            Err("rows are missing".into())
+            Err(FileError::MissingRows)
         } else {
             Ok(())
         }
     }
 
-    fn required(&mut self) -> Result<T::T, Damage> {
-        self.next()?.ok_or_else(|| "a value is missing".into())
+    fn required(&mut self) -> Result<T::T, FileError> {
+        self.next()?.ok_or(FileError::MissingValue)
     }
 }
 

@@ -86,7 +86,7 @@ impl Judge {
         }
         let mut metrics = metric::read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
-        let is_calm = !is_any("disturbed.interrupted");
+        let has_no_interruptions = !is_any("disturbed.interrupted");
         let is_open = is_any("disturbed.waiting") || is_any("disturbed.lost");
         if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
             && summary.jobs().counts.waiting > 0
@@ -105,7 +105,12 @@ impl Judge {
             }
         }
         let judged = |(key, expected): &(String, _)| {
-            let judged = is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm);
+            let judged = is_met(
+                key,
+                *expected,
+                *metrics.get(key).unwrap_or(&None),
+                has_no_interruptions,
+            );
             // An outage that has not ended is within no bounds, and `null` does not fit it either.
             if is_open && key == "disturbed.longest_outage_ms" {
                 ExpectationSummary {
@@ -117,7 +122,7 @@ impl Judge {
                 judged
             }
         };
-        let (truths, numbers): (Vec<_>, Vec<_>) = expect
+        let (booleans, numbers): (Vec<_>, Vec<_>) = expect
             .metrics
             .iter()
             .partition(|(_, expected)| matches!(expected, Expected::Is(_)));
@@ -131,7 +136,7 @@ impl Judge {
         });
         let mut all = verdict
             .into_iter()
-            .chain(truths.into_iter().map(judged))
+            .chain(booleans.into_iter().map(judged))
             .collect_vec();
         if let Placed::Request(found) = &outcome.placed {
             all.extend(
@@ -307,10 +312,15 @@ fn validators(expected: &ExpectedValidators, found: &[ValidatorSummary]) -> Expe
     }
 }
 
-fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> ExpectationSummary {
-    // Where nothing has disturbed a job, none was lost, and no outage took any time.
-    let is_undisturbed = is_calm && found.is_none() && name.starts_with("disturbed.");
-    let ok = expected.is_met(found) || (is_undisturbed && expected.is_met(Some(0.0)));
+fn is_met(
+    name: &str,
+    expected: Expected,
+    found: Option<f64>,
+    has_no_interruptions: bool,
+) -> ExpectationSummary {
+    // A run without disruptions has no such section, but all its counts and times are 0.
+    let counts_as_zero = has_no_interruptions && found.is_none() && name.starts_with("disturbed.");
+    let ok = expected.is_met(found) || (counts_as_zero && expected.is_met(Some(0.0)));
     let (expected, found) = match expected {
         Expected::Is(truth) => (
             json!(truth),
@@ -325,7 +335,7 @@ fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> 
             (
                 Json::Object(given.collect()),
                 found
-                    .or(is_undisturbed.then_some(0.0))
+                    .or(counts_as_zero.then_some(0.0))
                     .map_or(Json::Null, number),
             )
         }

@@ -14,7 +14,7 @@ use itertools::Itertools;
 use serde_json::Value as Json;
 use thiserror::Error;
 
-use super::tally::{Found, Tally, is_truth};
+use super::tally::{Found, Tally, is_boolean};
 
 /// The most stitchings that a new `expect` section lists.
 const MAX_CHOICES: usize = 8;
@@ -22,16 +22,15 @@ const MAX_CHOICES: usize = 8;
 /// Why the expectations of a scenario cannot be corrected.
 #[derive(Debug, Error)]
 pub enum BlessError {
-    /// Runs differ where an expectation has one value for all of them; one sentence per
-    /// expectation.
-    #[error("{}", .0.join("; "))]
-    RunsDiffer(Vec<String>),
-    /// A run did not keep a property that holds whatever a scenario expects.
+    /// Some expectations have no value that all runs meet.
+    #[error("{}", .0.iter().join("; "))]
+    RunsDiffer(Vec<Inexpressible>),
+    /// A run violates this invariant.
     #[error(
-        "a run breaks `{0}`, which must always hold, so its results are not to be expected; this \
-         is a bug in huddle"
+        "a run violates the invariant `{0}`, so its results are not to be expected; this is a bug \
+         in huddle"
     )]
-    Broken(String),
+    InvariantViolated(String),
     /// The text cannot be changed in place.
     #[error(transparent)]
     Rewrite(#[from] RewriteError),
@@ -42,8 +41,8 @@ pub enum BlessError {
 /// # Errors
 /// When no single expectation fits all runs, or the text cannot be changed in place.
 pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, BlessError> {
-    if let Some(property) = &tally.broken {
-        return Err(BlessError::Broken(property.to_owned()));
+    if let Some(invariant) = &tally.broken {
+        return Err(BlessError::InvariantViolated(invariant.to_owned()));
     }
     let changes = if plan.expect.is_empty() {
         let entries = if plan.workload().is_some() {
@@ -80,10 +79,10 @@ fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
             plan,
             runs,
         )],
-        name if name == "validators" || is_truth(name) => common(name, found, plan, runs),
+        name if name == "validators" || is_boolean(name) => common(name, found, plan, runs),
         name => vec![bounds(name, found, runs)],
     });
-    let (changes, refused): (Vec<Change>, Vec<String>) = revisions.partition_result();
+    let (changes, refused): (Vec<Change>, Vec<Inexpressible>) = revisions.partition_result();
     if refused.is_empty() {
         Ok(changes)
     } else {
@@ -92,24 +91,57 @@ fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
 }
 
 /// The change of one expectation, or why none fits.
-type Revision = Result<Change, String>;
+type Revision = Result<Change, Inexpressible>;
 
-fn refuse(name: &str, why: String) -> Revision {
-    Err(format!(
-        "no value of `{name}` fits all runs: {why}; remove it, or lower `runs`"
-    ))
+/// Why no value of an expectation, which each variant names, fits the runs.
+#[derive(Debug, Error)]
+#[allow(missing_docs, reason = "the messages explain the fields")]
+pub enum Inexpressible {
+    /// There are too many different values to list.
+    #[error(
+        "no value of `{name}` fits all runs: {runs} runs end in more than {listed} different \
+         ways; remove it, or lower `runs`"
+    )]
+    TooManyValues {
+        name: String,
+        runs: u64,
+        listed: usize,
+    },
+    /// It takes one value, and the runs have several.
+    #[error(
+        "no value of `{name}` fits all runs: the {runs} runs differ in it; remove it, or lower \
+         `runs`"
+    )]
+    RunsDiffer { name: String, runs: u64 },
+    /// Only some of the runs have the metric.
+    #[error(
+        "no value of `{name}` fits all runs: {absent} of {runs} runs have none; remove it, or \
+         lower `runs`"
+    )]
+    SometimesAbsent {
+        name: String,
+        absent: u64,
+        runs: u64,
+    },
+    /// The metric belongs to another kind of run.
+    #[error("runs of this scenario have no `{name}`; remove it")]
+    Absent { name: String },
+    /// An open outage is within no bounds.
+    #[error("an outage has not ended, so no `{name}` fits; remove it")]
+    OpenOutage { name: String },
+    /// The value is beyond what the scenario format accepts.
+    #[error("a run has {value} as its `{name}`, which no scenario can expect; remove it")]
+    OutOfRange { name: String, value: f64 },
 }
 
 /// Expects one of the values found. A list of several choices only gains those that it lacks.
 fn one_of(name: &str, found: &Found, choices: usize, plan: &Plan, runs: u64) -> Revision {
     if found.has_more {
-        return refuse(
-            name,
-            format!(
-                "{runs} runs end in more than {} different ways",
-                found.values.len()
-            ),
-        );
+        return Err(Inexpressible::TooManyValues {
+            name: name.to_owned(),
+            runs,
+            listed: found.values.len(),
+        });
     }
     let values = found
         .ranked()
@@ -129,7 +161,10 @@ fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
             path,
             value: written(value, plan),
         }),
-        Err(_) => refuse(&path.join("."), format!("the {runs} runs differ in it")),
+        Err(_) => Err(Inexpressible::RunsDiffer {
+            name: path.join("."),
+            runs,
+        }),
     };
     let Some(Json::Object(first)) = values.first() else {
         return vec![set(vec![name.to_owned()], values)];
@@ -147,25 +182,32 @@ fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
         .and_then(|metric| metric.path(name))
         .unwrap_or(vec![name.to_owned()]);
     match (found.bounds, found.absent) {
-        _ if found.ranked().any(|one| one.value.is_string()) => Err(format!(
-            "an outage has not ended, so no `{name}` fits; remove it"
-        )),
+        _ if found.ranked().any(|one| one.value.is_string()) => Err(Inexpressible::OpenOutage {
+            name: name.to_owned(),
+        }),
         (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
-            Err(format!("runs of this scenario have no `{name}`; remove it"))
+            Err(Inexpressible::Absent {
+                name: name.to_owned(),
+            })
         }
         (Some((_, most)), _)
             if metric::find(name).is_some_and(|metric| most > metric.upper_bound()) =>
         {
-            Err(format!(
-                "a run has {most} as its `{name}`, which no scenario can expect; remove it"
-            ))
+            Err(Inexpressible::OutOfRange {
+                name: name.to_owned(),
+                value: most,
+            })
         }
         (Some((least, most)), 0) => Ok(Change::Bounds { path, least, most }),
         (None, _) => Ok(Change::Set {
             path,
             value: Written::Null,
         }),
-        (Some(_), absent) => refuse(name, format!("{absent} of {runs} runs have none")),
+        (Some(_), absent) => Err(Inexpressible::SometimesAbsent {
+            name: name.to_owned(),
+            absent,
+            runs,
+        }),
     }
 }
 

@@ -20,13 +20,13 @@ pub struct Tally {
     pub(super) judged: IndexMap<String, Found>,
     /// Verdict, stitching and all metrics, whether expected or not.
     pub(super) whole: IndexMap<String, Found>,
-    /// The first property that a run did not keep.
+    /// The first invariant that a run violated.
     pub(super) broken: Option<String>,
 }
 
 impl Tally {
-    /// Adds a run that was not interrupted. It meets the expectations only if it also keeps all
-    /// properties.
+    /// Adds a run that was not interrupted. It meets the expectations only if it also violates no
+    /// invariant.
     pub fn add(&mut self, summary: &Summary) {
         self.runs += 1;
         self.met += u64::from(summary.passes());
@@ -65,7 +65,7 @@ impl Tally {
         for (key, value) in metric::read(&json!(summary)) {
             add(
                 &key,
-                if is_truth(&key) {
+                if is_boolean(&key) {
                     json!(value.map(|value| value == 1.0))
                 } else {
                     json!(value)
@@ -79,7 +79,7 @@ impl Tally {
         self.runs
     }
 
-    /// Whether all runs kept all properties.
+    /// Whether no run violated an invariant.
     pub fn has_no_violations(&self) -> bool {
         self.broken.is_none()
     }
@@ -91,7 +91,7 @@ impl Tally {
 }
 
 /// Whether this is the key of a metric that is yes or no.
-pub(super) fn is_truth(key: &str) -> bool {
+pub(super) fn is_boolean(key: &str) -> bool {
     metric::find(key).is_some_and(|metric| metric.unit == Unit::Boolean)
 }
 

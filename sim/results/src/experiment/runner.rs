@@ -616,7 +616,7 @@ impl<'a> Runner<'a> {
         let is_short =
             optimum.is_some_and(|optimum| optimum.stitched < problem.request.requested().count());
         let conflict = match is_short.then(|| conflict::find(&problem, conflict)) {
-            Some(conflict::Finding::Conflict(conflict)) => Some(ConflictSummary {
+            Some(conflict::Feasibility::Conflict(conflict)) => Some(ConflictSummary {
                 demands: conflict
                     .demands
                     .iter()

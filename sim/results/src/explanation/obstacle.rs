@@ -27,8 +27,9 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
             "cannot take {name}, which must be on the same node"
         ));
     }
-    (!instance.holds(node, together))
-        .then(|| "no room for all request nodes that must be on the same node".to_owned())
+    (!instance.holds(node, together)).then(|| {
+        "insufficient capacity for all request nodes that must be on the same node".to_owned()
+    })
 }
 
 /// This request node, and those that `same` conditions put on the same container node.
@@ -91,7 +92,7 @@ fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: 
         NoBid::OutOfRange => "credits out of range".to_owned(),
         NoBid::TooLittle(position) => format!("too little {}", instance.resources[*position].name),
         NoBid::NoCapacity => "capacity 0".to_owned(),
-        NoBid::NoRoom => "no room under a promoted validator".to_owned(),
+        NoBid::NoRoom => "no free slot under a promoted validator".to_owned(),
     }
 }
 

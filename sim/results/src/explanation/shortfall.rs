@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use huddle_problem::model::{Composition, Instance, RequestId, Stitching};
 use huddle_solver::Limits;
-use huddle_solver::conflict::{self, Finding};
+use huddle_solver::conflict::{self, Feasibility};
 use serde::Serialize;
 
 use super::obstacle::tied;
@@ -50,9 +50,9 @@ impl Shortfall {
             narrowed.request.nodes[id.index()].fits.clear();
         }
         match conflict::find(&narrowed, Limits::time(time)) {
-            Finding::Completable => Self::Possible,
-            Finding::Unknown => Self::Unknown,
-            Finding::Conflict(conflict) => Self::Conflict {
+            Feasibility::Feasible => Self::Possible,
+            Feasibility::Unknown => Self::Unknown,
+            Feasibility::Conflict(conflict) => Self::Conflict {
                 smallest: conflict.is_smallest(),
                 tied_to: added
                     .map(|other| instance.request.name(*other).to_owned())

@@ -11,7 +11,7 @@ pub struct Swap {
     /// Rules that are broken only after it, in words.
     pub breaks: Vec<String>,
     /// Rules that were broken only before it.
-    pub mends: Vec<String>,
+    pub fixes: Vec<String>,
     /// Rules that are broken before and after it.
     pub still_broken: Vec<String>,
     /// The welfare that it adds; `None` if it breaks a rule.
@@ -58,7 +58,7 @@ pub fn of(
             }
         }
     }
-    let mends = before
+    let fixes = before
         .iter()
         .map(|violation| named(instance, violation))
         .collect();
@@ -67,7 +67,7 @@ pub fn of(
         .then(|| instance.welfare(&swapped) - instance.welfare(stitching));
     Swap {
         breaks,
-        mends,
+        fixes,
         still_broken,
         gain,
     }
@@ -123,7 +123,9 @@ fn reason(
         return Some(format!("{other} is unstitched"));
     }
     held.find_map(|(other, holder)| {
-        let (holder, name, own_name) = (holder?, container.name(holder?), container.name(node));
+        let holder = holder?;
+        let name = container.name(holder);
+        let own_name = container.name(node);
         let values = |attribute| {
             container
                 .attribute(node, attribute)

@@ -354,7 +354,7 @@ fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it()
                 assert_eq!(rival.valid, after == 0, "seed {seed}: {rival:?}");
                 assert_eq!(
                     before + rival.breaks.len(),
-                    after + rival.mends.len(),
+                    after + rival.fixes.len(),
                     "seed {seed}: {rival:?}"
                 );
                 assert_eq!(

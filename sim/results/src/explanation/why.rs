@@ -23,25 +23,23 @@ impl Explainer<'_> {
         swap: &Swap,
         best: Option<Alternative>,
     ) -> String {
-        let [breaks, mends, stays] = [
-            swap.breaks.join("; "),
-            swap.mends.join(", "),
-            swap.still_broken.join(", "),
-        ];
+        let breaks = swap.breaks.join("; ");
+        let fixes = swap.fixes.join(", ");
+        let still_broken = swap.still_broken.join(", ");
         let direct = match (
             swap.gain.map(difference),
-            mends.is_empty(),
-            stays.is_empty(),
+            fixes.is_empty(),
+            still_broken.is_empty(),
         ) {
             (None, true, _) => breaks,
-            (None, false, _) => format!("{breaks}, though it would mend {mends}"),
+            (None, false, _) => format!("{breaks}, though it would fix {fixes}"),
             (Some(worth), false, true) => {
-                format!("would mend {mends} and be valid, {worth}: {NOT_VALID}")
+                format!("would fix {fixes} and be valid, {worth}: {NOT_VALID}")
             }
             (Some(worth), false, false) => {
-                format!("would mend {mends}, {worth}, but {stays} stays broken")
+                format!("would fix {fixes}, {worth}, but {still_broken} stays broken")
             }
-            (Some(worth), true, false) => format!("{worth}, and {stays} stays broken"),
+            (Some(worth), true, false) => format!("{worth}, and {still_broken} stays broken"),
             (Some(_), true, true) => {
                 self.compare_valid(request, node, swap.gain.unwrap_or(Credits::ZERO))
             }
@@ -63,7 +61,11 @@ impl Explainer<'_> {
 
     /// Compares the run's valid stitching with the valid one after the move.
     fn compare_valid(&self, request: RequestId, node: ContainerId, gain: Credits) -> String {
-        let is_soft = |condition: &Condition| matches!(condition, Condition::Composition(it) if it.enforce != Enforce::Hard);
+        let is_soft = |condition: &Condition| {
+            condition
+                .as_composition()
+                .is_some_and(|it| it.enforce != Enforce::Hard)
+        };
         match self.stitching.get(request) {
             None => format!("free to take it: {NOT_BEST}"),
             Some(_) if gain > Credits::ZERO => format!("{}: {NOT_BEST}", difference(gain)),

@@ -35,7 +35,7 @@ use huddle_runtime::central;
 use huddle_runtime::faults::{FaultTimeline, Step, reliability, slow_hop};
 use itertools::Itertools;
 
-use super::disruption::used_room;
+use super::disruption::used_reservations;
 use crate::frameworks::jobs_on_own_hosts;
 use crate::invariant::{self, Status};
 
@@ -87,9 +87,9 @@ fn ms(time: Nanos) -> u64 {
     time / 1_000_000
 }
 
-/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the
-/// reservations, in time order.
-fn is_overruled(
+/// Whether a job of a higher priority got a reservation on a node of an execution when that ended.
+/// `all` are the reservations, in time order.
+fn is_preempted_by_priority(
     workload: &Workload,
     outcome: &JobsOutcome,
     all: &[Reservation],
@@ -257,8 +257,8 @@ impl Checker<'_> {
         Status::Holds
     }
 
-    /// Whether a job started with this room, and the run ends with the node out of reach of where
-    /// the job started last.
+    /// Whether a job started on this reservation, and the run ends with the node out of reach of
+    /// where the job started last.
     fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
         let mut executions = self
             .outcome
@@ -295,9 +295,9 @@ impl Checker<'_> {
         {
             let all = by_job.get(&job).map_or(&[][..], Vec::as_slice);
             for (task, place) in places.iter().enumerate() {
-                // A node can stop while its answer is on the way.
+                // A node can stop while its answer is in flight.
                 let lasts = |to: Nanos| to >= started || self.network.is_down(place.node, to);
-                let has_room = all.iter().any(|reservation| {
+                let is_reserved = all.iter().any(|reservation| {
                     reservation.node == place.node
                         && reservation.from <= started
                         && reservation.to.is_none_or(lasts)
@@ -305,10 +305,10 @@ impl Checker<'_> {
                             .tasks
                             .contains(&(task as u16, place.held.clone()))
                 });
-                if !has_room {
+                if !is_reserved {
                     let name = self.name(place.node);
                     return Status::Violated(format!(
-                        "job {job} starts, but {name} gave no room to its task {task}"
+                        "job {job} starts, but {name} has no reservation for its task {task}"
                     ));
                 }
             }
@@ -340,7 +340,8 @@ impl Checker<'_> {
             return Status::NotApplicable;
         }
         let mut status = Status::Holds;
-        let lasting = used_room(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
+        let lasting =
+            used_reservations(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
         let tasks =
             lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
         for ((job, task), mut all) in tasks
@@ -382,7 +383,7 @@ impl Checker<'_> {
                     let one = self.name(one.node);
                     let two = self.name(other.node);
                     return Status::Violated(format!(
-                        "at {at} ms, task {task} of job {job} has room on {one} and on {two}"
+                        "at {at} ms, task {task} of job {job} is reserved on {one} and on {two}"
                     ));
                 }
             }
@@ -420,15 +421,20 @@ impl Checker<'_> {
                 .filter(|it| !nodes.contains(&it.node));
             let has_copy =
                 elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
-            // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each
-            // other need others, who may be out of reach. So does every job under a scheduler on a
-            // node, which evicts what it does not hear of.
+            // Hosts of frameworks, tasks on several nodes, quorum leases, and jobs that exclude
+            // each other need others, who may be out of reach. So does every job under a scheduler
+            // on a node, which evicts what it does not hear of.
             let is_host = !self.plan.frameworks().is_empty();
             let has_leases = is_host || kind.demands.len() > 1 || kind.at_most_once;
             let needs_others = has_leases || self.has_servers() || !kind.relations.is_empty();
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
-                || is_overruled(self.workload, self.outcome, &self.reservations, execution)
+                || is_preempted_by_priority(
+                    self.workload,
+                    self.outcome,
+                    &self.reservations,
+                    execution,
+                )
                 || self.has_lost_disks(ended)
                 || !self.network.is_settled(ended) && (needs_others || has_copy)
                 || self.is_separated(execution);
@@ -451,23 +457,23 @@ impl Checker<'_> {
         status
     }
 
-    /// Whether a stay has ended where other jobs keep it away, after an outage in which they may
-    /// have come together. It ends only when there is room elsewhere, which may be much later.
+    /// Whether an execution ended on a node where it violates anti-affinity, which an outage can
+    /// cause. The job moves only once there is capacity elsewhere, which may be much later.
     fn is_separated(&self, execution: &Execution) -> bool {
         use Composition::{AtMost, Diff, Nshare};
         let kind = self.kind(execution.job);
         let number = self.outcome.jobs[execution.job as usize].job.kind;
         let others = |kinds: &[u32]| {
-            // Another one may have ended while the order to move was on its way.
+            // Another one may have ended while the order to move was in flight.
             let since = execution.ended.saturating_sub(self.network.patience);
             let runs = |it: &Execution| {
                 it.job != execution.job && it.started <= execution.ended && it.ended > since
             };
-            let is_meant =
+            let is_counted =
                 |it: &Execution| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind);
             self.outcome
                 .executions()
-                .filter(|it| runs(it) && is_meant(it))
+                .filter(|it| runs(it) && is_counted(it))
                 .map(|it| it.places[0].node)
                 .collect()
         };
@@ -486,12 +492,12 @@ impl Checker<'_> {
             it.enforce == Enforce::Hard
                 && matches!(it.composition, Diff | Nshare(_) | AtMost { .. })
         };
-        let was_calm = self
+        let was_settled = self
             .network
             .settled
             .iter()
             .any(|(from, to)| *from <= execution.started && execution.ended < *to);
-        !was_calm
+        !was_settled
             && kind
                 .relations
                 .iter()
@@ -683,7 +689,8 @@ impl Checker<'_> {
             .executions()
             .sorted_by_key(|execution| (execution.started, execution.turns.start))
             .collect_vec();
-        // For each kind, the earlier stays that may still last, and all stays by their end.
+        // For each kind, the earlier executions that may still last, and all executions by their
+        // end.
         let mut by_end: Vec<Vec<&Execution>> = vec![Vec::new(); kinds.len()];
         for execution in all.iter().sorted_by_key(|execution| execution.ended) {
             by_end[self.outcome.jobs[execution.job as usize].job.kind as usize].push(execution);
@@ -834,7 +841,7 @@ impl Checker<'_> {
                     }
                 }
             }
-            // Stays that are over leave whenever the list would have to grow.
+            // Executions that are over are dropped whenever the list would have to grow.
             let own = &mut earlier[number as usize];
             if own.len() == own.capacity() {
                 own.retain(|it| it.ended >= *started);
@@ -849,11 +856,11 @@ impl Checker<'_> {
     }
 }
 
-/// Within this time after a job has left, the one that took its room starts.
+/// Within this time after a job was preempted, the preempting job starts.
 const PATIENCE: Nanos = SECOND;
 
 /// Within this time a job starts for which a scheduler on a node has chosen a place, or which must
-/// wait for permits.
+/// wait for a quorum lease.
 const START_DELAY: Nanos = 10 * SECOND;
 
 /// What the entry of a job knew when it started.
@@ -993,7 +1000,7 @@ struct Network<'a> {
     schedule: Option<FaultTimeline>,
     /// How many hops from its entry a job is announced, if not everywhere.
     reach: Option<usize>,
-    /// Within this time nodes notice what happened to others.
+    /// An upper bound on the time to detect a failure.
     patience: Nanos,
     /// Within this time neighbours hear of a new job: a few round trips.
     moment: Nanos,
@@ -1008,7 +1015,7 @@ const LEASES_TO_SETTLE: u64 = 6;
 /// It takes longer if the holder of a job never returns, nor any of its neighbours.
 const LEASES_WITHOUT_NEIGHBOURS: u64 = 36;
 
-/// A job may be lost if more nodes than these forget it.
+/// The neighbours that replicate a job. It may be lost if so many fail together with its holder.
 const GUARDS: usize = 2;
 
 impl<'a> Network<'a> {
@@ -1101,7 +1108,7 @@ impl<'a> Network<'a> {
             .settled
             .iter()
             .map(|(begins, ends)| (from.max(*begins), to.min(*ends)));
-        // What is given back may be on its way for a while.
+        // A release may be in flight for a while.
         moments
             .find(|(from, to)| from.saturating_add(self.patience) < *to)
             .map(|(from, _)| from)

@@ -161,9 +161,10 @@ fn statistics(outages: &[&Execution], doubled: &[(u32, Nanos, Nanos)]) -> Disrup
     }
 }
 
-/// The room that nodes report, without that of failed attempts: a job of several tasks gives room
-/// back unused if another node refuses, and tries again before that news has arrived everywhere.
-pub(super) fn used_room<'o>(
+/// The reservations that nodes report, without those of failed attempts: a job of several tasks
+/// releases them unused if another node refuses, and tries again before that news has arrived
+/// everywhere.
+pub(super) fn used_reservations<'o>(
     workload: &'o Workload,
     outcome: &'o JobsOutcome,
 ) -> impl Iterator<Item = &'o Reservation> {
@@ -186,8 +187,8 @@ pub(super) fn used_room<'o>(
                 |(task, _): &(u16, _)| execution.places[usize::from(*task)].node == it.node;
             (it.from..=to).contains(&execution.started) && it.tasks.iter().all(is_here)
         };
-        // Once a job has finished, further starts are not recorded. Room from before its start is
-        // that of an earlier attempt.
+        // Once a job has finished, further starts are not recorded. A reservation from before its
+        // start is that of an earlier attempt.
         let record = &outcome.jobs[it.job as usize];
         let is_late = record.state == JobState::Finished
             && record.ended < Some(to)
@@ -200,10 +201,10 @@ pub(super) fn used_room<'o>(
     })
 }
 
-/// When jobs ran twice: one of their tasks had room on two nodes at once, from when until when.
+/// When jobs ran twice: one of their tasks was reserved on two nodes at once, from when until when.
 pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
     let ended_at = outcome.ended_at;
-    let executions = used_room(workload(plan), outcome).flat_map(|it| {
+    let executions = used_reservations(workload(plan), outcome).flat_map(|it| {
         // The start of a second copy can be the last thing that happens.
         let to = it.to.unwrap_or(Nanos::MAX);
         it.tasks
@@ -292,11 +293,11 @@ fn unplaced(
             .0 += 1;
     }
     let forgotten = if !plan.frameworks().is_empty() {
-        "its framework gave it back, or was lost"
+        "its framework released it, or was lost"
     } else if ControlPlane::is_selected(&plan.bidding.parameters) {
         "the servers that knew it have lost their disks"
     } else {
-        "the node that looked after it was lost, too"
+        "the node that managed it was lost, too"
     };
     let kinds = kinds
         .into_iter()

@@ -363,8 +363,8 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     }
 }
 
-/// The earlier copies of these jobs, from when a job started again beyond a cut until the copy gave
-/// back its room.
+/// The earlier copies of these jobs, from when a job started again beyond a partition until the
+/// copy released its reservation.
 fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Execution> {
     if doubled.is_empty() {
         return Vec::new();
@@ -379,7 +379,7 @@ fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Execution> {
         .filter(|execution| doubled.contains(&execution.job))
         .into_group_map_by(|execution| execution.job);
     let copy = |execution: &Execution| {
-        // A job can go on with its earlier copy, which then is a stay again.
+        // A job can go on with its earlier copy, which then is an execution again.
         let again = executions
             .get(&execution.job)?
             .iter()

@@ -9,7 +9,7 @@ use crate::limits::Meter;
 
 /// A limit was reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Spent;
+pub struct LimitReached;
 
 /// Sets of numbers below `count`, each ascending.
 #[derive(Clone, Debug)]
@@ -54,7 +54,11 @@ impl HittingSet {
     ///
     /// # Errors
     /// When a limit is reached.
-    pub fn of_size(&self, size: usize, meter: &mut Meter) -> Result<Option<Vec<usize>>, Spent> {
+    pub fn of_size(
+        &self,
+        size: usize,
+        meter: &mut Meter,
+    ) -> Result<Option<Vec<usize>>, LimitReached> {
         let mut states = vec![Membership::Open; self.count];
         let found = self.choose(&mut states, size, meter)?;
         Ok(found.then(|| {
@@ -70,9 +74,9 @@ impl HittingSet {
         states: &mut Vec<Membership>,
         more: usize,
         meter: &mut Meter,
-    ) -> Result<bool, Spent> {
+    ) -> Result<bool, LimitReached> {
         if !meter.step() {
-            return Err(Spent);
+            return Err(LimitReached);
         }
         let undecided = |set: &Vec<usize>| {
             set.iter()
@@ -185,7 +189,7 @@ mod tests {
         hitting.add(vec![2, 3]);
         assert_eq!(
             hitting.of_size(2, &mut Meter::new(Limits::steps(2))),
-            Err(Spent)
+            Err(LimitReached)
         );
     }
 }

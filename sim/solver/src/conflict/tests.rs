@@ -26,9 +26,9 @@ fn meets(instance: &Instance, demand: Demand, stitching: &Stitching) -> bool {
             }
         },
         Demand::Limit(position) => {
-            let room = |node| instance.validators[position].slots(container, node);
+            let capacity = |node| instance.validators[position].slots(container, node);
             container.nodes().all(|node| {
-                held(node) == 0 || room(node).is_none_or(|most| held(node) <= most as usize)
+                held(node) == 0 || capacity(node).is_none_or(|most| held(node) <= most as usize)
             })
         }
         Demand::Resource(position) => container.nodes().all(|node| {
@@ -133,12 +133,12 @@ fn check(seed: u64, mix: &Mix) -> Option<(usize, usize)> {
     let instance = random(seed, mix);
     let met = can_be_met(&instance);
     match find(&instance, Limits::NONE) {
-        Finding::Unknown => panic!("seed {seed}: nothing limits the search"),
-        Finding::Completable => {
+        Feasibility::Unknown => panic!("seed {seed}: nothing limits the search"),
+        Feasibility::Feasible => {
             assert!(met[met.len() - 1], "seed {seed}");
             None
         }
-        Finding::Conflict(conflict) => {
+        Feasibility::Conflict(conflict) => {
             let found = bits(&instance, &conflict.demands);
             assert!(
                 !met[found],
@@ -213,7 +213,7 @@ fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_de
     };
     let mut checked = 0;
     for instance in (0..2_000).map(|seed| random(seed, &mix)) {
-        let Finding::Conflict(conflict) = find(&instance, Limits::NONE) else {
+        let Feasibility::Conflict(conflict) = find(&instance, Limits::NONE) else {
             continue;
         };
         let is_met = |demands: &[Demand]| {
@@ -271,14 +271,14 @@ fn a_search_that_reaches_a_limit_gives_valid_bounds_on_the_smallest_conflict() {
     let mut unknown = 0;
     for seed in 0..200 {
         let instance = random(seed, &mix);
-        let Finding::Conflict(whole) = find(&instance, Limits::NONE) else {
+        let Feasibility::Conflict(whole) = find(&instance, Limits::NONE) else {
             continue;
         };
         for steps in [0, 2, 5, 10, 20, 40] {
             match find(&instance, Limits::steps(steps)) {
-                Finding::Completable => panic!("seed {seed} in {steps} steps: it has a conflict"),
-                Finding::Unknown => unknown += 1,
-                Finding::Conflict(cut) => {
+                Feasibility::Feasible => panic!("seed {seed} in {steps} steps: it has a conflict"),
+                Feasibility::Unknown => unknown += 1,
+                Feasibility::Conflict(cut) => {
                     let sizes = cut.at_least..=cut.demands.len();
                     assert!(
                         sizes.contains(&whole.demands.len()),
@@ -359,7 +359,10 @@ fn without_container_nodes_the_conflict_is_empty() {
         minimal: true,
         at_least: 0,
     };
-    assert_eq!(find(&instance, Limits::NONE), Finding::Conflict(nothing));
+    assert_eq!(
+        find(&instance, Limits::NONE),
+        Feasibility::Conflict(nothing)
+    );
 }
 
 #[test]
@@ -375,7 +378,7 @@ fn a_request_node_that_is_not_requested_has_no_demand() {
         instance.request.nodes[0].fits.clear();
         assert!(!demands(&instance).contains(&Demand::Mapping(RequestId(0))));
         let others = exact::solve(&instance, Limits::NONE).stitching().stitched();
-        let completable = find(&instance, Limits::NONE) == Finding::Completable;
+        let completable = find(&instance, Limits::NONE) == Feasibility::Feasible;
         assert_eq!(
             completable,
             others == instance.request.len() - 1,
@@ -386,7 +389,8 @@ fn a_request_node_that_is_not_requested_has_no_demand() {
 
 #[test]
 fn a_search_without_steps_has_no_result() {
-    let unknown = (0..50)
-        .filter(|seed| find(&random(*seed, &Mix::small()), Limits::steps(0)) == Finding::Unknown);
+    let unknown = (0..50).filter(|seed| {
+        find(&random(*seed, &Mix::small()), Limits::steps(0)) == Feasibility::Unknown
+    });
     assert!(unknown.count() > 0);
 }

@@ -11,10 +11,10 @@
 //! - soft compositions: the same rows, with an item that pays for each breach.
 //! - resources and limits: for each container node, the demands of the request nodes on it are at
 //!   most what it has. Where amounts are no small numbers, or resources come in units, rows are
-//!   only a bound, and the program also keeps the room itself.
+//!   only a bound, and the program also keeps the capacity itself.
 //!
 //! Columns that no valid stitching can use are left out: the node lacks a necessary attribute, has
-//! too little room, or has a value that another item of a `share` cannot have. Columns with few
+//! too little capacity, or has a value that another item of a `share` cannot have. Columns with few
 //! credits stay, because the optimum may need them.
 
 use std::collections::BTreeMap;
@@ -82,7 +82,7 @@ pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
         rule.add_rows(&mut program);
     }
     if limited {
-        limit_room(instance, &mut program);
+        limit_capacity(instance, &mut program);
     }
     split(&program)
 }
@@ -357,12 +357,12 @@ impl<'a> ItemCondition<'a> {
     }
 }
 
-/// At most so many of these columns can be chosen, by the room of their container nodes.
+/// At most so many of these columns can be chosen, by the capacity of their container nodes.
 fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
     let columns = terms.iter().map(|(column, _)| &program.columns[*column]);
     let on_node = |(node, items): (ContainerId, Vec<&Item>)| {
-        let room = instance.capacity(node);
-        let by_resource = room
+        let capacity = instance.capacity(node);
+        let by_resource = capacity
             .lacking(items.iter().flat_map(|item| &item.demands))
             .map(|resource| {
                 let needs = items.iter().map(|item| {
@@ -371,10 +371,12 @@ fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
                         .map(|demand| demand[resource])
                         .sum::<u64>()
                 });
-                let rests = needs.sorted().scan(room.amount(resource), |rest, need| {
-                    *rest = rest.checked_sub(need)?;
-                    Some(())
-                });
+                let rests = needs
+                    .sorted()
+                    .scan(capacity.amount(resource), |rest, need| {
+                        *rest = rest.checked_sub(need)?;
+                        Some(())
+                    });
                 rests.count()
             });
         by_resource.min().unwrap_or(items.len()) as i64
@@ -387,7 +389,7 @@ fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
         .sum()
 }
 
-fn limit_room(instance: &Instance, program: &mut Program) {
+fn limit_capacity(instance: &Instance, program: &mut Program) {
     let mut by_node: BTreeMap<ContainerId, Vec<usize>> = BTreeMap::new();
     for column in program
         .items
@@ -401,13 +403,13 @@ fn limit_room(instance: &Instance, program: &mut Program) {
             .push(column);
     }
     for (node, columns) in by_node {
-        let room = instance.capacity(node);
+        let capacity = instance.capacity(node);
         let demands = columns
             .iter()
             .flat_map(|column| &program.items[program.columns[*column].item].demands);
-        for resource in room.lacking(demands).collect_vec() {
-            limit(program, &columns, resource, room.free(resource));
-            program.rooms.insert(node, room.clone());
+        for resource in capacity.lacking(demands).collect_vec() {
+            limit(program, &columns, resource, capacity.free(resource));
+            program.capacities.insert(node, capacity.clone());
         }
     }
 }
@@ -417,8 +419,8 @@ fn limit_room(instance: &Instance, program: &mut Program) {
 /// With amounts a that must fit into units of size b, rounded coefficients `⌈(k + 1)·a / b⌉ - 1` of
 /// the parts of one unit add up to at most k: their sum is less than k + 1. For k = 1, this says
 /// that of parts above a half, a unit holds one. Source: G. S. Lueker, "Bin packing with items
-/// uniformly distributed over intervals \[a, b\]", FOCS 1983. An amount that is no unit is one unit
-/// of its size.
+/// uniformly distributed over intervals \[a, b\]", FOCS 1983. A resource without units counts as
+/// one unit of its size.
 fn limit(program: &mut Program, columns: &[usize], resource: usize, free: &Free) {
     let (units, size) = match free {
         Free::Amount(amount) => (1, *amount),
@@ -471,20 +473,20 @@ fn gcd(left: u64, right: u64) -> u64 {
     }
 }
 
-/// Splits a program into independent ones: no row and no room has items of two of them.
+/// Splits a program into independent ones: no row and no capacity limit has items of two of them.
 fn split(program: &Program) -> Vec<Program> {
-    let in_rooms = program
+    let limited = program
         .columns
         .iter()
-        .filter(|column| program.rooms.contains_key(&column.node));
-    let by_room = group(in_rooms.map(|column| (column.node, column.item)));
+        .filter(|column| program.capacities.contains_key(&column.node));
+    let by_node = group(limited.map(|column| (column.node, column.item)));
     let by_row = group(
         program
             .columns
             .iter()
             .flat_map(|it| it.rows.iter().map(|(row, _)| (*row, it.item))),
     );
-    let sets = join(program.items.len(), by_room.into_iter().chain(by_row));
+    let sets = join(program.items.len(), by_node.into_iter().chain(by_row));
     sets.iter().map(|items| extract(program, items)).collect()
 }
 
@@ -507,10 +509,10 @@ fn extract(program: &Program, items: &[usize]) -> Program {
         });
         *row = *renumbered;
     }
-    own.rooms = own
+    own.capacities = own
         .columns
         .iter()
-        .filter_map(|it| Some((it.node, program.rooms.get(&it.node)?.clone())))
+        .filter_map(|it| Some((it.node, program.capacities.get(&it.node)?.clone())))
         .collect();
     own
 }

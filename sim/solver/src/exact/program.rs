@@ -6,8 +6,8 @@
 //! - A *column* is an item on one container node, or a value of a number from 1.
 //! - A *row* is a linear condition with whole coefficients, made from the conditions and limits of
 //!   the problem.
-//! - A *room* is what a container node has. Rows bound how much of it is taken; whether items
-//!   really fit together is decided by the room.
+//! - Rows only bound how much of a container node's *capacity* is taken. Whether items really fit
+//!   together is a bin packing problem, which is decided separately.
 
 use std::collections::BTreeMap;
 
@@ -57,7 +57,7 @@ pub struct Program {
     /// The rows.
     pub rows: Vec<Row>,
     /// What container nodes have that may be too small for all their columns.
-    pub rooms: BTreeMap<ContainerId, FreeCapacity>,
+    pub capacities: BTreeMap<ContainerId, FreeCapacity>,
 }
 
 /// The column of each item; `None` if it is left out.
@@ -139,7 +139,7 @@ impl Program {
         }
     }
 
-    /// Whether a choice meets every row, and container nodes have room for it.
+    /// Whether a choice meets every row, and container nodes have capacity for it.
     pub fn admits(&self, choice: &[Option<usize>]) -> bool {
         let mut sums = vec![0_i64; self.rows.len()];
         let mut taken: BTreeMap<ContainerId, Vec<&Demand>> = BTreeMap::new();
@@ -147,7 +147,7 @@ impl Program {
             for (row, coefficient) in &column.rows {
                 sums[*row] += coefficient;
             }
-            if self.rooms.contains_key(&column.node) {
+            if self.capacities.contains_key(&column.node) {
                 taken
                     .entry(column.node)
                     .or_default()
@@ -162,7 +162,7 @@ impl Program {
             }
         }) && taken
             .iter()
-            .all(|(node, taken)| self.rooms[node].holds(taken.iter().copied()))
+            .all(|(node, taken)| self.capacities[node].holds(taken.iter().copied()))
     }
 
     /// The number of request nodes of each column.

@@ -15,7 +15,7 @@
 //! rounding.
 //!
 //! The floating-point program starts with few columns, and gets only those that can improve the
-//! bound. So it stays small.
+//! bound (column generation). So it stays small.
 
 use std::cmp::Reverse;
 
@@ -41,7 +41,7 @@ pub struct Subproblem {
     /// For each column, whether it may be chosen.
     pub open: Vec<bool>,
     /// For each item, whether it may be left out.
-    pub may_rest: Vec<bool>,
+    pub may_be_left_out: Vec<bool>,
 }
 
 impl Subproblem {
@@ -49,7 +49,7 @@ impl Subproblem {
     pub fn everything(program: &Program) -> Self {
         Self {
             open: vec![true; program.columns.len()],
-            may_rest: vec![true; program.items.len()],
+            may_be_left_out: vec![true; program.items.len()],
         }
     }
 
@@ -65,8 +65,8 @@ impl Subproblem {
     pub fn allows(&self, choice: &[Option<usize>]) -> bool {
         choice
             .iter()
-            .zip(&self.may_rest)
-            .all(|(taken, may_rest)| taken.is_some() || *may_rest)
+            .zip(&self.may_be_left_out)
+            .all(|(taken, may_be_left_out)| taken.is_some() || *may_be_left_out)
     }
 
     /// The subproblem in which an item takes one of these ascending columns, or is left out if
@@ -76,7 +76,7 @@ impl Subproblem {
         for column in self.columns(program, item) {
             only.open[column] = columns.binary_search(&column).is_ok();
         }
-        only.may_rest[item] = columns.is_empty();
+        only.may_be_left_out[item] = columns.is_empty();
         only
     }
 }
@@ -216,8 +216,8 @@ impl<'a> Relaxation<'a> {
                 ComparisonOp::Le
             }
         };
-        for (terms, may_rest) in items.into_iter().zip(&subproblem.may_rest) {
-            problem.add_constraint(terms, operator(!may_rest), 1.0);
+        for (terms, may_be_left_out) in items.into_iter().zip(&subproblem.may_be_left_out) {
+            problem.add_constraint(terms, operator(!may_be_left_out), 1.0);
         }
         for (terms, row) in rows.into_iter().zip(&self.program.rows) {
             if !terms.is_empty() || row.bound != 0 {
@@ -245,7 +245,7 @@ impl<'a> Relaxation<'a> {
         (0..self.pool.len()).filter(|column| self.pool[*column] && subproblem.open[*column])
     }
 
-    /// The amount that a column adds to the bound with these multipliers.
+    /// The reduced cost of a column: what it adds to the bound with these multipliers.
     fn reduced(&self, column: usize, multipliers: &[i128]) -> i128 {
         let rows = self.program.columns[column].rows.iter();
         let paid: i128 = rows
@@ -258,11 +258,11 @@ impl<'a> Relaxation<'a> {
     fn evaluate(&self, subproblem: &Subproblem, multipliers: Vec<i128>) -> DualBound {
         let mut most = Vec::new();
         let mut is_possible = true;
-        for (item, may_rest) in subproblem.may_rest.iter().enumerate() {
+        for (item, may_be_left_out) in subproblem.may_be_left_out.iter().enumerate() {
             let open = subproblem
                 .columns(self.program, item)
                 .map(|column| self.reduced(column, &multipliers));
-            let adds = open.chain(may_rest.then_some(0)).max();
+            let adds = open.chain(may_be_left_out.then_some(0)).max();
             is_possible &= adds.is_some();
             most.push(adds.unwrap_or(0));
         }
@@ -291,9 +291,9 @@ impl<'a> Relaxation<'a> {
         let range = |free: bool| if free { (-most, most) } else { (0.0, most) };
         let mut problem = Problem::new(OptimizationDirection::Minimize);
         let items = subproblem
-            .may_rest
+            .may_be_left_out
             .iter()
-            .map(|may_rest| problem.add_var(1.0, range(!may_rest)))
+            .map(|may_be_left_out| problem.add_var(1.0, range(!may_be_left_out)))
             .collect_vec();
         let mut is_needed = self
             .program

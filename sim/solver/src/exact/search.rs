@@ -34,7 +34,7 @@ pub fn search(
 ) -> Found {
     let program = relaxation.program;
     let mut best = known.map(|choice| (relaxation.value(&choice), choice));
-    // Subproblems with this bound or a lower one are done.
+    // Subproblems whose bound does not exceed the incumbent are pruned.
     let cut = |best: &Option<(i64, Choice)>| {
         best.as_ref()
             .map_or(values.start, |(value, _)| values.start.max(*value))
@@ -68,6 +68,7 @@ pub fn search(
                 *best = Some((value, choice));
             }
         };
+        // A primal heuristic: round the fractional solution, and keep it if it is feasible.
         let rounded = program
             .items
             .iter()
@@ -158,7 +159,7 @@ fn splits_of(
 ) -> Vec<(SplitKind, Vec<usize>)> {
     let open = subproblem.columns(program, item).collect_vec();
     let mut splits = Vec::new();
-    if subproblem.may_rest[item] && !open.is_empty() {
+    if subproblem.may_be_left_out[item] && !open.is_empty() {
         splits.push((SplitKind::LeftOut, open.clone()));
     }
     if open.len() > 1 {

@@ -20,7 +20,7 @@ use super::{NOWHERE, Sort, View};
 use crate::model::{Condition, Container, ContainerId, Credits, Enforce, Test};
 use crate::workload::{Kind, Relation};
 
-const MOST: i64 = 100;
+const MAX_SCORE: i64 = 100;
 const TAINTS: i64 = 3;
 const NODES: i64 = 2;
 const SPREAD: i64 = 2;
@@ -118,12 +118,12 @@ pub(super) fn points(
             if own == 0 {
                 0
             } else {
-                MOST * i64::from(own) / i64::from(most)
+                MAX_SCORE * i64::from(own) / i64::from(most)
             }
         };
         for (points, wish) in points.iter_mut().zip(wishes) {
             *points +=
-                TAINTS * (MOST - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
+                TAINTS * (MAX_SCORE - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
         }
     }
     let mut add = |factor: i64, more: Vec<i64>| {
@@ -182,7 +182,10 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
         }
     }
     // No crowd is negative, so this rounds as `f64::round` does.
-    let crowds = Vec::from_iter(crowds.into_iter().map(|crowd| Some((crowd? + 0.5) as i64)));
+    let crowds: Vec<Option<i64>> = crowds
+        .into_iter()
+        .map(|crowd| Some((crowd? + 0.5) as i64))
+        .collect();
     let (least, most) = crowds
         .iter()
         .flatten()
@@ -191,8 +194,8 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
         });
     let points = |crowd: Option<i64>| match crowd {
         None => 0,
-        Some(_) if most == 0 => MOST,
-        Some(crowd) => MOST * (most + least - crowd) / most,
+        Some(_) if most == 0 => MAX_SCORE,
+        Some(crowd) => MAX_SCORE * (most + least - crowd) / most,
     };
     crowds.into_iter().map(points).collect()
 }
@@ -219,7 +222,7 @@ fn companions(view: &View, company: &[usize], open: &[(ContainerId, Credits)]) -
     let [least, most] = [sums.iter().min(), sums.iter().max()].map(|it| it.copied().unwrap_or(0));
     let points = |sum: i64| match most - least {
         0 => 0,
-        range => (MOST as f64 * ((sum - least) as f64 / range as f64)) as i64,
+        range => (MAX_SCORE as f64 * ((sum - least) as f64 / range as f64)) as i64,
     };
     sums.into_iter().map(points).collect()
 }

@@ -6,7 +6,7 @@
 
 use crate::workload::{Demand, FreeCapacity, Rule, Workload};
 
-const MOST: u64 = 100;
+const MAX_SCORE: u64 = 100;
 
 /// Which resources count.
 pub(super) struct Allocated {
@@ -65,14 +65,14 @@ impl Allocated {
             } else {
                 amount.saturating_sub(scored)
             };
-            sum += (u128::from(part) * u128::from(MOST) / u128::from(amount)) as u64;
+            sum += (u128::from(part) * u128::from(MAX_SCORE) / u128::from(amount)) as u64;
         }
         let free = sum / count.max(1) as u64;
         // The scheduler leaves this out for pods without requests, which would all go to one node.
         let balance = match (needs_any, count) {
             (false, _) => 0.0,
-            (true, 2) => ((1.0 - ((shares[0] - shares[1]) / 2.0).abs()) * MOST as f64).trunc(),
-            _ => MOST as f64,
+            (true, 2) => ((1.0 - ((shares[0] - shares[1]) / 2.0).abs()) * MAX_SCORE as f64).trunc(),
+            _ => MAX_SCORE as f64,
         };
         free as f64 + balance
     }

@@ -87,7 +87,7 @@ impl Fragments {
         })
     }
 
-    /// The credits of a node for what turns a room into one with so many fragments.
+    /// The bid of a node with the free capacity `before`, for a task that leaves `after` fragments.
     pub fn credits(&self, node: ContainerId, before: &FreeCapacity, after: f64) -> f64 {
         let worth = |(resource, per_unit): (usize, &f64)| match *per_unit {
             0.0 => 0.0,
@@ -98,7 +98,7 @@ impl Fragments {
     }
 
     /// The fewest fragments that a task can leave, and the unit from which it then takes a part of
-    /// one. There must be room.
+    /// one. The task must fit.
     pub fn after(
         &self,
         node: ContainerId,

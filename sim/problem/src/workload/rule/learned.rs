@@ -1,10 +1,10 @@
-//! What free room is worth, as a table that was learned in episodes of a workload.
+//! The value of free capacity, as a table that was learned in episodes of a workload.
 //!
-//! A node with room for n more jobs of a kind has a worth of w · n^e for this kind: w stands in the
-//! table, and e is the same for all kinds. So room for the first job of a kind counts more than
-//! room for one more. A node with much free room is worth more than two nodes with half of it each,
-//! because only the first one can take large jobs; what that is worth stands in the table for each
-//! pair of resources. The worth of a node is the sum of all this.
+//! A node with capacity for n more jobs of a kind has a worth of w · n^e for this kind: w stands in
+//! the table, and e is the same for all kinds. So capacity for the first job of a kind counts more
+//! than capacity for one more. A node with much free capacity is worth more than two nodes with
+//! half of it each, because only the first one can take large jobs; what that is worth stands in
+//! the table for each pair of resources. The worth of a node is the sum of all this.
 //!
 //! The credits for a job are the drop in the worth of the node that takes it. They are negative:
 //! the highest bid comes from the node that loses least. If the table has a `price`, a node refuses
@@ -24,12 +24,12 @@ use crate::workload::{Demand, Free, FreeCapacity, WHOLE, WhenFull, Workload};
 /// More jobs of one kind than this make a node no more valuable.
 const MAX_JOBS: usize = 1_000;
 
-/// What free room is worth.
+/// The value of free capacity.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Learned {
-    /// What room for a first job is worth, by kind.
+    /// What capacity for a first job is worth, by kind.
     pub rows: Vec<Row>,
-    /// The exponent e of the number of jobs for which there is room. From 0 to 2.
+    /// The exponent e of the number of jobs for which there is capacity. From 0 to 2.
     pub exponent: f64,
     /// For each resource, what it is worth that much of it is free together with much of each
     /// resource up to it. Shares of the largest amount on any node are multiplied.
@@ -39,19 +39,20 @@ pub struct Learned {
     pub price: Option<f64>,
 }
 
-/// What room for a task of a job is worth.
+/// What capacity for a task of a job is worth.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Row {
     /// The position of the kind.
     pub kind: u32,
     /// The position of the task in its request.
     pub task: u16,
-    /// What room for one is worth.
+    /// What capacity for one is worth.
     pub worth: f64,
 }
 
 impl Learned {
-    /// A table from which learning starts: room is worth as much as the kinds that fit are popular.
+    /// A table from which learning starts: capacity is worth as much as the kinds that fit are
+    /// popular.
     pub fn untrained(workload: &Workload) -> Self {
         let tasks = popular_tasks(workload, &workload.importance());
         let row = |((kind, task), share)| Row {
@@ -86,7 +87,7 @@ impl Learned {
     }
 }
 
-/// Jobs for which a node no longer has room.
+/// Jobs for which a node no longer has capacity.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Loss {
     /// The position of the most popular kind of such jobs.
@@ -102,20 +103,20 @@ pub struct Loss {
 struct Class {
     /// For each resource, the positions of what kinds need of it.
     needs: Vec<Vec<u16>>,
-    /// For each kind, what room for one is worth.
+    /// For each kind, what capacity for one is worth.
     worth: Vec<f64>,
     /// The position of each kind; of several that need the same, that of the most popular one.
     kinds: Vec<u32>,
 }
 
-/// Computes what free room is worth.
+/// Computes the value of free capacity.
 pub(super) struct Valuer {
     /// For each resource, the amounts that kinds need. The first one is nothing.
     needs: Vec<Vec<Need>>,
     /// For each node, the position of its class.
     class_of: Vec<u32>,
     classes: Vec<Class>,
-    /// The worth of room for a number of jobs, as a multiple of that for one.
+    /// The worth of capacity for a number of jobs, as a multiple of that for one.
     powers: Vec<f64>,
     together: Vec<Vec<f64>>,
     largest: Vec<f64>,
@@ -203,7 +204,7 @@ impl Valuer {
         }
     }
 
-    /// What a node's free room is worth.
+    /// What a node's free capacity is worth.
     pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let jobs = self.jobs(class, room);
@@ -238,7 +239,8 @@ impl Valuer {
         jobs
     }
 
-    /// The jobs for which a node has no room any more, those first for which that was worth most.
+    /// The jobs for which a node has no capacity any more, those first for which that was worth
+    /// most.
     pub fn losses(
         &self,
         node: ContainerId,
@@ -269,7 +271,7 @@ impl Valuer {
     }
 
     /// What a node is worth after it has taken a task, and the unit that a part of one is best
-    /// taken from. There must be room.
+    /// taken from. The task must fit.
     pub fn after(
         &self,
         node: ContainerId,

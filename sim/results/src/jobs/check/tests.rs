@@ -39,6 +39,7 @@ fn plan() -> Plan {
         },
     );
     plan.work = workload.into();
+    plan.bidding.strategy = central::spec().name;
     plan.run.until.time = Nanos::MAX;
     plan
 }

@@ -49,7 +49,7 @@ fn no_multipliers_give_a_bound_below_the_best_choice() {
                 Relaxation::new(&program, credits.clone(), &Meter::new(crate::Limits::NONE));
             let everything = Subproblem {
                 open: vec![true; program.columns.len()],
-                may_rest: vec![true; program.items.len()],
+                may_be_left_out: vec![true; program.items.len()],
             };
             let most = most(&program, &credits);
             for trial in 0..20 {
