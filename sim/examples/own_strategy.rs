@@ -4,10 +4,11 @@
 //!
 //! The rule: every node remembers the best bid that it knows on each request node, and tells its
 //! neighbours when a better one arrives. It ignores composition conditions;
-//! `huddle_sim::agent::strategy::coalition` shows what they take.
+//! `huddle_sim::agent::strategy::coalition` shows how to honour them.
 
 use std::cmp::Reverse;
 use std::error::Error;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
 use huddle_sim::Registry;
@@ -47,7 +48,10 @@ impl Strategy for Loudest {
 
     fn step<W: World<Best>>(&self, node: &mut Node, input: Input<Best>, _: Nanos, world: &mut W) {
         let before = node.best.clone();
-        if !std::mem::replace(&mut node.started, true) {
+
+        // The first input starts the node, whether it is `Input::Start` or a neighbour's message.
+        if !node.started {
+            node.started = true;
             for request in self.0.request.ids() {
                 if let Ok(credits) = self.0.base_credits(node.id, request) {
                     world.note(EventKind::Bid {
@@ -59,11 +63,15 @@ impl Strategy for Loudest {
                 }
             }
         }
+
+        // Taking the maximum gives the same result in any order of messages.
         if let Input::Message { message, .. } = input {
             for (known, heard) in node.best.iter_mut().zip(message) {
                 *known = heard.max(*known);
             }
         }
+
+        // Sending only after a change is what lets the run end.
         if node.best != before {
             for to in 0..self.0.container.neighbours(node.id).len() {
                 world.send(to, node.best.clone());
@@ -72,13 +80,12 @@ impl Strategy for Loudest {
     }
 
     fn fingerprint(&self, node: &Node) -> u64 {
-        let hash =
-            |sum: u64, (request, best): (usize, &Option<(Credits, Reverse<ContainerId>)>)| {
-                let holder = best.map_or(0, |(_, Reverse(node))| u64::from(node.0) + 1);
-                sum.wrapping_mul(0x9e37_79b9_7f4a_7c15)
-                    .wrapping_add(holder + request as u64)
-            };
-        node.best.iter().enumerate().fold(0, hash)
+        // Any hash will do, as long as equal states have equal ones.
+        let mut hasher = DefaultHasher::new();
+        for best in &node.best {
+            best.map(|(_, holder)| holder).hash(&mut hasher);
+        }
+        hasher.finish()
     }
 
     fn snapshot(&self, node: &Node) -> Best {

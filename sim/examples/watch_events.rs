@@ -19,17 +19,23 @@ use huddle_sim::scenario::{Overrides, load_text};
 #[derive(Default)]
 struct Slices {
     length: Nanos,
-    /// For each slice: bids announced, messages delivered, states changed.
-    counts: BTreeMap<u64, [u32; 3]>,
+    counts: BTreeMap<u64, Counts>,
+}
+
+#[derive(Default)]
+struct Counts {
+    bids: u32,
+    delivered: u32,
+    changed: u32,
 }
 
 impl Observer for Slices {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
         let counts = self.counts.entry(event.at / self.length).or_default();
         match event.kind {
-            EventKind::Bid { .. } => counts[0] += 1,
-            EventKind::Delivered { .. } => counts[1] += 1,
-            EventKind::StateChanged { .. } => counts[2] += 1,
+            EventKind::Bid { .. } => counts.bids += 1,
+            EventKind::Delivered { .. } => counts.delivered += 1,
+            EventKind::StateChanged { .. } => counts.changed += 1,
             _ => {}
         }
         Ok(())
@@ -68,9 +74,12 @@ fn main() -> Result<(), Box<dyn Error>> {
         "{:>10}  {:>5}  {:>9}  {:>8}",
         "from", "bids", "delivered", "changed"
     );
-    for (slice, [bids, delivered, changed]) in &slices.counts {
+    for (slice, counts) in &slices.counts {
         let from = slice * slices.length / MILLISECOND;
-        println!("{from:>7} ms  {bids:>5}  {delivered:>9}  {changed:>8}");
+        println!(
+            "{from:>7} ms  {:>5}  {:>9}  {:>8}",
+            counts.bids, counts.delivered, counts.changed
+        );
     }
     println!("{}, {} messages", outcome.verdict.name(), outcome.messages);
     Ok(())

@@ -445,7 +445,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// Its position.
+    /// The container node on which this agent runs.
     #[inline]
     pub fn id(&self) -> ContainerId {
         self.id

@@ -76,15 +76,15 @@ pub enum Content {
     Report(Report),
     /// What the leader knows, for another server.
     Append {
-        /// The leader.
+        /// The leader's position in `at`.
         leader: u8,
-        /// Its term.
+        /// The term in which it leads.
         term: u32,
         /// The last change that this leads to; 0 if the leader only asks for an answer.
         version: u32,
         /// Whether these are all jobs, and not only those that changed.
         is_complete: bool,
-        /// The jobs.
+        /// The records that the receiver lacks.
         changes: Vec<Change>,
         /// The nodes that count as lost.
         lost: LostNodes,
@@ -97,7 +97,7 @@ pub enum Content {
         server: u8,
         /// The term of the leader.
         term: u32,
-        /// The version.
+        /// The last change that it has.
         version: u32,
     },
     /// A server wants to lead. `last` is the term and the version of the last change that it knows.
@@ -109,11 +109,11 @@ pub enum Content {
         /// What it knows.
         last: (u32, u32),
     },
-    /// A server agrees.
+    /// A server grants its vote.
     Granted {
         /// That server.
         server: u8,
-        /// The term.
+        /// The term for which the vote counts.
         term: u32,
         /// Whether it has a list of jobs. One that has just lost its disk has none.
         is_informed: bool,
@@ -238,7 +238,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// Its position.
+    /// The container node on which this agent runs.
     pub fn id(&self) -> ContainerId {
         self.id
     }

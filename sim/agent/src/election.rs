@@ -201,7 +201,7 @@ impl Election {
             .counts
             .keys()
             .filter(|(head, _)| *head != elector.node);
-        let mut known = Vec::from_iter(others.map(|(head, hops)| (*head, hops + 1)));
+        let mut known: Vec<_> = others.map(|(head, hops)| (*head, hops + 1)).collect();
         // The least distance of each cluster head comes first.
         known.dedup_by_key(|(head, _)| *head);
         let rank = |node: ContainerId| self.ranks[node.index()];
@@ -322,7 +322,7 @@ impl Strategy for Election {
                 0,
             ))
         };
-        let heard = Vec::from_iter(self.container.links(node).map(heard));
+        let heard: Vec<_> = self.container.links(node).map(heard).collect();
         let mut mentions = Mentions::default();
         for (news, _) in heard.iter().flatten() {
             mentions.replace(None, Some(news));
@@ -347,7 +347,8 @@ impl Strategy for Election {
         world: &mut W,
     ) {
         if let Input::Disrupted(Disruption::Leaving) = input {
-            return elector.tell(true, None, world);
+            elector.tell(true, None, world);
+            return;
         }
         if !std::mem::replace(&mut elector.has_started, true) {
             world.note(EventKind::Started);

@@ -208,7 +208,7 @@ pub fn both(one: &[Span], other: &[Span]) -> Spans {
 
 /// Joins the spans that touch.
 pub fn joined(spans: impl IntoIterator<Item = Span>) -> Spans {
-    let mut spans = Spans::from_iter(spans);
+    let mut spans: Spans = spans.into_iter().collect();
     spans.sort_by(|one, other| one.0.total_cmp(&other.0));
     let join = |one: Span, next: Span| {
         if next.0 <= one.1 + SHORTEST {

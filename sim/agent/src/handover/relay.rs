@@ -28,10 +28,10 @@ pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<V
             // An entity keeps a link as long as it lasts; then it takes the one that will last
             // longest.
             while let Some(first) = rest.iter().find(|attachment| attachment.to > now) {
-                let begun;
-                (begun, rest) = rest.split_at(
+                let (begun, later) = rest.split_at(
                     rest.partition_point(|attachment| attachment.from <= first.from.max(now)),
                 );
+                rest = later;
                 let longest = begun
                     .iter()
                     .min_by_key(|attachment| (std::cmp::Reverse(attachment.to), attachment.head));

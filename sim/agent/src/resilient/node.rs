@@ -78,7 +78,7 @@ impl<S: Inspect> ResilientAgent<S> {
         &self.inner
     }
 
-    /// The current epoch.
+    /// The latest epoch that this node has begun or heard of.
     pub fn epoch(&self) -> Epoch {
         self.epoch
     }
@@ -202,7 +202,10 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         link.usable = (link.usable || is_mutual) && !packet.leaves;
         link.owes_acknowledgement |= packet.wants_acknowledgement;
         if restarted || link.usable != was_usable {
-            return self.enter_epoch(self.agent.epoch.max(packet.epoch).next());
+            // The set of neighbours has changed, so the strategy starts over. The new epoch is
+            // above both known ones, so that the neighbour starts over too.
+            self.enter_epoch(self.agent.epoch.max(packet.epoch).next());
+            return;
         }
         // If it was sent to this node before it restarted, the answer tells the sender about the
         // restart.
@@ -210,6 +213,7 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             return;
         }
         if packet.epoch > self.agent.epoch {
+            // Some other node has seen a change. Its epoch spreads through the network like this.
             self.enter_epoch(packet.epoch);
         }
         let link = &mut self.agent.links[neighbour];

@@ -167,7 +167,7 @@ impl Coalition {
         }
     }
 
-    /// The compiled problem.
+    /// The request as items, bundles and ties, with all bids that can be made.
     pub fn problem(&self) -> &Problem {
         &self.problem
     }

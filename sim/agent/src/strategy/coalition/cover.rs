@@ -71,7 +71,8 @@ impl<'a> Rivals<'a> {
         };
         let value = self.problem.symbol(bid, *attribute);
         let Some(position) = self.counts.iter().position(|(_, known)| *known == value) else {
-            return self.counts.push((1, value));
+            self.counts.push((1, value));
+            return;
         };
         // The first of the values that were equally frequent so far can become more frequent
         // without breaking the order.

@@ -210,8 +210,8 @@ impl Problem {
     /// Splits ascending numbers of bids by item.
     pub(super) fn by_item<'a>(&self, mut ids: &'a [BidId]) -> ByItem<'a> {
         let of_item = |item: &Item| {
-            let own;
-            (own, ids) = ids.split_at(ids.partition_point(|id| id.0 < item.bids_end));
+            let (own, rest) = ids.split_at(ids.partition_point(|id| id.0 < item.bids_end));
+            ids = rest;
             own
         };
         self.items.iter().map(of_item).collect()

@@ -434,7 +434,7 @@ fn cut_below(
 }
 
 fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
-    let mut ids = Ids::from_iter(ids);
+    let mut ids: Ids = ids.into_iter().collect();
     ids.sort_unstable();
     ids.dedup();
     ids
