@@ -617,3 +617,17 @@ fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
     assert_eq!(numbers(&mut tab)[0].1, "of 5 jobs run, 4 wait");
     tab.assert_no_errors();
 }
+
+#[test]
+#[ignore = "needs a browser"]
+fn an_invariant_that_was_not_checked_is_not_among_those_that_hold() {
+    let run = Run::of(FULL, "--set run.until.time=200ms");
+    let mut tab = Browser::shared().open(&run.page());
+    tab.assert_no_errors();
+    let text = tab.text("#conditions");
+    let (holding, unchecked) = text.split_once("Not checked: ").expect("it is listed");
+    assert!(holding.contains("not oversubscribed"), "{text}");
+    assert!(!holding.contains("nothing leaks"), "{text}");
+    assert!(unchecked.starts_with("nothing leaks ("), "{text}");
+    assert!(!tab.text("#verdict").contains("violated"));
+}

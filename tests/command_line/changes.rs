@@ -180,7 +180,7 @@ fn the_latency_of_shortcuts_does_not_concern_a_limit_between_request_nodes() {
 }
 
 #[test]
-fn a_learned_way_takes_neither_shortcuts_nor_withdrawn_steps() {
+fn a_learned_route_takes_neither_shortcuts_nor_withdrawn_steps() {
     let way = |more: &str| {
         let text = format!(
             "version: 1

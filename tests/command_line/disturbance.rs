@@ -293,7 +293,7 @@ fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_re
 }
 
 #[test]
-fn the_crash_of_a_router_without_resources_is_a_disturbance() {
+fn the_crash_of_a_router_without_resources_is_a_disruption() {
     let text = "version: 1\nname: relay\ncontainer: {nodes: {S: {cpu: 8}, R: {}, W: {cpu: 2}}, \
                 edges: [[S, R], [R, W]]}
 resources: {cpu: {}}\nworkload: {order: listed, jobs: {w: {demand: {cpu: 1}}}}\nevents: [{at: 10s, \
@@ -364,7 +364,7 @@ fn a_reason_from_the_end_of_the_run_says_so() {
 }
 
 #[test]
-fn a_finished_job_gets_no_permits_when_a_node_that_claimed_it_is_reached_again() {
+fn a_finished_job_gets_no_quorum_lease_when_a_node_that_claimed_it_is_reached_again() {
     for seconds in 61..=63 {
         let text = format!(
             "{{version: 1, name: it, container: {{pools: {{n: {{count: 4, cpu: 4}}}}, generate: \
@@ -398,7 +398,7 @@ fn a_job_may_run_again_if_a_node_is_drained_before_it_hears_of_the_end() {
 }
 
 #[test]
-fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_on_its_way() {
+fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_in_flight() {
     let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 8, zone: a}, b: {cpu: 8, \
                 zone: b}}, edges: [[a, b]]}, resources: {cpu: {}},
         workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}, where: [spread: \
@@ -467,7 +467,7 @@ fn a_node_that_returns_crashes_and_restarts_in_one_moment_gives_no_more_than_it_
 }
 
 #[test]
-fn a_node_that_leaves_and_returns_ignores_the_orders_that_were_on_their_way() {
+fn a_node_that_leaves_and_returns_ignores_the_orders_that_were_in_flight() {
     for at in (0..600).step_by(50) {
         let text = format!(
             "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 9}}, C: \
@@ -548,7 +548,7 @@ fn a_framework_takes_its_two_hosts_only_once_more_after_its_entry_has_stopped() 
 }
 
 #[test]
-fn giving_hosts_back_to_a_dead_node_does_not_flood_a_fast_link() {
+fn releasing_hosts_to_a_dead_node_does_not_flood_a_fast_link() {
     let found = framework_with("{at: 1s, drain: B, lasts: 500s}, {at: 29s, crash: A}");
     assert_eq!(found["jobs"]["lost"], 2);
     // Without growing pauses, 21,000 messages are lost.

@@ -32,7 +32,7 @@ events: [{at: 40s, crash: west}, {at: 40s, crash: east}]
 }
 
 #[test]
-fn a_limit_on_the_time_that_cuts_a_way_exhausts_the_run_even_before_anybody_sets_out() {
+fn a_limit_on_the_time_that_cuts_a_trajectory_exhausts_the_run_even_before_anybody_sets_out() {
     let place = Place::with(&[("late.yaml", &UNLINKED.replace("[0s, 0, 0]", "[2s, 0, 0]"))]);
     let verdict = |limit: &str| {
         let ended = place.run(&format!(
@@ -118,7 +118,7 @@ fn a_copy_that_takes_over_from_another_is_no_outage() {
 }
 
 #[test]
-fn a_term_goes_on_if_an_entity_hears_its_leader_through_another_one() {
+fn an_attachment_goes_on_if_an_entity_hears_its_cluster_head_through_another_one() {
     let text = "\
 version: 1
 name: it
@@ -136,7 +136,7 @@ clusters: {leaders: all, range: 300 m, relay: 200 m}
 }
 
 #[test]
-fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
+fn a_change_of_cluster_head_at_the_end_of_a_trajectory_is_no_handover() {
     let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, \
                 edges: [[a, b]]},
         entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, \
@@ -152,7 +152,7 @@ fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
 }
 
 #[test]
-fn a_huge_hysteresis_prevents_all_hand_offs() {
+fn a_huge_hysteresis_prevents_all_handovers() {
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/which-cluster.yaml");
     let ended = Place::with(&[]).run(&format!(
         "run --no-charts --format json {scenario} --set clusters.hysteresis=9999dB"
@@ -358,7 +358,7 @@ fn a_map_that_is_too_large_to_be_flat_gets_a_warning() {
 }
 
 #[test]
-fn nobody_obeys_a_given_leader_before_it_has_joined() {
+fn nobody_attaches_to_a_given_cluster_head_before_it_has_joined() {
     let scenario = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: \
                     0}}, edges: [[a, b]]},
         entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}, clusters: {leaders: all},

@@ -186,7 +186,7 @@ fn a_job_of_several_tasks_is_explained_task_by_task() {
 }
 
 #[test]
-fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
+fn no_node_is_said_to_bid_on_a_job_whose_capacity_others_took_first() {
     let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, \
                     generate: {topology: complete}}, resources: {cpu: {}},
         workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: \
@@ -392,7 +392,7 @@ fn nothing_runs_if_the_faults_of_a_later_scenario_cannot_happen() {
 }
 
 #[test]
-fn a_refused_job_is_not_said_to_have_had_room_that_another_job_held() {
+fn a_refused_job_is_not_said_to_have_had_capacity_that_another_job_held() {
     let text = |rest: &str| format!("version: 1\nname: it\nresources: {{cpu: {{}}}}\n{rest}");
     let preempted = text(
         "container: {nodes: {a: {cpu: 4}}}

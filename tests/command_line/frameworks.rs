@@ -19,7 +19,7 @@ frameworks:
 ";
 
 #[test]
-fn hosts_that_a_framework_gives_back_are_neither_jobs_nor_refused() {
+fn hosts_that_a_framework_releases_are_neither_jobs_nor_refused() {
     let place = Place::with(&[("queue.yaml", &STUCK.replace("always", "outward"))]);
     let screen = place.run("run queue.yaml").output;
     assert!(
@@ -272,7 +272,7 @@ fn tables_with_dates_share_one_clock_unless_they_are_weeks_apart() {
 }
 
 #[test]
-fn a_lost_host_is_not_said_to_have_had_the_room_that_its_framework_gave_back() {
+fn a_lost_host_is_not_said_to_have_had_the_capacity_that_its_framework_released() {
     let text = "version: 1
 name: whole
 container: {nodes: {a: {cpu: 1}, b: {cpu: 1}, c: {cpu: 1}}, edges: [[a, b], [b, c]]}

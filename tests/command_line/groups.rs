@@ -55,7 +55,7 @@ fn jobs_that_have_run_side_by_side_rightly_stay() {
 }
 
 #[test]
-fn jobs_that_a_cut_has_brought_together_part_as_soon_as_there_is_room() {
+fn jobs_that_a_cut_has_brought_together_part_as_soon_as_there_is_capacity() {
     let jobs = "batch: {demand: {cpu: 4}, running: [c], lifetime: 300s}, db: {demand: {cpu: 3}, \
                 running: [a], where: {disk: ssd}}, web: {demand: {cpu: 3}, where: [{nshare: \
                 {attribute: rack, jobs: [db]}}]}";
@@ -74,7 +74,7 @@ fn jobs_that_a_cut_has_brought_together_part_as_soon_as_there_is_room() {
 }
 
 #[test]
-fn a_job_tries_again_if_its_room_was_only_reserved_for_tasks_that_did_not_start() {
+fn a_job_tries_again_if_its_capacity_was_only_reserved_for_tasks_that_did_not_start() {
     let text = "{version: 1, name: it, resources: {cpu: {}}, bidding: {strategy: {contract_net: \
                 {reach: 2}}},
         container: {pools: {a: {count: 1, cpu: 4}, b: {count: 1, cpu: 2}, c: {count: 3, cpu: 4}}, \

@@ -107,7 +107,7 @@ fn a_sweep_shows_how_much_is_allocated_for_each_value() {
 }
 
 #[test]
-fn results_of_jobs_can_be_blessed_and_every_figure_of_the_summary_expected() {
+fn results_of_jobs_can_be_blessed_and_every_metric_of_the_summary_expected() {
     let place = Place::with(&[("full.yaml", FULL)]);
     assert_eq!(place.run("test --bless full.yaml").code, Some(0));
     let blessed = read(&place, "full.yaml");
@@ -162,7 +162,7 @@ fn the_report_of_a_run_of_jobs_is_built_from_its_folder() {
 }
 
 #[test]
-fn more_hysteresis_gives_fewer_hand_offs_of_the_same_entities() {
+fn more_hysteresis_gives_fewer_handovers_of_the_same_entities() {
     let place = Place::with(&[("taxis.yaml", include_str!("../../scenarios/taxi-day.yaml"))]);
     let compare = "compare taxis.yaml --seeds 1 --format json";
     let ended = place.run(&format!("{compare} --vary clusters.hysteresis=0m,400m"));
@@ -355,7 +355,7 @@ fn under_servers(at: &str, cpu: u32, jobs: &str, rest: &str) -> String {
 }
 
 #[test]
-fn several_servers_place_many_jobs_that_arrive_before_they_know_the_way_to_each_other() {
+fn several_servers_place_many_jobs_that_arrive_before_they_know_the_route_to_each_other() {
     let text = under_servers(
         "[A, B]",
         400,
@@ -489,7 +489,7 @@ fn a_job_that_is_refused_before_its_neighbours_start_is_told_that_they_were_miss
 }
 
 #[test]
-fn a_job_that_another_condition_keeps_waiting_lets_no_neighbours_take_its_room() {
+fn a_job_that_another_condition_keeps_waiting_lets_no_neighbours_take_its_capacity() {
     let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: \
                 {cpu: {}}, bidding: {strategy: central},
         workload: {order: listed, when_full: wait, arrivals: {interval: 1s}, jobs: {

@@ -52,7 +52,7 @@ fn nodes_that_bid_by_the_table_beside_the_scenario_earn_more_than_those_that_tak
 }
 
 #[test]
-fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does() {
+fn a_table_keeps_capacity_only_where_jobs_have_a_worth_and_the_run_says_that_it_does() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
     place.run("learn slot.yaml --episodes 400");
     let run = "run --no-charts slot.yaml --set credits.learned=learned.json --set \

@@ -20,7 +20,7 @@ fn by_bidding(nodes: u32, workload: &str, options: &str) -> Json {
 }
 
 #[test]
-fn a_job_is_not_preempted_while_less_important_ones_of_a_drawn_kind_could_go() {
+fn a_job_is_not_preempted_while_less_important_ones_of_a_sampled_kind_could_go() {
     let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 8}, b: {cpu: 0}}, edges: [[a, \
                 b]]}, resources: {cpu: {}},
         network: {latency: 10us}, workload: {arrivals: {interval: 1s}, until: {jobs: 8}, jobs: \

@@ -70,7 +70,7 @@ network: {latency: 1s}";
 }
 
 #[test]
-fn a_job_gets_the_room_that_a_gang_gives_back_after_more_than_a_lease() {
+fn a_job_gets_the_capacity_that_a_gang_releases_after_more_than_a_lease() {
     let rest = "workload:
   order: listed
   when_full: wait
@@ -132,7 +132,7 @@ network: {latency: 600ms}";
 }
 
 #[test]
-fn room_of_a_failed_attempt_is_no_second_copy_however_late_it_is_given_back() {
+fn capacity_of_a_failed_attempt_is_no_second_copy_however_late_it_is_released() {
     let text = "version: 1
 name: it
 container: {pools: {e: {count: 1, cpu: 0.1}, a: {count: 4, cpu: 2}}, generate: {topology: star}}

@@ -24,7 +24,7 @@ events: [{{at: 21s, upgrade: {{nodes: [{order}], at_once: 1, takes: 60s}}}}]
 }
 
 #[test]
-fn a_job_that_loses_a_race_takes_free_room_before_that_of_others() {
+fn a_job_that_loses_a_race_takes_free_capacity_before_that_of_others() {
     let text = "version: 1
 name: race
 container: {nodes: {a: {cpu: 2}, b: {cpu: 64}}, edges: [[a, b]]}
@@ -65,7 +65,7 @@ events: [{at: 1s, drain: n-0, lasts: 1s}]
 ";
 
 #[test]
-fn a_burst_of_jobs_does_not_ask_for_permits_where_the_room_is_gone() {
+fn a_burst_of_jobs_does_not_ask_for_a_quorum_where_the_capacity_is_gone() {
     let messages = |options| summary(BURST, options)["messages"].as_u64().unwrap();
     assert!(messages("") < 3 * messages("--set workload.jobs.k.at_most_once=false"));
 }
@@ -97,7 +97,7 @@ fn a_job_that_was_preempted_comes_before_lower_priorities_that_wait() {
 }
 
 #[test]
-fn tasks_that_share_gpus_get_their_room_in_whatever_order_they_are_listed() {
+fn tasks_that_share_gpus_get_their_capacity_in_whatever_order_they_are_listed() {
     let task = |(name, gpu)| format!("{name}: {{demand: {{gpu: {gpu}}}}}");
     let tasks = [("p", 0.4), ("q", 0.4), ("r", 0.6), ("s", 0.6)]
         .map(task)
@@ -344,7 +344,7 @@ fn nodes_that_bid_go_by_what_jobs_count_as() {
 }
 
 #[test]
-fn under_backfilling_a_job_keeps_its_room_while_it_waits_for_another_to_run_beside() {
+fn under_backfilling_a_job_keeps_its_capacity_while_it_waits_for_another_to_run_beside() {
     let jobs = "cache: {demand: {cpu: 6}, lifetime: 5s, where: [{same: {jobs: [web]}}]}, late: \
                 {demand: {cpu: 6}}, web: {demand: {cpu: 1}}";
     assert_eq!(
@@ -450,7 +450,7 @@ fn a_job_of_a_framework_ends_before_its_entry_crashes_in_the_same_moment() {
 }
 
 #[test]
-fn room_that_tasks_gave_back_before_they_started_is_no_second_copy() {
+fn capacity_that_tasks_released_before_they_started_is_no_second_copy() {
     let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: \
                 {topology: ring}}\nresources: {cpu: {}}\nworkload: {jobs: {gang: {demand: {cpu: \
                 3}, replicas: 3, together: true}, one: {demand: {cpu: 2}, priority: -1}}, until: \

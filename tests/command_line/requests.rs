@@ -97,7 +97,7 @@ fn the_latency_of_a_link_also_counts_in_a_live_run() {
 }
 
 #[test]
-fn a_way_without_a_step_to_its_goal_is_not_complete_and_no_way_is_explained_as_a_stitching() {
+fn a_route_without_a_step_to_its_goal_is_not_complete_and_no_route_is_explained_as_a_stitching() {
     assert_eq!(summary(ROW, "--strategy q_routing")["complete"], false);
     let place = Place::with(&[("it.yaml", ROW)]);
     place.run("run --no-charts --strategy q_routing it.yaml");

@@ -582,7 +582,7 @@ fn sample(metrics: &str, name: &str, label: &str) -> f64 {
 }
 
 #[test]
-fn a_run_of_jobs_is_stepped_and_its_figures_are_at_the_address_for_prometheus() {
+fn a_run_of_jobs_is_stepped_and_its_metrics_are_at_the_address_for_prometheus() {
     let place = Place::with(&[(
         "zones.yaml",
         &format!("{ZONES}events: [{{at: 1s, crash: {{zone: a}}}}]\n"),
@@ -644,7 +644,7 @@ fn a_run_of_jobs_is_stepped_and_its_figures_are_at_the_address_for_prometheus() 
 }
 
 #[test]
-fn a_long_run_keeps_its_figures_although_many_began_after_it_and_they_are_those_of_its_end() {
+fn a_long_run_keeps_its_metrics_although_many_began_after_it_and_they_are_those_of_its_end() {
     let limited = format!(
         "{ZONES}events: [{{at: 1s, crash: {{zone: a}}}}, {{at: 1h, crash: {{zone: b}}}}]\n"
     );

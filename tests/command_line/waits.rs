@@ -106,7 +106,7 @@ fn a_lease_that_slow_links_make_longer_gets_a_warning() {
 }
 
 #[test]
-fn a_burst_at_the_start_has_its_rows_and_leaves_room_for_later_ones() {
+fn a_burst_at_the_start_has_its_rows_and_leaves_space_for_later_ones() {
     let text =
         cluster("{jobs: {w: {demand: {cpu: 0.0002}}}, until: {jobs: 9001}, when_full: wait}");
     let place = Place::with(&[(
@@ -305,7 +305,7 @@ fn a_job_of_a_framework_keeps_its_wait_when_it_is_lost() {
 }
 
 #[test]
-fn a_run_lasts_until_a_time_limit_that_falls_between_two_ways() {
+fn a_run_lasts_until_a_time_limit_that_falls_between_two_trajectories() {
     let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: \
                 all},
         entities: {early: {way: [[0s, 0, 0], [100s, 9, 0]]}, late: {way: [[200s, 0, 0], [300s, 9, \

@@ -52,7 +52,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
             fit.min().unwrap_or(MAX_COPIES)
         };
         before
-            .rooms
+            .free_capacities
             .iter()
             .map(on_node)
             .fold(0, u64::saturating_add)

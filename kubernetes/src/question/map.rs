@@ -48,7 +48,7 @@ impl Cluster<'_> {
     fn map(&self, variant: &Variant) -> io::Result<Map> {
         let workload = self.workload();
         let container = self.container();
-        let rooms = self.run(variant)?.rooms;
+        let rooms = self.run(variant)?.free_capacities;
         let lost = variant.lost();
         let node = |node: usize| {
             let id = ContainerId::at(node);

@@ -349,7 +349,7 @@ impl Needs {
     /// take most.
     fn used(&self, before: &JobsOutcome, node: ContainerId) -> u64 {
         let amounts = &self.amounts[node.index()];
-        let room = &before.rooms[node.index()];
+        let room = &before.free_capacities[node.index()];
         let used = |(resource, amount): (usize, &u64)| {
             let all = self.total(0..self.amounts.len(), resource);
             u128::from(amount.saturating_sub(room.amount(resource))) * 1_000_000_000 / all.max(1)

@@ -146,10 +146,10 @@ impl Face {
         if self.width(&text) <= width {
             return text;
         }
-        let room = width - self.width("…");
+        let max_width = width - self.width("…");
         let fitting = self
             .glyphs(&text)
-            .take_while(|(_, _, right)| *right <= room)
+            .take_while(|(_, _, right)| *right <= max_width)
             .count();
         match text
             .chars()

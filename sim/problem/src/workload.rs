@@ -388,11 +388,11 @@ impl Workload {
                 .all(|[_, counted]| *resource.name != **counted)
         };
         let own = self.resources.iter().take_while(is_own).count();
-        let mut room = FreeCapacity::of(&self.resources[..own], container, node);
+        let mut capacity = FreeCapacity::of(&self.resources[..own], container, node);
         for _ in own..self.resources.len() {
-            room.push(Self::UNLIMITED);
+            capacity.push(Self::UNLIMITED);
         }
-        room
+        capacity
     }
 
     /// What a node has of a resource, in millionths.

@@ -71,9 +71,12 @@ pub fn summarise(
     let workload = workload(plan);
     let container = &plan.instance.container;
     let states = || outcome.jobs.iter().map(|job| job.state);
-    let [no_room, too_large, entry_down] =
-        [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
-            .map(|reason| states().filter(|state| *state == reason).count() as u64);
+    let [no_room, too_large, entry_down] = [
+        JobState::NoCapacity,
+        JobState::TooLarge,
+        JobState::EntryDown,
+    ]
+    .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.time_series.last();
     // A host has no run time until it is released.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
@@ -172,7 +175,7 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
             JobState::Waiting => counts.waiting += 1,
             JobState::Finished => counts.finished += 1,
             JobState::Lost => counts.lost += 1,
-            JobState::NoRoom | JobState::TooLarge | JobState::EntryDown => counts.refused += 1,
+            JobState::NoCapacity | JobState::TooLarge | JobState::EntryDown => counts.refused += 1,
         }
     }
     counts
@@ -638,7 +641,7 @@ fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<
     columns.text("node", |node| container.name(*node));
     let amounts: [&dyn Fn(usize, usize) -> u64; 2] =
         [&|node, resource| most[node][resource], &|node, resource| {
-            outcome.rooms[node].amount(resource)
+            outcome.free_capacities[node].amount(resource)
         }];
     for (what, amount) in ["amount", "free"].into_iter().zip(amounts) {
         for (position, resource) in resources.iter().enumerate() {
@@ -648,7 +651,7 @@ fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<
     }
     columns
         .csv(folder.join(NODES_FILE_NAME))?
-        .write(container.nodes().take(outcome.rooms.len()))
+        .write(container.nodes().take(outcome.free_capacities.len()))
 }
 
 /// Converts millionths of a resource to units.

@@ -34,7 +34,7 @@ pub fn summarise(
         .attachments
         .iter()
         .flatten()
-        .map(|term| u128::from(term.to - term.from))
+        .map(|attachment| u128::from(attachment.to - attachment.from))
         .sum();
     let present: u128 = entities
         .iter()
@@ -90,11 +90,11 @@ pub fn write(
         .iter()
         .zip(&outcome.attachments)
         .flat_map(|(entity, terms)| {
-            terms.iter().map(|term| AttachmentRecord {
+            terms.iter().map(|attachment| AttachmentRecord {
                 entity: entity.name.to_string(),
-                leader: container.name(term.head).to_owned(),
-                from_ms: milliseconds(term.from),
-                to_ms: milliseconds(term.to),
+                leader: container.name(attachment.head).to_owned(),
+                from_ms: milliseconds(attachment.from),
+                to_ms: milliseconds(attachment.to),
             })
         });
     write_rows(
@@ -144,21 +144,21 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         .edges()
         .iter()
         .map(|edge| (position[edge.from.index()], position[edge.to.index()]));
-    let (ways, drawn_every) = ways(&mobility.entities);
+    let (trajectories, drawn_every) = trajectories(&mobility.entities);
     MapRecord {
         at_ms: milliseconds(moment(mobility, outcome)),
         nodes,
         links: ends.filter_map(|(from, to)| Some((from?, to?))).collect(),
-        trajectories: ways,
+        trajectories,
         drawn_every,
-        leaders: leaders_over_time(outcome, &position),
+        leaders: heads_over_time(outcome, &position),
     }
 }
 
 /// The trajectories of entities. If they have too many points, those near the one before are left
 /// out. If that is not enough, only every second, third, ... entity has its trips; that number is
 /// returned, too. To leave out more points would put entities where they never were.
-fn ways(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
+fn trajectories(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
     let points = || entities.iter().flat_map(|entity| &entity.trajectory);
     let size = |of: fn(&Waypoint) -> f64| {
         points()
@@ -170,7 +170,7 @@ fn ways(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
     let is_thinned = points().count() > MapRecord::MAX_POINTS;
     let near = is_thinned
         .then(|| MAX_NEAR.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
-    let way = |entity: &Entity| {
+    let trajectory = |entity: &Entity| {
         let trips = entity
             .trajectory
             .chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
@@ -193,15 +193,22 @@ fn ways(entities: &[Entity]) -> (Vec<Trajectory>, usize) {
             trips: trips.collect(),
         }
     };
-    let mut ways = entities.iter().map(way).collect_vec();
-    let points: usize = ways.iter().flat_map(|way| &way.trips).map(Vec::len).sum();
+    let mut trajectories = entities.iter().map(trajectory).collect_vec();
+    let points: usize = trajectories
+        .iter()
+        .flat_map(|trajectory| &trajectory.trips)
+        .map(Vec::len)
+        .sum();
     let every = points
         .div_ceil(MapRecord::MAX_POINTS)
-        .clamp(1, ways.len().max(1));
-    for way in ways.chunks_mut(every).flat_map(|chunk| &mut chunk[1..]) {
-        way.trips.clear();
+        .clamp(1, trajectories.len().max(1));
+    for trajectory in trajectories
+        .chunks_mut(every)
+        .flat_map(|chunk| &mut chunk[1..])
+    {
+        trajectory.trips.clear();
     }
-    (ways, every)
+    (trajectories, every)
 }
 
 /// A trip without the points that are `near` the last one that is kept, unless the entity then
@@ -220,7 +227,7 @@ fn thinned(trip: &[Waypoint], near: Option<f64>) -> Vec<&Waypoint> {
 }
 
 /// Every change of a node's cluster head, by time. Both are positions on the map.
-fn leaders_over_time(
+fn heads_over_time(
     outcome: &MobilityOutcome,
     position: &[Option<usize>],
 ) -> Vec<(u64, u32, Option<u32>)> {

@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_drawn_evenly_and_by_the_seed() {
+    fn nodes_are_sampled_evenly_and_by_the_seed() {
         let container = container(300);
         let drawn = |count, seed| Scope::sampled(&container, count, seed).nodes().to_vec();
         assert_eq!(drawn(40, 7), drawn(40, 7));

@@ -24,7 +24,7 @@
 //! let outcome = central::run(&plan, 42, &Control::default())?;
 //! let jobs = &outcome.jobs().jobs;
 //! assert_eq!(jobs[0].state, JobState::Running);
-//! assert_eq!(jobs[1].state, JobState::NoRoom); // one core is left
+//! assert_eq!(jobs[1].state, JobState::NoCapacity); // one core is left
 //! # Ok::<(), huddle_runtime::RuntimeError>(())
 //! ```
 
@@ -285,7 +285,7 @@ impl Central {
         let found = job_tracker.finish();
         let frameworks = framework_tracker.close(found.ended_at);
         let jobs = JobsOutcome {
-            rooms,
+            free_capacities: rooms,
             truncated_searches,
             frameworks,
             refusals,
@@ -426,7 +426,7 @@ impl Central {
         self.refuse(
             job,
             if may_fit_if_empty {
-                JobState::NoRoom
+                JobState::NoCapacity
             } else {
                 JobState::TooLarge
             },
@@ -448,7 +448,7 @@ impl Central {
         let nodes = Nodes {
             container: &self.instance.container,
             before: &self.problems.first().unwrap_or(&self.instance).container,
-            rooms: &self.rooms,
+            free_capacities: &self.rooms,
             is_up: &|node| self.is_up[node.index()],
         };
         let refusal = Refusal::new(

@@ -183,7 +183,7 @@ impl JobTracker {
                     if has_run {
                         JobState::Lost
                     } else {
-                        JobState::NoRoom
+                        JobState::NoCapacity
                     },
                 );
             }
@@ -726,7 +726,7 @@ impl JobTracker {
             reservations,
             amounts: self.amounts,
             time_series,
-            rooms: self.rooms,
+            free_capacities: self.rooms,
             mean_allocated: self.time_series.overall(&self.load).mean_allocated,
             ended_at,
             awards: self.awards,

@@ -38,7 +38,8 @@ pub fn refusals(
     for JobRecord { job, state, .. } in &outcome.jobs {
         has_no_place[job.kind as usize] |= !matches!(state, JobState::Running | JobState::Finished);
         waits[job.kind as usize] |= *state == JobState::Waiting;
-        found_no_room[job.kind as usize] |= matches!(state, JobState::NoRoom | JobState::TooLarge);
+        found_no_room[job.kind as usize] |=
+            matches!(state, JobState::NoCapacity | JobState::TooLarge);
     }
     if !has_no_place.contains(&true) {
         return Vec::new();
@@ -62,7 +63,7 @@ pub fn refusals(
     let nodes = Nodes {
         container: &instance.container,
         before,
-        rooms: &outcome.rooms,
+        free_capacities: &outcome.free_capacities,
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
     let may_add_room = |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
@@ -148,7 +149,7 @@ fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nano
     let refused = outcome
         .jobs
         .iter()
-        .filter(|record| record.state == JobState::NoRoom);
+        .filter(|record| record.state == JobState::NoCapacity);
     let times = refused
         .filter_map(|record| Some((record.job.kind as usize, record.ended?)))
         .into_group_map();
@@ -208,7 +209,7 @@ pub fn refusal_at(
     let nodes = Nodes {
         container,
         before: &plan.instance.container,
-        rooms: &rooms,
+        free_capacities: &rooms,
         is_up: &is_up,
     };
     let scorer = Scorer::new(workload, instance, 0);

@@ -115,7 +115,7 @@ fn a_scheduler_on_a_node_chooses_as_one_that_sees_everything_if_news_arrives_in_
         )
     };
     let at_once = under("central");
-    assert!(at_once.iter().any(|job| job == JobState::NoRoom.name()));
+    assert!(at_once.iter().any(|job| job == JobState::NoCapacity.name()));
     assert_eq!(under("{central: {at: a-0}}"), at_once);
 }
 
@@ -265,7 +265,7 @@ fn a_run_does_not_last_until_a_job_would_have_ended_that_was_lost() {
 }
 
 #[test]
-fn a_job_that_has_lost_its_node_starts_as_soon_as_there_is_room_or_it_can_make_some() {
+fn a_job_that_has_lost_its_node_starts_as_soon_as_there_is_capacity_or_it_can_preempt() {
     let jobs = "web: {demand: {cpu: 2}, priority: 5, running: [a]}, first: {demand: {cpu: 1}, \
                 priority: 5, running: [b], lifetime: 5s}, second: {demand: {cpu: 1}, priority: 5, \
                 running: [b], lifetime: 9s}";
@@ -321,7 +321,7 @@ fn jobs_that_have_lost_their_node_are_served_by_priority_and_then_in_the_order_o
 }
 
 #[test]
-fn a_higher_priority_gets_no_room_on_a_node_that_does_not_bid() {
+fn a_higher_priority_gets_no_capacity_on_a_node_that_does_not_bid() {
     let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, priority: 1}";
     for (cores, strategy) in [
         (4, "central"),
@@ -377,7 +377,7 @@ fn a_job_is_backfilled_on_a_worse_node_if_the_first_one_waits_for_the_best() {
 }
 
 #[test]
-fn a_kind_that_runs_already_is_there_however_seldom_it_is_drawn() {
+fn a_kind_that_runs_already_is_there_however_seldom_it_is_sampled() {
     let jobs = "web: {demand: {cpu: 1}, weight: 1000}, db: {demand: {cpu: 1}, running: [b]}";
     let text = scenario([9, 1], "refuse", jobs, "").replace("order: listed", "until: {jobs: 2}");
     assert_eq!(run(&text).1, ["b at 0 s", "a at 1 s"]);
@@ -477,7 +477,7 @@ fn a_job_waits_for_a_node_that_will_get_its_label() {
 }
 
 #[test]
-fn backfill_keeps_room_for_a_job_that_waits_for_the_end_of_a_drain() {
+fn backfill_keeps_capacity_for_a_job_that_waits_for_the_end_of_a_drain() {
     let jobs = "big: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 10s}, endless: \
                 {demand: {cpu: 1}}";
     let (_, jobs) = run(&scenario(

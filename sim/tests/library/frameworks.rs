@@ -166,7 +166,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
             .attribute(node, "cpu")
             .and_then(Value::number)
             .unwrap_or(0.0);
-        let free = outcome.jobs().rooms[node.index()].amount(0) as f64 / WHOLE as f64;
+        let free = outcome.jobs().free_capacities[node.index()].amount(0) as f64 / WHOLE as f64;
         assert_eq!(
             free, has,
             "{}, seed {seed}: node {node:?} misses a host",

@@ -293,7 +293,7 @@ network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
 }
 
 #[test]
-fn a_run_that_ends_in_the_middle_of_faults_counts_its_jobs_and_breaks_no_property() {
+fn a_run_that_ends_in_the_middle_of_faults_counts_its_jobs_and_violates_no_invariant() {
     let text = "version: 1\nname: cut\ncontainer: {pools: {n: {count: 5, cpu: 8}}, generate: \
                 {topology: complete}}
 resources: {cpu: {}}\nevents: [{at: 20s, partition: [n-1], lasts: 500s}, {at: 30s, crash: n-2}]
@@ -1160,7 +1160,7 @@ fn backfilling_does_not_delay_a_job_that_will_preempt() {
 }
 
 #[test]
-fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_room() {
+fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_capacity() {
     let jobs = "{gang: {demand: {cpu: 2}, replicas: 2, together: true, where: {disk: ssd}}}";
     let rest = "when_full: wait\nevents: [{at: 10s, attributes: {node: A, values: {disk: ssd}}}]";
     let nodes = "{A: {cpu: 4, disk: hdd}, B: {cpu: 1, disk: ssd}}";
@@ -1173,7 +1173,7 @@ fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_room() {
 }
 
 #[test]
-fn a_new_job_does_not_take_room_from_a_waiting_one_of_a_higher_priority() {
+fn a_new_job_does_not_take_capacity_from_a_waiting_one_of_a_higher_priority() {
     let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s}, urgent: {demand: {cpu: 1}, lifetime: 1s, \
                 priority: 9, preempts: false}, b: {demand: {cpu: 1}, lifetime: 1h}}";
     let rest = "when_full: wait\n  overtaking: true\n  arrivals: {interval: 5s}";

@@ -44,7 +44,7 @@ bidding: {strategy: {contract_net: {reach: all}}}
 ";
 
 #[test]
-fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
+fn a_job_that_ends_while_an_award_is_in_flight_breaks_no_spread() {
     assert_count(SPREAD, 5, |jobs| jobs.finished, 200);
 }
 

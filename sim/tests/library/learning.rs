@@ -152,7 +152,7 @@ fn a_node_that_has_learned_refuses_small_jobs_and_earns_1_a_tick_where_taking_al
 }
 
 #[test]
-fn q_routing_finds_the_shorter_way_around_a_long_ring() {
+fn q_routing_finds_the_shorter_route_around_a_long_ring() {
     let steps: String = (0..30)
         .map(|node| format!("n{node}: {{type: room}}, "))
         .collect();

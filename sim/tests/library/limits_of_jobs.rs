@@ -31,7 +31,7 @@ container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, 
 }
 
 #[test]
-fn a_spread_is_not_broken_by_orders_that_are_on_their_way_at_the_end() {
+fn a_spread_is_not_broken_by_orders_that_are_in_flight_at_the_end() {
     let rest = "network: {latency: 10ms}
 workload: {order: listed, jobs: {web: {replicas: 4, demand: {cpu: 1}, where: [{spread: {attribute: \
                 zone, skew: 1}}]}}}";

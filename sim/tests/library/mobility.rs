@@ -136,7 +136,7 @@ fn run(plan: &Plan, seed: u64) -> MobilityOutcome {
     outcome.into_jobs().mobility.expect("the plan has entities")
 }
 
-fn hand_offs(plan: &Plan) -> Vec<Handover> {
+fn handovers(plan: &Plan) -> Vec<Handover> {
     run(plan, 0).handovers(&plan.mobility().expect("the plan has entities").entities)
 }
 
@@ -177,7 +177,7 @@ fn the_straight_drive_is_handed_off_at_280_58_metres_or_300_43_in_free_space() {
 }
 
 #[test]
-fn hand_offs_between_two_masts_come_where_the_formula_says() {
+fn handovers_between_two_masts_come_where_the_formula_says() {
     for number in 0..500 {
         let between = |which: u64, low: f64, high: f64| low + random(number, which) * (high - low);
         let distance = between(0, 100.0, 5_000.0);
@@ -195,7 +195,7 @@ fn hand_offs_between_two_masts_come_where_the_formula_says() {
         rule.time_to_trigger = (trigger * 1e9) as Nanos;
         let container = nodes(2);
         let leaders = all(&container);
-        let found = hand_offs(&plan(
+        let found = handovers(&plan(
             container,
             &[point(0.0, 0.0), point(distance, 0.0)],
             vec![car],
@@ -230,7 +230,7 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
     let metres: f64 = lines.iter().map(Entity::metres).sum();
     let container = nodes(SITES);
     let leaders = all(&container);
-    let found = hand_offs(&plan(
+    let found = handovers(&plan(
         container,
         &places,
         lines,
@@ -248,7 +248,7 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
 
 /// Looks at every entity 1,000 times per second, by the rule as it is written in the standard.
 #[test]
-fn hand_offs_are_those_that_small_steps_find() {
+fn handovers_are_those_that_small_steps_find() {
     const STEP: f64 = 0.001;
     let mut compared = 0;
     let mut lost = 0;
@@ -295,7 +295,7 @@ fn hand_offs_are_those_that_small_steps_find() {
             leaders,
             rule.clone(),
         );
-        let terms = run(&plan, 0).attachments.remove(0);
+        let attachments = run(&plan, 0).attachments.remove(0);
 
         let car = entity(&stops);
         let loss = |distance: f64| match signal {
@@ -358,9 +358,9 @@ fn hand_offs_are_those_that_small_steps_find() {
             }
         }
         let mut expected: Vec<(f64, Option<usize>)> = Vec::new();
-        for (position, term) in terms.iter().enumerate() {
+        for (position, term) in attachments.iter().enumerate() {
             expected.push((term.from as f64 / 1e9, Some(term.head.index())));
-            let next = terms
+            let next = attachments
                 .get(position + 1)
                 .map_or((end * 1e9) as Nanos, |next| next.from);
             if term.to < next {
@@ -419,7 +419,7 @@ fn an_entity_out_of_range_has_a_cluster_head_exactly_while_another_one_near_it_h
         rule.relay = Some(300.0);
         let container = nodes(3);
         let leaders = all(&container);
-        let terms = run(
+        let attachments = run(
             &plan(container, &places, entities.clone(), leaders, rule),
             0,
         )
@@ -431,12 +431,14 @@ fn an_entity_out_of_range_has_a_cluster_head_exactly_while_another_one_near_it_h
                     .iter()
                     .any(|site| car.place(at).distance(*site) < 400.0 + margin)
             };
-            for (car, terms) in entities
+            for (car, attachments) in entities
                 .iter()
-                .zip(&terms)
+                .zip(&attachments)
                 .filter(|(car, _)| car.is_present(at))
             {
-                let has_leader = terms.iter().any(|term| term.from <= at && at < term.to);
+                let has_leader = attachments
+                    .iter()
+                    .any(|term| term.from <= at && at < term.to);
                 // Right at a border, rounding decides.
                 let [surely, perhaps] = [-0.1, 0.1].map(|margin| {
                     let others = entities
@@ -603,11 +605,11 @@ fn a_dead_cluster_head_keeps_its_entities_for_400_to_500_ms() {
             lasts: None,
         }];
         let outcome = run(&plan, seed);
-        let terms = &outcome.attachments[0];
-        assert_eq!(terms[0].head, ContainerId(0), "seed {seed}");
+        let attachments = &outcome.attachments[0];
+        assert_eq!(attachments[0].head, ContainerId(0), "seed {seed}");
         assert!(
-            terms.len() == 2 && terms[0].to == terms[1].from,
-            "seed {seed}: {terms:?}"
+            attachments.len() == 2 && attachments[0].to == attachments[1].from,
+            "seed {seed}: {attachments:?}"
         );
         times.push(outcome.under_dead_head as f64 / 1e6);
     }
@@ -777,7 +779,7 @@ fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::Mo
 
 #[test]
 fn a_point_on_a_straight_trajectory_changes_no_relay() {
-    let hand_offs = |point: &str| {
+    let handovers = |point: &str| {
         let entities = format!(
             "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, \
              0]]}}, c: {{way: [[0s, 200, 0], {point}[100s, 200, 10]]}}}}"
@@ -789,7 +791,7 @@ fn a_point_on_a_straight_trajectory_changes_no_relay() {
         .handovers
         .len()
     };
-    assert_eq!(["", "[50s, 200, 5], "].map(hand_offs), [0, 0]);
+    assert_eq!(["", "[50s, 200, 5], "].map(handovers), [0, 0]);
 }
 
 #[test]
@@ -812,7 +814,7 @@ fn a_limit_while_an_entity_is_away_adds_nothing_to_its_trajectory() {
 }
 
 #[test]
-fn the_few_entities_that_are_on_their_way_share_the_jobs_evenly() {
+fn the_few_entities_that_are_present_share_the_jobs_evenly() {
     let gone = (0..500).map(|number| format!("gone{number}: {{way: [[0s, 0, 0], [1ms, 0, 0]]}}, "));
     let text = format!(
         "version: 1\nname: few\ncontainer: {{nodes: {{e: {{x: 400, y: 0, cpu: 999}}, w: {{x: 0, y: 0, cpu: 999}}}}}}
@@ -1257,12 +1259,12 @@ fn the_first_election_is_over_before_entities_set_out() {
     ] {
         let plan = of_text(&text);
         assert_eq!(run(&plan, 0).clusters[0].head_of, calm[0].head_of, "{text}");
-        assert_eq!(hand_offs(&plan).len(), 0, "{text}");
+        assert_eq!(handovers(&plan).len(), 0, "{text}");
     }
 }
 
 #[test]
-fn a_short_outage_of_a_follower_causes_no_hand_off() {
+fn a_short_outage_of_a_follower_causes_no_handover() {
     let parked = PARKED
         .replace("100}", "4}")
         .replace("99, 0", "1.2, 0")
@@ -1271,7 +1273,7 @@ fn a_short_outage_of_a_follower_causes_no_hand_off() {
         let plan = of_text(&format!(
             "{parked}events: [{{at: {at}ms, crash: n1, lasts: 10ms}}]"
         ));
-        assert_eq!(hand_offs(&plan).len(), 0, "at {at} ms");
+        assert_eq!(handovers(&plan).len(), 0, "at {at} ms");
     }
 }
 
@@ -1336,7 +1338,7 @@ fn an_entity_rests_after_a_change_also_if_it_had_lost_its_cluster_head() {
             rest: rest * SECOND,
             ..rule(Signal::Distance, 60.0)
         };
-        let found = hand_offs(&plan(container, &places, vec![car.clone()], leaders, rule));
+        let found = handovers(&plan(container, &places, vec![car.clone()], leaders, rule));
         found
             .iter()
             .map(|change| change.at / SECOND)
@@ -1365,12 +1367,14 @@ fn entities_that_cross_all_borders_within_a_nanosecond_arrive() {
             range,
             ..rule(Signal::Distance, 0.0)
         };
-        let terms = run(&plan(container, &places, vec![car], leaders, rule), 0)
+        let attachments = run(&plan(container, &places, vec![car], leaders, rule), 0)
             .attachments
             .remove(0);
         assert!(
-            terms.windows(2).all(|pair| pair[0].to <= pair[1].from),
-            "{terms:?}"
+            attachments
+                .windows(2)
+                .all(|pair| pair[0].to <= pair[1].from),
+            "{attachments:?}"
         );
     }
 }
@@ -1413,8 +1417,8 @@ proptest! {
         let text = STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace);
         let read = load_text(&text, &folder.path().join("test.yaml"), &Overrides::default(), &Registry::default().specs());
         if let Ok(plan) = read {
-            for terms in run(&plan, 0).attachments {
-                prop_assert!(terms.windows(2).all(|pair| pair[0].to <= pair[1].from), "{terms:?}");
+            for attachments in run(&plan, 0).attachments {
+                prop_assert!(attachments.windows(2).all(|pair| pair[0].to <= pair[1].from), "{attachments:?}");
             }
         }
     }

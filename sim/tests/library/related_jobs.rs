@@ -191,7 +191,7 @@ fn replicas_spread_over_zones_and_stop_where_a_full_zone_holds_them_up() {
         let refused = outcome
             .jobs
             .iter()
-            .filter(|record| record.state == JobState::NoRoom)
+            .filter(|record| record.state == JobState::NoCapacity)
             .count();
         assert_eq!(refused, 2, "{strategy}");
     }
@@ -219,7 +219,7 @@ fn jobs_that_need_each_other_share_a_zone_and_the_first_one_may_go_anywhere() {
             &plan(container(6, 3, 2), vec![follower, leader], strategy),
             1,
         );
-        assert_eq!(outcome.jobs[0].state, JobState::NoRoom, "{strategy}");
+        assert_eq!(outcome.jobs[0].state, JobState::NoCapacity, "{strategy}");
         assert_eq!(outcome.jobs[1].state, JobState::Running, "{strategy}");
     }
 }

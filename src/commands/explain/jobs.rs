@@ -168,7 +168,7 @@ struct Moment<'a> {
     /// The nodes that were down.
     down: HashSet<ContainerId>,
     /// What each node had free.
-    rooms: Vec<FreeCapacity>,
+    free_capacities: Vec<FreeCapacity>,
     /// The kind and the node of each task that ran.
     tasks: Vec<(u32, ContainerId)>,
 }
@@ -209,7 +209,7 @@ impl<'a> Moment<'a> {
             .unwrap_or(last);
         let problem = schedule.problem(moment);
         let container = &problem.container;
-        let mut rooms = container
+        let mut free_capacities = container
             .nodes()
             .map(|node| workload.capacity(container, node))
             .collect_vec();
@@ -255,7 +255,7 @@ impl<'a> Moment<'a> {
                 .iter()
                 .zip(&workload.kinds[kind as usize].demands)
             {
-                rooms[place.node.index()].keep([(demand, &place.held)].into_iter());
+                free_capacities[place.node.index()].keep([(demand, &place.held)].into_iter());
                 tasks.push((kind, place.node));
             }
         }
@@ -268,7 +268,7 @@ impl<'a> Moment<'a> {
         for other in open.filter(|it| !counted.contains(&it.job)) {
             let demands =
                 &workload.kinds[outcome.jobs[other.job as usize].job.kind as usize].demands;
-            rooms[other.node.index()].keep(
+            free_capacities[other.node.index()].keep(
                 other
                     .tasks
                     .iter()
@@ -321,7 +321,7 @@ impl<'a> Moment<'a> {
             is_orphan,
             problem,
             down,
-            rooms,
+            free_capacities,
             tasks,
         }
     }
@@ -405,7 +405,7 @@ impl<'a> Moment<'a> {
             job,
             record,
             down,
-            rooms,
+            free_capacities,
             ..
         } = self;
         let container = &self.problem.container;
@@ -422,7 +422,7 @@ impl<'a> Moment<'a> {
                 let fits = |node: &ContainerId| {
                     !down.contains(node)
                         && scorer.may_run(number, task, *node)
-                        && rooms[node.index()].fits(demand)
+                        && free_capacities[node.index()].fits(demand)
                 };
                 let node = record
                     .places
@@ -482,7 +482,7 @@ impl<'a> Moment<'a> {
             victims,
             problem,
             down,
-            rooms,
+            free_capacities,
             tasks,
             ..
         } = self;
@@ -504,12 +504,12 @@ impl<'a> Moment<'a> {
             *job
         };
         let (bids, silent): (Vec<_>, Vec<_>) = nodes.partition_map(|node| {
-            let credits = scorer.bid(number, kind, &[0], node, &rooms[node.index()]);
+            let credits = scorer.bid(number, kind, &[0], node, &free_capacities[node.index()]);
             credits.map_or(Either::Right(node), |credits| Either::Left((credits, node)))
         });
         let unwilling = silent
             .iter()
-            .filter(|node| rooms[node.index()].fits(&kinds[kind].demands[0]))
+            .filter(|node| free_capacities[node.index()].fits(&kinds[kind].demands[0]))
             .count();
         let (mut bids, ruled_out): (Vec<_>, Vec<_>) =
             bids.into_iter().partition_map(|(credits, node)| {
@@ -540,7 +540,7 @@ impl<'a> Moment<'a> {
         bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
         let best = bids.iter().take(rivals).map(|&(node, credits)| {
             let losses = scorer
-                .losses(kind, node, &rooms[node.index()])
+                .losses(kind, node, &free_capacities[node.index()])
                 .into_iter()
                 .take(MAX_LOSSES);
             (
@@ -561,7 +561,7 @@ impl<'a> Moment<'a> {
             let nodes = Nodes {
                 container,
                 before: &plan.instance.container,
-                rooms,
+                free_capacities,
                 is_up: &is_up,
             };
             Some(Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())

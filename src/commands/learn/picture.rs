@@ -107,13 +107,13 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     };
     let columns = levels(0);
     let rows = levels(1);
-    let room = |first: u64, second: u64| {
-        let mut room = all.clone();
+    let capacity = |first: u64, second: u64| {
+        let mut capacity = all.clone();
         let mut taken = Demand::from_elem(0, workload.resources.len());
         taken[0] = amount(0, node) - first;
         taken[1] = amount(1, node) - second;
-        room.take(&taken, None);
-        room
+        capacity.take(&taken, None);
+        capacity
     };
     // The most popular kind of one part that this node can run.
     let shares = workload.shares();
@@ -123,7 +123,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         .filter(fits)
         .max_by(|one, other| shares[*one].total_cmp(&shares[*other]));
     let bid = |first: u64, second: u64| {
-        let credits = scorer.bid(0, popular?, &[0], node, &room(first, second))?;
+        let credits = scorer.bid(0, popular?, &[0], node, &capacity(first, second))?;
         Some(credits.to_f64())
     };
     let cells = |of: &dyn Fn(u64, u64) -> Option<f64>| {
@@ -139,7 +139,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     let mut maps = vec![HeatMap {
         name: "value of free capacity".to_owned(),
         is_share: false,
-        cells: cells(&|first, second| scorer.worth(node, &room(first, second))),
+        cells: cells(&|first, second| scorer.worth(node, &capacity(first, second))),
     }];
     maps.extend(popular.map(|kind| HeatMap {
         name: format!("bid for {}", workload.kinds[kind].name),

@@ -96,7 +96,7 @@ impl LongName {
     }
 
     /// The name before its first dot, and with it, if another name continues in the same way.
-    fn hosts(&self, room: f64) -> impl Iterator<Item = Halves<'_>> {
+    fn hosts(&self, max_width: f64) -> impl Iterator<Item = Halves<'_>> {
         let dot = self
             .letters
             .iter()
@@ -111,20 +111,20 @@ impl LongName {
             .filter(is_shared)
             .into_iter()
             .flat_map(|dot| [dot, dot + 1]);
-        ends.filter(move |end| self.ends[*end] <= room)
+        ends.filter(move |end| self.ends[*end] <= max_width)
             .map(|end| (&self.letters[..end], &self.letters[..0]))
     }
 
     /// All beginnings and ends that fit together.
-    fn splits(&self, room: f64) -> Vec<Halves<'_>> {
+    fn splits(&self, max_width: f64) -> Vec<Halves<'_>> {
         let whole = self.ends[self.letters.len()];
         let split = |head: usize| {
             let from = self
                 .ends
-                .partition_point(|end| whole - end > room - self.ends[head]);
+                .partition_point(|end| whole - end > max_width - self.ends[head]);
             (&self.letters[..head], &self.letters[from.max(head + 1)..])
         };
-        let heads = (0..self.letters.len()).take_while(|head| self.ends[*head] <= room);
+        let heads = (0..self.letters.len()).take_while(|head| self.ends[*head] <= max_width);
         heads
             .map(split)
             .filter(|(head, tail)| head.len() + tail.len() > 0)
@@ -133,7 +133,7 @@ impl LongName {
 
     /// A part from the middle that no other name has. It is as wide as possible, and ends or begins
     /// with the first or the last letter in which the name differs from the most similar ones.
-    fn middle(&self, room: f64) -> Option<&[char]> {
+    fn middle(&self, max_width: f64) -> Option<&[char]> {
         let letters = &self.letters;
         let ends = &self.ends;
         let others = self.others.iter();
@@ -151,10 +151,11 @@ impl LongName {
         });
         let first = before.max()?.min(letters.len() - 1);
         let last = (letters.len() - 1).saturating_sub(after.max()?);
-        let ending = |until: usize| ends.partition_point(|end| ends[until] - end > room)..until;
+        let ending =
+            |until: usize| ends.partition_point(|end| ends[until] - end > max_width)..until;
         let beginning = |from: usize| {
             from..ends
-                .partition_point(|end| end - ends[from] <= room)
+                .partition_point(|end| end - ends[from] <= max_width)
                 .saturating_sub(1)
         };
         let parts = [
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn without_room_nothing_is_kept() {
+    fn without_space_nothing_is_kept() {
         for width in [-5.0, 0.0, 3.0, 12.0, 20.0] {
             let short =
                 Face::new(11.0).shorten_among("worker-07", &["worker-08", "worker-17", "x"], width);

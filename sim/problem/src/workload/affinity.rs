@@ -22,7 +22,7 @@ use super::relation::Relation;
 use super::rule::Sharing;
 use crate::model::{Composition, Container, ContainerId, Credits, Enforce};
 use crate::random::combine;
-use points::Wish;
+use points::Preference;
 
 /// The place of a node without the attribute.
 const NOWHERE: u32 = u32::MAX;
@@ -37,7 +37,7 @@ pub struct Affinities {
     /// positions there.
     watching: Vec<Vec<(u32, u32)>>,
     /// For each kind, how well each node meets its preferences. Only where credits are points.
-    wishes: Vec<Option<Arc<[Wish]>>>,
+    preferences: Vec<Option<Arc<[Preference]>>>,
     has_points: bool,
 }
 
@@ -208,9 +208,9 @@ impl Affinities {
                 }
             }
         }
-        let wishes = sharing.map(|kind| {
+        let preferences = sharing.map(|kind| {
             if has_points && kind.demands.len() == 1 {
-                points::wishes(kind, container)
+                points::preferences(kind, container)
             } else {
                 None
             }
@@ -218,14 +218,14 @@ impl Affinities {
         Self {
             kinds,
             watching,
-            wishes,
+            preferences,
             has_points,
         }
     }
 
     /// Whether the best node for a kind is simply the one that bids most.
     pub fn is_plain(&self, kind: usize) -> bool {
-        self.kinds[kind].is_empty() && self.wishes[kind].is_none()
+        self.kinds[kind].is_empty() && self.preferences[kind].is_none()
     }
 
     /// The kinds whose jobs may become schedulable once a job of this kind has started.
@@ -286,16 +286,17 @@ impl Affinities {
     /// The equivalence class of a node for a kind: nodes with the same key differ only in their
     /// bids.
     pub fn sort_of_node(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = u32> {
-        let wish = self.wishes[kind]
+        let preference = self.preferences[kind]
             .as_ref()
-            .map(|wishes| wishes[node.index()]);
+            .map(|preferences| preferences[node.index()]);
         let places = self.kinds[kind]
             .iter()
             .map(move |affinity| affinity.places.of(node));
         let places = places.chain(self.spreads_over(kind, node).map(u32::from));
         places.chain(
-            wish.into_iter()
-                .flat_map(|Wish { avoided, met }| [avoided, met]),
+            preference
+                .into_iter()
+                .flat_map(|Preference { avoided, met }| [avoided, met]),
         )
     }
 
@@ -350,7 +351,7 @@ impl Affinities {
         bids: &mut Vec<(ContainerId, Credits)>,
     ) {
         if self.has_points {
-            let points = points::points(view, self.wishes[kind].as_deref(), bids);
+            let points = points::points(view, self.preferences[kind].as_deref(), bids);
             for ((_, credits), points) in bids.iter_mut().zip(points) {
                 *credits = Credits::from_micros(points * Credits::ONE.micros());
             }

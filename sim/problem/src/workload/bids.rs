@@ -45,45 +45,46 @@ const MAX_ENTRIES: usize = 4_000_000;
 const ENTRIES_PER_NODE: usize = 64;
 
 impl BidCache {
-    /// For so many kinds of jobs. `rooms` is what each node has free, in the order of the nodes.
+    /// For so many kinds of jobs. `free_capacities` is what each node has free, in the order of the
+    /// nodes.
     pub fn new<'r>(
         scorer: &Scorer,
         kinds: usize,
-        rooms: impl ExactSizeIterator<Item = &'r FreeCapacity>,
+        free_capacities: impl ExactSizeIterator<Item = &'r FreeCapacity>,
     ) -> Self {
         let mut bids = Self {
             classes: scorer.classes(),
             numbers: IndexSet::default(),
-            states: vec![0; rooms.len()],
+            states: vec![0; free_capacities.len()],
             nodes: BTreeMap::new(),
             shared: Vec::new(),
             known: vec![Vec::new(); kinds],
             entries: 0,
             next: 0,
         };
-        for (node, room) in rooms.enumerate() {
-            bids.changed(ContainerId::at(node), room);
+        for (node, capacity) in free_capacities.enumerate() {
+            bids.changed(ContainerId::at(node), capacity);
         }
         bids
     }
 
     /// Clears the cache. The round-robin position is kept.
     pub fn forget(&mut self, scorer: &Scorer) {
-        let rooms = self
+        let free_capacities = self
             .states
             .iter()
             .map(|state| &self.numbers[*state as usize].1);
         *self = Self {
             next: self.next,
-            ..Self::new(scorer, self.known.len(), rooms)
+            ..Self::new(scorer, self.known.len(), free_capacities)
         };
     }
 
     /// Notes what a node has free now.
-    pub fn changed(&mut self, node: ContainerId, room: &FreeCapacity) {
+    pub fn changed(&mut self, node: ContainerId, capacity: &FreeCapacity) {
         let state = self
             .numbers
-            .insert_full((self.classes[node.index()], room.clone()))
+            .insert_full((self.classes[node.index()], capacity.clone()))
             .0 as u32;
         let former = std::mem::replace(&mut self.states[node.index()], state);
         if let Entry::Occupied(mut others) = self.nodes.entry(former) {

@@ -24,7 +24,7 @@ named! {
         /// It was still waiting when a limit ended the run.
         Waiting = "waiting",
         /// No node had capacity for it.
-        NoRoom = "refused: no room",
+        NoCapacity = "refused: no room",
         /// It would not fit even if nothing else ran.
         TooLarge = "refused: too large",
         /// The node at which it arrived was down, or went down before any node had capacity for it.
@@ -37,7 +37,7 @@ named! {
 impl JobState {
     /// Whether the job was refused.
     pub const fn is_refused(self) -> bool {
-        matches!(self, Self::NoRoom | Self::TooLarge | Self::EntryDown)
+        matches!(self, Self::NoCapacity | Self::TooLarge | Self::EntryDown)
     }
 }
 
@@ -204,7 +204,7 @@ pub struct JobsOutcome {
     /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
     pub time_series: Vec<LoadSample>,
     /// What each node had free at the end.
-    pub rooms: Vec<FreeCapacity>,
+    pub free_capacities: Vec<FreeCapacity>,
     /// The mean allocated amount over time, by resource, in millionths.
     pub mean_allocated: Vec<f64>,
     /// When the run ended.
@@ -340,7 +340,7 @@ impl JobsOutcome {
         let record = &self.jobs[job];
         let has_no_place = matches!(
             record.state,
-            JobState::Waiting | JobState::Lost | JobState::NoRoom | JobState::TooLarge
+            JobState::Waiting | JobState::Lost | JobState::NoCapacity | JobState::TooLarge
         );
         self.refusals
             .get(record.job.kind as usize)?

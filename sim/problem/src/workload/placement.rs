@@ -151,30 +151,30 @@ fn is_diff(condition: &CompositionCondition) -> bool {
 
 /// Whether one job of each of these kinds needs more of some resource than is free on all nodes
 /// together. A search takes much longer than this sum.
-pub fn exceeds_total_capacity(kinds: &[&Kind], rooms: &[FreeCapacity]) -> bool {
+pub fn exceeds_total_capacity(kinds: &[&Kind], free_capacities: &[FreeCapacity]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
         let needed = kinds
             .iter()
             .map(|kind| kind.total(resource))
             .fold(0, u64::saturating_add);
         needed
-            > rooms
+            > free_capacities
                 .iter()
-                .map(|room| room.amount(resource))
+                .map(|capacity| capacity.amount(resource))
                 .fold(0, u64::saturating_add)
     })
 }
 
 /// Finds the best placement of a job, given with its kind and its shape, among the bids of all
-/// nodes that are up. `rooms` and `is_up` have an entry for each node.
+/// nodes that are up. `free_capacities` and `is_up` have an entry for each node.
 pub fn best_of_all(
     (job, kind, shape): (usize, usize, &Shape),
     scorer: &Scorer,
     container: &Container,
-    rooms: &[FreeCapacity],
+    free_capacities: &[FreeCapacity],
     is_up: &[bool],
 ) -> Best {
-    if exceeds_total_capacity(&[scorer.kind(kind)], rooms) {
+    if exceeds_total_capacity(&[scorer.kind(kind)], free_capacities) {
         return Best::default();
     }
     let mut candidates: Vec<Vec<Candidate>> = Vec::with_capacity(shape.items.len());
@@ -191,7 +191,7 @@ pub fn best_of_all(
             .nodes()
             .filter(|node| is_up[node.index()] && may_run(*node))
             .filter_map(|node| {
-                let credits = scorer.bid(job, kind, item, node, &rooms[node.index()])?;
+                let credits = scorer.bid(job, kind, item, node, &free_capacities[node.index()])?;
                 Some(Candidate { node, credits })
             });
         let mut bids: Vec<Candidate> = bids.collect();
@@ -204,7 +204,7 @@ pub fn best_of_all(
         .map(|first| candidates[*first].as_slice())
         .collect();
     best((kind, shape), scorer, container, &candidates, |node| {
-        &rooms[node.index()]
+        &free_capacities[node.index()]
     })
 }
 
@@ -215,7 +215,7 @@ pub fn best<'r>(
     scorer: &Scorer,
     container: &Container,
     candidates: &[&[Candidate]],
-    room: impl Fn(ContainerId) -> &'r FreeCapacity,
+    capacity: impl Fn(ContainerId) -> &'r FreeCapacity,
 ) -> Best {
     if candidates.iter().any(|candidates| candidates.is_empty()) {
         return Best::default();
@@ -239,10 +239,10 @@ pub fn best<'r>(
             alike: order.iter().map(|item| shape.alike[*item]).collect(),
             candidates: order.iter().map(|item| candidates[*item]).collect(),
             step_of,
-            room: &room,
+            capacity: &capacity,
             most,
             chosen: Vec::new(),
-            rooms: FxHashMap::default(),
+            free_capacities: FxHashMap::default(),
             found: None,
             tries: 0,
         }
@@ -324,13 +324,13 @@ struct PlacementSearch<'a, F> {
     candidates: Vec<&'a [Candidate]>,
     /// For each task, the step in which it is placed.
     step_of: Vec<usize>,
-    room: F,
+    capacity: F,
     /// The most credits that items from each step on can have.
     most: Vec<Credits>,
     /// For each item placed so far, the position of its candidate and what its tasks hold.
     chosen: Vec<(usize, Vec<HeldUnits>)>,
     /// What is left on the nodes in use.
-    rooms: FxHashMap<ContainerId, FreeCapacity>,
+    free_capacities: FxHashMap<ContainerId, FreeCapacity>,
     found: Option<(Credits, Vec<Place>)>,
     tries: usize,
 }
@@ -432,7 +432,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
                 return;
             }
             self.chosen.clear();
-            self.rooms.clear();
+            self.free_capacities.clear();
         }
     }
 
@@ -520,19 +520,25 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
         let (position, held) = self.chosen.pop().expect("an item was placed");
         let item = self.chosen.len();
         let node = self.candidates[item][position].node;
-        let room = self.rooms.get_mut(&node).expect("it was taken from there");
+        let capacity = self
+            .free_capacities
+            .get_mut(&node)
+            .expect("it was taken from there");
         for (task, held) in self.items[item].iter().zip(&held) {
-            room.release(&self.kind.demands[usize::from(*task)], held);
+            capacity.release(&self.kind.demands[usize::from(*task)], held);
         }
     }
 
     fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<HeldUnits>> {
         let tasks = self.items[item];
-        let room = self
-            .rooms
+        let capacity = self
+            .free_capacities
             .entry(node)
-            .or_insert_with(|| (self.room)(node).clone());
-        if let Some(held) = self.scorer.take_all(self.kind_number, tasks, node, room) {
+            .or_insert_with(|| (self.capacity)(node).clone());
+        if let Some(held) = self
+            .scorer
+            .take_all(self.kind_number, tasks, node, capacity)
+        {
             return Some(held);
         }
         // Those that came before may share units in another way.
@@ -555,7 +561,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
             .flat_map(|one| self.items[*one])
             .copied()
             .collect();
-        let mut whole = (self.room)(node).clone();
+        let mut whole = (self.capacity)(node).clone();
         let mut held = self
             .scorer
             .take_all(self.kind_number, &all, node, &mut whole)?
@@ -564,7 +570,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r FreeCapacity> PlacementSearch<'a, F> {
             let count = self.items[earlier].len();
             self.chosen[earlier].1 = held.by_ref().take(count).collect();
         }
-        *room = whole;
+        *capacity = whole;
         Some(held.collect())
     }
 

@@ -91,7 +91,7 @@ pub struct Nodes<'a> {
     /// The nodes as they were before any was drained.
     pub before: &'a Container,
     /// What each has free.
-    pub rooms: &'a [FreeCapacity],
+    pub free_capacities: &'a [FreeCapacity],
     /// Whether each is up.
     pub is_up: &'a dyn Fn(ContainerId) -> bool,
 }
@@ -132,8 +132,15 @@ impl Refusal {
                 if let Some(relation) = view.closed_by(node).and_then(|it| kind.relations.get(it)) {
                     return Some(relation_text(relation, workload, nodes.container, node));
                 }
-                let bid =
-                    || scorer.bid(0, number, &[task as u16], node, &nodes.rooms[node.index()]);
+                let bid = || {
+                    scorer.bid(
+                        0,
+                        number,
+                        &[task as u16],
+                        node,
+                        &nodes.free_capacities[node.index()],
+                    )
+                };
                 without_bid.filter(|_| bid().is_none()).map(str::to_owned)
             };
             let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
@@ -254,7 +261,7 @@ fn obstacle(
     related: &dyn Fn(ContainerId) -> Option<String>,
 ) -> NearMiss {
     let container = nodes.container;
-    let room = &nodes.rooms[node.index()];
+    let capacity = &nodes.free_capacities[node.index()];
     let miss = |check, what: String, lacks| NearMiss {
         node,
         obstacle: Obstacle {
@@ -292,9 +299,9 @@ fn obstacle(
         return miss(Filter::Attributes, what, Vec::new());
     }
     let demand = &kind.demands[task];
-    let lacking: Vec<usize> = room.lacking(std::iter::once(demand)).collect();
+    let lacking: Vec<usize> = capacity.lacking(std::iter::once(demand)).collect();
     if !lacking.is_empty() {
-        let lacks = |resource: &usize| (*resource, room.shortage(*resource, demand[*resource]));
+        let lacks = |resource: &usize| (*resource, capacity.shortage(*resource, demand[*resource]));
         let names: Vec<&str> = lacking
             .iter()
             .map(|resource| &*workload.resources[*resource].name)

@@ -52,7 +52,7 @@ pub fn initial_placements(
         .iter()
         .map(|kind| &kind.running[..])
         .collect();
-    let mut rooms: Vec<Option<FreeCapacity>> = vec![None; container.len()];
+    let mut free_capacities: Vec<Option<FreeCapacity>> = vec![None; container.len()];
     let mut at_start: Vec<_> = jobs
         .iter()
         .enumerate()
@@ -67,9 +67,10 @@ pub fn initial_placements(
             continue;
         };
         nodes[kind] = others;
-        let room = rooms[node.index()].get_or_insert_with(|| workload.capacity(container, *node));
-        if room.fits(&workload.kinds[kind].demands[0]) {
-            let held = scorer.take(kind, 0, *node, room);
+        let capacity = free_capacities[node.index()]
+            .get_or_insert_with(|| workload.capacity(container, *node));
+        if capacity.fits(&workload.kinds[kind].demands[0]) {
+            let held = scorer.take(kind, 0, *node, capacity);
             settled.push((job as u32, placement::Place { node: *node, held }));
         }
     }

@@ -286,11 +286,11 @@ impl Scorer {
 
     /// Whether the only task of a job fits into this capacity, and a formula or a learned table
     /// would give a bid there.
-    pub fn has_place(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> bool {
+    pub fn has_place(&self, kind: usize, node: ContainerId, capacity: &FreeCapacity) -> bool {
         if self.workload.rule.may_decline() {
-            self.bid(0, kind, &[0], node, room).is_some()
+            self.bid(0, kind, &[0], node, capacity).is_some()
         } else {
-            room.fits(&self.workload.kinds[kind].demands[0])
+            capacity.fits(&self.workload.kinds[kind].demands[0])
         }
     }
 
@@ -302,9 +302,9 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &FreeCapacity,
+        capacity: &FreeCapacity,
     ) -> Option<Credits> {
-        self.bid_cached(job, kind, tasks, (node, &mut None), room)
+        self.bid_cached(job, kind, tasks, (node, &mut None), capacity)
     }
 
     /// As [`bid`](Self::bid), where the node's free capacity may not have changed since an earlier
@@ -315,12 +315,12 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         (node, known): (ContainerId, &mut Option<f64>),
-        room: &FreeCapacity,
+        capacity: &FreeCapacity,
     ) -> Option<Credits> {
         let demands = &self.workload.kinds[kind].demands;
         if !tasks
             .iter()
-            .all(|task| room.fits(&demands[usize::from(*task)]))
+            .all(|task| capacity.fits(&demands[usize::from(*task)]))
         {
             return None;
         }
@@ -345,17 +345,18 @@ impl Scorer {
         if let (Rule::Random, [_]) = (&self.workload.rule, tasks) {
             return with_preferences(random());
         }
-        let mut before = |valuer: &Valuer| *known.get_or_insert_with(|| valuer.worth(node, room));
+        let mut before =
+            |valuer: &Valuer| *known.get_or_insert_with(|| valuer.worth(node, capacity));
         if let (Some(valuer), [task]) = (&self.valuer, tasks) {
-            let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
+            let (after, _) = valuer.after(node, capacity, &demands[usize::from(*task)]);
             return with_preferences(valuer.credits(kind, before(valuer) - after)?);
         }
         // The search for the best unit has already counted the fragments that are left.
         if let (Some(fragments), [task]) = (&self.fragments, tasks) {
-            let (after, _) = fragments.after(node, room, &demands[usize::from(*task)]);
-            return with_preferences(fragments.credits(node, room, after));
+            let (after, _) = fragments.after(node, capacity, &demands[usize::from(*task)]);
+            return with_preferences(fragments.credits(node, capacity, after));
         }
-        let mut after = room.clone();
+        let mut after = capacity.clone();
         self.take_all(kind, tasks, node, &mut after)?;
         let credits = match &self.workload.rule {
             Rule::Random => random(),
@@ -384,7 +385,7 @@ impl Scorer {
             }
             Rule::Fragmentation => {
                 let fragments = self.fragments.as_ref()?;
-                fragments.credits(node, room, fragments.of(node, &after))
+                fragments.credits(node, capacity, fragments.of(node, &after))
             }
             Rule::Learned(_) => {
                 let valuer = self.valuer.as_ref()?;
@@ -392,25 +393,25 @@ impl Scorer {
             }
             // The base credits in a formula have it already.
             Rule::Formula(formula) => {
-                return Credits::from_f64(self.evaluate(formula, kind, tasks, node, room)?);
+                return Credits::from_f64(self.evaluate(formula, kind, tasks, node, capacity)?);
             }
         };
         with_preferences(credits)
     }
 
     /// What a node's free capacity is worth, if credits come from a learned table.
-    pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> Option<f64> {
-        Some(self.valuer.as_ref()?.worth(node, room))
+    pub fn worth(&self, node: ContainerId, capacity: &FreeCapacity) -> Option<f64> {
+        Some(self.valuer.as_ref()?.worth(node, capacity))
     }
 
     /// The jobs for which a node would no longer have capacity if it took the only task of a job of
     /// this kind, with what that costs. Empty unless credits come from a learned table.
-    pub fn losses(&self, kind: usize, node: ContainerId, room: &FreeCapacity) -> Vec<Loss> {
-        let mut after = room.clone();
+    pub fn losses(&self, kind: usize, node: ContainerId, capacity: &FreeCapacity) -> Vec<Loss> {
+        let mut after = capacity.clone();
         self.take(kind, 0, node, &mut after);
         self.valuer
             .as_ref()
-            .map(|valuer| valuer.losses(node, room, &after))
+            .map(|valuer| valuer.losses(node, capacity, &after))
             .unwrap_or_default()
     }
 
@@ -422,26 +423,26 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &mut FreeCapacity,
+        capacity: &mut FreeCapacity,
     ) -> Option<Vec<HeldUnits>> {
         let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
         // A single task needs no copy of the capacity.
         if let [task] = tasks {
-            return room
+            return capacity
                 .fits(demand(task))
-                .then(|| vec![self.take(kind, *task, node, room)]);
+                .then(|| vec![self.take(kind, *task, node, capacity)]);
         }
-        let mut rest = room.clone();
+        let mut rest = capacity.clone();
         let take = |task| {
             rest.fits(demand(task))
                 .then(|| self.take(kind, *task, node, &mut rest))
         };
         let held: Option<Vec<HeldUnits>> = tasks.iter().map(take).collect();
         if held.is_some() {
-            *room = rest;
+            *capacity = rest;
             return held;
         }
-        room.take_together(&tasks.iter().map(demand).collect::<Vec<_>>())
+        capacity.take_together(&tasks.iter().map(demand).collect::<Vec<_>>())
     }
 
     /// Takes what a task needs from a node, from the unit that suits the rule best. The task must
@@ -451,15 +452,15 @@ impl Scorer {
         kind: usize,
         task: u16,
         node: ContainerId,
-        room: &mut FreeCapacity,
+        capacity: &mut FreeCapacity,
     ) -> HeldUnits {
         let demand = &self.workload.kinds[kind].demands[usize::from(task)];
         let preferred = match (&self.fragments, &self.valuer) {
-            (Some(fragments), _) => fragments.after(node, room, demand).1,
-            (_, Some(valuer)) => valuer.after(node, room, demand).1,
+            (Some(fragments), _) => fragments.after(node, capacity, demand).1,
+            (_, Some(valuer)) => valuer.after(node, capacity, demand).1,
             _ => None,
         };
-        room.take(demand, preferred)
+        capacity.take(demand, preferred)
     }
 
     fn evaluate(
@@ -468,7 +469,7 @@ impl Scorer {
         kind: usize,
         tasks: &[u16],
         node: ContainerId,
-        room: &FreeCapacity,
+        capacity: &FreeCapacity,
     ) -> Option<f64> {
         let resources = &self.workload.resources;
         let value = |name: &str| match name.strip_prefix(FREE) {
@@ -476,7 +477,7 @@ impl Scorer {
                 let resource = resources
                     .iter()
                     .position(|resource| *resource.name == *free)?;
-                Some(room.amount(resource) as f64 / WHOLE as f64)
+                Some(capacity.amount(resource) as f64 / WHOLE as f64)
             }
             None => self
                 .instance
@@ -607,20 +608,20 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Arc<[f64]>>>]) -> Vec<usize> {
 /// from which the task then takes its part of the `divided` resource; of several, the fullest. The
 /// task must fit.
 fn best_unit(
-    room: &FreeCapacity,
+    capacity: &FreeCapacity,
     demand: &Demand,
     divided: Option<usize>,
     worth: impl Fn(&FreeCapacity) -> f64,
 ) -> (f64, Option<(usize, u16)>) {
     let worth = |unit: Option<(usize, u16)>| {
-        let mut after = room.clone();
+        let mut after = capacity.clone();
         after.take(demand, unit);
         worth(&after)
     };
     let Some(resource) = divided else {
         return (worth(None), None);
     };
-    let rests = units(room, resource);
+    let rests = units(capacity, resource);
     let mut best: Option<(f64, u32, u16)> = None;
     for (unit, rest) in rests.iter().enumerate() {
         if u64::from(*rest) < demand[resource] || rests[..unit].contains(rest) {
@@ -640,8 +641,8 @@ fn best_unit(
 }
 
 /// The rests of the units of a resource.
-fn units(room: &FreeCapacity, resource: usize) -> &[u32] {
-    match room.free(resource) {
+fn units(capacity: &FreeCapacity, resource: usize) -> &[u32] {
+    match capacity.free(resource) {
         Free::Units(units) => units,
         Free::Amount(_) => &[],
     }

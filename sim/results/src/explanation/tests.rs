@@ -314,7 +314,7 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
 }
 
 #[test]
-fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it() {
+fn what_a_swap_fixes_and_breaks_agrees_with_the_violations_before_and_after_it() {
     let mut mended = 0;
     let mut kept = 0;
     let mut invalid = 0;

@@ -220,7 +220,7 @@ impl Checker<'_> {
         if !is_at_rest {
             return Status::NotChecked("the run ended while releases could still be in flight");
         }
-        if self.outcome.rooms.len() < self.plan.instance.container.len() {
+        if self.outcome.free_capacities.len() < self.plan.instance.container.len() {
             return Status::NotChecked("not all nodes reported their free capacity");
         }
         let running = self.reservations.iter().filter(|it| {
@@ -239,13 +239,13 @@ impl Checker<'_> {
             .iter()
             .map(|(_, node, amounts)| (*node, amounts));
         let last: HashMap<ContainerId, _> = resized.collect();
-        for (node, room) in (0..).map(ContainerId).zip(&self.outcome.rooms) {
+        for (node, capacity) in (0..).map(ContainerId).zip(&self.outcome.free_capacities) {
             for resource in 0..self.workload.resources.len() {
                 let held = held.get(&(node, resource, None)).copied().unwrap_or(0);
                 let has = last
                     .get(&node)
                     .map_or_else(|| self.amount(node, resource), |now| now[resource]);
-                if room.amount(resource) + held != has {
+                if capacity.amount(resource) + held != has {
                     let name = self.name(node);
                     let resource = &self.workload.resources[resource].name;
                     return Status::Violated(format!(

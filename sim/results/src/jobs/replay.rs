@@ -113,9 +113,9 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
 }
 
 fn amounts(workload: &Workload, container: &Container, node: ContainerId) -> Vec<f64> {
-    let room = FreeCapacity::of(&workload.resources, container, node);
+    let capacity = FreeCapacity::of(&workload.resources, container, node);
     (0..workload.resources.len())
-        .map(|resource| in_units(room.amount(resource)))
+        .map(|resource| in_units(capacity.amount(resource)))
         .collect()
 }
 
@@ -610,7 +610,7 @@ mod tests {
     }
 
     #[test]
-    fn the_levels_of_ten_times_as_many_jobs_take_as_much_room() {
+    fn the_levels_of_ten_times_as_many_jobs_take_as_much_space() {
         let size = |jobs| {
             let (plan, outcome) = run(jobs);
             serde_json::to_string(&levels(&stage(&plan, 7), &outcome, Vec::new()))

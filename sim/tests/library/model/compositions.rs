@@ -265,7 +265,7 @@ fn each_kind_of_breach_is_counted_as_the_format_says() {
 }
 
 #[test]
-fn a_latency_is_that_of_the_fastest_way_and_counts_in_both_directions() {
+fn a_latency_is_that_of_the_fastest_path_and_counts_in_both_directions() {
     let sketch = Sketch::default()
         .node("A", "a", &[])
         .node("B", "a", &[])

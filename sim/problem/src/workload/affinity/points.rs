@@ -28,7 +28,7 @@ const JOBS: i64 = 2;
 
 /// How well a node meets the preferences of a kind.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(super) struct Wish {
+pub(super) struct Preference {
     /// The number of soft taints that the kind does not tolerate.
     pub avoided: u32,
     /// The total weight of the preferred node affinities that the node matches.
@@ -36,7 +36,7 @@ pub(super) struct Wish {
 }
 
 /// The preferences of a kind, evaluated for each node; `None` if it has none.
-pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> {
+pub(super) fn preferences(kind: &Kind, container: &Container) -> Option<Arc<[Preference]>> {
     let soft: Vec<_> = kind
         .conditions
         .iter()
@@ -46,21 +46,21 @@ pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> 
             Enforce::Hard => None,
         })
         .collect();
-    let wish = |node| {
-        let mut wish = Wish::default();
+    let preference = |node| {
+        let mut preference = Preference::default();
         for (condition, weight) in &soft {
             let is_met = condition
                 .test
                 .passes(container.attribute(node, &condition.attribute));
             match condition.test {
-                Test::NotExists | Test::NotIn(_) => wish.avoided += u32::from(!is_met),
-                _ if is_met => wish.met += weight,
+                Test::NotExists | Test::NotIn(_) => preference.avoided += u32::from(!is_met),
+                _ if is_met => preference.met += weight,
                 _ => {}
             }
         }
-        wish
+        preference
     };
-    (!soft.is_empty()).then(|| container.nodes().map(wish).collect())
+    (!soft.is_empty()).then(|| container.nodes().map(preference).collect())
 }
 
 /// Affinity is symmetric: for each kind, the preferences that running jobs of other kinds have
@@ -102,16 +102,16 @@ pub(super) fn max_nodes_to_score(nodes: usize) -> usize {
 #[inline]
 pub(super) fn points(
     view: &View,
-    wishes: Option<&[Wish]>,
+    preferences: Option<&[Preference]>,
     open: &[(ContainerId, Credits)],
 ) -> Vec<i64> {
     let mut points: Vec<i64> = open
         .iter()
         .map(|(_, credits)| credits.micros() / Credits::ONE.micros())
         .collect();
-    if let Some(wishes) = wishes {
-        let wishes = open.iter().map(|(node, _)| wishes[node.index()]);
-        let (avoided, met) = wishes.clone().fold((0, 0), |(avoided, met), it| {
+    if let Some(preferences) = preferences {
+        let preferences = open.iter().map(|(node, _)| preferences[node.index()]);
+        let (avoided, met) = preferences.clone().fold((0, 0), |(avoided, met), it| {
             (it.avoided.max(avoided), it.met.max(met))
         });
         let share = |own: u32, most: u32| {
@@ -121,9 +121,9 @@ pub(super) fn points(
                 MAX_SCORE * i64::from(own) / i64::from(most)
             }
         };
-        for (points, wish) in points.iter_mut().zip(wishes) {
-            *points +=
-                TAINTS * (MAX_SCORE - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
+        for (points, preference) in points.iter_mut().zip(preferences) {
+            *points += TAINTS * (MAX_SCORE - share(preference.avoided, avoided))
+                + NODES * share(preference.met, met);
         }
     }
     let mut add = |factor: i64, more: Vec<i64>| {

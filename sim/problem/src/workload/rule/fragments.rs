@@ -102,23 +102,23 @@ impl Fragments {
     pub fn after(
         &self,
         node: ContainerId,
-        room: &FreeCapacity,
+        capacity: &FreeCapacity,
         demand: &Demand,
     ) -> (f64, Option<(usize, u16)>) {
         let divided = (1..WHOLE)
             .contains(&demand[self.resource])
             .then_some(self.resource);
-        let (worth, unit) = best_unit(room, demand, divided, |after| -self.of(node, after));
+        let (worth, unit) = best_unit(capacity, demand, divided, |after| -self.of(node, after));
         (-worth, unit)
     }
 
     /// The fragments of a node, in millionths of a unit.
-    pub fn of(&self, node: ContainerId, room: &FreeCapacity) -> f64 {
+    pub fn of(&self, node: ContainerId, capacity: &FreeCapacity) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let mut idle = 0;
         let mut whole = 0;
         let mut rests: SmallVec<[u64; 8]> = SmallVec::new();
-        for rest in units(room, self.resource) {
+        for rest in units(capacity, self.resource) {
             let rest = u64::from(*rest);
             idle += rest;
             match rest {
@@ -134,7 +134,7 @@ impl Fragments {
             rests.iter().copied().max().unwrap_or(0)
         };
         let mut free: Demand = (0..self.per_unit.len())
-            .map(|resource| room.amount(resource))
+            .map(|resource| capacity.amount(resource))
             .collect();
         free[self.resource] = most;
         let mut fragments = class.useless * idle as f64;
@@ -231,39 +231,42 @@ mod tests {
         };
         let may_run = vec![vec![None]; workload.kinds.len()];
         let amounts = [[10 * WHOLE, 2 * WHOLE].into_iter().collect()];
-        let room = FreeCapacity::of(&workload.resources, &container, node);
-        (Fragments::new(&workload, &may_run, &amounts).unwrap(), room)
+        let capacity = FreeCapacity::of(&workload.resources, &container, node);
+        (
+            Fragments::new(&workload, &may_run, &amounts).unwrap(),
+            capacity,
+        )
     }
 
     #[test]
     fn rests_that_are_too_small_are_fragments_and_all_is_if_other_resources_are_missing() {
         let half = WHOLE / 2;
-        let (fragments, mut room) =
+        let (fragments, mut capacity) =
             fragments(&[(1.0, WHOLE, WHOLE), (1.0, 9 * WHOLE, half), (2.0, WHOLE, 0)]);
         let node = ContainerId(0);
         // The kind without units cannot use either unit: half of 2.
-        assert_eq!(fragments.of(node, &room), 0.5 * 2e6);
-        room.take(&[2 * WHOLE, half].into_iter().collect(), None);
+        assert_eq!(fragments.of(node, &capacity), 0.5 * 2e6);
+        capacity.take(&[2 * WHOLE, half].into_iter().collect(), None);
         // 1.5 units are idle: useless for half of all jobs; the rest of 0.5 is too small for a
         // quarter; another quarter lacks cores.
         assert_eq!(
-            fragments.of(node, &room),
+            fragments.of(node, &capacity),
             0.5 * 1.5e6 + 0.25 * 0.5e6 + 0.25 * 1.5e6
         );
     }
 
     #[test]
     fn a_part_of_a_unit_goes_where_it_destroys_the_least() {
-        let (fragments, mut room) = fragments(&[(1.0, 0, WHOLE), (1.0, 0, WHOLE / 2)]);
+        let (fragments, mut capacity) = fragments(&[(1.0, 0, WHOLE), (1.0, 0, WHOLE / 2)]);
         let quarter: Demand = [0, WHOLE / 4].into_iter().collect();
-        room.take(&quarter, None);
+        capacity.take(&quarter, None);
         assert_eq!(
-            fragments.after(ContainerId(0), &room, &quarter).1,
+            fragments.after(ContainerId(0), &capacity, &quarter).1,
             Some((1, 0))
         );
         assert_eq!(
             fragments
-                .after(ContainerId(0), &room, &[0, WHOLE].into_iter().collect())
+                .after(ContainerId(0), &capacity, &[0, WHOLE].into_iter().collect())
                 .1,
             None
         );

@@ -205,16 +205,16 @@ impl Valuer {
     }
 
     /// What a node's free capacity is worth.
-    pub fn worth(&self, node: ContainerId, room: &FreeCapacity) -> f64 {
+    pub fn worth(&self, node: ContainerId, capacity: &FreeCapacity) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
-        let jobs = self.jobs(class, room);
+        let jobs = self.jobs(class, capacity);
         let of_kinds: f64 = class
             .worth
             .iter()
             .zip(&jobs)
             .map(|(worth, jobs)| worth * self.powers[*jobs as usize])
             .sum();
-        let share = |resource: usize| room.amount(resource) as f64 / self.largest[resource];
+        let share = |resource: usize| capacity.amount(resource) as f64 / self.largest[resource];
         let free: SmallVec<[f64; 4]> = (0..self.largest.len()).map(share).collect();
         let together = self.together.iter().zip(&free).map(|(others, share)| {
             share
@@ -228,10 +228,10 @@ impl Valuer {
     }
 
     /// How many jobs of each kind of a class fit, at most [`MAX_JOBS`].
-    fn jobs(&self, class: &Class, room: &FreeCapacity) -> Counts {
+    fn jobs(&self, class: &Class, capacity: &FreeCapacity) -> Counts {
         let mut jobs = Counts::from_elem(MAX_JOBS as u32, class.worth.len());
         for (resource, (needs, of_kinds)) in self.needs.iter().zip(&class.needs).enumerate() {
-            let fits = fits(needs, room.free(resource));
+            let fits = fits(needs, capacity.free(resource));
             for (jobs, need) in jobs.iter_mut().zip(of_kinds) {
                 *jobs = (*jobs).min(fits[usize::from(*need)]);
             }
@@ -275,18 +275,21 @@ impl Valuer {
     pub fn after(
         &self,
         node: ContainerId,
-        room: &FreeCapacity,
+        capacity: &FreeCapacity,
         demand: &Demand,
     ) -> (f64, Option<(usize, u16)>) {
         let mut parts_of_units = demand.iter().enumerate().filter(|(resource, wanted)| {
-            (1..WHOLE).contains(*wanted) && matches!(room.free(*resource), Free::Units(_))
+            (1..WHOLE).contains(*wanted) && matches!(capacity.free(*resource), Free::Units(_))
         });
         let only = parts_of_units
             .next()
             .filter(|_| parts_of_units.next().is_none());
-        best_unit(room, demand, only.map(|(resource, _)| resource), |after| {
-            self.worth(node, after)
-        })
+        best_unit(
+            capacity,
+            demand,
+            only.map(|(resource, _)| resource),
+            |after| self.worth(node, after),
+        )
     }
 }
 

@@ -140,15 +140,15 @@ fn two_jobs_on_one_unit_are_noticed_even_if_the_node_has_enough_in_all() {
 #[test]
 fn a_job_that_ended_early_or_in_no_state_is_noticed() {
     let shorten = |outcome: &mut JobsOutcome| outcome.jobs[0].ended = Some(SECOND);
-    let forget = |outcome: &mut JobsOutcome| outcome.jobs[0].state = JobState::NoRoom;
+    let forget = |outcome: &mut JobsOutcome| outcome.jobs[0].state = JobState::NoCapacity;
     assert_eq!(broken(&plan(), shorten), ["one_state"]);
     assert_eq!(broken(&plan(), forget), ["one_state"]);
 }
 
 #[test]
-fn room_that_is_not_given_back_is_noticed() {
+fn capacity_that_is_not_released_is_noticed() {
     let keep = |outcome: &mut JobsOutcome| {
-        outcome.rooms[2].take(&[600_000].into_iter().collect(), None);
+        outcome.free_capacities[2].take(&[600_000].into_iter().collect(), None);
     };
     assert_eq!(broken(&plan(), keep), ["nothing_leaks"]);
 }
