@@ -1,17 +1,18 @@
-//! Exhaustive checking: explores every order in which the events of a small scenario can happen.
+//! An explicit-state model checker: it explores every interleaving of a small scenario.
 //!
-//! One `search` builds the `graph` of states of a *model*, nearest states first, and tries random
-//! schedules if there are too many. The number of states grows exponentially, so this works for a
-//! few nodes only. There are two models:
+//! One breadth-first `search` builds the state `graph` of a *model*, and tries random schedules if
+//! there are too many states. Their number grows exponentially, so this works for a few nodes only.
+//! There are two models:
 //!
 //! ```text
 //! convergence      requests and elections: does every run end, and with the same views?
-//!   ├─ batch                 the successors of several states at once
-//!   ├─ pool, bare            local states of nodes, each stored once, and what can happen next in them
-//!   ├─ local, agents         one node and what is pending there; each step of an agent is taken once
-//!   ├─ endings, cycle        runs that end, and runs that do not
+//!   ├─ state, key            a global state, and the hash by which states are compared
+//!   ├─ pool                  interned local states, and the partial-order reduction
+//!   ├─ local, agents         one node and what is pending there; memoised steps of agents
+//!   ├─ endings               runs that end (safety)
+//!   ├─ cycle, fairness       runs that do not (liveness)
 //!   └─ run, sampling         single runs: counterexamples and random schedules
-//! jobs             does `contract_net` keep its promises?
+//! jobs             does `contract_net` keep its invariants?
 //! ```
 //!
 //! For convergence, times play no role: a message may arrive at any time after it was sent (with
@@ -21,8 +22,6 @@
 //! their leases.
 
 mod agents;
-mod bare;
-mod batch;
 mod convergence;
 mod cycle;
 mod endings;
@@ -30,6 +29,7 @@ mod fairness;
 mod faults;
 mod faulty;
 mod graph;
+mod interner;
 mod jobs;
 mod key;
 mod local;
@@ -37,8 +37,7 @@ mod pool;
 mod run;
 mod sampling;
 mod search;
-mod store;
-mod table;
+mod state;
 #[cfg(test)]
 mod tests;
 
@@ -80,13 +79,14 @@ pub struct Settings {
     pub order: LinkOrder,
     /// The faults to explore.
     pub faults: FaultBudget,
-    /// Most states to explore.
+    /// The exhaustive search stops at about this many states.
     pub states: u64,
     /// Number of random schedules to try if the graph is too big.
     pub schedules: u64,
     /// Seed of these schedules.
     pub seed: u64,
-    /// Whether events that commute are explored in one order only.
+    /// Whether to use the partial-order reduction, and to drop messages without effect. Turning it
+    /// off gives the same conclusion with more states, which tests compare.
     pub reduced: bool,
     /// Called with the progress, if set.
     pub listener: Option<Listener>,
@@ -123,14 +123,14 @@ pub enum Conclusion {
     Disagreement,
     /// Two runs end in different outcomes.
     SeveralOutcomes,
-    /// A run never ends.
+    /// A fair run never ends.
     Livelock,
     /// An agent cannot go on.
     AgentFails,
-    /// Proven for jobs: no node gives more than it has, no task has room twice, and every job ends
-    /// whole or not at all.
+    /// Proven for jobs: no node exceeds its capacity, no task is reserved twice, and every job is
+    /// placed whole or not at all.
     Holds,
-    /// A run of jobs in which one of these is not so.
+    /// A run of jobs violates one of these invariants.
     Violated,
     /// Nothing was proven, and no counterexample was found.
     #[default]
@@ -178,17 +178,17 @@ pub struct SearchStats {
 /// A search with random schedules.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct RandomSearch {
-    /// The seed.
+    /// The same seed gives the same schedules.
     pub seed: u64,
     /// Schedules tried.
     pub schedules: u64,
     /// How many of them reached the limit of steps without ending or repeating themselves.
     pub unfinished: u64,
-    /// How long they took, by the clock.
+    /// In wall-clock time.
     pub duration: Duration,
 }
 
-/// How a run ends.
+/// The views of all nodes when a run is quiescent.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FinalViews {
     /// The view of each node, in node order; `None` if it crashed and did not restart.
@@ -216,27 +216,27 @@ impl FinalViews {
 /// The result of a check.
 #[derive(Clone, Default, Debug)]
 pub struct CheckResult {
-    /// The result.
+    /// A proof, the kind of counterexample, or neither.
     pub conclusion: Conclusion,
-    /// How much was explored.
+    /// The size of the state graph.
     pub stats: SearchStats,
     /// The search with random schedules, if there was one.
     pub random_search: Option<RandomSearch>,
-    /// The ends that `finding` is about: those of the counterexample, or the one in which all runs
+    /// The ends that `conclusion` is about: those of the counterexample, or the one in which all runs
     /// converge (one for each set of nodes that can be gone).
     pub outcomes: Vec<FinalViews>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
-    /// A counterexample for jobs, step by step, and then what it breaks. For an agent that cannot
+    /// A counterexample for jobs, step by step, and then the invariant that it violates. For an agent that cannot
     /// go on, why.
     pub trace: Vec<String>,
-    /// Whether cycles were found, but no fair one. If the finding is a proof, it is certain that
+    /// Whether cycles were found, but no fair one. If the conclusion is a proof, it is certain that
     /// none is fair.
     pub unfair_cycles: bool,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,
     /// Whether the check was cancelled before it found anything.
     pub interrupted: bool,
-    /// What the user should know.
+    /// Limits of the result, such as a counterexample that may not be the shortest.
     pub warnings: Vec<String>,
 }

@@ -16,8 +16,8 @@ use rustc_hash::FxHashMap;
 
 use super::LinkOrder;
 use super::faults::{FaultBudget, Faults};
+use super::interner::{Interned, Interner};
 use super::local::InFlight;
-use super::store::{Store, Stored};
 use crate::schedule::Step;
 
 /// This bit tells the [name](Agents::name) of a message from its number on a link.
@@ -46,16 +46,16 @@ impl<'a> Rules<'a> {
 }
 
 /// An agent, with its description if the strategy has one.
-pub type AgentRef = Rc<Stored<AnyValue, Option<Description>>>;
+pub type AgentRef = Rc<Interned<AnyValue, Option<Description>>>;
 
 /// A message on one directed link.
-pub type MessageRef = Rc<Stored<AnyValue>>;
+pub type MessageRef = Rc<Interned<AnyValue>>;
 
 /// A message with the step in which it arrives.
-pub type InFlightRef = Rc<Stored<InFlight>>;
+pub type InFlightRef = Rc<Interned<InFlight>>;
 
 /// An agent after a step, and what it did in that step.
-pub type Reaction = Rc<(AgentRef, Outbox<MessageRef>)>;
+pub type StepResult = Rc<(AgentRef, Outbox<MessageRef>)>;
 
 /// What a message in flight can still do to its receiver.
 #[derive(Clone)]
@@ -67,9 +67,9 @@ pub enum Effect {
 
 /// What is remembered of one agent.
 #[derive(Default)]
-struct Memory {
+struct Memo {
     /// By message or timer; neither for a start.
-    reactions: FxHashMap<(Option<u32>, Option<Timer>), Reaction>,
+    reactions: FxHashMap<(Option<u32>, Option<Timer>), StepResult>,
     /// By message. Several bare nodes of the pool have the same agent, and the strategy is asked
     /// only once for all of them.
     effects: FxHashMap<u32, Effect>,
@@ -80,46 +80,46 @@ pub struct Agents<'a> {
     /// Whether messages without effect are dropped, and events that commute are explored in one
     /// order only.
     pub reduced: bool,
-    remembers: bool,
-    agents: Store<u128, AnyValue, Option<Description>>,
-    messages: Store<u128, AnyValue>,
+    memoises: bool,
+    agents: Interner<u128, AnyValue, Option<Description>>,
+    messages: Interner<u128, AnyValue>,
     /// By the number of the message, and the arrival.
-    pub in_flight: Store<(u64, Step), InFlight>,
+    pub in_flight: Interner<(u64, Step), InFlight>,
     /// Equal effects are stored once.
     effects: FxHashMap<u128, Rc<Description>>,
     /// By node and incarnation.
     fresh: FxHashMap<(ContainerId, u16), AgentRef>,
     /// By agent; empty in a single run.
-    memories: Vec<Memory>,
+    memos: Vec<Memo>,
 }
 
 impl<'a> Agents<'a> {
     /// Agents for a single run.
     pub fn of_run(rules: &'a Rules<'a>) -> Self {
-        let agents = Store::new();
-        let messages = Store::new();
-        let in_flight = Store::new();
-        let (effects, fresh, memories) = Default::default();
+        let agents = Interner::new();
+        let messages = Interner::new();
+        let in_flight = Interner::new();
+        let (effects, fresh, memos) = Default::default();
         Self {
             rules,
             reduced: false,
-            remembers: false,
+            memoises: false,
             agents,
             messages,
             in_flight,
             effects,
             fresh,
-            memories,
+            memos,
         }
     }
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, reduced: bool) -> Self {
-        let messages = Store::indexed();
-        let in_flight = Store::indexed();
+        let messages = Interner::indexed();
+        let in_flight = Interner::indexed();
         Self {
             reduced,
-            remembers: true,
+            memoises: true,
             messages,
             in_flight,
             ..Self::of_run(rules)
@@ -147,11 +147,11 @@ impl<'a> Agents<'a> {
             .then_some(state);
         let key = state
             .as_ref()
-            .filter(|_| self.remembers)
+            .filter(|_| self.memoises)
             .map(Description::exact);
-        let agent = self.agents.share(key, agent, |_| state);
-        if self.remembers && self.memories.len() == agent.id as usize {
-            self.memories.push(Memory::default());
+        let agent = self.agents.intern(key, agent, |_| state);
+        if self.memoises && self.memos.len() == agent.id as usize {
+            self.memos.push(Memo::default());
         }
         agent
     }
@@ -164,7 +164,7 @@ impl<'a> Agents<'a> {
         message: AnyValue,
     ) -> MessageRef {
         let to = self.rules.container().neighbours(from)[neighbour];
-        let key = self.remembers.then(|| {
+        let key = self.memoises.then(|| {
             let mut content = Description::default();
             content.word(u64::from(from.0) << 32 | neighbour as u64);
             self.rules
@@ -172,7 +172,7 @@ impl<'a> Agents<'a> {
                 .describe_content((from, to), &message, &mut content);
             content.exact()
         });
-        self.messages.share(key, message, |_| ())
+        self.messages.intern(key, message, |_| ())
     }
 
     /// What the steps of a graph call a message, in place of its number on the link; `None` if they
@@ -183,7 +183,7 @@ impl<'a> Agents<'a> {
     /// quarter less time. Links that keep the order of messages need the numbers.
     pub fn name(&self, message: &MessageRef) -> Option<u32> {
         let is_named =
-            self.remembers && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
+            self.memoises && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
         is_named.then_some(IS_NAME | message.id as u32)
     }
 
@@ -194,9 +194,9 @@ impl<'a> Agents<'a> {
 
     /// A message that arrives in this step.
     pub fn in_flight(&mut self, message: MessageRef, arrival: Step) -> InFlightRef {
-        let key = self.remembers.then_some((message.id, arrival));
+        let key = self.memoises.then_some((message.id, arrival));
         self.in_flight
-            .share(key, InFlight { arrival, message }, |_| ())
+            .intern(key, InFlight { arrival, message }, |_| ())
     }
 
     /// One step of the agent of a node.
@@ -204,18 +204,14 @@ impl<'a> Agents<'a> {
         &mut self,
         (node, agent): (ContainerId, &AgentRef),
         input: Input<MessageRef>,
-    ) -> Reaction {
+    ) -> StepResult {
         let id = agent.id as usize;
         let key = match &input {
             Input::Message { message, .. } => (Some(message.id as u32), None),
             Input::Timer(timer) => (None, Some(*timer)),
             _ => (None, None),
         };
-        if let Some(reaction) = self
-            .memories
-            .get(id)
-            .and_then(|memory| memory.reactions.get(&key))
-        {
+        if let Some(reaction) = self.memos.get(id).and_then(|memo| memo.reactions.get(&key)) {
             return Rc::clone(reaction);
         }
         let input = match input {
@@ -235,7 +231,7 @@ impl<'a> Agents<'a> {
             notes,
         } = outbox;
         // A graph records nothing.
-        let notes = if self.remembers { Vec::new() } else { notes };
+        let notes = if self.memoises { Vec::new() } else { notes };
         let sent = sent
             .into_iter()
             .map(|(to, message)| (to, self.message(node, to, message)))
@@ -248,17 +244,16 @@ impl<'a> Agents<'a> {
                 notes,
             },
         ));
-        if let Some(memory) = self.memories.get_mut(id) {
-            memory.reactions.insert(key, Rc::clone(&reaction));
+        if let Some(memo) = self.memos.get_mut(id) {
+            memo.reactions.insert(key, Rc::clone(&reaction));
         }
         reaction
     }
 
     /// What a message in flight can still do to this agent of its receiver.
-    #[inline]
     pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect {
-        let memory = self.memories.get(agent.id as usize);
-        match memory.and_then(|memory| memory.effects.get(&(in_flight.message.id as u32))) {
+        let memo = self.memos.get(agent.id as usize);
+        match memo.and_then(|memo| memo.effects.get(&(in_flight.message.id as u32))) {
             Some(effect) => effect.clone(),
             None => self.find_effect(agent, in_flight),
         }
@@ -282,7 +277,7 @@ impl<'a> Agents<'a> {
             if agent.summary.is_some() {
                 strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
             }
-            Effect::Pending(if self.remembers {
+            Effect::Pending(if self.memoises {
                 Rc::clone(
                     self.effects
                         .entry(effect.exact())
@@ -292,8 +287,8 @@ impl<'a> Agents<'a> {
                 effect.into()
             })
         };
-        if let Some(memory) = self.memories.get_mut(id) {
-            memory.effects.insert(key, effect.clone());
+        if let Some(memo) = self.memos.get_mut(id) {
+            memo.effects.insert(key, effect.clone());
         }
         effect
     }

@@ -6,8 +6,7 @@
 //! pending at its start has happened. Then it can repeat for ever although every message arrives.
 //! The module `fairness` tries to prove that there is no such cycle.
 
-use std::iter;
-use std::mem::take;
+use std::rc::Rc;
 
 use huddle_agent::{AnyStrategy, Inspect};
 use huddle_problem::model::ContainerId;
@@ -18,18 +17,17 @@ use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
 
 use super::agents::{Agents, Rules};
-use super::batch::{Batches, Open, State, enter_on_second_thread};
-use super::cycle::{Cycles, components, shortest_cycle};
+use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::fairness::{Transition, may_be_fair};
 use super::faults::Faults;
-use super::graph::{Graph, Reached, StateId, Strides};
-use super::key::Keys;
-use super::local::Local;
-use super::pool::{Bursts, MAX_SILENT, Move, Pool, Silent};
+use super::graph::{Graph, Reached, StateId};
+use super::local::LocalState;
+use super::pool::{Enabled, MAX_INVISIBLE_STATES, MacroStep, Pool, Prefix, Quiescence};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
+use super::state::{State, Unexpanded};
 use super::{CheckResult, Conclusion, LinkOrder, SearchStats, Settings};
 use crate::control::Control;
 use crate::schedule::Step;
@@ -53,6 +51,10 @@ const ROUNDS_SHOWN: usize = 3;
 /// Why a graph that is complete decides nothing.
 const NO_FAIR_CYCLE: &str =
     "cycles were found, but none in which every message arrives within a few rounds";
+
+/// What a proof adds if the graph has cycles.
+const ONLY_UNFAIR_CYCLES: &str = "some nodes keep each other busy for as long as an earlier \
+                                  message or timer is late, so runs can have any length";
 
 /// Checks a plan. `faults` are the faults to explore, if any.
 pub fn check(
@@ -78,220 +80,158 @@ pub fn check(
 pub struct Convergence<'a> {
     rules: &'a Rules<'a>,
     pool: Pool<'a>,
-    keys: Keys,
-    /// The state after the common start.
-    start: State,
+    /// The state after the common start of all nodes.
+    initial: State,
     pub endings: Endings,
-    /// Whether the latest strides had a new end, or a shorter run to one.
-    has_new_end: bool,
-    /// The state in which an agent cannot go on, and why.
-    failed: Option<(StateId, String)>,
-    /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a
-    /// shorter counterexample.
+    /// The number of expanded states at which to look for cycles again.
     next_look: u64,
+    /// The number of expanded states at which to stop seeking a shorter counterexample.
     patience_ends: Option<u64>,
-    cycles: Cycles,
+}
+
+/// What happens between a state and one of its successors.
+enum Edge {
+    Macro(MacroStep),
+    /// Some messages of the common start are lost. Later ones are lost in their macro step.
+    InitialLosses(Vec<Step>),
 }
 
 impl<'a> Convergence<'a> {
     pub fn new(rules: &'a Rules<'a>, reduced: bool) -> Self {
-        let Run {
-            agents,
-            locals,
-            steps,
-            faults,
-        } = Run::with(Agents::of_graph(rules, reduced)).started();
-        let mut pool = Pool::new(agents);
-        let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
-        let start = State {
-            locals,
-            events: steps.len() as u32,
-            faults,
+        let run = Run::with(Agents::of_graph(rules, reduced)).started();
+        let mut pool = Pool::new(run.agents);
+        let initial = State {
+            locals: run
+                .locals
+                .into_iter()
+                .map(|local| pool.intern(local))
+                .collect(),
+            events: run.steps.len() as u32,
+            faults: run.faults,
         };
         Self {
             rules,
             pool,
-            keys: Keys::default(),
-            start,
+            initial,
             endings: Endings::default(),
-            has_new_end: false,
-            failed: None,
             next_look: FIRST_LOOK,
             patience_ends: None,
-            cycles: Cycles::default(),
         }
     }
 
-    fn reached(&mut self, state: &State) -> Reached {
-        self.keys.add(take(&mut self.pool.described));
-        Reached {
-            key: state.faults.key_of(self.keys.key(&state.locals)),
-            distance: state.events.into(),
-        }
-    }
-
-    /// What can happen next at each node.
-    fn bursts(&mut self, state: &State) -> Vec<Bursts> {
+    /// What can happen next, by node.
+    fn enabled(&mut self, state: &State) -> Vec<Rc<Enabled>> {
         state
             .locals
             .iter()
-            .map(|local| self.pool.bursts(*local, state.faults))
+            .map(|local| self.pool.enabled(*local, state.faults))
             .collect()
     }
 
-    /// The same with all bursts that end alike, since they may take different messages.
-    fn all_bursts(&mut self, state: &State) -> Vec<Bursts> {
+    /// The same, including macro steps that end alike.
+    fn all_enabled(&mut self, state: &State) -> Vec<Rc<Enabled>> {
         state
             .locals
             .iter()
-            .map(|local| self.pool.all_bursts(*local, state.faults))
+            .map(|local| self.pool.all_enabled(*local, state.faults))
             .collect()
     }
 
-    /// The successors of a state whose nodes have these bursts, each with the steps to it, and the
-    /// last move of its burst. [`Batches`] have the same order.
-    fn successors(
-        &mut self,
-        state: &State,
-        nodes: &[Bursts],
-    ) -> Vec<(State, Vec<Step>, Option<Move>)> {
-        let mut found = Vec::new();
-        for &(silent, last) in nodes.iter().flat_map(|node| &*node.bursts) {
-            if state.allows(self.pool.action(last), &self.pool) {
-                let next = state.after((silent, last), &mut self.pool);
-                found.push((next, self.pool.steps(silent, Some(last)), Some(last)));
+    /// The successors of a state, given what is enabled at its nodes.
+    fn edges(&mut self, state: &State, nodes: &[Rc<Enabled>]) -> Vec<(Edge, State)> {
+        let mut edges = Vec::with_capacity(nodes.iter().map(|node| node.macro_steps.len()).sum());
+        for &step in nodes.iter().flat_map(|node| &node.macro_steps) {
+            if state.allows(self.pool.action(step.last), &self.pool) {
+                edges.push((Edge::Macro(step), state.after(step, &mut self.pool)));
             }
         }
-        if state.events == self.start.events && self.rules.budget().losses > 0 {
-            found.extend(
-                self.first_losses(state)
-                    .into_iter()
-                    .skip(1)
-                    .map(|(next, losses)| (next, losses, None)),
-            );
+        let is_initial = state.events == self.initial.events;
+        if is_initial && self.rules.budget().losses > 0 {
+            for (losses, next) in self.initial_losses(state) {
+                edges.push((Edge::InitialLosses(losses), next));
+            }
         }
-        found
+        edges
     }
 
-    /// Every choice of losses among the messages of the common start, beginning with none. Later
-    /// messages are lost in their burst.
-    fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
-        let locals: Vec<_> = start
+    fn steps(&self, edge: &Edge) -> Vec<Step> {
+        match edge {
+            Edge::Macro(step) => self.pool.steps(*step),
+            Edge::InitialLosses(losses) => losses.clone(),
+        }
+    }
+
+    /// Every choice of one or more losses among the messages of the common start.
+    fn initial_losses(&mut self, initial: &State) -> Vec<(Vec<Step>, State)> {
+        let locals: Vec<_> = initial
             .locals
             .iter()
             .map(|local| self.pool.local(*local))
             .collect();
-        let mut found = vec![(start.clone(), Vec::new())];
-        for losses in locals
-            .iter()
-            .flat_map(Local::inbox)
-            .map(|in_flight| in_flight.losses())
-        {
-            for (state, before) in found.clone() {
-                found.extend(losses.into_iter().filter_map(|loss| {
-                    let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
-                    let is_allowed = state.allows(self.pool.action(lost), &self.pool);
-                    let next = is_allowed
-                        .then(|| state.after((Silent::default(), lost), &mut self.pool))?;
-                    Some((next, [&before[..], &[loss]].concat()))
-                }));
+        let mut choices = vec![(Vec::new(), initial.clone())];
+        for in_flight in locals.iter().flat_map(LocalState::inbox) {
+            // Each choice so far may also lose this message, or its acknowledgement.
+            for (earlier, state) in choices.clone() {
+                for loss in in_flight.losses() {
+                    if let Some(last) = self.pool.step(state.locals[loss.node.index()], loss.kind)
+                        && state.allows(self.pool.action(last), &self.pool)
+                    {
+                        let step = MacroStep {
+                            prefix: Prefix::default(),
+                            last,
+                        };
+                        let losses = [&earlier[..], &[loss]].concat();
+                        choices.push((losses, state.after(step, &mut self.pool)));
+                    }
+                }
             }
         }
-        found
-    }
-
-    /// Enters the successors of the start. A batch cannot do that, since the first losses are not
-    /// bursts.
-    fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<Open>) {
-        let found = self.successors(start, nodes);
-        let reached = Vec::from_iter(found.iter().map(|(next, ..)| self.reached(next)));
-        graph.enter(&reached, &[(0, found.len())], |position| {
-            Open::Whole(found[position].0.clone())
-        });
-    }
-
-    /// Records the ends of these states, up to the first in which an agent cannot go on. Returns
-    /// their bursts, by state and then by node.
-    fn visit(&mut self, states: &[(StateId, State)]) -> Vec<Bursts> {
-        let mut bursts = Vec::with_capacity(states.len() * self.start.locals.len());
-        for (id, state) in states {
-            let first = bursts.len();
-            bursts.extend(
-                state
-                    .locals
-                    .iter()
-                    .map(|local| self.pool.bursts(*local, state.faults)),
-            );
-            if let Some(reason) = self.failure(state, &bursts[first..]) {
-                self.failed = Some((*id, reason));
-                bursts.truncate(first);
-                break;
-            }
-            self.end(*id, state, &bursts[first..]);
-        }
-        bursts
-    }
-
-    /// Whether nothing new can be concluded with so many expanded states.
-    fn is_uneventful(&self, expanded: u64) -> bool {
-        let is_due =
-            expanded >= self.next_look || self.patience_ends.is_some_and(|end| expanded >= end);
-        !(is_due || self.has_new_end || self.failed.is_some() || self.pool.is_too_large)
-            && self.pool.is_described
-    }
-
-    /// Why an agent cannot go on in a state whose nodes have these bursts.
-    fn failure(&self, state: &State, nodes: &[Bursts]) -> Option<String> {
-        let mut stuck = nodes
-            .iter()
-            .zip(&state.locals)
-            .filter(|(node, _)| node.bursts.len() + node.rests.len() == 0);
-        stuck
-            .find_map(|(_, local)| self.pool.failure(*local))
-            .map(str::to_owned)
+        choices.split_off(1)
     }
 
     /// Records the ends that a state leads to without a further message.
-    fn end(&mut self, id: StateId, state: &State, nodes: &[Bursts]) {
-        if nodes.iter().any(|node| node.rests.is_empty()) {
+    fn record_endings(&mut self, id: StateId, state: &State, nodes: &[Rc<Enabled>]) {
+        // Some node must still send, so no run ends here.
+        if nodes.iter().any(|node| node.quiescences.is_empty()) {
             return;
         }
-        // Nodes come to rest independently, so their ways to rest can be combined freely. Varying
+        let shortest: Vec<&Quiescence> = nodes.iter().map(|node| &node.quiescences[0]).collect();
+        self.record_ending(id, state, &shortest);
+        // Nodes become quiescent independently, so their choices can be combined freely. Varying
         // one node at a time is enough to find out whether there is more than one end.
-        let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
-        for (varied, way) in [(0, 0)]
-            .into_iter()
-            .chain((0..nodes.len()).flat_map(others))
-        {
-            let mut views = Vec::new();
-            let mut steps = Vec::new();
-            for (node, bursts) in nodes.iter().enumerate() {
-                let (silent, rest) = &self.pool.rests
-                    [bursts.rests.start as usize + if node == varied { way } else { 0 }];
-                views.push(
-                    self.endings
-                        .view(self.rules.strategy, self.pool.without_inbox(*rest)),
-                );
-                steps.extend(self.pool.steps(*silent, None));
+        for (position, node) in nodes.iter().enumerate() {
+            for other in &node.quiescences[1..] {
+                let mut varied = shortest.clone();
+                varied[position] = other;
+                self.record_ending(id, state, &varied);
             }
-            let cost = u64::from(state.events) + steps.len() as u64;
-            self.has_new_end |= self.endings.enter(Ending {
-                views,
-                cost,
-                state: id,
-                steps,
-            });
         }
     }
 
-    /// Follows a way through the graph with real agents.
-    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
+    fn record_ending(&mut self, id: StateId, state: &State, nodes: &[&Quiescence]) {
+        let mut views = Vec::new();
+        let mut steps = Vec::new();
+        for quiescence in nodes {
+            let local = self.pool.quiescent_node(quiescence);
+            views.push(self.endings.view(self.rules.strategy, local));
+            steps.extend(self.pool.prefix_steps(quiescence.prefix));
+        }
+        self.endings.record(Ending {
+            views,
+            cost: u64::from(state.events) + steps.len() as u64,
+            state: id,
+            steps,
+        });
+    }
+
+    /// Follows a path through the graph with real agents.
+    pub fn follow(&mut self, path: &[usize]) -> (Run<'a>, State) {
         let mut run = Run::new(self.rules).started();
-        let mut state = self.start.clone();
-        for position in way {
-            let nodes = self.bursts(&state);
-            let (next, steps, _) = self.successors(&state, &nodes).swap_remove(*position);
-            run.follow(&self.pool.agents, &steps);
+        let mut state = self.initial.clone();
+        for choice in path {
+            let nodes = self.enabled(&state);
+            let (edge, next) = self.edges(&state, &nodes).swap_remove(*choice);
+            run.follow(&self.pool.agents, &self.steps(&edge));
             state = next;
         }
         (run, state)
@@ -304,9 +244,9 @@ impl<'a> Convergence<'a> {
             .collect()
     }
 
-    /// The whole run to an end. `way` leads to its state.
-    pub fn run_to(&mut self, way: &[usize], ending: &Ending) -> Run<'a> {
-        let (mut run, _) = self.follow(way);
+    /// The whole run to an end. `path` leads to its state.
+    pub fn run_to(&mut self, path: &[usize], ending: &Ending) -> Run<'a> {
+        let (mut run, _) = self.follow(path);
         run.follow(&self.pool.agents, &ending.steps);
         // The graph has dropped the messages without effect.
         while let Some(step) = run.choices(self.rules.order).first() {
@@ -321,36 +261,40 @@ impl<'a> Convergence<'a> {
     }
 
     /// Adds an end, and the run to it, to a counterexample.
-    fn show(&mut self, way: &[usize], ending: &Ending, result: &mut CheckResult) {
+    fn report_ending(&mut self, path: &[usize], ending: &Ending, result: &mut CheckResult) {
         result.outcomes.push(self.endings.end(&ending.views));
         result
             .schedules
-            .push(self.run_to(way, ending).schedule(Vec::new()));
+            .push(self.run_to(path, ending).schedule(Vec::new()));
     }
 
     /// Repeats the shortest cycle through a state of a component until everything that was pending
     /// there has happened. Returns the run, and the numbers of steps after which each round begins;
     /// `None` if the cycle is not fair.
-    pub fn go_round(
+    pub fn repeat_cycle(
         &mut self,
-        graph: &Graph<Open>,
+        graph: &Graph<Unexpanded>,
         component: &[StateId],
         entry: StateId,
     ) -> Option<(Run<'a>, Vec<usize>)> {
         let cycle = shortest_cycle(graph, component, entry)?;
-        let (mut run, mut state) = self.follow(&graph.way_to(entry));
+        let (mut run, mut state) = self.follow(&graph.path_to(entry));
         let pending = run.choices(LinkOrder::Any);
         let mut rounds = vec![run.steps.len()];
         for round in 1..=MAX_ROUNDS {
             for target in &cycle {
-                let nodes = self.all_bursts(&state);
-                let mut ways = self.successors(&state, &nodes);
-                ways.retain(|(next, ..)| graph.find(self.reached(next).key) == Some(*target));
-                // The least steps are those that take the oldest messages.
+                let nodes = self.all_enabled(&state);
+                let mut candidates = Vec::new();
+                for (edge, next) in self.edges(&state, &nodes) {
+                    if graph.find(next.key(&mut self.pool)) == Some(*target) {
+                        candidates.push((self.steps(&edge), next));
+                    }
+                }
+                // To be fair, take the oldest messages. These have the lowest numbers.
                 let numbered = |step: &Step| run.numbered(&self.pool.agents, *step);
-                let (next, steps, _) = ways
+                let (steps, next) = candidates
                     .into_iter()
-                    .min_by_key(|(_, steps, _)| Vec::from_iter(steps.iter().map(numbered)))?;
+                    .min_by_key(|(steps, _)| steps.iter().map(numbered).collect::<Vec<_>>())?;
                 run.follow(&self.pool.agents, &steps);
                 state = next;
             }
@@ -363,45 +307,27 @@ impl<'a> Convergence<'a> {
     }
 
     /// Whether a fair run may stay in a component for ever.
-    pub fn may_stay_in(&mut self, graph: &Graph<Open>, component: &[StateId]) -> bool {
+    pub fn may_stay_in(&mut self, graph: &Graph<Unexpanded>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
-        let mut open = vec![(0, self.follow(&graph.way_to(component[0])).1)];
+        let mut open = vec![(0, self.follow(&graph.path_to(component[0])).1)];
         let mut within = Vec::new();
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
-            let nodes = self.all_bursts(&state);
-            for (next, steps, last) in self.successors(&state, &nodes) {
+            let nodes = self.all_enabled(&state);
+            for (edge, next) in self.edges(&state, &nodes) {
                 // States with equal keys have the same successors, unless a strategy leaves too
-                // much out of its descriptions.
-                let Some(target) = graph.find(self.reached(&next).key) else {
+                // much out of its descriptions. Then nothing can be proven.
+                let Some(target) = graph.find(next.key(&mut self.pool)) else {
                     return true;
                 };
-                let (Some(&to), Some(last)) = (positions.get(&target), last) else {
+                // Only edges within the component matter. Losses are never on a cycle.
+                let (Some(&to), Edge::Macro(step)) = (positions.get(&target), edge) else {
                     continue;
                 };
-                let mut one = Transition {
-                    states: (from, to),
-                    node: steps[0].node,
-                    waiting: Vec::new(),
-                    stuck: Vec::new(),
-                };
-                for (node, (before, after)) in state.locals.iter().zip(&*next.locals).enumerate() {
-                    let messages = self.pool.waiting([*before, *after], &steps, last);
-                    let is_untouched =
-                        node != one.node.index() && messages.iter().all(|(_, waits)| *waits);
-                    one.stuck.extend(
-                        (is_untouched && nodes[node].rests.is_empty())
-                            .then_some(ContainerId::at(node)),
-                    );
-                    one.waiting.extend(
-                        messages
-                            .into_iter()
-                            .filter_map(|(alike, waits)| waits.then_some(alike)),
-                    );
-                }
-                within.push(one);
-                if !std::mem::replace(&mut is_reached[to as usize], true) {
+                within.push(self.transition((from, to), &state, &next, step, &nodes));
+                if !is_reached[to as usize] {
+                    is_reached[to as usize] = true;
                     open.push((to, next));
                 }
             }
@@ -409,154 +335,210 @@ impl<'a> Convergence<'a> {
         is_reached.contains(&false) || may_be_fair(&within)
     }
 
-    /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has
-    /// proven that there is none.
-    fn may_be_endless(&mut self, graph: &Graph<Open>, result: &mut CheckResult) -> bool {
-        let mut possible = Vec::new();
-        let is_complete = result.stats.is_complete;
-        result.unfair_cycles = false;
-        for component in components(graph, &mut self.cycles) {
-            result.unfair_cycles = true;
-            // The proof goes through all states of a component. So large ones wait until the graph
-            // is complete.
-            if (is_complete || component.len() <= MAX_ENTRIES)
-                && !self.may_stay_in(graph, &component)
-            {
+    /// What a macro step leaves pending. `nodes` says what is enabled before it.
+    fn transition(
+        &self,
+        states: (u32, u32),
+        before: &State,
+        after: &State,
+        step: MacroStep,
+        nodes: &[Rc<Enabled>],
+    ) -> Transition {
+        let steps = self.pool.steps(step);
+        let mut transition = Transition {
+            states,
+            node: steps[0].node,
+            waiting: Vec::new(),
+            stuck: Vec::new(),
+        };
+        for (index, enabled) in nodes.iter().enumerate() {
+            let node = ContainerId::at(index);
+            let classes =
+                self.pool
+                    .waiting(before.locals[index], after.locals[index], &steps, step.last);
+            let is_untouched = node != transition.node && classes.iter().all(|(_, waits)| *waits);
+            if is_untouched && enabled.quiescences.is_empty() {
+                transition.stuck.push(node);
+            }
+            let waiting = classes.into_iter().filter(|(_, waits)| *waits);
+            transition.waiting.extend(waiting.map(|(class, _)| class));
+        }
+        transition
+    }
+
+    /// Looks for a fair cycle in the graph so far.
+    fn find_livelock(&mut self, graph: &Graph<Unexpanded>) -> Liveness<'a> {
+        let is_complete = graph.stats().is_complete;
+        let components = components(graph);
+        if components.is_empty() {
+            return Liveness::Acyclic;
+        }
+        let mut undecided = Vec::new();
+        for component in components {
+            // The proof of unfairness goes through all states of a component. So large ones wait
+            // until the graph is complete.
+            let tries_proof = is_complete || component.len() <= MAX_ENTRIES;
+            if tries_proof && !self.may_stay_in(graph, &component) {
                 continue;
             }
             let entries = component.iter().take(MAX_ENTRIES);
-            let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
+            let fair = entries.filter_map(|entry| self.repeat_cycle(graph, &component, *entry));
+            // Show the one whose first round ends earliest.
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
-                result.conclusion = Conclusion::Livelock;
-                result.schedules = vec![run.schedule(rounds)];
-                return true;
+                return Liveness::Livelock(Box::new(run), rounds);
             }
-            possible.push(component[0]);
+            undecided.push(component[0]);
         }
-        // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A
-        // run that takes the oldest events has both.
-        for entry in possible.iter().filter(|_| is_complete).take(MAX_ENTRIES) {
-            let (mut run, _) = self.follow(&graph.way_to(*entry));
-            let source = stream(0, Purpose::Schedule, 0);
-            if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
-                result.conclusion = Conclusion::Livelock;
-                result.schedules = vec![run.schedule(rounds)];
-                break;
+        if undecided.is_empty() {
+            return Liveness::OnlyUnfairCycles;
+        }
+        if is_complete {
+            // A fair cycle may need several cycles of the graph, or invisible events that it leaves
+            // out. A run that always takes the oldest event has both.
+            for entry in undecided.iter().take(MAX_ENTRIES) {
+                let (mut run, _) = self.follow(&graph.path_to(*entry));
+                let source = stream(0, Purpose::Schedule, 0);
+                if let Some(Sampled::Cycle(rounds)) =
+                    sample(&mut run, 0, source, &Control::default())
+                {
+                    return Liveness::Livelock(Box::new(run), rounds);
+                }
             }
         }
-        !possible.is_empty()
+        Liveness::Unknown
+    }
+
+    /// Why the graph does not represent the system, so that nothing follows from it.
+    fn why_unsound(&self) -> Option<String> {
+        if !self.pool.is_described {
+            let strategy = &self.rules.plan.bidding.strategy;
+            Some(format!("`{strategy}` cannot describe its states here"))
+        } else if self.pool.is_too_large {
+            let states = counted(MAX_INVISIBLE_STATES as u64, "state");
+            Some(format!(
+                "one node can reach more than {states} without a message"
+            ))
+        } else {
+            None
+        }
     }
 }
 
-/// Enters a run after which an agent cannot go on.
-fn fail(run: Run<'_>, reason: &str, result: &mut CheckResult) {
+/// What the cycles of a graph say about runs that never end.
+enum Liveness<'a> {
+    Acyclic,
+    /// It is proven that every fair run leaves all cycles.
+    OnlyUnfairCycles,
+    /// A run that repeats a fair cycle, and the numbers of steps after which each round begins.
+    Livelock(Box<Run<'a>>, Vec<usize>),
+    /// Some cycles were neither shown to be fair nor proven to be unfair.
+    Unknown,
+}
+
+fn report_failure(run: Run<'_>, reason: &str, result: &mut CheckResult) {
     result.conclusion = Conclusion::AgentFails;
     result.schedules = vec![run.schedule(Vec::new())];
     result.trace = reason.lines().map(str::to_owned).collect();
 }
 
+fn report_livelock(run: Run<'_>, rounds: Vec<usize>, result: &mut CheckResult) {
+    result.conclusion = Conclusion::Livelock;
+    result.schedules = vec![run.schedule(rounds)];
+}
+
 impl Model for Convergence<'_> {
-    type State = Open;
+    type State = Unexpanded;
     /// Why an agent cannot go on.
     type Violation = String;
 
-    fn start(&mut self) -> (Reached, Open) {
-        let start = self.start.clone();
-        (self.reached(&start), Open::Whole(start))
+    fn initial(&mut self) -> Reached<Unexpanded> {
+        Reached {
+            key: self.initial.key(&mut self.pool),
+            distance: self.initial.events.into(),
+            state: Unexpanded::Whole(self.initial.clone()),
+        }
     }
 
-    fn expand(
+    fn successors(
         &mut self,
-        strides: &mut Strides<Open>,
-        graph: &mut Graph<Open>,
-        may_go_on: impl Fn(u64) -> bool,
-    ) -> Option<(StateId, String)> {
-        self.has_new_end = false;
-        if strides
-            .pop_front_if(|_| graph.expanded.is_empty())
-            .is_some()
-        {
-            let states = [(0, self.start.clone())];
-            let nodes = self.visit(&states);
-            if self.failed.is_none() {
-                self.enter_start(&states[0].1, &nodes, graph);
+        id: StateId,
+        state: Unexpanded,
+    ) -> Result<Vec<Reached<Unexpanded>>, String> {
+        let state = Rc::new(state.into_state(&mut self.pool));
+        let nodes = self.enabled(&state);
+        for (local, node) in state.locals.iter().zip(&nodes) {
+            // Nothing is enabled at a node whose agent has failed.
+            if node.macro_steps.is_empty()
+                && node.quiescences.is_empty()
+                && let Some(reason) = self.pool.failure(*local)
+            {
+                return Err(reason.to_owned());
             }
-            return self.failed.take();
         }
-        let mut keys = take(&mut self.keys);
-        let mut expanded = graph.expanded.len() as u64;
-        let mut successors = 0;
-        let nodes = self.start.locals.len();
-        let mut goes_on = true;
-        let takes_several = strides.len() > 1 && may_go_on(0);
-        let mut work = iter::from_fn(|| {
-            let states = Open::states(strides.pop_front_if(|_| goes_on)?, &mut self.pool);
-            expanded += states.len() as u64;
-            let bursts = self.visit(&states);
-            let batches = Batches::of(states.into_iter().zip(bursts.chunks(nodes)), &mut self.pool);
-            successors += batches.successors();
-            goes_on = self.is_uneventful(expanded) && may_go_on(successors);
-            Some(batches)
+        self.record_endings(id, &state, &nodes);
+
+        let edges = self.edges(&state, &nodes);
+        let successors = edges.into_iter().map(|(edge, next)| Reached {
+            key: next.key(&mut self.pool),
+            distance: next.events.into(),
+            state: match edge {
+                Edge::Macro(step) => Unexpanded::After(Rc::clone(&state), step),
+                Edge::InitialLosses(_) => Unexpanded::Whole(next),
+            },
         });
-        if takes_several {
-            enter_on_second_thread(&mut work, nodes, &mut keys, graph);
-        }
-        for batches in work {
-            batches.enter(&mut keys, graph);
-        }
-        self.keys = keys;
-        self.failed.take()
+        Ok(successors.collect())
     }
 
-    fn refute(&mut self, way: &[usize], reason: Self::Violation, result: &mut CheckResult) {
-        let (run, _) = self.follow(way);
-        result.stats.local_states = self.pool.locals.len() as u64;
-        fail(run, &reason, result);
+    fn report_violation(&mut self, path: &[usize], reason: String, result: &mut CheckResult) {
+        let (run, _) = self.follow(path);
+        result.stats.local_states = self.pool.local_states();
+        report_failure(run, &reason, result);
     }
 
-    fn conclude(&mut self, graph: &Graph<Open>, is_last: bool, result: &mut CheckResult) -> bool {
-        result.stats.local_states = self.pool.locals.len() as u64;
-        let SearchStats {
-            expanded,
-            is_complete,
-            ..
-        } = result.stats;
-        if !self.pool.is_described || self.pool.is_too_large {
-            let why = if self.pool.is_described {
-                format!(
-                    "one node can reach more than {} without a message",
-                    counted(MAX_SILENT as u64, "state")
-                )
-            } else {
-                format!(
-                    "`{}` cannot describe its states here",
-                    self.rules.plan.bidding.strategy
-                )
-            };
+    fn conclude(
+        &mut self,
+        graph: &Graph<Unexpanded>,
+        is_last: bool,
+        result: &mut CheckResult,
+    ) -> bool {
+        if let Some(why) = self.why_unsound() {
             result
                 .warnings
                 .push(format!("{why}, so only random schedules are tried"));
             result.stats = SearchStats::default();
             return true;
         }
-        let mut may_be_endless = true;
+        result.stats.local_states = self.pool.local_states();
+        let expanded = result.stats.expanded;
+        let is_complete = result.stats.is_complete;
+
+        // Liveness. A look at the cycles reads the whole graph, so it waits until that has doubled.
+        let mut all_runs_end = false;
         if is_complete || expanded >= self.next_look {
             self.next_look = expanded * 2;
-            may_be_endless = self.may_be_endless(graph, result);
-            if result.conclusion == Conclusion::Livelock {
-                return true;
+            let liveness = self.find_livelock(graph);
+            result.unfair_cycles = !matches!(liveness, Liveness::Acyclic);
+            match liveness {
+                Liveness::Livelock(run, rounds) => {
+                    report_livelock(*run, rounds, result);
+                    return true;
+                }
+                Liveness::Acyclic | Liveness::OnlyUnfairCycles => all_runs_end = is_complete,
+                Liveness::Unknown => {}
             }
         }
+
+        // Safety: the runs that end must agree, in themselves and with each other.
         if let Some((conclusion, ends)) = self.endings.counterexample(self.rules) {
-            let is_shortest = graph
-                .next_distance()
-                .is_none_or(|next| next >= ends[ends.len() - 1].cost);
-            let is_patient = expanded
-                < *self
-                    .patience_ends
-                    .get_or_insert(expanded * PATIENCE + FIRST_LOOK);
+            // An end lies some invisible events beyond its state, so a state that is still in the
+            // frontier may lead to a nearer one.
+            let cost = ends[ends.len() - 1].cost;
+            let is_shortest = graph.next_distance().is_none_or(|next| next >= cost);
+            let patience_ends = *self
+                .patience_ends
+                .get_or_insert(expanded * PATIENCE + FIRST_LOOK);
             if !is_shortest {
-                if is_patient && !is_last {
+                if expanded < patience_ends && !is_last {
                     return false;
                 }
                 result
@@ -565,20 +547,22 @@ impl Model for Convergence<'_> {
             }
             result.conclusion = conclusion;
             for end in &ends {
-                self.show(&graph.way_to(end.state), end, result);
+                self.report_ending(&graph.path_to(end.state), end, result);
             }
-        } else if is_complete && may_be_endless {
-            result.warnings.push(NO_FAIR_CYCLE.to_owned());
-        } else if is_complete && !self.endings.found.is_empty() {
+            return true;
+        }
+
+        // No counterexample. That is a proof only if no state is left and no cycle is in doubt.
+        if all_runs_end && !self.endings.found.is_empty() {
             result.conclusion = Conclusion::Converges;
             result.outcomes = self.endings.outcomes();
-            let warning = "some nodes keep each other busy for as long as an earlier message or \
-                          timer is late, so runs can have any length";
-            result
-                .warnings
-                .extend(result.unfair_cycles.then(|| warning.to_owned()));
+            if result.unfair_cycles {
+                result.warnings.push(ONLY_UNFAIR_CYCLES.to_owned());
+            }
+        } else if is_complete && !all_runs_end {
+            result.warnings.push(NO_FAIR_CYCLE.to_owned());
         }
-        result.conclusion != Conclusion::Undecided
+        is_complete
     }
 
     fn sample(
@@ -588,6 +572,7 @@ impl Model for Convergence<'_> {
         control: &Control,
         result: &mut CheckResult,
     ) -> bool {
+        // The ends of the graph have paths in it, and costs that cannot be compared with these.
         if index == 0 {
             self.endings.found.clear();
         }
@@ -597,16 +582,15 @@ impl Model for Convergence<'_> {
         };
         result.outcomes.clear();
         match sampled {
-            Sampled::Failed(reason) => fail(run, &reason, result),
+            Sampled::Failed(reason) => report_failure(run, &reason, result),
             Sampled::Cycle(rounds) => {
                 result.warnings.retain(|warning| warning != NO_FAIR_CYCLE);
-                result.conclusion = Conclusion::Livelock;
-                result.schedules = vec![run.schedule(rounds)];
+                report_livelock(run, rounds, result);
             }
-            Sampled::Silent => {
+            Sampled::Quiescent => {
                 let views = self.views(&run);
-                let steps = run.steps.split_off(self.start.events as usize);
-                self.endings.enter(Ending {
+                let steps = run.steps.split_off(self.initial.events as usize);
+                self.endings.record(Ending {
                     views,
                     cost: index,
                     state: 0,
@@ -615,7 +599,7 @@ impl Model for Convergence<'_> {
                 if let Some((conclusion, ends)) = self.endings.counterexample(self.rules) {
                     result.conclusion = conclusion;
                     for end in &ends {
-                        self.show(&[], end, result);
+                        self.report_ending(&[], end, result);
                     }
                 } else {
                     result.outcomes = self.endings.outcomes();
@@ -628,13 +612,15 @@ impl Model for Convergence<'_> {
 
 #[cfg(test)]
 impl Convergence<'_> {
-    /// The keys of all successors of the state that a way leads to, worked out one by one.
-    pub fn keys_after(&mut self, way: &[usize]) -> Vec<super::Key> {
-        let (_, state) = self.follow(way);
-        let nodes = self.all_bursts(&state);
-        self.successors(&state, &nodes)
+    /// The keys of the successors of the state at the end of a path, including those of macro steps
+    /// that end alike.
+    pub fn keys_after(&mut self, path: &[usize]) -> Vec<super::Key> {
+        let (_, state) = self.follow(path);
+        let nodes = self.all_enabled(&state);
+        let edges = self.edges(&state, &nodes);
+        edges
             .iter()
-            .map(|(next, ..)| self.reached(next).key)
+            .map(|(_, next)| next.key(&mut self.pool))
             .collect()
     }
 }

@@ -1,29 +1,17 @@
 //! Cycles in the graph of states. A finite graph has an infinite run exactly if it has a cycle.
 
 use std::collections::VecDeque;
-use std::mem::replace;
 
-use itertools::Itertools;
 use petgraph::algo::{kosaraju_scc, tarjan_scc};
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::graph::{Graph, StateId};
 
-/// What is known of the cycles of a growing graph. A new cycle has a state that was expanded since
-/// the last look.
-#[derive(Default)]
-pub struct Cycles {
-    /// The number of expanded states at the last look.
-    expanded: usize,
-    /// States on cycles: at least one of each component.
-    states: FxHashSet<StateId>,
-}
-
 /// The strongly connected components that contain a cycle. The nearest come first, and so do the
 /// nearest states in each.
-pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> {
-    let candidates = on_or_behind_cycles(graph, known);
+pub fn components<T>(graph: &Graph<T>) -> Vec<Vec<StateId>> {
+    let candidates = on_or_behind_cycles(graph);
     let mut digraph: DiGraph<StateId, ()> = DiGraph::new();
     let nodes: FxHashMap<StateId, _> = candidates
         .iter()
@@ -33,7 +21,6 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
         for target in graph
             .successors(*state)
             .iter()
-            .sorted()
             .filter_map(|target| nodes.get(target))
         {
             digraph.add_edge(nodes[state], *target, ());
@@ -53,50 +40,32 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
     components
 }
 
-/// The states with successors that can be reached from a cycle. Most graphs have none.
-fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> {
-    let states = 0..graph.stats().states as StateId;
-    let mut is_seen = vec![false; states.len()];
-    let mut is_done = vec![true; states.len()];
-    for state in &graph.expanded {
-        is_done[*state as usize] = false;
+/// The states with successors that can be reached from a cycle. Most graphs have none, so this
+/// spares them the search for components, which needs a copy of the graph.
+///
+/// States without incoming edges are removed until none is left, as in Kahn's topological sort.
+fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
+    let mut incoming = vec![0_u32; graph.states().len()];
+    for state in graph.states() {
+        for target in graph.successors(state) {
+            incoming[*target as usize] += 1;
+        }
     }
-    let mut path = Vec::new();
-    // A depth-first search meets its own path at least once in each component with a cycle. Most
-    // edges lead to later states, so from the last state backwards it seldom goes deep, and reads
-    // memory in order.
-    for &root in graph.expanded[replace(&mut known.expanded, graph.expanded.len())..]
-        .iter()
-        .rev()
-    {
-        let mut next = Some(root).filter(|root| !is_done[*root as usize]);
-        loop {
-            match next {
-                Some(state) if replace(&mut is_seen[state as usize], true) => {
-                    _ = known.states.insert(state);
-                }
-                Some(state) => path.push((state, graph.successors(state).iter())),
-                None => {
-                    if let Some((state, _)) = path.pop() {
-                        is_done[state as usize] = true;
-                    }
-                }
+    let mut removable: VecDeque<StateId> = graph
+        .states()
+        .filter(|state| incoming[*state as usize] == 0)
+        .collect();
+    while let Some(state) = removable.pop_front() {
+        for &target in graph.successors(state) {
+            incoming[target as usize] -= 1;
+            if incoming[target as usize] == 0 {
+                removable.push_back(target);
             }
-            let Some((_, targets)) = path.last_mut() else {
-                break;
-            };
-            next = targets.find(|target| !is_done[**target as usize]).copied();
         }
     }
-    let mut is_behind = vec![false; states.len()];
-    let mut open = Vec::from_iter(known.states.iter().copied());
-    while let Some(state) = open.pop() {
-        if !replace(&mut is_behind[state as usize], true) {
-            open.extend(graph.successors(state));
-        }
-    }
-    states
-        .filter(|state| is_behind[*state as usize] && !graph.successors(*state).is_empty())
+    graph
+        .states()
+        .filter(|state| incoming[*state as usize] > 0 && !graph.successors(*state).is_empty())
         .collect()
 }
 
@@ -115,7 +84,7 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
             component_of[state.index()] = position;
         }
     }
-    let mut parts = Vec::from_iter(components.iter().map(|_| Vec::new()));
+    let mut parts: Vec<Vec<T>> = components.iter().map(|_| Vec::new()).collect();
     for edge in edges {
         let (from, to) = ends(&edge);
         if component_of[from as usize] == component_of[to as usize] {
@@ -126,7 +95,7 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
     parts
 }
 
-/// The states after `entry` on a shortest way back to it within a component.
+/// The states after `entry` on a shortest path back to it within a component.
 pub fn shortest_cycle<T>(
     graph: &Graph<T>,
     component: &[StateId],
@@ -140,7 +109,6 @@ pub fn shortest_cycle<T>(
         for target in graph
             .successors(state)
             .iter()
-            .sorted()
             .filter(|target| unseen.remove(*target))
         {
             before.insert(*target, state);
@@ -161,15 +129,11 @@ mod tests {
 
     use proptest::collection::vec;
     use proptest::prelude::*;
-    use rand_chacha::ChaCha8Rng;
 
     use super::*;
-    use crate::control::Control;
-    use crate::explore::CheckResult;
-    use crate::explore::graph::{Reached, Strides};
-    use crate::explore::search::Model;
+    use crate::explore::graph::Reached;
 
-    /// A model whose transitions are listed.
+    /// A transition system, given by its edges.
     struct Listed(Vec<(u8, u8)>);
 
     impl Listed {
@@ -191,67 +155,35 @@ mod tests {
         }
     }
 
-    impl Model for Listed {
-        type State = u8;
-        type Violation = ();
-
-        fn start(&mut self) -> (Reached, u8) {
-            (
-                Reached {
-                    key: 0,
-                    distance: 0,
-                },
-                0,
-            )
-        }
-
-        fn expand(
-            &mut self,
-            strides: &mut Strides<u8>,
-            graph: &mut Graph<u8>,
-            _: impl Fn(u64) -> bool,
-        ) -> Option<(StateId, ())> {
-            for (id, state) in strides.pop_front()? {
-                let found = Vec::from_iter(self.after(state).map(|next| Reached {
-                    key: next.into(),
-                    distance: 0,
-                }));
-                graph.enter(&found, &[(id, found.len())], |position| {
-                    found[position].key as u8
-                });
-            }
-            None
-        }
-
-        fn refute(&mut self, _: &[usize], (): (), _: &mut CheckResult) {}
-
-        fn conclude(&mut self, _: &Graph<u8>, _: bool, _: &mut CheckResult) -> bool {
-            false
-        }
-
-        fn sample(&mut self, _: u64, _: ChaCha8Rng, _: &Control, _: &mut CheckResult) -> bool {
-            true
+    fn reached(state: u8) -> Reached<u8> {
+        Reached {
+            key: state.into(),
+            distance: 0,
+            state,
         }
     }
 
     proptest! {
-            #[test]
-            fn the_states_that_remain_are_those_on_or_behind_a_cycle(
-                forward in vec((0_u8..12, 1_u8..12), 0..50),
-                any in vec((0_u8..24, 0_u8..24), 0..3),
-                stride in 1_usize..20,
-            ) {
-                let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
-                let mut graph = Graph::new(model.start());
-    let mut known = Cycles::default();
-                while !graph.stats().is_complete {
-                    on_or_behind_cycles(&graph, &mut known);
-                    graph.expand(&mut model, stride, |_| false);
-                }
-                let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
-                let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);
-                let expected: BTreeSet<_> = expected.filter_map(|state| graph.find(state.into())).collect();
-                prop_assert_eq!(on_or_behind_cycles(&graph, &mut known), Vec::from_iter(expected));
+        #[test]
+        fn the_states_that_remain_are_those_on_or_behind_a_cycle(
+            forward in vec((0_u8..12, 1_u8..12), 0..50),
+            any in vec((0_u8..24, 0_u8..24), 0..3),
+        ) {
+            let forward = forward.into_iter().map(|(from, by)| (from, from + by));
+            let model = Listed(forward.chain(any).collect());
+            let mut graph = Graph::new(reached(0));
+            while let Some((id, state)) = graph.pop_nearest(1).pop() {
+                graph.add_successors(id, model.after(state).map(reached).collect());
             }
+            let expected: BTreeSet<_> = model
+                .behind(0)
+                .into_iter()
+                .filter(|state| model.behind(*state).contains(state))
+                .flat_map(|state| model.behind(state))
+                .filter(|state| model.after(*state).count() > 0)
+                .filter_map(|state| graph.find(state.into()))
+                .collect();
+            prop_assert_eq!(on_or_behind_cycles(&graph), Vec::from_iter(expected));
         }
+    }
 }

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
 use super::graph::StateId;
-use super::local::Local;
+use super::local::LocalState;
 use super::{Conclusion, FinalViews};
 use crate::schedule::Step;
 
@@ -41,36 +41,35 @@ pub struct Endings {
 
 impl Endings {
     /// The view of a node. Equal fingerprints are decided only once.
-    pub fn view(&mut self, strategy: &AnyStrategy, local: &Local) -> Option<usize> {
-        let agent = (!local.is_down).then_some(&local.agent.value)?;
-        Some(
-            *self
-                .of_fingerprint
-                .entry(strategy.fingerprint(agent))
-                .or_insert_with(|| {
-                    let decision = strategy.decide(&strategy.snapshot(agent));
-                    self.budget_exhausted |= decision.budget_exhausted;
-                    self.stitchings
-                        .iter()
-                        .position(|known| *known == decision.stitching)
-                        .unwrap_or_else(|| {
-                            self.stitchings.push(decision.stitching);
-                            self.stitchings.len() - 1
-                        })
-                }),
-        )
+    pub fn view(&mut self, strategy: &AnyStrategy, local: &LocalState) -> Option<usize> {
+        if local.is_down {
+            return None;
+        }
+        let agent = &local.agent.value;
+        let fingerprint = strategy.fingerprint(agent);
+        if let Some(view) = self.of_fingerprint.get(&fingerprint) {
+            return Some(*view);
+        }
+        let decision = strategy.decide(&strategy.snapshot(agent));
+        self.budget_exhausted |= decision.budget_exhausted;
+        let known = self
+            .stitchings
+            .iter()
+            .position(|known| *known == decision.stitching);
+        let view = known.unwrap_or_else(|| {
+            self.stitchings.push(decision.stitching);
+            self.stitchings.len() - 1
+        });
+        self.of_fingerprint.insert(fingerprint, view);
+        Some(view)
     }
 
-    /// Records an end, and keeps the shortest run to it. Returns whether this run was kept.
-    pub fn enter(&mut self, ending: Ending) -> bool {
-        let is_best = self
-            .found
-            .get(&ending.views)
-            .is_none_or(|known| ending.cost < known.cost);
-        if is_best {
+    /// Records an end, unless a run to it is known that costs no more.
+    pub fn record(&mut self, ending: Ending) {
+        let known = self.found.get(&ending.views);
+        if known.is_none_or(|known| ending.cost < known.cost) {
             self.found.insert(ending.views.clone(), ending);
         }
-        is_best
     }
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that

@@ -262,7 +262,7 @@ impl Inspect for Faulty {
 
     fn describe_content(
         &self,
-        way: (ContainerId, ContainerId),
+        link: (ContainerId, ContainerId),
         message: &Wire,
         state: &mut Description,
     ) {
@@ -298,7 +298,7 @@ impl Inspect for Faulty {
             state.word(u64::from(*number));
             self.resilient
                 .strategy(epoch.problem)
-                .describe_content(way, message, state);
+                .describe_content(link, message, state);
         }
     }
 

@@ -1,235 +1,171 @@
-//! The graph of states. The nearest open states are expanded first, so that short counterexamples
-//! are found first.
+//! The state graph of a model, and the frontier of its search.
 //!
-//! A state is kept only until it is expanded. What remains is its key, its edges, and how it was
-//! reached.
+//! A state is kept only while it is in the frontier. Once it is expanded, its key, its edges and
+//! its parent remain. That is enough to find cycles, and to rebuild any state from the initial one.
 
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
+use rustc_hash::FxHashMap;
+
 use super::SearchStats;
 use super::key::Key;
-use super::search::Model;
-use super::table::Table;
 
-/// Position of a state in the graph; the start is 0.
+/// States are numbered in the order of their discovery.
 pub type StateId = u32;
 
-/// Groups of states that are expanded together, in their order.
-pub type Strides<T> = VecDeque<Vec<(StateId, T)>>;
+pub const INITIAL: StateId = 0;
 
-/// The most strides that a model is offered at once.
-const MAX_STRIDES: usize = 128;
-
-/// What the graph must know of a state to find out whether it is new.
-#[derive(Clone, Copy)]
-pub struct Reached {
+/// A state as a model hands it to the graph.
+pub struct Reached<S> {
+    /// States with equal keys are the same vertex.
     pub key: Key,
-    /// How far it is from the start, in the model's own measure. It never falls along a run.
+    /// The length of the run that led here, in the model's own measure. It never falls along a run.
     pub distance: u64,
+    pub state: S,
 }
 
-/// A graph with so many states reserves room for many more. That takes no memory until it is used,
-/// whereas a list that doubles leaves its old memory behind. A small graph would waste most of a
-/// huge page.
-const LARGE: usize = 1 << 16;
-
-/// What every transition to a state reads.
-#[repr(align(32))]
 struct Vertex {
-    key: Key,
+    /// The length of the shortest known path from the initial state.
     distance: u64,
-    /// The last state that got an edge to it.
-    source: StateId,
+    /// The state before this one on that path.
+    parent: StateId,
+    /// The position of this state among the successors that the model listed for its parent.
+    choice: u32,
+    /// Its part of [`Graph::edges`]; empty until it is expanded.
+    edges: Range<u32>,
 }
 
-pub struct Graph<T> {
+pub struct Graph<S> {
+    ids: FxHashMap<Key, StateId>,
     vertices: Vec<Vertex>,
-    /// By some bits of their keys.
-    ids: Table<u32, StateId>,
-    /// By state, the one before it on the shortest way, and its position among the successors of
-    /// that one.
-    origins: Vec<(StateId, u32)>,
-    /// By state, its part of the edges; empty until it is expanded.
-    outgoing: Vec<Range<u32>>,
+    /// The targets of all edges, grouped by their source.
     edges: Vec<StateId>,
-    /// The states to expand, by distance.
-    open: BTreeMap<u64, VecDeque<(StateId, T)>>,
-    /// The next states to expand, which have left `open` already, and their distance.
-    strides: Strides<T>,
-    stride_distance: u64,
-    /// The states that were expanded, in that order.
-    pub expanded: Vec<StateId>,
+    /// The states that have yet to be expanded, by distance and then first in, first out.
+    frontier: BTreeMap<u64, VecDeque<(StateId, S)>>,
+    expanded: u64,
 }
 
-impl<T> Graph<T> {
-    pub fn new((start, state): (Reached, T)) -> Self {
-        let (vertices, ids, origins, outgoing, edges, open, strides, expanded) = Default::default();
+impl<S> Graph<S> {
+    pub fn new(initial: Reached<S>) -> Self {
         let mut graph = Self {
-            vertices,
-            ids,
-            origins,
-            outgoing,
-            edges,
-            open,
-            strides,
-            stride_distance: 0,
-            expanded,
+            ids: FxHashMap::default(),
+            vertices: Vec::new(),
+            edges: Vec::new(),
+            frontier: BTreeMap::new(),
+            expanded: 0,
         };
-        let id = graph.add(start);
-        graph.open(id, start.distance, (0, 0), state);
+        graph.relax(INITIAL, 0, initial);
         graph
+    }
+
+    /// Takes up to `limit` states from the frontier, all with the least distance.
+    pub fn pop_nearest(&mut self, limit: usize) -> Vec<(StateId, S)> {
+        let Some(mut nearest) = self.frontier.first_entry() else {
+            return Vec::new();
+        };
+        let distance = *nearest.key();
+        let queue = nearest.get_mut();
+        let mut states: Vec<_> = queue.drain(..limit.min(queue.len())).collect();
+        if queue.is_empty() {
+            nearest.remove();
+        }
+        // A state that was later reached on a shorter path has been expanded from there.
+        states.retain(|(id, _)| self.distance(*id) == distance);
+        states
+    }
+
+    /// Records all successors of a state, which then counts as expanded.
+    pub fn add_successors(&mut self, source: StateId, successors: Vec<Reached<S>>) {
+        let mut targets: Vec<StateId> = successors
+            .into_iter()
+            .zip(0..)
+            .map(|(successor, choice)| self.relax(source, choice, successor))
+            .collect();
+        targets.sort_unstable();
+        targets.dedup();
+
+        let first = self.edges.len() as u32;
+        self.edges.extend(targets);
+        self.vertices[source as usize].edges = first..self.edges.len() as u32;
+        self.expanded += 1;
+    }
+
+    /// Puts a state into the frontier if it is new, or if this path to it is the shortest so far.
+    fn relax(&mut self, parent: StateId, choice: u32, reached: Reached<S>) -> StateId {
+        let vertex = Vertex {
+            distance: reached.distance,
+            parent,
+            choice,
+            edges: 0..0,
+        };
+        let id = match self.ids.entry(reached.key) {
+            Entry::Vacant(entry) => {
+                let id = *entry.insert(self.vertices.len() as StateId);
+                self.vertices.push(vertex);
+                id
+            }
+            Entry::Occupied(entry) => {
+                let id = *entry.get();
+                let known = &mut self.vertices[id as usize];
+                if known.distance <= reached.distance {
+                    return id;
+                }
+                // Transitions differ in length, so the first path need not be the shortest. No
+                // edges are lost: states are expanded nearest first, so this one has none yet.
+                *known = vertex;
+                id
+            }
+        };
+        let queue = self.frontier.entry(reached.distance).or_default();
+        queue.push_back((id, reached.state));
+        id
     }
 
     pub fn stats(&self) -> SearchStats {
         SearchStats {
             states: self.vertices.len() as u64,
-            expanded: self.expanded.len() as u64,
+            expanded: self.expanded,
             transitions: self.edges.len() as u64,
-            is_complete: self.next_distance().is_none(),
+            is_complete: self.frontier.is_empty(),
             ..SearchStats::default()
         }
     }
 
+    pub fn states(&self) -> Range<StateId> {
+        0..self.vertices.len() as StateId
+    }
+
     pub fn find(&self, key: Key) -> Option<StateId> {
-        self.ids
-            .find(bits(key), |id| self.vertices[id as usize].key == key)
+        self.ids.get(&key).copied()
     }
 
     pub fn distance(&self, state: StateId) -> u64 {
         self.vertices[state as usize].distance
     }
 
-    /// The distance of the next state to expand; `None` if all are expanded.
+    /// The least distance in the frontier; `None` if the graph is complete.
     pub fn next_distance(&self) -> Option<u64> {
-        if self.strides.is_empty() {
-            self.open.keys().next().copied()
-        } else {
-            Some(self.stride_distance)
-        }
+        self.frontier.keys().next().copied()
     }
 
-    /// The known successors of a state, each once.
+    /// In ascending order and without duplicates; empty until the state is expanded.
     pub fn successors(&self, state: StateId) -> &[StateId] {
-        let Range { start, end } = self.outgoing[state as usize];
-        &self.edges[start as usize..end as usize]
+        let edges = &self.vertices[state as usize].edges;
+        &self.edges[edges.start as usize..edges.end as usize]
     }
 
-    /// The shortest way to a state: from the start on, the position of each state among the
-    /// successors of the one before.
-    pub fn way_to(&self, mut state: StateId) -> Vec<usize> {
-        let mut way = Vec::new();
-        while state != 0 {
-            let (before, position) = self.origins[state as usize];
-            way.push(position as usize);
-            state = before;
+    /// The shortest path to a state: from the initial state on, which of the successors that the
+    /// model lists comes next.
+    pub fn path_to(&self, mut state: StateId) -> Vec<usize> {
+        let mut path = Vec::new();
+        while state != INITIAL {
+            let vertex = &self.vertices[state as usize];
+            path.push(vertex.choice as usize);
+            state = vertex.parent;
         }
-        way.reverse();
-        way
+        path.reverse();
+        path
     }
-
-    /// Lets a model [expand](Model::expand) open states of the least distance, in strides of up to
-    /// `length` states. Stops at the first violation, and returns it with its state.
-    pub fn expand<M: Model<State = T>>(
-        &mut self,
-        model: &mut M,
-        length: usize,
-        may_go_on: impl Fn(u64) -> bool,
-    ) -> Option<(StateId, M::Violation)> {
-        if self.strides.is_empty() {
-            let mut nearest = self.open.first_entry()?;
-            self.stride_distance = *nearest.key();
-            let states = nearest.get_mut();
-            // The rest waits, since the strides before it may lead to more states of this distance.
-            for _ in 0..(states.len() / length).clamp(1, MAX_STRIDES) {
-                let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
-                // A state that was reached again on a shorter way is already expanded.
-                stride
-                    .retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
-                self.strides.push_back(stride);
-            }
-            if states.is_empty() {
-                nearest.remove();
-            }
-        }
-        let mut strides = std::mem::take(&mut self.strides);
-        let violation = model.expand(&mut strides, self, may_go_on);
-        self.strides = strides;
-        violation
-    }
-
-    /// Enters the successors of some states. `ends` says where those of each state end. `state`
-    /// makes the successor at a position, which is needed only if this is the shortest way to it so
-    /// far. Entering many at once lets the waits for memory overlap.
-    pub fn enter(
-        &mut self,
-        successors: &[Reached],
-        ends: &[(StateId, usize)],
-        mut state: impl FnMut(usize) -> T,
-    ) {
-        let likely = Vec::from_iter(
-            successors
-                .iter()
-                .map(|next| self.ids.get(bits(next.key)).unwrap_or(0)),
-        );
-        let mut start = 0;
-        for &(source, end) in ends {
-            let first = self.edges.len() as u32;
-            for position in start..end {
-                let reached = &successors[position];
-                let mut id = likely[position];
-                let known = self.vertices.len();
-                if self.vertices[id as usize].key != reached.key {
-                    id = self.find(reached.key).unwrap_or_else(|| self.add(*reached));
-                }
-                if std::mem::replace(&mut self.vertices[id as usize].source, source) != source {
-                    self.edges.push(id);
-                }
-                if id as usize == known || reached.distance < self.distance(id) {
-                    self.open(
-                        id,
-                        reached.distance,
-                        (source, (position - start) as u32),
-                        state(position),
-                    );
-                }
-            }
-            self.outgoing[source as usize] = first..self.edges.len() as u32;
-            self.expanded.push(source);
-            start = end;
-        }
-    }
-
-    /// Adds a state that has yet to be opened.
-    fn add(&mut self, Reached { key, distance }: Reached) -> StateId {
-        if self.vertices.len() == LARGE {
-            self.vertices.reserve(32 * LARGE);
-            self.edges.reserve(256 * LARGE);
-        }
-        let id = self.vertices.len() as StateId;
-        self.ids.add(bits(key), id);
-        self.vertices.push(Vertex {
-            key,
-            distance,
-            source: StateId::MAX,
-        });
-        self.origins.push((0, 0));
-        self.outgoing.push(0..0);
-        id
-    }
-
-    /// Enters the shortest way to a state so far.
-    #[inline]
-    fn open(&mut self, id: StateId, distance: u64, origin: (StateId, u32), state: T) {
-        self.vertices[id as usize].distance = distance;
-        self.origins[id as usize] = origin;
-        self.open
-            .entry(distance)
-            .or_default()
-            .push_back((id, state));
-    }
-}
-
-fn bits(key: Key) -> u32 {
-    ((key ^ key >> 64) as u32).max(1)
 }

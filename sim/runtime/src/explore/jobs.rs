@@ -9,10 +9,9 @@
 //! Neighbours greet each other as long as nodes can fail. A hello without news arrives at once,
 //! since its order among other messages does not matter.
 
+mod invariants;
 mod nodes;
-mod promises;
 
-use std::iter::repeat_n;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -27,13 +26,13 @@ use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
 
 use super::faults::FaultCount;
-use super::graph::{Graph, Reached, StateId, Strides};
+use super::graph::{Graph, Reached, StateId};
 use super::local::other_end;
 use super::search::{MAX_STEPS, Model, search};
 use super::{CheckResult, Conclusion, FaultBudget, Settings};
 use crate::Control;
+use invariants::Invariants;
 use nodes::{MessageRef, NodeRef, Nodes, hash_of};
-use promises::Promises;
 
 /// A neighbour answers within so much of a lease.
 const ROUND_TRIPS_PER_LEASE: u64 = 32;
@@ -56,7 +55,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> CheckResult
 
 /// As [`check`], where nodes are judged by what a workload has `promised`.
 fn check_against(
-    promised: &Workload,
+    expected: &Workload,
     plan: &Plan,
     settings: &Settings,
     control: &Control,
@@ -100,17 +99,17 @@ fn check_against(
     } else {
         (Nanos::MAX, Nanos::MAX)
     };
-    let mut promises = Promises::new(promised, container, &jobs, lease);
+    let mut invariants = Invariants::new(expected, container, &jobs, lease);
     for (job, place) in net.settled() {
-        promises.begin_with(job, place);
+        invariants.begin_with(job, place);
     }
     let nodes = Nodes::new(net);
-    let promises = Rc::new(promises);
+    let invariants = Rc::new(invariants);
     let last_restart = lease * LEASES_DOWN;
     let mut model = Jobs {
         nodes,
         container,
-        promises,
+        invariants,
         budget,
         last_fault,
         last_restart,
@@ -123,7 +122,7 @@ struct Jobs<'a> {
     nodes: Nodes,
     container: &'a Container,
     /// Before anything has happened.
-    promises: Rc<Promises<'a>>,
+    invariants: Rc<Invariants<'a>>,
     budget: FaultBudget,
     /// Until then, nodes crash, and messages are held back.
     last_fault: Nanos,
@@ -142,7 +141,7 @@ struct State<'a> {
     /// In ascending order.
     timers: SmallVec<[(Nanos, ContainerId, Timer); 8]>,
     faults: FaultCount,
-    promises: Rc<Promises<'a>>,
+    invariants: Rc<Invariants<'a>>,
 }
 
 #[derive(Clone)]
@@ -184,9 +183,9 @@ enum Event {
 }
 
 impl State<'_> {
-    fn reached(&self) -> Reached {
+    fn into_reached(self) -> Reached<Self> {
         let mut all = Description::default();
-        all.word(hash_of(&(self.now, &self.timers, &self.promises)));
+        all.word(hash_of(&(self.now, &self.timers, &self.invariants)));
         for node in &self.nodes {
             all.word(node.summary);
         }
@@ -206,6 +205,7 @@ impl State<'_> {
         Reached {
             key: self.faults.key_of(all.plain()),
             distance: self.now,
+            state: self,
         }
     }
 
@@ -218,7 +218,7 @@ impl State<'_> {
     /// What is wrong if the run can end here. What was held back may also never arrive.
     fn wrong_end(&self) -> Option<String> {
         let can_end = self.timers.is_empty() && self.is_quiet();
-        can_end.then(|| self.promises.wrong_end(self.faults.crashes))?
+        can_end.then(|| self.invariants.wrong_end(self.faults.crashes))?
     }
 }
 
@@ -230,14 +230,13 @@ impl<'a> Jobs<'a> {
             .nodes()
             .map(|id| self.nodes.fresh(id, 0))
             .collect();
-        let (now, in_flight, timers, faults) = Default::default();
         let mut state = State {
-            now,
+            now: 0,
             nodes,
-            in_flight,
-            timers,
-            faults,
-            promises: Rc::clone(&self.promises),
+            in_flight: SmallVec::new(),
+            timers: SmallVec::new(),
+            faults: FaultCount::default(),
+            invariants: Rc::clone(&self.invariants),
         };
         for id in self.container.nodes() {
             self.apply(&mut state, Event::Start(id));
@@ -273,7 +272,7 @@ impl<'a> Jobs<'a> {
         let may_crash = may_fail && has_work && state.faults.crashes < self.budget.crashes;
         let may_restart = self.budget.restarts && state.now <= self.last_restart;
         events.extend(self.container.nodes().filter_map(|id| {
-            if state.promises.is_down(id) {
+            if state.invariants.is_down(id) {
                 may_restart.then_some(Event::Restart(id))
             } else {
                 may_crash.then_some(Event::Crash(id))
@@ -303,28 +302,28 @@ impl<'a> Jobs<'a> {
                 if state.now > self.last_arrival {
                     state.in_flight.retain(|in_flight| !in_flight.is_held_back);
                 }
-                if state.promises.must_have_settled(state.now)
-                    && let Some(broken) = Rc::make_mut(&mut state.promises).end_settling()
+                if state.invariants.must_have_settled(state.now)
+                    && let Some(violation) = Rc::make_mut(&mut state.invariants).end_settling()
                 {
-                    return Some(broken);
+                    return Some(violation);
                 }
                 (id, JobInput::Timer(timer))
             }
             Event::Crash(id) => {
                 state.faults.crashes += 1;
-                let incarnation = Rc::make_mut(&mut state.promises).crash(id, state.now);
+                let incarnation = Rc::make_mut(&mut state.invariants).crash(id, state.now);
                 state.nodes[id.index()] = self.nodes.fresh(id, incarnation);
                 state.in_flight.retain(|in_flight| in_flight.to != id);
                 state.timers.retain(|(_, node, _)| *node != id);
                 return None;
             }
             Event::Restart(id) => {
-                let incarnation = Rc::make_mut(&mut state.promises).restart(id, state.now);
+                let incarnation = Rc::make_mut(&mut state.invariants).restart(id, state.now);
                 state.nodes[id.index()] = self.nodes.fresh(id, incarnation);
                 (id, JobInput::Start)
             }
         };
-        let mut broken = self.step(state, id, input);
+        let mut violation = self.step(state, id, input);
         while let Some(position) = state
             .in_flight
             .iter()
@@ -333,10 +332,10 @@ impl<'a> Jobs<'a> {
             let InFlight {
                 to, from, message, ..
             } = state.in_flight.remove(position);
-            broken = broken.or(self.step(state, to, JobInput::Message(from, message)));
+            violation = violation.or(self.step(state, to, JobInput::Message(from, message)));
         }
         state.in_flight.retain(|one| !one.is_void(&state.nodes));
-        broken
+        violation
     }
 
     /// Lets a node take a step. Returns what it breaks.
@@ -350,7 +349,7 @@ impl<'a> Jobs<'a> {
         state.nodes[id.index()] = Rc::clone(node);
         for (neighbour, message) in &outbox.sent {
             let (to, from) = other_end(self.container, id, usize::from(*neighbour));
-            if !state.promises.is_down(to) {
+            if !state.invariants.is_down(to) {
                 let from = from as u16;
                 let message = Rc::clone(message);
                 state.in_flight.push(InFlight {
@@ -367,11 +366,11 @@ impl<'a> Jobs<'a> {
                 state.timers.insert(position, timer);
             }
         }
-        let broken = outbox
+        let violation = outbox
             .events
             .iter()
-            .map(|(job, event)| Rc::make_mut(&mut state.promises).note(id, *job, event));
-        broken.fold(None, Option::or)
+            .map(|(job, event)| Rc::make_mut(&mut state.invariants).note(id, *job, event));
+        violation.fold(None, Option::or)
     }
 
     fn in_words(&self, state: &State, event: Event) -> String {
@@ -407,74 +406,52 @@ impl<'a> Jobs<'a> {
             Event::Restart(id) => format!("{} restarts without memory", name(id)),
         }
     }
+}
 
-    /// Visits the successors of a state, unless it finds a violation.
-    fn successors(
-        &mut self,
-        state: Box<State<'a>>,
-        mut visit: impl FnMut(Box<State<'a>>),
-    ) -> Option<<Self as Model>::Violation> {
-        if let Some(broken) = state.wrong_end() {
-            return Some((None, broken));
-        }
-        let events = self.events(&state);
-        // Most states have one successor, and `repeat_n` makes no copy for the last one.
-        repeat_n(state, events.len())
-            .zip(events)
-            .enumerate()
-            .find_map(|(position, (mut next, event))| {
-                let broken = self.apply(&mut next, event);
-                visit(next);
-                Some((Some(position), broken?))
-            })
-    }
+/// An invariant that does not hold.
+struct Violation {
+    /// The position of the event that violates it; `None` if the state itself does.
+    event: Option<usize>,
+    message: String,
 }
 
 impl<'a> Model for Jobs<'a> {
-    /// Boxed, since the graph moves a state several times.
-    type State = Box<State<'a>>;
-    /// The position of the event that breaks a promise, unless the run ends wrong; and what is
-    /// broken.
-    type Violation = (Option<usize>, String);
+    type State = State<'a>;
+    type Violation = Violation;
 
-    fn start(&mut self) -> (Reached, Self::State) {
-        let state = Box::new(self.started());
-        (state.reached(), state)
+    fn initial(&mut self) -> Reached<State<'a>> {
+        self.started().into_reached()
     }
 
-    fn expand(
+    fn successors(
         &mut self,
-        strides: &mut Strides<Self::State>,
-        graph: &mut Graph<Self::State>,
-        _: impl Fn(u64) -> bool,
-    ) -> Option<(StateId, Self::Violation)> {
-        let mut states = strides.pop_front()?.into_iter();
-        let mut violation = None;
-        let mut reached = Vec::new();
-        let mut found = Vec::new();
-        let mut ends = Vec::new();
-        while violation.is_none()
-            && let Some((id, state)) = states.next()
-        {
-            let broken = self.successors(state, |next| {
-                reached.push(next.reached());
-                found.push(Some(next));
+        _: StateId,
+        state: State<'a>,
+    ) -> Result<Vec<Reached<State<'a>>>, Violation> {
+        if let Some(message) = state.wrong_end() {
+            return Err(Violation {
+                event: None,
+                message,
             });
-            match broken {
-                Some(broken) => violation = Some((id, broken)),
-                None => ends.push((id, found.len())),
-            }
         }
-        graph.enter(&reached, &ends, |position| {
-            found[position].take().expect("each is taken once")
-        });
-        violation
+        let mut successors = Vec::new();
+        for (position, event) in self.events(&state).into_iter().enumerate() {
+            let mut next = state.clone();
+            if let Some(message) = self.apply(&mut next, event) {
+                return Err(Violation {
+                    event: Some(position),
+                    message,
+                });
+            }
+            successors.push(next.into_reached());
+        }
+        Ok(successors)
     }
 
-    fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, result: &mut CheckResult) {
+    fn report_violation(&mut self, path: &[usize], violation: Violation, result: &mut CheckResult) {
         let mut state = self.started();
         let mut lines = Vec::new();
-        for position in way.iter().chain(&last) {
+        for position in path.iter().chain(&violation.event) {
             let event = self.events(&state)[*position];
             lines.push((
                 matches!(event, Event::Timer(_)),
@@ -497,7 +474,7 @@ impl<'a> Model for Jobs<'a> {
                     .extend(alike.iter().map(|(_, line)| line.clone())),
             }
         }
-        result.trace.push(broken);
+        result.trace.push(violation.message);
         result.conclusion = Conclusion::Violated;
     }
 
@@ -515,22 +492,29 @@ impl<'a> Model for Jobs<'a> {
         _: &Control,
         result: &mut CheckResult,
     ) -> bool {
-        self.nodes.stop_remembering();
+        self.nodes.stop_memoising();
         let mut state = self.started();
-        let mut way = Vec::new();
-        let mut broken = None;
+        let mut path = Vec::new();
+        let mut violation = None;
         loop {
-            if let Some(broken) = broken.or_else(|| state.wrong_end()) {
-                self.refute(&way, (None, broken), result);
+            if let Some(message) = violation.or_else(|| state.wrong_end()) {
+                self.report_violation(
+                    &path,
+                    Violation {
+                        event: None,
+                        message,
+                    },
+                    result,
+                );
                 return true;
             }
             let events = self.events(&state);
-            if events.is_empty() || way.len() == MAX_STEPS {
+            if events.is_empty() || path.len() == MAX_STEPS {
                 return events.is_empty();
             }
             let position = source.random_range(0..events.len() as u32) as usize;
-            way.push(position);
-            broken = self.apply(&mut state, events[position]);
+            path.push(position);
+            violation = self.apply(&mut state, events[position]);
         }
     }
 }
@@ -550,7 +534,7 @@ mod tests {
         builder.attribute(other, "cpu", 1);
         builder.attribute(one, "rank", 1);
         builder.undirected(one, other);
-        let promised = Workload {
+        let expected = Workload {
             resources: vec![Resource {
                 name: "cpu".into(),
                 in_units: false,
@@ -577,7 +561,7 @@ mod tests {
         );
         plan.work = Workload {
             rule,
-            ..promised.clone()
+            ..expected.clone()
         }
         .into();
         plan.bidding.parameters.insert("reach".to_owned(), 1.into());
@@ -586,7 +570,7 @@ mod tests {
                 states,
                 ..Settings::default()
             };
-            let found = check_against(&promised, &plan, &settings, &Control::default());
+            let found = check_against(&expected, &plan, &settings, &Control::default());
             assert_eq!(
                 (found.conclusion, found.random_search.is_none()),
                 (Conclusion::Violated, states > 1)

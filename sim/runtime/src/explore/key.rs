@@ -1,19 +1,15 @@
-//! Keys of system states. States with equal keys behave alike, so the graph stores only one of
+//! Keys of global states. States with equal keys behave alike, so the graph stores only one of
 //! them.
 //!
 //! A key is a 128-bit hash of the descriptions of all nodes. Of the readings of a counter, it
 //! covers only their order in the whole system, and which of them are marked.
 
-use std::num::Wrapping;
-
 use huddle_agent::description::{Description, Reading};
 use huddle_problem::model::ContainerId;
-use indexmap::IndexSet;
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::pool::LocalId;
-use super::table::Table;
 
 pub type Key = u128;
 
@@ -32,30 +28,12 @@ pub fn key(nodes: &[Description]) -> Key {
         .fold(order, u128::wrapping_add)
 }
 
-/// Descriptions of local states on their way to [`Keys`].
-#[derive(Default)]
-pub struct Described {
-    /// The node, the plain hash, and the number of readings.
-    locals: Vec<(ContainerId, Key, usize)>,
-    readings: Vec<Reading>,
-}
-
-impl Described {
-    pub fn push(&mut self, node: ContainerId, local: &Description) {
-        self.locals
-            .push((node, local.plain(), local.readings().len()));
-        self.readings.extend_from_slice(local.readings());
-    }
-}
-
-/// Sums of hashes over some nodes. If one node changes, the others need not be read again.
-#[derive(Clone, Copy, Default)]
-#[repr(align(32))]
-pub struct Signature {
+/// The two parts of the description of a local state, as hashes.
+struct Signature {
     /// Of everything except the values of readings.
-    plain: Wrapping<u128>,
-    /// Of the readings; 0 if there are none.
-    readings: Wrapping<u128>,
+    plain: u128,
+    /// Of the node and its readings.
+    readings: u128,
 }
 
 /// Makes the same keys as [`key`], but sorts each combination of readings only once. The eight
@@ -64,93 +42,46 @@ pub struct Signature {
 pub struct Keys {
     /// By local state.
     signatures: Vec<Signature>,
-    /// All different readings. Under `classic`, a node has dozens, and keeping only their positions
-    /// saves a seventh of the memory.
-    distinct: IndexSet<Reading, FxBuildHasher>,
-    /// The positions of the readings of single nodes, by their hash.
-    readings: FxHashMap<Wrapping<u128>, Box<[u32]>>,
-    /// By the hash of all readings of a state.
-    orders: Table<Key, u128>,
+    /// The readings of single nodes, by their hash.
+    readings: FxHashMap<u128, Box<[Reading]>>,
+    /// The results of [`order`], by the sum of the hashes of the readings of all nodes.
+    orders: FxHashMap<u128, u128>,
 }
 
 impl Keys {
-    /// Adds the next local states.
-    pub fn add(&mut self, new: Described) {
-        let mut readings = new.readings.into_iter();
-        let mut positions = Vec::new();
-        for (node, plain, count) in new.locals {
-            positions.clear();
-            positions.extend(
-                readings
-                    .by_ref()
-                    .take(count)
-                    .map(|reading| self.distinct.insert_full(reading).0 as u32),
-            );
-            let mut hash = Description::default();
-            hash.words([&node.0].into_iter().chain(&positions).copied());
-            let readings = Wrapping(if positions.is_empty() {
-                0
-            } else {
-                hash.plain()
-            });
-            self.readings
-                .entry(readings)
-                .or_insert_with(|| positions[..].into());
-            self.signatures.push(Signature {
-                plain: Wrapping(plain),
-                readings,
-            });
+    /// Adds the description of the next local state.
+    pub fn push(&mut self, node: ContainerId, local: &Description) {
+        let mut hash = Description::default();
+        hash.word(node.0.into());
+        for reading in local.readings() {
+            hash.words([reading.counter, reading.value, reading.mark.into()]);
         }
-    }
-
-    /// The signature of these local states together.
-    #[inline]
-    pub fn signature(&self, locals: &[LocalId]) -> Signature {
-        let all = locals.iter().map(|local| &self.signatures[*local as usize]);
-        all.fold(Signature::default(), |sum, one| Signature {
-            plain: sum.plain + one.plain,
-            readings: sum.readings + one.readings,
-        })
-    }
-
-    /// Replaces one local state by another in a signature.
-    #[inline]
-    pub fn replace(&self, sum: &mut Signature, old: LocalId, new: LocalId) {
-        let old = &self.signatures[old as usize];
-        let new = &self.signatures[new as usize];
-        sum.plain += new.plain - old.plain;
-        sum.readings += new.readings - old.readings;
-    }
-
-    /// The key of a state with this signature, unless its readings have yet to be sorted.
-    #[inline]
-    pub fn known_key(&self, sum: Signature) -> Option<Key> {
-        let order = if sum.readings.0 == 0 {
-            0
-        } else {
-            self.orders.get(sum.readings.0)?
-        };
-        Some(sum.plain.0.wrapping_add(order))
+        let readings = hash.plain();
+        self.readings
+            .entry(readings)
+            .or_insert_with(|| local.readings().into());
+        self.signatures.push(Signature {
+            plain: local.plain(),
+            readings,
+        });
     }
 
     /// The key of the state in which the nodes have these local states.
     pub fn key(&mut self, locals: &[LocalId]) -> Key {
-        let sum = self.signature(locals);
-        self.known_key(sum).unwrap_or_else(|| {
-            if self.orders.len() >= MAX_ORDERS {
-                self.orders = Table::default();
-            }
-            let readings =
-                |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
-            let order = order(
-                locals
-                    .iter()
-                    .flat_map(readings)
-                    .map(|position| &self.distinct[*position as usize]),
-            );
-            self.orders.add(sum.readings.0, order);
-            sum.plain.0.wrapping_add(order)
-        })
+        let signatures = locals.iter().map(|local| &self.signatures[*local as usize]);
+        let mut plain = 0_u128;
+        let mut readings = 0_u128;
+        for signature in signatures.clone() {
+            plain = plain.wrapping_add(signature.plain);
+            readings = readings.wrapping_add(signature.readings);
+        }
+        if self.orders.len() >= MAX_ORDERS {
+            self.orders.clear();
+        }
+        let order = self.orders.entry(readings).or_insert_with(|| {
+            order(signatures.flat_map(|signature| &self.readings[&signature.readings]))
+        });
+        plain.wrapping_add(*order)
     }
 }
 
@@ -217,7 +148,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn remembering_orders_and_replacing_nodes_changes_no_key(
+        fn memoising_orders_changes_no_key(
             states in vec(vec(vec((0_u64..2, 0_u64..3, any::<bool>()), 0..3), 1..4), 1..100),
         ) {
             let mut keys = Keys::default();
@@ -225,17 +156,19 @@ mod tests {
                 let mut nodes = vec![Description::default(); state.len()];
                 for (node, readings) in nodes.iter_mut().zip(state) {
                     for (counter, value, is_mark) in readings {
-                        if is_mark { node.mark(counter, value) } else { node.reading(counter, value) }
+                        if is_mark {
+                            node.mark(counter, value);
+                        } else {
+                            node.reading(counter, value);
+                        }
                     }
                 }
-                let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
-                let mut described = Described::default();
-                for (local, node) in nodes.iter().zip(0..) { described.push(ContainerId(node), local); }
-                keys.add(described);
+                let first = keys.signatures.len() as LocalId;
+                let locals: Vec<_> = (first..).take(nodes.len()).collect();
+                for (local, node) in nodes.iter().zip(0..) {
+                    keys.push(ContainerId(node), local);
+                }
                 prop_assert_eq!(keys.key(&locals), super::key(&nodes));
-                let mut sum = keys.signature(&vec![0; locals.len()]);
-                for local in &locals { keys.replace(&mut sum, 0, *local); }
-                prop_assert_eq!(keys.known_key(sum), Some(super::key(&nodes)));
             }
         }
     }

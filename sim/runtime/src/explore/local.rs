@@ -25,7 +25,6 @@ pub struct InFlight {
 
 impl InFlight {
     /// Position of the sender among the receiver's neighbours.
-    #[inline]
     pub fn neighbour(&self) -> usize {
         self.arrival
             .kind
@@ -39,7 +38,6 @@ impl InFlight {
     }
 
     /// The sender and the kind of arrival, in one number.
-    #[inline]
     pub fn channel(&self) -> u64 {
         let kind = match self.arrival.kind {
             StepKind::Delivery { .. } => 0,
@@ -51,7 +49,7 @@ impl InFlight {
     }
 
     /// How many messages of an inbox were sent before this one on its channel.
-    fn ahead_in<'i>(&self, inbox: impl Iterator<Item = &'i Awaited>) -> usize {
+    fn ahead_in<'i>(&self, inbox: impl Iterator<Item = &'i Queued>) -> usize {
         let others = inbox.map(|other| &other.in_flight);
         others
             .filter(|other| other.channel() == self.channel() && other.arrival < self.arrival)
@@ -61,7 +59,7 @@ impl InFlight {
     /// Whether it can be the next of an inbox to arrive.
     pub fn may_arrive<'i>(
         &self,
-        inbox: impl Iterator<Item = &'i Awaited>,
+        inbox: impl Iterator<Item = &'i Queued>,
         order: LinkOrder,
     ) -> bool {
         order == LinkOrder::Any || !self.is_message() || self.ahead_in(inbox) == 0
@@ -124,15 +122,14 @@ impl InFlight {
 
 /// A message in an inbox, with what it can still do to the agent there.
 #[derive(Clone)]
-pub struct Awaited {
+pub struct Queued {
     pub in_flight: InFlightRef,
     pub effect: Rc<Description>,
 }
 
-impl Awaited {
+impl Queued {
     /// The order of an inbox: by sender and effect, so that states with equal descriptions list
     /// their messages alike.
-    #[inline]
     pub fn compare(&self, other: &Self) -> Ordering {
         let by_channel = self.in_flight.channel().cmp(&other.in_flight.channel());
         by_channel
@@ -156,12 +153,12 @@ pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> 
 /// What leaves a node in an event, and its notes for the recording.
 pub type Output = (SmallVec<[InFlightRef; 4]>, Vec<EventKind>);
 
-/// A node of a graph as numbers: see [`Local::pack`].
+/// A node of a graph as numbers: see [`LocalState::pack`].
 pub type Packed = SmallVec<[u32; 10]>;
 
 /// One node and everything pending there.
 #[derive(Clone)]
-pub struct Local {
+pub struct LocalState {
     pub node: ContainerId,
     pub agent: AgentRef,
     /// Whether it has yet to start by itself.
@@ -173,11 +170,11 @@ pub struct Local {
     pub incarnation: u16,
     /// Whether it has crashed and not restarted.
     pub is_down: bool,
-    /// In the order of [`Awaited::compare`].
-    pub inbox: Vec<Awaited>,
+    /// In the order of [`Queued::compare`].
+    pub inbox: Vec<Queued>,
 }
 
-impl Local {
+impl LocalState {
     /// A node in its initial state. It waits to be woken.
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
@@ -198,7 +195,7 @@ impl Local {
 
     /// What is in flight to it.
     pub fn inbox(&self) -> impl Iterator<Item = &InFlightRef> {
-        self.inbox.iter().map(|awaited| &awaited.in_flight)
+        self.inbox.iter().map(|queued| &queued.in_flight)
     }
 
     /// Whether it is down for good.
@@ -207,7 +204,7 @@ impl Local {
     }
 
     /// Whether nothing is pending.
-    pub fn is_at_rest(&self, rules: &Rules<'_>) -> bool {
+    pub fn is_quiescent(&self, rules: &Rules<'_>) -> bool {
         let is_idle = !self.start_pending && self.timers.is_empty() && self.inbox.is_empty();
         if self.is_down {
             self.is_gone(rules)
@@ -313,7 +310,7 @@ impl Local {
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);
         self.timers.sort();
-        self.arrange(agents);
+        self.normalise_inbox(agents);
         let sent = outbox.sent.iter().map(|(to, message)| {
             // The node has yet to notice this crash again.
             if let Some(ended) = rules
@@ -361,7 +358,7 @@ impl Local {
         });
         if restarts {
             self.agent = agents.fresh(node, self.incarnation);
-            self.arrange(agents);
+            self.normalise_inbox(agents);
         }
         let arrival = |neighbour| StepKind::Detection {
             neighbour,
@@ -375,29 +372,29 @@ impl Local {
     }
 
     /// Adds a message in flight to the node, unless the node is down for good.
-    pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlightRef) {
+    pub fn enqueue(&mut self, agents: &mut Agents<'_>, in_flight: InFlightRef) {
         if self.is_gone(agents.rules) {
             return;
         }
         match agents.effect(&self.agent, &in_flight) {
             Effect::Pending(effect) => {
-                self.inbox.push(Awaited { in_flight, effect });
-                self.inbox.sort_by(Awaited::compare);
+                self.inbox.push(Queued { in_flight, effect });
+                self.inbox.sort_by(Queued::compare);
             }
             Effect::Absorbed(agent) => {
                 self.agent = agent;
-                self.arrange(agents);
+                self.normalise_inbox(agents);
             }
         }
     }
 
     /// After a change of the agent, drops the messages that have no effect any more, and sorts the
     /// others.
-    fn arrange(&mut self, agents: &mut Agents<'_>) {
+    fn normalise_inbox(&mut self, agents: &mut Agents<'_>) {
         let mut position = 0;
-        while let Some(awaited) = self.inbox.get_mut(position) {
-            match agents.effect(&self.agent, &awaited.in_flight) {
-                Effect::Pending(effect) => (awaited.effect, position) = (effect, position + 1),
+        while let Some(queued) = self.inbox.get_mut(position) {
+            match agents.effect(&self.agent, &queued.in_flight) {
+                Effect::Pending(effect) => (queued.effect, position) = (effect, position + 1),
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.
@@ -406,7 +403,7 @@ impl Local {
                 }
             }
         }
-        self.inbox.sort_by(Awaited::compare);
+        self.inbox.sort_by(Queued::compare);
     }
 
     /// Its incarnation, whether it is down, and whether it has yet to start, in one number.
@@ -433,7 +430,7 @@ impl Local {
     /// cannot.
     pub fn describe<'i>(
         &self,
-        inbox: impl Iterator<Item = &'i Awaited> + Clone,
+        inbox: impl Iterator<Item = &'i Queued> + Clone,
         rules: &Rules<'_>,
     ) -> Option<Description> {
         let mut state = Description::default();
@@ -445,7 +442,7 @@ impl Local {
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);
         }
-        for Awaited { in_flight, effect } in inbox.clone() {
+        for Queued { in_flight, effect } in inbox.clone() {
             state.part(effect);
             if rules.order == LinkOrder::Fifo {
                 state.word(in_flight.ahead_in(inbox.clone()) as u64);

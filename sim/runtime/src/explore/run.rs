@@ -10,13 +10,13 @@ use super::LinkOrder;
 use super::agents::{Agents, Rules};
 use super::faults::FaultCount;
 use super::key::{Key, key};
-use super::local::{Local, Output};
+use super::local::{LocalState, Output};
 use crate::durations::Durations;
 use crate::schedule::{Replay, Step, StepKind};
 
 pub struct Run<'a> {
     pub agents: Agents<'a>,
-    pub locals: Vec<Local>,
+    pub locals: Vec<LocalState>,
     pub steps: Vec<Step>,
     pub faults: FaultCount,
 }
@@ -33,7 +33,7 @@ impl<'a> Run<'a> {
         let container = agents.rules.container();
         let mut locals: Vec<_> = container
             .nodes()
-            .map(|node| Local::new(&mut agents, node))
+            .map(|node| LocalState::new(&mut agents, node))
             .collect();
         let starts = Durations::new(plan.run.seed, &plan.network).starts(
             container,
@@ -78,7 +78,8 @@ impl<'a> Run<'a> {
     pub fn take(&mut self, step: Step) -> Option<Output> {
         let (sent, notes) = self.locals[step.node.index()].step(&mut self.agents, step.kind)?;
         for in_flight in &sent {
-            self.locals[in_flight.arrival.node.index()].expect(&mut self.agents, in_flight.clone());
+            self.locals[in_flight.arrival.node.index()]
+                .enqueue(&mut self.agents, in_flight.clone());
         }
         self.faults = self.faults.after(step.kind);
         self.steps.push(step);
@@ -132,7 +133,7 @@ impl<'a> Run<'a> {
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is
     /// pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
-        let at = |local: &Local| steps_at(local.node, local.events(self.agents.rules, order));
+        let at = |local: &LocalState| steps_at(local.node, local.events(self.agents.rules, order));
         self.locals.iter().flat_map(at).collect()
     }
 

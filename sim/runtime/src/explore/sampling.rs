@@ -28,7 +28,7 @@ const EXCEPTION_CHANCE: f64 = 0.25;
 /// How a random schedule ended.
 pub enum Sampled {
     /// Nothing was pending any more.
-    Silent,
+    Quiescent,
     /// An agent could not go on, for this reason.
     Failed(String),
     /// In a fair cycle, with the numbers of steps after which each round begins, and the last one
@@ -71,7 +71,7 @@ pub fn sample(
         choices.extend(run.choices(rules.order).into_iter().map(dated));
         choices.sort();
         let Some(newest) = choices.len().checked_sub(1) else {
-            return Some(Sampled::Silent);
+            return Some(Sampled::Quiescent);
         };
         let any = source.random_range(0..=newest as u32) as usize;
         let position = match (index % 3, source.random_bool(EXCEPTION_CHANCE)) {

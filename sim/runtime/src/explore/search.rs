@@ -1,51 +1,50 @@
-//! The search that all checks share: it builds the graph of a model, and tries random schedules if
-//! that decides nothing.
+//! The main loop of the model checker: a breadth-first search of a model's states, and random
+//! schedules if that decides nothing.
+//!
+//! Transitions can have different lengths, so "breadth-first" means by distance, as in Dijkstra's
+//! algorithm. Short counterexamples are therefore found first.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use huddle_problem::random::{Purpose, stream};
 use rand_chacha::ChaCha8Rng;
 
-use super::graph::{Graph, Reached, StateId, Strides};
-use super::{CheckResult, Conclusion, RandomSearch, SearchStats, Settings};
+use super::graph::{Graph, Reached, StateId};
+use super::{CheckResult, Conclusion, RandomSearch, Settings};
 use crate::control::Control;
 
-/// States to expand between two looks at results and limits.
-const STRIDE: usize = 256;
+/// The most states that are expanded between two looks at results, limits and cancellation.
+const STATES_PER_LOOK: usize = 256;
 
-/// After this time, a model that expands several strides in one go stops for progress and
-/// cancellation. No result depends on it.
-const TURN: Duration = Duration::from_millis(100);
-
-/// Most steps of a random schedule.
+/// A random schedule is abandoned after this many steps.
 pub const MAX_STEPS: usize = 20_000;
 
-/// A system whose runs are explored, and what must be true of them.
+/// A transition system, and what must be true of it.
 pub trait Model {
     type State;
-    /// What can go wrong in a state, or soon after it.
+    /// A safety violation: something that shows in a single state or transition.
     type Violation;
 
-    fn start(&mut self) -> (Reached, Self::State);
+    fn initial(&mut self) -> Reached<Self::State>;
 
-    /// Takes the first stride, and [enters](Graph::enter) the successors of its states, always in
-    /// the same order. Stops before the first state with a violation.
-    ///
-    /// It may take further strides as long as it has nothing new to conclude, and `may_go_on` is
-    /// true for its number of successors so far.
-    fn expand(
+    /// All successors of a state. Their order must be the same each time, since
+    /// [paths](Graph::path_to) refer to it.
+    fn successors(
         &mut self,
-        strides: &mut Strides<Self::State>,
-        graph: &mut Graph<Self::State>,
-        may_go_on: impl Fn(u64) -> bool,
-    ) -> Option<(StateId, Self::Violation)>;
+        id: StateId,
+        state: Self::State,
+    ) -> Result<Vec<Reached<Self::State>>, Self::Violation>;
 
-    /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads
-    /// to.
-    fn refute(&mut self, way: &[usize], violation: Self::Violation, result: &mut CheckResult);
+    /// Writes the counterexample for a violation in the state at the end of this path.
+    fn report_violation(
+        &mut self,
+        path: &[usize],
+        violation: Self::Violation,
+        result: &mut CheckResult,
+    );
 
-    /// Enters what follows from the graph so far. Returns whether more states would be of no use.
-    /// If it `is_last`, none will come.
+    /// Writes what follows from the graph as a whole, such as a cycle or a proof. Returns whether
+    /// the search can stop. If this look `is_last`, it stops anyway.
     fn conclude(
         &mut self,
         graph: &Graph<Self::State>,
@@ -53,8 +52,8 @@ pub trait Model {
         result: &mut CheckResult,
     ) -> bool;
 
-    /// Tries the random schedule with this index, and enters what follows from it. Returns whether
-    /// it came to an end.
+    /// Runs the random schedule with this index, and writes what follows from it. Returns whether
+    /// the schedule came to an end.
     fn sample(
         &mut self,
         index: u64,
@@ -66,54 +65,85 @@ pub trait Model {
 
 /// Checks a model.
 pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> CheckResult {
-    let tell = |result: &CheckResult| {
-        if let Some(listener) = &settings.listener {
-            listener(&result.stats);
-        }
-    };
     let mut result = CheckResult::default();
-    let mut graph = Graph::new(model.start());
+    search_exhaustively(model, settings, control, &mut result);
+    search_randomly(model, settings, control, &mut result);
+    result.interrupted = control.is_cancelled() && result.conclusion == Conclusion::Undecided;
+    result
+}
+
+fn search_exhaustively(
+    model: &mut impl Model,
+    settings: &Settings,
+    control: &Control,
+    result: &mut CheckResult,
+) {
+    let mut graph = Graph::new(model.initial());
     loop {
         result.stats = graph.stats();
-        tell(&result);
-        let SearchStats {
-            is_complete,
-            states,
-            ..
-        } = result.stats;
-        let is_last = is_complete || states >= settings.states || control.is_cancelled();
-        if model.conclude(&graph, is_last, &mut result) || is_last {
-            break;
+        report_progress(settings, result);
+
+        let is_last = result.stats.is_complete
+            || result.stats.states >= settings.states
+            || control.is_cancelled();
+        if model.conclude(&graph, is_last, result) || is_last {
+            return;
         }
-        let started = Instant::now();
-        let may_go_on =
-            |successors| states + successors < settings.states && started.elapsed() < TURN;
-        if let Some((state, violation)) = graph.expand(model, STRIDE, may_go_on) {
-            result.stats = SearchStats {
-                is_complete: false,
-                ..graph.stats()
-            };
-            model.refute(&graph.way_to(state), violation, &mut result);
-            break;
+
+        if let Err((state, violation)) = expand_nearest(&mut graph, model, STATES_PER_LOOK) {
+            result.stats = graph.stats();
+            // The frontier may be empty, but the violating state was not expanded.
+            result.stats.is_complete = false;
+            model.report_violation(&graph.path_to(state), violation, result);
+            return;
         }
     }
+}
+
+/// Expands up to `limit` of the nearest states, and stops at the first one with a violation.
+pub fn expand_nearest<M: Model>(
+    graph: &mut Graph<M::State>,
+    model: &mut M,
+    limit: usize,
+) -> Result<(), (StateId, M::Violation)> {
+    for (id, state) in graph.pop_nearest(limit) {
+        match model.successors(id, state) {
+            Ok(successors) => graph.add_successors(id, successors),
+            Err(violation) => return Err((id, violation)),
+        }
+    }
+    Ok(())
+}
+
+/// Tries random schedules for as long as nothing is decided. They can refute, but never prove.
+fn search_randomly(
+    model: &mut impl Model,
+    settings: &Settings,
+    control: &Control,
+    result: &mut CheckResult,
+) {
     let started = Instant::now();
     for index in 0..settings.schedules {
         if result.conclusion != Conclusion::Undecided || control.is_cancelled() {
-            break;
+            return;
         }
         let source = stream(settings.seed, Purpose::Schedule, index);
-        let has_ended = model.sample(index, source, control, &mut result);
-        let searched = result.random_search.get_or_insert(RandomSearch {
+        let has_ended = model.sample(index, source, control, result);
+
+        let search = result.random_search.get_or_insert(RandomSearch {
             seed: settings.seed,
             ..RandomSearch::default()
         });
-        searched.schedules += 1;
-        searched.duration = started.elapsed();
-        searched.unfinished += u64::from(!has_ended);
+        search.schedules += 1;
+        search.unfinished += u64::from(!has_ended);
+        search.duration = started.elapsed();
         result.stats.schedules += 1;
-        tell(&result);
+        report_progress(settings, result);
     }
-    result.interrupted = control.is_cancelled() && result.conclusion == Conclusion::Undecided;
-    result
+}
+
+fn report_progress(settings: &Settings, result: &CheckResult) {
+    if let Some(listener) = &settings.listener {
+        listener(&result.stats);
+    }
 }

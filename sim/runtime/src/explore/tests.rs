@@ -13,7 +13,6 @@ use itertools::{Itertools, iproduct};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::agents::Rules;
-use super::bare::{Bare, Fate};
 use super::convergence::{Convergence, check};
 use super::cycle::components;
 use super::endings::agree;
@@ -21,17 +20,17 @@ use super::faults::{FaultBudget, Faults};
 use super::faulty::{Wire, with_faults};
 use super::graph::{Graph, StateId};
 use super::key::Key;
-use super::local::Local;
+use super::local::LocalState;
 use super::run::Run;
-use super::search::Model;
-use super::{CheckResult, Conclusion, LinkOrder, SearchStats, Settings};
+use super::search::{Model, expand_nearest};
+use super::{Conclusion, LinkOrder, Settings};
 use crate::control::Control;
 use crate::peers::write;
 use crate::schedule::{Step, StepKind};
 
 /// Everything in a state, as bytes.
-fn exact(locals: &[Local]) -> Vec<u8> {
-    let local = |local: &Local| {
+fn exact(locals: &[LocalState]) -> Vec<u8> {
+    let local = |local: &LocalState| {
         let inbox = local
             .inbox()
             .map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
@@ -52,7 +51,7 @@ fn is_loss(step: &Step) -> bool {
     )
 }
 
-/// The successors of a state with the steps to them, the fingerprints of its nodes, and the way to
+/// The successors of a state with the steps to them, the fingerprints of its nodes, and the path to
 /// it.
 type Behaviour = (BTreeMap<Key, Vec<Step>>, Vec<u64>, Vec<Step>);
 
@@ -67,7 +66,7 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
     let mut run = Run::new(&rules).started();
     let start = run.locals.clone();
     // The nodes after some steps, their key, and everything that can happen next.
-    let mut after_steps = |locals: &[Local], steps: &[Step]| {
+    let mut after_steps = |locals: &[LocalState], steps: &[Step]| {
         run.locals = locals.to_vec();
         run.faults = Default::default();
         run.take_all(steps);
@@ -82,7 +81,7 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
     let mut behaviour: FxHashMap<Key, Behaviour> = FxHashMap::default();
     let mut open = VecDeque::from([(start, Vec::new())]);
     let mut alike = 0;
-    while let Some((locals, way)) = open.pop_front() {
+    while let Some((locals, path)) = open.pop_front() {
         let (_, key, everything) = after_steps(&locals, &[]);
         let mut successors = BTreeMap::new();
         let (losses, steps): (Vec<Step>, Vec<Step>) = everything.into_iter().partition(is_loss);
@@ -93,7 +92,7 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
             for steps in iter::once(vec![step]).chain(lost.map(|loss| vec![step, loss])) {
                 let (after, key, _) = after_steps(&locals, &steps);
                 if seen.len() < most && seen.insert(exact(&after)) {
-                    open.push_back((after, [&way[..], &steps].concat()));
+                    open.push_back((after, [&path[..], &steps].concat()));
                 }
                 successors.insert(key, steps);
             }
@@ -102,7 +101,7 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
         let views = up
             .map(|local| strategy.fingerprint(&local.agent.value))
             .collect();
-        let found = (successors, views, way);
+        let found = (successors, views, path);
         match behaviour.get(&key) {
             Some(known) => {
                 alike += 1;
@@ -113,7 +112,7 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
                 let differing = (only(&known.0, &found.0), only(&found.0, &known.0));
                 assert!(
                     differing == (vec![], vec![]) && known.1 == found.1,
-                    "these ways lead to equal descriptions, but the states differ in \
+                    "these paths lead to equal descriptions, but the states differ in \
                      {differing:?}:\n{:?}\n{:?}",
                     known.2,
                     found.2
@@ -236,8 +235,8 @@ fn gossip_that_never_resends_lost_messages_is_refuted() {
     assert!(refuted >= 4, "only {refuted} of 8 were refuted");
 }
 
-/// A path of container nodes that all fit the request nodes, each of which must be on another node.
-fn path(nodes: usize, requests: usize) -> Plan {
+/// A line of container nodes that all fit the request nodes, each of which must be on another node.
+fn line(nodes: usize, requests: usize) -> Plan {
     let container: Vec<String> = (0..nodes).map(|node| format!("n{node}")).collect();
     let request: Vec<String> = (0..requests).map(|node| format!("r{node}")).collect();
     let mut instance = huddle_samples::named_instance(&container, &request);
@@ -264,14 +263,14 @@ fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64)
         faults: Some(faults),
     };
     let mut model = Convergence::new(&rules, true);
-    let mut graph = Graph::new(model.start());
+    let mut graph = Graph::new(model.initial());
     while !graph.stats().is_complete && graph.stats().expanded < states {
-        assert!(graph.expand(&mut model, 256, |_| false).is_none());
+        assert!(expand_nearest(&mut graph, &mut model, 256).is_ok());
     }
     let found = model.endings.found.clone();
     for ending in found.values() {
         // This panics if the run ends with other views.
-        model.run_to(&graph.way_to(ending.state), ending);
+        model.run_to(&graph.path_to(ending.state), ending);
     }
     found
         .keys()
@@ -302,10 +301,10 @@ fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
         ..one_restart
     };
     let paths = [
-        (path(3, 1), one_restart),
-        (path(4, 2), one_loss),
-        (path(3, 2), one_loss),
-        (path(3, 1), one_alarm),
+        (line(3, 1), one_restart),
+        (line(4, 2), one_loss),
+        (line(3, 2), one_loss),
+        (line(3, 1), one_alarm),
     ];
     let budgets = [one_loss, one_crash, one_restart, one_alarm, one_of_each];
     let drawn = (0..10).map(|seed| (tiny(seed), budgets[seed as usize % 5]));
@@ -322,7 +321,7 @@ fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
 }
 
 #[test]
-fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
+fn a_single_run_can_follow_the_path_to_every_state_of_a_graph_with_faults() {
     let lasting = FaultBudget {
         losses: 1,
         crashes: 1,
@@ -340,7 +339,7 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             ..FaultBudget::default()
         },
     ];
-    let plan = path(2, 2);
+    let plan = line(2, 2);
     let makers = [coalition, classic];
     for (budget, make, order, reduced) in iproduct!(
         budgets,
@@ -356,14 +355,14 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             faults: Some(faults),
         };
         let mut model = Convergence::new(&rules, reduced);
-        let mut graph = Graph::new(model.start());
+        let mut graph = Graph::new(model.initial());
         while !graph.stats().is_complete && graph.stats().states < 1_000 {
-            assert!(graph.expand(&mut model, 16, |_| false).is_none());
+            assert!(expand_nearest(&mut graph, &mut model, 16).is_ok());
         }
         for state in 0..graph.stats().states as StateId {
             // This panics if a step cannot happen.
-            let (run, _) = model.follow(&graph.way_to(state));
-            // A single run keeps the messages without effect, so only a graph that is not pruned
+            let (run, _) = model.follow(&graph.path_to(state));
+            // A single run keeps the messages without effect, so only a graph that is not reduced
             // has the same keys.
             let key = run.faults.key_of(run.key().expect("it can be described"));
             assert!(
@@ -376,7 +375,7 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
 }
 
 #[test]
-fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to() {
+fn dropping_macro_steps_that_end_alike_loses_no_edge() {
     let lasting = FaultBudget {
         losses: 1,
         crashes: 1,
@@ -390,8 +389,7 @@ fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to(
             ..lasting
         },
     ];
-    // Open states of five nodes are kept in another form than smaller ones.
-    let plans = (0..4).map(tiny).chain([path(5, 1)]).enumerate();
+    let plans = (0..4).map(tiny).chain([line(5, 1)]).enumerate();
     for ((number, plan), budget, make) in iproduct!(plans, budgets, [coalition, classic]) {
         let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
         let rules = Rules {
@@ -401,18 +399,22 @@ fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to(
             faults: Some(faults),
         };
         let mut model = Convergence::new(&rules, true);
-        let mut graph = Graph::new(model.start());
-        while !graph.stats().is_complete && graph.stats().expanded < 300 {
-            assert!(graph.expand(&mut model, 256, |_| false).is_none());
+        let mut graph = Graph::new(model.initial());
+        let mut expanded = Vec::new();
+        while !graph.stats().is_complete && expanded.len() < 300 {
+            for (id, state) in graph.pop_nearest(256) {
+                graph.add_successors(id, model.successors(id, state).expect("no agent fails"));
+                expanded.push(id);
+            }
         }
-        for state in &graph.expanded {
+        for state in &expanded {
             let expected = model
-                .keys_after(&graph.way_to(*state))
+                .keys_after(&graph.path_to(*state))
                 .into_iter()
                 .map(|key| graph.find(key));
             let edges = graph.successors(*state).iter().copied().map(Some);
             assert!(
-                edges.eq(expected.unique()),
+                edges.eq(expected.sorted().dedup()),
                 "plan {number}, {budget:?}, state {state}"
             );
         }
@@ -440,17 +442,17 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
             faults: Some(faults),
         };
         let mut model = Convergence::new(&rules, reduced);
-        let mut graph = Graph::new(model.start());
+        let mut graph = Graph::new(model.initial());
         while !graph.stats().is_complete && graph.stats().states < 1_000 {
-            assert!(graph.expand(&mut model, 64, |_| false).is_none());
+            assert!(expand_nearest(&mut graph, &mut model, 64).is_ok());
         }
-        for component in components(&graph, &mut Default::default())
+        for component in components(&graph)
             .iter()
             .filter(|_| graph.stats().is_complete)
         {
             let is_fair = component
                 .iter()
-                .any(|entry| model.go_round(&graph, component, *entry).is_some());
+                .any(|entry| model.repeat_cycle(&graph, component, *entry).is_some());
             let may_stay = model.may_stay_in(&graph, component);
             assert!(
                 may_stay || !is_fair,
@@ -464,103 +466,4 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
         fair >= 3 && ruled_out >= 10,
         "only {fair} were fair, and {ruled_out} were ruled out"
     );
-}
-
-#[test]
-fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
-    let lasting = FaultBudget {
-        losses: 1,
-        crashes: 1,
-        ..FaultBudget::default()
-    };
-    let plans = (0..12)
-        .map(tiny)
-        .chain([path(3, 2), path(4, 2), path(5, 1), path(6, 2)]);
-    let mut turns = [0, 0];
-    let mut findings = BTreeSet::new();
-    for (plan, budget, make) in iproduct!(
-        plans,
-        [FaultBudget::default(), lasting],
-        [coalition, classic]
-    ) {
-        let [alone, together] = [false, true].map(|has_thread| {
-            let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
-            let (strategy, faults) = if budget.is_empty() {
-                (make(&plan), None)
-            } else {
-                (strategy, Some(faults))
-            };
-            let rules = Rules {
-                strategy: &strategy,
-                plan: &plan,
-                order: LinkOrder::Any,
-                faults,
-            };
-            let mut model = Convergence::new(&rules, true);
-            let mut result = CheckResult::default();
-            let mut graph = Graph::new(model.start());
-            loop {
-                result.stats = graph.stats();
-                let SearchStats {
-                    states,
-                    is_complete,
-                    ..
-                } = result.stats;
-                let is_last = is_complete || states >= 8_000;
-                if model.conclude(&graph, is_last, &mut result) || is_last {
-                    break;
-                }
-                graph.expand(&mut model, 8, |successors| {
-                    has_thread && states + successors < 8_000
-                });
-                turns[usize::from(has_thread)] += 1;
-            }
-            findings.insert(result.conclusion.name());
-            let state = |state: &StateId| {
-                (
-                    *state,
-                    graph.successors(*state).to_vec(),
-                    graph.way_to(*state),
-                )
-            };
-            (
-                format!("{result:?}"),
-                Vec::from_iter(graph.expanded.iter().map(state)),
-            )
-        });
-        assert_eq!(alone.0, together.0, "{budget:?}");
-        assert!(alone.1 == together.1, "the graphs differ with {budget:?}");
-    }
-    assert!(
-        turns[0] > 3 * turns[1],
-        "the second thread was hardly used: {turns:?}"
-    );
-    assert!(findings.len() >= 3, "only {findings:?}");
-}
-
-#[test]
-fn a_bare_node_remembers_the_fates_of_early_and_of_late_messages() {
-    let plan = tiny(0);
-    let rules = Rules {
-        strategy: &coalition(&plan),
-        plan: &plan,
-        order: LinkOrder::Any,
-        faults: None,
-    };
-    let mut bare = Bare::new(Run::new(&rules).locals[0].clone(), 0, &rules);
-    let fates = [
-        Some(Fate::Spent),
-        None,
-        Some(Fate::Awaited),
-        Some(Fate::Absorbed(7)),
-        None,
-    ];
-    let fate = |message: u32| fates[message as usize % fates.len()];
-    for message in (0..5_000).rev() {
-        if let Some(it) = fate(message) {
-            bare.add_fate(message, it);
-        }
-    }
-    assert!((0..5_000).all(|message| bare.fate(message) == fate(message)));
-    assert!(bare.fate(5_000).is_none());
 }

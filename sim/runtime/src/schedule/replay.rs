@@ -74,7 +74,7 @@ pub fn replay(
         .run
         .locals
         .iter()
-        .all(|local| local.is_at_rest(&rules))
+        .all(|local| local.is_quiescent(&rules))
     {
         Ending::Silent
     } else if rounds

@@ -16,28 +16,28 @@ use huddle_problem::plan::Nanos;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
-use crate::explore::store::{Store, Stored};
+use crate::explore::interner::{Interned, Interner};
 
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
-const MAX_REMEMBERED_STEPS: usize = 1 << 13;
+const MAX_MEMOISED_STEPS: usize = 1 << 13;
 
 /// A node, and a hash that leaves out what does not influence its behaviour. The node is boxed,
 /// since moving it would copy a kilobyte.
-pub type NodeRef = Rc<Stored<Box<Node>, u64>>;
+pub type NodeRef = Rc<Interned<Box<Node>, u64>>;
 
 /// A message, and its hash.
-pub type MessageRef = Rc<Stored<Message, u64>>;
+pub type MessageRef = Rc<Interned<Message, u64>>;
 
 /// A node, the time, and the message with its sender or else the timer; neither for a start.
 type Cause = (u64, Nanos, Option<(u16, u64)>, Option<Timer>);
 
 pub struct Nodes {
     pub net: ContractNet,
-    remembers: bool,
+    memoises: bool,
     /// Nodes before they start, by their incarnation.
     fresh: FxHashMap<(ContainerId, u16), NodeRef>,
-    nodes: Store<(u64, u64), Box<Node>, u64>,
-    messages: Store<u64, Message, u64>,
+    nodes: Interner<(u64, u64), Box<Node>, u64>,
+    messages: Interner<u64, Message, u64>,
     steps: FxHashMap<Cause, (NodeRef, Outbox<MessageRef>)>,
 }
 
@@ -45,18 +45,18 @@ impl Nodes {
     pub fn new(net: ContractNet) -> Self {
         Self {
             net,
-            remembers: true,
+            memoises: true,
             fresh: FxHashMap::default(),
-            nodes: Store::new(),
-            messages: Store::new(),
+            nodes: Interner::new(),
+            messages: Interner::new(),
             steps: FxHashMap::default(),
         }
     }
 
     /// From now on, nothing is shared or hashed. Random runs compare no states, and repeat too few
     /// steps.
-    pub fn stop_remembering(&mut self) {
-        self.remembers = false;
+    pub fn stop_memoising(&mut self) {
+        self.memoises = false;
         self.steps = FxHashMap::default();
     }
 
@@ -66,7 +66,7 @@ impl Nodes {
             share(
                 &mut self.nodes,
                 Box::new(self.net.node(id, incarnation)),
-                self.remembers,
+                self.memoises,
             )
         };
         Rc::clone(self.fresh.entry((id, incarnation)).or_insert_with(new))
@@ -79,7 +79,7 @@ impl Nodes {
         input: JobInput<MessageRef>,
         now: Nanos,
     ) -> &(NodeRef, Outbox<MessageRef>) {
-        if !self.remembers || self.steps.len() >= MAX_REMEMBERED_STEPS {
+        if !self.memoises || self.steps.len() >= MAX_MEMOISED_STEPS {
             self.steps.clear();
             self.nodes.clear();
             self.messages.clear();
@@ -107,15 +107,15 @@ impl Nodes {
                 events,
             } = outbox;
             let stored = |(to, message)| {
-                let hash = self.remembers.then(|| hash_of(&message));
+                let hash = self.memoises.then(|| hash_of(&message));
                 (
                     to,
-                    self.messages.share(hash, message, |_| hash.unwrap_or(0)),
+                    self.messages.intern(hash, message, |_| hash.unwrap_or(0)),
                 )
             };
             let sent = sent.into_iter().map(stored).collect();
             (
-                share(&mut self.nodes, node, self.remembers),
+                share(&mut self.nodes, node, self.memoises),
                 Outbox {
                     sent,
                     timers,
@@ -129,12 +129,12 @@ impl Nodes {
 /// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes
 /// are shared only if these are equal, too.
 fn share(
-    nodes: &mut Store<(u64, u64), Box<Node>, u64>,
+    nodes: &mut Interner<(u64, u64), Box<Node>, u64>,
     node: Box<Node>,
-    remembers: bool,
+    memoises: bool,
 ) -> NodeRef {
-    let key = remembers.then(|| (hash_of(&node), node.heartbeat_numbers()));
-    nodes.share(key, node, |_| key.map_or(0, |(hash, _)| hash))
+    let key = memoises.then(|| (hash_of(&node), node.heartbeat_numbers()));
+    nodes.intern(key, node, |_| key.map_or(0, |(hash, _)| hash))
 }
 
 /// A hash that is the same in every run.

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 /// A value, and a summary `D` by which states that contain it are compared.
-pub struct Stored<T, D = ()> {
+pub struct Interned<T, D = ()> {
     /// No other value of its store ever has this number.
     pub id: u64,
     pub value: T,
@@ -16,14 +16,14 @@ pub struct Stored<T, D = ()> {
 }
 
 /// Values by their keys `K`.
-pub struct Store<K, T, D = ()> {
-    by_key: FxHashMap<K, Rc<Stored<T, D>>>,
+pub struct Interner<K, T, D = ()> {
+    by_key: FxHashMap<K, Rc<Interned<T, D>>>,
     count: u64,
     /// All values by their numbers, if they are kept.
-    all: Option<Vec<Rc<Stored<T, D>>>>,
+    all: Option<Vec<Rc<Interned<T, D>>>>,
 }
 
-impl<K: Hash + Eq, T, D> Store<K, T, D> {
+impl<K: Hash + Eq, T, D> Interner<K, T, D> {
     pub fn new() -> Self {
         Self {
             by_key: FxHashMap::default(),
@@ -42,14 +42,14 @@ impl<K: Hash + Eq, T, D> Store<K, T, D> {
 
     /// The stored value with this key. If there is none, it is this value. One without a key is
     /// never shared.
-    pub fn share(
+    pub fn intern(
         &mut self,
         key: Option<K>,
         value: T,
         summarise: impl FnOnce(&T) -> D,
-    ) -> Rc<Stored<T, D>> {
+    ) -> Rc<Interned<T, D>> {
         let new = || {
-            let stored = Rc::new(Stored {
+            let stored = Rc::new(Interned {
                 id: self.count,
                 summary: summarise(&value),
                 value,
@@ -72,15 +72,15 @@ impl<K: Hash + Eq, T, D> Store<K, T, D> {
     }
 }
 
-impl<K, T, D> Index<u32> for Store<K, T, D> {
-    type Output = Rc<Stored<T, D>>;
+impl<K, T, D> Index<u32> for Interner<K, T, D> {
+    type Output = Rc<Interned<T, D>>;
 
     fn index(&self, id: u32) -> &Self::Output {
         &self.all.as_ref().expect("the store is indexed")[id as usize]
     }
 }
 
-impl<T, D> Deref for Stored<T, D> {
+impl<T, D> Deref for Interned<T, D> {
     type Target = T;
 
     fn deref(&self) -> &T {

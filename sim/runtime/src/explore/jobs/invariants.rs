@@ -45,7 +45,7 @@ enum Stage {
 
 /// What has become of the jobs and nodes of a run.
 #[derive(Clone)]
-pub struct Promises<'a> {
+pub struct Invariants<'a> {
     workload: &'a Workload,
     container: &'a Container,
     jobs: &'a [Job],
@@ -67,7 +67,7 @@ pub struct Promises<'a> {
 }
 
 /// Leaves out what follows from the states of the nodes.
-impl Hash for Promises<'_> {
+impl Hash for Invariants<'_> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (
             &self.fates,
@@ -82,7 +82,7 @@ impl Hash for Promises<'_> {
     }
 }
 
-impl<'a> Promises<'a> {
+impl<'a> Invariants<'a> {
     pub fn new(
         workload: &'a Workload,
         container: &'a Container,
