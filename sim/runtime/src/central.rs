@@ -817,10 +817,7 @@ impl Central {
                 .affinities()
                 .max_nodes_to_score(self.rooms.len());
             let ties = self.ties(job);
-            // With a slice here and `points` inlined, the trained build takes a tenth less time for
-            // `huddle ask shrink`.
-            let is_up = &self.is_up[..];
-            let is_up = move |node: ContainerId| is_up[node.index()];
+            let is_up = |node: ContainerId| self.is_up[node.index()];
             let node = self.bids.best(
                 &self.scorer,
                 (job, kind),

@@ -21,7 +21,6 @@ impl<'a> Durations<'a> {
     }
 
     /// The travel time of the n-th message on a link.
-    #[inline(always)]
     pub fn travel(&self, link: LinkId, number: u32) -> Nanos {
         let own = self
             .network
@@ -47,7 +46,6 @@ impl<'a> Durations<'a> {
         )
     }
 
-    #[inline(always)]
     fn draw(
         &self,
         distribution: &Distribution,

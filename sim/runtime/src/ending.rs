@@ -12,7 +12,7 @@ use super::traffic::Traffic;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ending {
     /// No message is in flight, and no timer or start is pending.
-    Silent,
+    Quiescent,
     /// The state of agents and messages recurred.
     Oscillating,
     /// The run reached its limit of time or messages.

@@ -17,8 +17,7 @@ pub struct Environment {
     pub seed: u64,
     /// `None` if nothing happens to nodes, links and messages.
     pub faults: Option<FaultTimeline>,
-    /// The nodes whose events are recorded, with the messages to and from them. There are none at
-    /// first, and then the set takes no memory: looking up a million nodes cost 7% of a run.
+    /// The nodes whose events are recorded, with the messages to and from them.
     pub observed: FixedBitSet,
     /// Whether nodes report their steps, so that a schedule can lead to a failure.
     pub reports_steps: bool,

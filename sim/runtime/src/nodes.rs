@@ -7,10 +7,6 @@
 //!
 //! A runtime only has to bring every scheduled event back to its node at the right time. The
 //! virtual runtime puts it into a queue, and the live runtime into the mailbox of an actor.
-//!
-//! A message passes through many small functions, here and in the runtimes. They are
-//! `#[inline(always)]`, so that it is not copied at each call, and the queue does not move events
-//! when it sorts them. Together, this saves nearly a tenth of `scenarios/gpu-cluster.yaml`.
 
 mod inbox;
 mod links;
@@ -40,8 +36,7 @@ pub struct Key {
     pub sender: ContainerId,
     /// Number among the events from this sender to this receiver.
     pub number: u32,
-    /// The [slot](Environment::slots) of the receiver. It fits into the padding, and looking it up
-    /// would be a cache miss.
+    /// The [slot](Environment::slots) of the receiver, which tells its shard and its place there.
     pub slot: u32,
 }
 
@@ -168,8 +163,7 @@ pub struct Nodes<S: Inspect> {
     pub report: Report,
 }
 
-/// What a runtime knows about a node. It lies beside the agent, since in large runs every further
-/// place in memory is a cache miss.
+/// What a runtime knows about a node, besides its agent.
 #[derive(Default, Serialize, Deserialize)]
 struct NodeState {
     /// The position of its first link among the [`Links`].
@@ -196,15 +190,14 @@ impl NodeState {
 
 impl<S: Inspect> Default for Nodes<S> {
     fn default() -> Self {
-        let (first, nodes, links, inboxes, stashed, scheduled, report) = Default::default();
         Self {
-            first,
-            nodes,
-            links,
-            inboxes,
-            stashed,
-            scheduled,
-            report,
+            first: 0,
+            nodes: Vec::new(),
+            links: Links::default(),
+            inboxes: Vec::new(),
+            stashed: FxHashMap::default(),
+            scheduled: Vec::new(),
+            report: Report::default(),
         }
     }
 }
@@ -238,7 +231,6 @@ impl<S: Inspect> Nodes<S> {
     }
 
     /// Where the node in a slot is in the lists.
-    #[inline(always)]
     fn index(&self, slot: u32) -> usize {
         (slot - self.first) as usize
     }
@@ -287,7 +279,6 @@ impl<S: Inspect> Nodes<S> {
 
     /// Handles an event. A node that takes time to process messages answers once it has processed
     /// one, unless it went down before.
-    #[inline(always)]
     pub fn handle(
         &mut self,
         strategy: &S,
@@ -304,12 +295,14 @@ impl<S: Inspect> Nodes<S> {
             (Pending::Delivery { .. }, _) if self.nodes[index].1.is_down => {
                 self.lose(strategy, environment, now, scheduled);
             }
+            // Processing takes time, so the message queues. An idle node begins with it at once.
             (Pending::Delivery { .. }, Some(inbox)) => {
                 if inbox.arrive(scheduled) {
                     self.begin_processing(environment, key);
                 }
             }
             (Pending::Processed(number), Some(inbox)) => {
+                // The message is gone if the node has crashed since it began with it.
                 if let Some(processed) = inbox.finish(*number) {
                     self.deliver(strategy, environment, now, processed);
                     self.begin_processing(environment, key);
@@ -332,7 +325,6 @@ impl<S: Inspect> Nodes<S> {
 
     /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node
     /// that is down waits.
-    #[inline(always)]
     fn deliver(
         &mut self,
         strategy: &S,
@@ -394,6 +386,7 @@ impl<S: Inspect> Nodes<S> {
                     input,
                 )
             }
+            // The start of a node that is down, or a timer of an earlier incarnation.
             _ => return,
         };
         if environment.reports_steps {
@@ -420,7 +413,7 @@ impl<S: Inspect> Nodes<S> {
         }
     }
 
-    /// Lets a fault happen.
+    /// Injects a fault into one of these nodes.
     pub fn apply(&mut self, strategy: &S, environment: &Environment, fault: NodeStep) {
         let NodeStep {
             at: now,
@@ -473,6 +466,7 @@ impl<S: Inspect> Nodes<S> {
                 self.report
                     .note(environment, now, node, EventKind::Restarted { incarnation });
                 if memory {
+                    // Timers that expired during the pause fire now. Without memory, they are lost.
                     for timer in timers.unwrap_or_default() {
                         self.schedule(key, Pending::Timer(timer, incarnation));
                     }
@@ -491,7 +485,6 @@ impl<S: Inspect> Nodes<S> {
     }
 
     /// Steps the receiver of an event, and reports whether its state changed or it failed.
-    #[inline(always)]
     fn step(
         &mut self,
         strategy: &S,
@@ -515,8 +508,7 @@ impl<S: Inspect> Nodes<S> {
         } = self;
         let (agent, state) = &mut nodes[index];
         let before = strategy.fingerprint(agent);
-        // With one type of world for all runtimes, the steps of a strategy are compiled only once.
-        let mut world: &mut dyn World<S::Message> = &mut Outbox {
+        let mut world = Outbox {
             strategy,
             environment,
             node,

@@ -515,7 +515,7 @@ impl Tracker {
         let agreement = agreed / live.iter().sum::<usize>().max(1) as f64;
         let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {
-            Ending::Silent
+            Ending::Quiescent
                 if is_any_left
                     && components
                         .iter()
@@ -523,7 +523,7 @@ impl Tracker {
             {
                 Verdict::Converged
             }
-            Ending::Silent => Verdict::Disagreement,
+            Ending::Quiescent => Verdict::Disagreement,
             Ending::Oscillating => Verdict::Oscillating,
             Ending::Limit | Ending::Cancelled => Verdict::Exhausted,
         };
@@ -553,7 +553,7 @@ impl Tracker {
             reassignments: self.holders.reassignments.iter().sum(),
             agreement,
             converged_at,
-            quiescent_at: (ending == Ending::Silent).then_some(at),
+            quiescent_at: (ending == Ending::Quiescent).then_some(at),
             retained_max: footprints.bids_max,
             retention_capped: footprints.capped,
             ceiling_budget_exhausted: footprints.pruning_incomplete,

@@ -3,7 +3,7 @@
 //! ```text
 //! engine ── turn ──▶ shards: Queue ──▶ Nodes ──▶ Queue, or the mailbox of another shard
 //!    ▲                                   │
-//!    ╰──── team of processes ◀── report ─╯
+//!    ╰────── process group ◀──── report ─╯
 //! ```
 //!
 //! The same plan and seed give the same events on any machine. Time is counted in whole
@@ -39,7 +39,7 @@ use self::shards::Shards;
 use crate::control::Control;
 use crate::error::RuntimeError;
 
-/// Runs a plan until it falls silent, oscillates or reaches a limit.
+/// Runs a plan until it is quiescent, oscillates or reaches a limit.
 ///
 /// Large runs use `run.threads` threads, which changes neither the outcome nor the events. Without
 /// an observer no events are created, which is faster.

@@ -49,7 +49,6 @@ pub type Dated = (Nanos, ContainerId, Entry);
 
 impl Auctions {
     /// Enters something, now or when its turn comes.
-    #[inline(always)]
     pub(super) fn report(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match &self.journal {
             // Hosts must be entered in the order of their numbers.
@@ -61,7 +60,6 @@ impl Auctions {
         }
     }
 
-    #[inline(always)]
     fn enter(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match entry {
             Entry::Job(job, event) => {

@@ -132,7 +132,6 @@ impl Protocol {
         }
     }
 
-    #[inline(always)]
     pub fn step<W>(&self, node: &mut Node, input: JobInput<Message>, now: Nanos, world: &mut W)
     where
         W: JobWorld<contract_net::Message> + JobWorld<control_plane::Message>,
@@ -166,7 +165,6 @@ impl Protocol {
         }
     }
 
-    #[inline(always)]
     pub fn wire_bytes(&self, message: &Message) -> u32 {
         match (self, message) {
             (Self::Bidding(net), Message::Bidding(message)) => net.wire_bytes(message),

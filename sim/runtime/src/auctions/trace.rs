@@ -76,7 +76,6 @@ impl AuctionTrace {
     }
 
     /// What there is to enter when a node sends a message to a neighbour, or hears one from it.
-    #[inline(always)]
     pub fn remark(
         &self,
         node: ContainerId,
@@ -94,7 +93,6 @@ impl AuctionTrace {
     }
 
     /// The same for a message about a job that is recorded.
-    #[cold]
     fn remark_on(
         &self,
         job: u32,

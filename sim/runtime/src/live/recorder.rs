@@ -81,7 +81,7 @@ impl<'a> Recorder<'a> {
                 return Ok(Ending::Cancelled);
             }
             if status.pending == 0 {
-                return Ok(Ending::Silent);
+                return Ok(Ending::Quiescent);
             }
             if now >= until.time || traffic.delivered >= until.messages {
                 return Ok(Ending::Limit);

@@ -96,7 +96,6 @@ impl Links {
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message
     /// arrives.
-    #[inline(always)]
     pub fn send(
         &mut self,
         environment: &Environment,
@@ -114,30 +113,22 @@ impl Links {
         report.traffic.send(bytes);
         report.peak = report.peak.max(Some(report.traffic.balance()));
         report.note(environment, now, node, EventKind::Sent { to, bytes });
-        match &environment.faults {
-            None => (
-                link,
-                [
-                    Some(now + environment.durations().travel(self.id(position), number)),
-                    None,
-                ],
-            ),
-            Some(faults) => (
-                link,
-                self.arrivals(
-                    environment,
-                    faults,
-                    report,
-                    (node, now),
-                    (position, link),
-                    bytes,
-                ),
-            ),
-        }
+        let Some(faults) = &environment.faults else {
+            let arrives = now + environment.durations().travel(self.id(position), number);
+            return (link, [Some(arrives), None]);
+        };
+        let arrivals = self.arrivals(
+            environment,
+            faults,
+            report,
+            (node, now),
+            (position, link),
+            bytes,
+        );
+        (link, arrivals)
     }
 
     /// When a message arrives on a network with faults. Reports losses and copies.
-    #[inline(never)]
     fn arrivals(
         &mut self,
         environment: &Environment,
@@ -155,16 +146,17 @@ impl Links {
         bytes: u32,
     ) -> Arrivals {
         let left = self.depart(environment, position, bytes, now);
-        let drawn = draw_arrivals(environment, self.id(position), number, left);
-        let arrivals = drawn
+        let sampled = sample_arrivals(environment, self.id(position), number, left);
+        let arrivals = sampled
             .map(|at| at.filter(|at| self.gets_through(environment, faults, position, now, *at)));
-        let is_doubled = drawn[1].is_some();
-        if is_doubled {
+        let is_duplicated = sampled[1].is_some();
+        if is_duplicated {
             report.traffic.doubled += 1;
             report.peak = report.peak.max(Some(report.traffic.balance()));
             report.note(environment, now, node, EventKind::Duplicated { to, bytes });
         }
-        for _ in arrivals.iter().flatten().count()..1 + usize::from(is_doubled) {
+        // The original and its duplicate can each be lost.
+        for _ in arrivals.iter().flatten().count()..1 + usize::from(is_duplicated) {
             report.traffic.lost += 1;
             report.note(environment, now, node, EventKind::Lost { to, bytes });
         }
@@ -232,8 +224,8 @@ impl Links {
     }
 }
 
-/// Draws when the message with this number arrives, which has `left` at this time.
-fn draw_arrivals(environment: &Environment, link: LinkId, number: u32, left: Nanos) -> Arrivals {
+/// Samples when the message with this number arrives, which has `left` at this time.
+fn sample_arrivals(environment: &Environment, link: LinkId, number: u32, left: Nanos) -> Arrivals {
     let impairment = &environment.plan.network.impairment;
     let bits = |purpose, number: u32| draw(environment.seed, purpose, link.into(), number.into());
     let happens =

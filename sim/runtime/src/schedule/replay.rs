@@ -76,7 +76,7 @@ pub fn replay(
         .iter()
         .all(|local| local.is_quiescent(&rules))
     {
-        Ending::Silent
+        Ending::Quiescent
     } else if rounds
         .windows(2)
         .any(|keys| keys[0].is_some() && keys[0] == keys[1])

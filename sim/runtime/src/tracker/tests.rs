@@ -27,7 +27,7 @@ fn crowded() -> Arc<Instance> {
 fn silent(at: Nanos) -> Ended {
     let (traffic, footprints) = Default::default();
     Ended {
-        ending: Ending::Silent,
+        ending: Ending::Quiescent,
         at,
         traffic,
         footprints,

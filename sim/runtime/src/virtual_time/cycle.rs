@@ -67,7 +67,7 @@ impl Recurrence {
     /// Schedules the next check after at least as many deliveries as there are nodes and pending
     /// events, and after more in long runs. So all checks together cost about as much as the run,
     /// and their number grows with the logarithm of its length.
-    pub fn put_off(&mut self, delivered: u64, size: usize) {
+    pub fn postpone(&mut self, delivered: u64, size: usize) {
         self.next_check = delivered + (size as u64).max(8) + delivered / 256;
     }
 

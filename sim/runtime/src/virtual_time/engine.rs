@@ -1,8 +1,16 @@
-//! Drives a run from turn to turn: decides how far the shards may go, enters what they report,
-//! samples, and finds out when the run ends.
+//! The main loop of the simulation.
 //!
-//! A turn ends wherever the engine has to look at the whole run: at a sample, a fault, a limit, or
-//! a comparison of states.
+//! The engine does not handle events itself. It decides how far the shards may advance, which is a
+//! *turn*, and then records what they report. A turn ends wherever the engine has to look at the
+//! whole run: at a sample, a fault, a limit, or a comparison of states.
+//!
+//! The same loop serves three modes:
+//!
+//! | mode | a turn is |
+//! |---|---|
+//! | one shard in time order | a batch of events |
+//! | several processes in time order | at most the lookahead: the shortest latency |
+//! | windows, on any threads and processes | one window, which is no longer than that |
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -32,7 +40,7 @@ use crate::schedule;
 use crate::tracker::{ChangedState, Tracker};
 use crate::traffic::Traffic;
 
-/// Most events in a turn of the only shard of a run, so that the run is soon cancelled when it is
+/// The most events in a turn of the only shard of a run, so that the run is soon cancelled when it is
 /// asked to.
 const EVENTS_PER_TURN: u64 = 256;
 
@@ -104,7 +112,7 @@ pub fn run(
             last_window: Duration::MAX,
             unreported_events: EVENTS_PER_REPORT,
         };
-        let ending = engine.drive()?;
+        let ending = engine.main_loop()?;
         engine.finish(ending)
     })
 }
@@ -116,9 +124,9 @@ struct Engine<'a> {
     control: &'a Control,
     observer: Option<&'a mut dyn Observer>,
     workers: Workers<'a>,
-    /// Present if several processes simulate the run, or if it is saved now and then.
+    /// Present if several processes simulate the run, or if it has checkpoints.
     group: Option<ProcessGroup<'a>>,
-    /// Small containers are sampled after every change. So that this needs no exchange, a team
+    /// Small containers are sampled after every change. So that this needs no exchange, a process group
     /// reports each moment of each node by itself, and the samples are taken afterwards.
     reports_moments: bool,
     tracker: Tracker,
@@ -143,64 +151,91 @@ struct Engine<'a> {
 }
 
 impl Engine<'_> {
-    fn drive(&mut self) -> Result<Ending, RuntimeError> {
+    /// Advances turn by turn until the run is over, and says why it is.
+    fn main_loop(&mut self) -> Result<Ending, RuntimeError> {
         let limits = self.environment.plan.run.until;
-        let mut is_cut_short = false;
+        let mut has_passed_time_limit = false;
+        self.start_shards()?;
+        loop {
+            self.report_progress();
+            if self.is_cancelled() {
+                // The cancellation may have come from another process.
+                self.control.cancel();
+                return Ok(Ending::Cancelled);
+            }
+
+            let fault = self.due_fault();
+            let next = match (fault, self.next) {
+                (Some(fault), _) => Key::first_at(fault.at),
+                (None, Some(next)) => next,
+                (None, None) => return Ok(Ending::Quiescent),
+            };
+
+            // Limits come after quiescence: a run that ends with its last allowed message is done.
+            if has_passed_time_limit
+                || next.at > limits.time
+                || self.traffic.delivered >= limits.messages
+            {
+                // If a state has recurred, the run oscillates, even though the limit leaves no time
+                // to record a whole period.
+                return Ok(match self.watch {
+                    Some(_) => Ending::Oscillating,
+                    None => Ending::Limit,
+                });
+            }
+
+            self.sample_before(next.at)?;
+            // States are only compared between two moments, when all events of the first are over.
+            if next.at > self.now && self.cycle_completed()? {
+                return Ok(Ending::Oscillating);
+            }
+
+            let reports = if let Some(fault) = fault {
+                self.inject(fault)
+            } else if let Some(windows) = self.division.windows {
+                // In windows, `next` is only the start of a window. If the time limit lies within
+                // it, the events that are left over would give the same `next` again.
+                let end = next.at + windows.width;
+                has_passed_time_limit = limits.time < end;
+                self.advance_window(windows, limits.time.min(end - 1))?
+            } else {
+                let turn = self.turn_in_time_order(next)?;
+                self.advance_in_sequence(turn)
+            };
+            self.end_turn(reports)?;
+        }
+    }
+
+    /// Creates the nodes, schedules their starts, and finds the first event.
+    fn start_shards(&mut self) -> Result<(), RuntimeError> {
         let simulation = self.simulation;
         let mut starts = self.environment.starts();
         starts.sort_unstable();
         self.workers.share(self.division.own.clone(), move |shard| {
             simulation.begin(shard, &starts);
         });
-        self.end_turn(Vec::new())?;
-        loop {
-            self.report_progress();
-            if self
-                .group
-                .as_ref()
-                .map_or(self.control.is_cancelled(), |group| group.is_cancelled)
-            {
-                self.control.cancel();
-                return Ok(Ending::Cancelled);
-            }
-            // Faults come before everything else at the same moment, so a node that comes back has
-            // restarted before it hears anything.
-            let fault = self
-                .faults
-                .first()
-                .filter(|fault| self.next.is_none_or(|next| fault.at <= next.at));
-            let Some(next) = fault.map(|fault| Key::first_at(fault.at)).or(self.next) else {
-                return Ok(Ending::Silent);
-            };
-            if is_cut_short || next.at > limits.time || self.traffic.delivered >= limits.messages {
-                return Ok(if self.watch.is_some() {
-                    Ending::Oscillating
-                } else {
-                    Ending::Limit
-                });
-            }
-            self.sample_before(next.at)?;
-            if next.at > self.now && self.has_gone_round()? {
-                return Ok(Ending::Oscillating);
-            }
-            let reports = match (fault, self.division.windows) {
-                (Some(fault), _) => self.apply(*fault),
-                (None, None) => self.advance(self.turn(next)?),
-                (None, Some(windows)) => {
-                    let end = next.at + windows.width;
-                    is_cut_short = limits.time < end;
-                    let turn = self.turn_until(Key::last_at(limits.time.min(end - 1)))?;
-                    let began = Instant::now();
-                    let reports = self.advance(turn);
-                    self.last_window = began.elapsed();
-                    reports
-                }
-            };
-            self.end_turn(reports)?;
+        self.end_turn(Vec::new())
+    }
+
+    fn is_cancelled(&self) -> bool {
+        match &self.group {
+            // All processes must stop after the same turn, so only what they have exchanged counts.
+            Some(group) => group.is_cancelled,
+            None => self.control.is_cancelled(),
         }
     }
 
+    /// The next fault, unless an event comes before it. Faults come first at their moment, so a
+    /// node that comes back has restarted before it receives anything.
+    fn due_fault(&self) -> Option<NodeStep> {
+        let fault = *self.faults.first()?;
+        self.next
+            .is_none_or(|next| fault.at <= next.at)
+            .then_some(fault)
+    }
+
     fn report_progress(&mut self) {
+        // Only the turns of a single shard can be too short for a report each.
         if self.unreported_events >= EVENTS_PER_REPORT
             || self.group.is_some()
             || self.division.windows.is_some()
@@ -212,58 +247,63 @@ impl Engine<'_> {
         }
     }
 
-    /// How many messages may still be delivered, and whether as many are in flight.
-    fn messages_left(&self) -> (u64, bool) {
-        let left = self.environment.plan.run.until.messages - self.traffic.delivered;
-        (left, self.traffic.in_flight() >= left)
+    /// How many more messages may be delivered.
+    fn messages_left(&self) -> u64 {
+        self.environment.plan.run.until.messages - self.traffic.delivered
     }
 
-    /// How far shards in time order may go from the next event.
-    fn turn(&self, next: Key) -> Result<Turn, RuntimeError> {
+    /// Whether the messages in flight are enough to reach the limit.
+    fn is_near_message_limit(&self) -> bool {
+        self.traffic.in_flight() >= self.messages_left()
+    }
+
+    /// How far shards in time order may advance from the next event.
+    fn turn_in_time_order(&self, next: Key) -> Result<Turn, RuntimeError> {
         let plan = &self.environment.plan;
-        let (left, is_limit_near) = self.messages_left();
-        let lookahead = match &self.group {
-            None => Nanos::MAX,
-            // A message counts once it is processed. If that takes time, the queue does not tell
-            // which will be the last.
-            Some(group)
-                if group.lookahead == 0 || is_limit_near && plan.network.has_processing() =>
-            {
-                return Ok(Turn {
-                    last: next,
-                    events_max: 1,
-                });
-            }
-            Some(group) => group.lookahead,
+        let Some(group) = &self.group else {
+            // An event delivers at most one message, so this cannot overshoot the limit.
+            return Ok(Turn {
+                last: self.last_before_stop(next, Nanos::MAX),
+                max_events: self.messages_left().min(EVENTS_PER_TURN),
+            });
         };
-        let is_sampled = !self.reports_moments && plan.workload().is_none();
-        let ends = [
-            is_sampled.then(|| self.tracker.next_due(next.at)),
-            // States are compared when all events of a moment are over.
-            self.recurrence
-                .as_ref()
-                .map(|recurrence| recurrence.from.max(next.at + 1)),
-            self.faults.first().map(|fault| fault.at),
-        ];
-        let last = ends
-            .into_iter()
-            .flatten()
-            .fold(next.at.saturating_add(lookahead), Nanos::min)
-            - 1;
-        let last = Key::last_at(last.clamp(next.at, plan.run.until.time));
-        match self.group {
-            Some(_) => self.turn_until(last),
-            None => Ok(Turn {
-                last,
-                events_max: left.min(EVENTS_PER_TURN),
-            }),
+        // Without lookahead, any event can affect another process at once. And a message counts
+        // once it is processed: if that takes time, the queue does not tell which will be the last.
+        if group.lookahead == 0 || self.is_near_message_limit() && plan.network.has_processing() {
+            return Ok(Turn {
+                last: next,
+                max_events: 1,
+            });
         }
+        self.turn_until(self.last_before_stop(next, group.lookahead))
+    }
+
+    /// The end of the last moment before the engine must look at the whole run again, at most
+    /// `lookahead` after the next event.
+    fn last_before_stop(&self, next: Key, lookahead: Nanos) -> Key {
+        let plan = &self.environment.plan;
+        let mut stop = next.at.saturating_add(lookahead);
+        // Runs of jobs have no views to sample.
+        if !self.reports_moments && plan.workload().is_none() {
+            stop = stop.min(self.tracker.next_due(next.at));
+        }
+        // From then on, states may be compared after every moment.
+        if let Some(recurrence) = &self.recurrence {
+            stop = stop.min(recurrence.from.max(next.at + 1));
+        }
+        if let Some(fault) = self.faults.first() {
+            stop = stop.min(fault.at);
+        }
+        Key::last_at((stop - 1).clamp(next.at, plan.run.until.time))
     }
 
     /// The turn that ends at `last`, or earlier with the last message that may be delivered. It
     /// must not be longer than the least latency.
     fn turn_until(&self, mut last: Key) -> Result<Turn, RuntimeError> {
-        if let (left, true) = self.messages_left() {
+        if self.is_near_message_limit() {
+            // Shards cannot count deliveries together. But no message that is sent in this turn
+            // arrives in it, so the queues already tell which one is the last.
+            let left = self.messages_left();
             let own = || self.simulation.deliveries(last);
             let mut keys = match self.control.peers() {
                 Some(peers) => gather(peers, own)?.concat(),
@@ -275,12 +315,11 @@ impl Engine<'_> {
         }
         Ok(Turn {
             last,
-            events_max: u64::MAX,
+            max_events: u64::MAX,
         })
     }
 
-    /// The shards that this process simulates now. A run that is resumed first goes through its
-    /// log.
+    /// The shards that this process simulates now. A run that is resumed first replays its log.
     fn simulated(&self) -> std::ops::Range<usize> {
         if self.group.as_ref().is_some_and(ProcessGroup::is_replaying) {
             0..0
@@ -289,7 +328,8 @@ impl Engine<'_> {
         }
     }
 
-    fn apply(&mut self, fault: NodeStep) -> Vec<Report> {
+    /// Injects the next fault, if its node is simulated here.
+    fn inject(&mut self, fault: NodeStep) -> Vec<Report> {
         self.faults = &self.faults[1..];
         let shard = self.division.shard_of(fault.node);
         if !self.simulated().contains(&shard) {
@@ -299,41 +339,49 @@ impl Engine<'_> {
         vec![self.take_report(shard)]
     }
 
-    fn advance(&mut self, turn: Turn) -> Vec<Report> {
-        let simulation = self.simulation;
-        let mut reports = Vec::new();
-        let next = move |shard: usize| {
-            simulation
-                .next(shard..shard + 1)
-                .filter(|next| *next <= turn.last)
+    /// Simulates the next window up to the moment `last`.
+    fn advance_window(
+        &mut self,
+        windows: Windows,
+        last: Nanos,
+    ) -> Result<Vec<Report>, RuntimeError> {
+        let turn = self.turn_until(Key::last_at(last))?;
+        let began = Instant::now();
+        // Wall-clock time only decides who does the work, never what the result is.
+        let reports = if self.last_window >= windows.quick {
+            self.advance_in_parallel(turn)
+        } else {
+            self.advance_in_sequence(turn)
         };
-        if self
-            .division
-            .windows
-            .is_some_and(|windows| self.last_window >= windows.quick)
-        {
-            self.workers.share(self.simulated(), move |shard| {
-                if next(shard).is_some() {
-                    simulation.advance(shard, turn);
-                }
-            });
-            return self
-                .simulated()
-                .map(|shard| simulation.take_report(shard))
-                .collect();
-        }
+        self.last_window = began.elapsed();
+        Ok(reports)
+    }
+
+    fn advance_in_parallel(&self, turn: Turn) -> Vec<Report> {
+        let simulation = self.simulation;
+        self.workers.share(self.simulated(), move |shard| {
+            if next_in_turn(simulation, shard, turn).is_some() {
+                simulation.advance(shard, turn);
+            }
+        });
+        self.simulated()
+            .map(|shard| simulation.take_report(shard))
+            .collect()
+    }
+
+    fn advance_in_sequence(&mut self, turn: Turn) -> Vec<Report> {
+        let mut reports = Vec::new();
         for shard in self.simulated() {
-            while let Some(Key { at, receiver, .. }) = next(shard) {
-                let moment = Key {
-                    receiver,
-                    ..Key::last_at(at)
-                };
-                let last = if self.reports_moments {
-                    turn.last.min(moment)
-                } else {
-                    turn.last
-                };
-                simulation.advance(shard, Turn { last, ..turn });
+            while let Some(next) = next_in_turn(self.simulation, shard, turn) {
+                let mut last = turn.last;
+                if self.reports_moments {
+                    // One report for what a single node does at a single moment.
+                    last = last.min(Key {
+                        receiver: next.receiver,
+                        ..Key::last_at(next.at)
+                    });
+                }
+                self.simulation.advance(shard, Turn { last, ..turn });
                 reports.push(self.take_report(shard));
                 if last == turn.last {
                     break;
@@ -351,61 +399,79 @@ impl Engine<'_> {
         report
     }
 
-    /// Enters what has happened in a turn, here and at other processes. The reports are in node
-    /// order.
+    /// Records what has happened in a turn, here and at other processes, and finds the next event.
+    /// The reports are in node order.
     fn end_turn(&mut self, mut reports: Vec<Report>) -> Result<(), RuntimeError> {
-        let windows = self.division.windows;
-        if let Some(steps) = &mut self.steps {
-            for report in &mut reports {
-                steps.append(&mut report.steps);
-            }
-            self.steps
-                .take_if(|steps| steps.len() > MAX_REMEMBERED_STEPS);
-        }
+        self.remember_steps(&mut reports);
         let failure = reports.iter_mut().find_map(|report| report.failure.take());
-        if windows.is_some() {
-            reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
-            // Whatever an event causes at the same moment happens at the same node. So this
-            // restores the order of the run.
+        if self.division.windows.is_some() {
+            reports = merged(reports);
+            // A window is simulated node by node. Whatever an event causes at the same moment
+            // happens at the same node, so a stable sort by time restores the order of the run.
             for report in &mut reports {
-                report.notes.sort_by_cached_key(|event| event.at);
+                report.notes.sort_by_key(|event| event.at);
             }
         }
+
         self.next = self.simulation.next(0..self.division.shards());
-        if let Some(group) = &mut self.group {
-            (self.next, reports) =
-                group.exchange(self.next, reports, self.control.is_cancelled())?;
-            if self.reports_moments {
-                reports.sort_by_cached_key(|report| report.latest);
-            } else {
-                reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
-                // This is the order that a single process has.
-                let order = |(at, node, _): &(Nanos, ContainerId, _)| {
-                    windows.map_or(*at, |_| node.0.into())
-                };
-                for report in &mut reports {
-                    report.changes.sort_by_key(order);
-                }
-            }
-        }
-        if let (Some(windows), Some(next)) = (windows, &mut self.next) {
+        let reports = self.exchange(reports)?;
+        if let (Some(windows), Some(next)) = (self.division.windows, &mut self.next) {
             *next = Key::first_at(next.at - next.at % windows.width);
         }
+
         for (position, report) in reports.into_iter().enumerate() {
+            // Several reports are single moments, whose samples are only taken now.
             if position > 0 {
                 self.sample_before(report.latest)?;
             }
             self.enter(report)?;
         }
-        let Some((place, reason)) = failure else {
-            return Ok(());
+
+        // A failure is raised last, so that the observer has seen the events that led to it.
+        match failure {
+            Some((place, reason)) => Err(AgentFailure::error(
+                &self.environment.plan,
+                place,
+                reason,
+                self.steps.take(),
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Keeps the steps for the schedule that a failing agent would need.
+    fn remember_steps(&mut self, reports: &mut [Report]) {
+        let Some(steps) = &mut self.steps else {
+            return;
         };
-        Err(AgentFailure::error(
-            &self.environment.plan,
-            place,
-            reason,
-            self.steps.take(),
-        ))
+        for report in reports {
+            steps.append(&mut report.steps);
+        }
+        if steps.len() > MAX_REMEMBERED_STEPS {
+            self.steps = None;
+        }
+    }
+
+    /// Synchronises with the other processes, if there are any. Returns the reports of all, in the
+    /// order that a single process would have.
+    fn exchange(&mut self, own: Vec<Report>) -> Result<Vec<Report>, RuntimeError> {
+        let Some(group) = &mut self.group else {
+            return Ok(own);
+        };
+        let (next, mut reports) = group.exchange(self.next, own, self.control.is_cancelled())?;
+        self.next = next;
+        if self.reports_moments {
+            reports.sort_by_key(|report| report.latest);
+            return Ok(reports);
+        }
+        let mut reports = merged(reports);
+        for report in &mut reports {
+            match self.division.windows {
+                Some(_) => report.changes.sort_by_key(|(_, node, _)| *node),
+                None => report.changes.sort_by_key(|(at, _, _)| *at),
+            }
+        }
+        Ok(reports)
     }
 
     fn enter(&mut self, report: Report) -> Result<(), RuntimeError> {
@@ -450,13 +516,15 @@ impl Engine<'_> {
         Ok(())
     }
 
-    /// Looks for a cycle at the end of a moment. Returns whether one period of it is over.
-    fn has_gone_round(&mut self) -> Result<bool, RuntimeError> {
+    /// Looks for an oscillation at the end of a moment. Once a state has recurred, the run goes on
+    /// for one more period to record it. Returns whether that period is over.
+    fn cycle_completed(&mut self) -> Result<bool, RuntimeError> {
         let period = if self.watch.is_none() {
-            self.period()?
+            self.detect_period()?
         } else {
             None
         };
+        // The record of a period needs the holders after every moment, not only at samples.
         if (self.watch.is_some() || period.is_some()) && self.tracker.has_changes() {
             self.sample()?;
         }
@@ -478,7 +546,7 @@ impl Engine<'_> {
 
     /// The time since the run had the same state, if it is time to compare states and views have
     /// changed in between.
-    fn period(&mut self) -> Result<Option<Nanos>, RuntimeError> {
+    fn detect_period(&mut self) -> Result<Option<Nanos>, RuntimeError> {
         let now = self.now;
         let delivered = self.traffic.delivered;
         let Some(recurrence) = self
@@ -493,10 +561,11 @@ impl Engine<'_> {
             None => self.simulation.state(now, None)?,
         };
         let Some((state, pending)) = state else {
+            // The strategy cannot run in cycles, so it need not be asked again.
             self.recurrence = None;
             return Ok(None);
         };
-        recurrence.put_off(delivered, self.environment.container().len() + pending);
+        recurrence.postpone(delivered, self.environment.container().len() + pending);
         Ok(recurrence.enter(state, now, self.tracker.view_changes()))
     }
 
@@ -507,9 +576,11 @@ impl Engine<'_> {
         };
         let plan = &self.environment.plan;
         let mut warnings = self.simulation.warnings();
-        if let (threads @ 2.., None, Some(obstacle)) =
-            (plan.run.threads, self.division.windows, obstacle(plan))
+        let threads = plan.run.threads;
+        if threads > 1
+            && self.division.windows.is_none()
             && plan.jobs().is_none()
+            && let Some(obstacle) = obstacle(plan)
         {
             warnings.push(format!(
                 "The run used one thread instead of {threads}, because {obstacle}. The outcome is \
@@ -528,6 +599,22 @@ impl Engine<'_> {
         self.tracker
             .finish(ended, &mut decider(self.simulation, &mut self.group))
     }
+}
+
+/// The next event of a shard, if it belongs to this turn.
+fn next_in_turn(simulation: &dyn Simulation, shard: usize, turn: Turn) -> Option<Key> {
+    simulation
+        .next(shard..shard + 1)
+        .filter(|next| *next <= turn.last)
+}
+
+/// Merges the reports of several shards about the same turn into at most one.
+fn merged(reports: Vec<Report>) -> Vec<Report> {
+    reports
+        .into_iter()
+        .reduce(Report::merge)
+        .into_iter()
+        .collect()
 }
 
 /// Decides the view of any node, also if another process simulates it.

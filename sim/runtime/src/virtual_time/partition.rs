@@ -8,7 +8,7 @@
 //! Here, each node in turn joins the process that has most of its neighbours, unless that one is
 //! too far ahead. This is repeated a few times. (J. Nishimura and J. Ugander, "Restreaming graph
 //! partitioning", KDD 2013.) In a Barabási–Albert graph, a fifth of the links then cross between
-//! two processes, instead of half. That saves about a tenth of a run of 50,000 to 300,000 nodes.
+//! two processes, instead of half.
 
 use std::cmp::Reverse;
 

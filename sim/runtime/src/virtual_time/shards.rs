@@ -24,16 +24,13 @@ use crate::peers::{PeerError, read, write};
 /// Buckets of the queue within the typical latency, unless buckets are windows.
 const BUCKETS: Nanos = 2;
 
-/// Lists of mail keep no more room than this: some windows have far more mail than others.
-const KEPT_CAPACITY: usize = 256;
-
-/// How far shards go on by themselves.
+/// How far shards advance before the engine looks at the whole run again.
 #[derive(Clone, Copy)]
 pub struct Turn {
     /// No later event is handled, and nothing that this one causes.
     pub last: Key,
     /// A shard that goes in time order stops after so many events.
-    pub events_max: u64,
+    pub max_events: u64,
 }
 
 /// The shards of this process, with the type of their strategy hidden. Shards are given by their
@@ -50,7 +47,7 @@ pub trait Simulation: Sync {
     /// Simulates a turn in a shard.
     fn advance(&self, shard: usize, turn: Turn);
 
-    /// Lets a fault happen in a shard.
+    /// Injects a fault into a shard.
     fn apply(&self, shard: usize, fault: NodeStep);
 
     /// What has happened in a shard since the last call.
@@ -68,10 +65,10 @@ pub trait Simulation: Sync {
     /// Reads the messages for all own shards from the front of these bytes.
     fn receive_mail(&self, bytes: &mut &[u8]) -> Result<(), PeerError>;
 
-    /// Writes down the whole state of a shard.
+    /// Serialises the whole state of a shard.
     fn save(&self, shard: usize) -> Vec<u8>;
 
-    /// Lets a shard go on from where it was saved.
+    /// Replaces a shard by its saved state.
     fn restore(&self, shard: usize, saved: &[u8]) -> Result<(), PeerError>;
 
     /// Whether the strategy can run in cycles.
@@ -105,21 +102,16 @@ pub struct Shards<'a, S: Hints> {
     own: Vec<Mutex<Shard<S>>>,
     /// For the shards of all processes.
     mailboxes: Vec<Mutex<Mailbox<S::Message>>>,
-    /// One set for each thread that works, and not for each shard, so that they stay in the cache.
-    spare_outboxes: Mutex<Vec<Outboxes<S::Message>>>,
 }
-
-/// By receiving shard, the messages of a turn.
-type Outboxes<M> = Vec<Vec<Scheduled<M>>>;
 
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
 struct Shard<S: Hints> {
     nodes: Nodes<S>,
     queue: Queue<S::Message>,
-    /// Only while the shard is visited.
+    /// By receiving shard, the messages of this turn. Empty between visits.
     #[serde(skip)]
-    outboxes: Outboxes<S::Message>,
+    outboxes: Vec<Vec<Scheduled<S::Message>>>,
 }
 
 struct Mailbox<M> {
@@ -130,14 +122,14 @@ struct Mailbox<M> {
 }
 
 impl<M> Mailbox<M> {
-    fn expect(&mut self, key: Option<Key>) {
+    /// Moves `next` forward to this key, if that is earlier.
+    fn lower_next(&mut self, key: Option<Key>) {
         self.next = self.next.into_iter().chain(key).min();
     }
 
-    fn add(&mut self, messages: &mut Vec<Scheduled<M>>) {
-        self.expect(messages.iter().map(|message| message.key).min());
-        self.messages.append(messages);
-        messages.shrink_to(KEPT_CAPACITY);
+    fn add(&mut self, messages: Vec<Scheduled<M>>) {
+        self.lower_next(messages.iter().map(|message| message.key).min());
+        self.messages.extend(messages);
     }
 }
 
@@ -169,7 +161,6 @@ impl<'a, S: Hints> Shards<'a, S> {
             division,
             own: own.collect(),
             mailboxes: mailboxes.collect(),
-            spare_outboxes: Mutex::default(),
         }
     }
 
@@ -193,35 +184,34 @@ impl<'a, S: Hints> Shards<'a, S> {
     fn visit<T>(&self, position: usize, act: impl FnOnce(&mut Shard<S>) -> T) -> T {
         let mut shard = self.lock(position);
         self.take_own_mail(position, &mut shard);
-        shard.outboxes = self.spare_outboxes.lock().pop().unwrap_or_default();
         shard.outboxes.resize_with(self.mailboxes.len(), Vec::new);
         let result = act(&mut shard);
         self.send_mail(position, &mut shard);
-        self.spare_outboxes
-            .lock()
-            .push(std::mem::take(&mut shard.outboxes));
         result
     }
 
     fn take_own_mail(&self, position: usize, shard: &mut Shard<S>) {
         let mut mailbox = self.mailboxes[position].lock();
         mailbox.next = None;
-        for message in mailbox.messages.drain(..) {
+        for message in std::mem::take(&mut mailbox.messages) {
             shard.queue.push(message);
         }
-        mailbox.messages.shrink_to(KEPT_CAPACITY);
     }
 
     fn send_mail(&self, position: usize, shard: &mut Shard<S>) {
         for (outbox, mailbox) in shard.outboxes.iter_mut().zip(&self.mailboxes) {
             if !outbox.is_empty() {
-                mailbox.lock().add(outbox);
+                mailbox.lock().add(std::mem::take(outbox));
             }
         }
+        // In time order, the engine needs the exact next event. A window must stay closed, since
+        // other shards may still send into it.
         if self.division.windows.is_none() {
             shard.queue.open();
         }
-        self.mailboxes[position].lock().expect(shard.queue.peek());
+        self.mailboxes[position]
+            .lock()
+            .lower_next(shard.queue.peek());
     }
 
     fn handle(&self, position: usize, shard: &mut Shard<S>, scheduled: Scheduled<S::Message>) {
@@ -232,7 +222,7 @@ impl<'a, S: Hints> Shards<'a, S> {
     }
 
     fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
-        for _ in 0..turn.events_max {
+        for _ in 0..turn.max_events {
             shard.queue.open();
             let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else {
                 return;
@@ -241,6 +231,8 @@ impl<'a, S: Hints> Shards<'a, S> {
                 return;
             };
             self.handle(position, shard, scheduled);
+            // What the last event causes at the same moment can have a lower key, but belongs to
+            // the next turn.
             if key == turn.last || shard.nodes.report.failure.is_some() {
                 return;
             }
@@ -253,6 +245,8 @@ impl<'a, S: Hints> Shards<'a, S> {
         let mut left_over = Vec::new();
         let mut finished_node = None;
         while let Some(scheduled @ Scheduled { key, .. }) = shard.queue.pop() {
+            // These would come after the last event in time order: later ones, and whatever the
+            // last one has caused at its node.
             if key > last || finished_node == Some(key.receiver) {
                 left_over.push(scheduled);
                 continue;
@@ -306,7 +300,6 @@ impl<'a, S: Hints> Shards<'a, S> {
 
 impl<S: Hints> Shard<S> {
     /// Puts what the nodes have scheduled into the queue, or into the outbox for another shard.
-    #[inline(always)]
     fn route(&mut self, own: usize, division: &Division) {
         for scheduled in self.nodes.scheduled.drain(..) {
             match division.shard_at(scheduled.key.slot) {
@@ -367,12 +360,13 @@ impl<S: Hints> Simulation for Shards<'_, S> {
 
     fn deliveries(&self, last: Key) -> Vec<Key> {
         let mut keys = Vec::new();
-        let key = |(key, event): (Key, &Pending<_>)| {
-            matches!(event, Pending::Delivery { .. }).then_some(key)
-        };
         for shard in self.division.own.clone() {
             self.visit(shard, |shard| {
-                keys.extend(shard.queue.until(last).filter_map(key));
+                for (key, event) in shard.queue.until(last) {
+                    if matches!(event, Pending::Delivery { .. }) {
+                        keys.push(key);
+                    }
+                }
             });
         }
         keys
@@ -398,11 +392,11 @@ impl<S: Hints> Simulation for Shards<'_, S> {
 
     fn receive_mail(&self, bytes: &mut &[u8]) -> Result<(), PeerError> {
         let mail: Vec<Vec<_>> = read(bytes)?;
-        for (mut messages, mailbox) in mail
+        for (messages, mailbox) in mail
             .into_iter()
             .zip(&self.mailboxes[self.division.own.clone()])
         {
-            mailbox.lock().add(&mut messages);
+            mailbox.lock().add(messages);
         }
         Ok(())
     }

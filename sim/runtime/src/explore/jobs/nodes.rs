@@ -1,9 +1,5 @@
 //! The nodes and messages of a check of jobs. Each is stored once, and each step is taken once and
 //! then remembered.
-//!
-//! The check mostly waits for memory. So short lists lie within their owners, fresh nodes are made
-//! once, and a state becomes its own last successor. Together, that saves about a sixth of the time
-//! of `benches/check-jobs.yaml`.
 
 use std::hash::{BuildHasher, Hash};
 use std::rc::Rc;
