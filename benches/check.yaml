@@ -2,7 +2,7 @@
 #
 #     huddle check --links fifo --format json benches/check.yaml
 #
-# It has 865,301 states. benches/rivals/stateright has the same nodes, links and bids.
+# It has 865,301 states.
 version: 1
 name: highest-bid
 container:

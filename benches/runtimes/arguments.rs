@@ -183,7 +183,7 @@ impl Arguments {
     }
 
     /// The command line, for readers of the results.
-    pub fn told(&self) -> String {
+    pub fn format(&self) -> String {
         // An absolute path says nothing to readers on other machines.
         let shown = |word: String| match Path::new(&word) {
             path if path.is_absolute() => {

@@ -2,7 +2,7 @@
 //! a trivial handler.
 //!
 //! At the start one message is in flight on every directed link, and each receiver passes it on.
-//! Latencies are uniform from 1 to 10 ms, as in the plan, but drawn with a cheaper hash.
+//! Latencies are uniform from 1 to 10 ms, as in the plan, but sampled with a cheaper hash.
 
 use huddle_sim::model::{Container, ContainerId};
 

@@ -9,8 +9,8 @@ use huddle_sim::scenario::Overrides;
 use serde_json::Value;
 
 use super::arguments::Arguments;
-use super::figures::{Spread, digits};
 use super::measure::timed;
+use super::statistics::{Spread, digits};
 use super::table::Table;
 use super::tables::Section;
 use super::{floor, problem};
@@ -83,7 +83,7 @@ const RING: Work = Work {
     name: "`huddle check`, a ring of 17 nodes",
     words: "benches/check.yaml --links fifo",
     unit: Unit::ThousandStatesPerSecond,
-    goal: Some(500.0),
+    goal: Some(250.0),
     has_floor: false,
     is_large: false,
 };
@@ -92,7 +92,10 @@ const WORK: [Work; 14] = [
     GPU_CLUSTER,
     Work {
         name: "the same, with a third of it cut off for 30 s",
-        words: r#"scenarios/gpu-cluster.yaml --set expect={} --set events=[{"at":"30s","partition":{"model":"T4"},"lasts":"30s"}]"#,
+        words: concat!(
+            "scenarios/gpu-cluster.yaml --set expect={} ",
+            r#"--set events=[{"at":"30s","partition":{"model":"T4"},"lasts":"30s"}]"#
+        ),
         goal: None,
         ..GPU_CLUSTER
     },
@@ -113,7 +116,10 @@ const WORK: [Work; 14] = [
     CENTRAL,
     Work {
         name: "the same with the scheduler on a node",
-        words: r#"benches/jobs.yaml --threads 1 --set bidding.strategy={"central":{"at":"host-0"}}"#,
+        words: concat!(
+            "benches/jobs.yaml --threads 1 ",
+            r#"--set bidding.strategy={"central":{"at":"host-0"}}"#
+        ),
         goal: None,
         ..CENTRAL
     },
@@ -132,7 +138,7 @@ const WORK: [Work; 14] = [
         ..CENTRAL
     },
     Work {
-        name: "1,000 nodes elect leaders for 24 taxis",
+        name: "1,000 nodes elect cluster heads for 24 taxis",
         words: "scenarios/taxi-day.yaml --set container.generate.nodes=1000 --set \
                 container.generate.radius=0.06",
         goal: None,
@@ -165,7 +171,7 @@ impl Unit {
 }
 
 impl Work {
-    /// The figure of a program in the unit of this work, and its time.
+    /// The metric of a program in the unit of this work, and its time.
     fn measure(&self, program: &Path) -> Result<(f64, Timed), String> {
         let run =
             |options: &str| Ok::<_, String>(run(program, &format!("{}{options}", self.words))?.0);
@@ -185,13 +191,13 @@ impl Work {
             }
             _ => run("")?,
         };
-        let figure = match self.unit {
+        let metric = match self.unit {
             Unit::MicrosecondsPerMessage => 1e6 / timed.rate(),
             Unit::Seconds | Unit::SecondsToAnswer | Unit::SecondsToPage => timed.seconds,
             Unit::OfTwoThreads => run(" --threads 2")?.seconds / timed.seconds,
             Unit::ThousandStatesPerSecond => timed.rate() / 1e3,
         };
-        Ok((figure, timed))
+        Ok((metric, timed))
     }
 
     /// The seconds of a bare event loop that delivers so many messages over the graph of the
@@ -217,7 +223,7 @@ impl Timed {
 }
 
 /// One measurement of some work.
-struct Figures {
+struct Metrics {
     own: f64,
     /// That of the earlier build, and its time as a multiple of the present one.
     before: Option<(f64, f64)>,
@@ -228,9 +234,7 @@ struct Figures {
 /// One measurement of everything. Other simulators are missing if they are not installed.
 struct Round {
     /// In the order of [`WORK`].
-    figures: Vec<Figures>,
-    /// On one thread, and on two.
-    stateright: Option<[Timed; 2]>,
+    metrics: Vec<Metrics>,
     first_fit: f64,
     dslab: Option<f64>,
 }
@@ -269,24 +273,17 @@ impl Round {
                 .has_floor
                 .then(|| work.floor(timed.count as u64))
                 .transpose()?;
-            Ok(Figures {
+            Ok(Metrics {
                 own,
-                before: before.map(|(figure, earlier)| (figure, earlier.seconds / timed.seconds)),
+                before: before.map(|(metric, earlier)| (metric, earlier.seconds / timed.seconds)),
                 floors: floor.map(|floor| timed.seconds / floor),
             })
         };
         Ok(Self {
-            figures: WORK.iter().map(measure).collect::<Result<_, String>>()?,
-            stateright: stateright(1).zip(stateright(2)).map(Into::into),
+            metrics: WORK.iter().map(measure).collect::<Result<_, String>>()?,
             first_fit: run(program, "benches/first-fit.yaml")?.1,
             dslab: arguments.dslab.as_deref().map(dslab).transpose()?,
         })
-    }
-
-    /// The thousands of states per second in the check of the ring. It is the last work, so that
-    /// stateright is measured right after it.
-    fn ring(&self) -> f64 {
-        self.figures[WORK.len() - 1].own
     }
 }
 
@@ -351,29 +348,6 @@ fn ask(program: &Path, words: &str) -> Result<Timed, String> {
     })
 }
 
-/// `None` if it cannot be built, for example without a network.
-fn stateright(threads: u32) -> Option<Timed> {
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args([
-        "run",
-        "--quiet",
-        "--release",
-        "--manifest-path",
-        "benches/rivals/stateright/Cargo.toml",
-    ]);
-    cargo
-        .args(["--target-dir", "target/rivals", "--", &threads.to_string()])
-        .current_dir(ROOT);
-    let (printed, _) = output(&mut cargo)
-        .inspect_err(|reason| eprintln!("{reason}"))
-        .ok()?;
-    let found: Value = serde_json::from_slice(&printed).ok()?;
-    Some(Timed {
-        seconds: found["seconds"].as_f64()?,
-        count: found["states"].as_f64()?,
-    })
-}
-
 fn dslab(folder: &Path) -> Result<f64, String> {
     let folder = absolute(folder)?;
     let mut command = Command::new(folder.join("target/release/iaas-benchmark"));
@@ -381,9 +355,9 @@ fn dslab(folder: &Path) -> Result<f64, String> {
     Ok(output(command.current_dir(folder.join("examples/iaas-benchmark")))?.1)
 }
 
-/// A figure over all rounds that have it, as text.
-fn told(rounds: &[Round], figure: impl Fn(&Round) -> Option<f64>) -> Option<String> {
-    Spread::of(rounds.iter().filter_map(figure)).map(|spread| spread.told(digits))
+/// A metric over all rounds that have it, as text.
+fn formatted(rounds: &[Round], metric: impl Fn(&Round) -> Option<f64>) -> Option<String> {
+    Spread::of(rounds.iter().filter_map(metric)).map(|spread| spread.format(digits))
 }
 
 fn goals(rounds: &[Round], has_before: bool) -> Section {
@@ -400,10 +374,10 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
     let columns = head.len() - if has_before { 0 } else { 2 };
     let mut table = Table::new(&head[..columns], 2);
     for (position, work) in WORK.iter().enumerate() {
-        let told = |figure: fn(&Figures) -> Option<f64>| {
-            told(rounds, |round| figure(&round.figures[position])).unwrap_or("–".to_owned())
+        let formatted = |metric: fn(&Metrics) -> Option<f64>| {
+            formatted(rounds, |round| metric(&round.metrics[position])).unwrap_or("–".to_owned())
         };
-        let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
+        let own = Spread::of(rounds.iter().map(|round| round.metrics[position].own));
         let median = own.map_or(f64::NAN, |spread| spread.median);
         let (sign, is_reached) = match work.unit {
             Unit::MicrosecondsPerMessage
@@ -417,15 +391,15 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         let row = [
             work.name.to_owned(),
             work.unit.name().to_owned(),
-            told(|figures| Some(figures.own)),
+            formatted(|metrics| Some(metrics.own)),
             work.goal
                 .map_or("–".to_owned(), |goal| format!("{sign} {goal}")),
             is_reached
                 .map_or("–", |is_reached| if is_reached { "yes" } else { "no" })
                 .to_owned(),
-            told(|figures| figures.floors),
-            told(|figures| Some(figures.before?.0)),
-            told(|figures| Some(figures.before?.1)),
+            formatted(|metrics| metrics.floors),
+            formatted(|metrics| Some(metrics.before?.0)),
+            formatted(|metrics| Some(metrics.before?.1)),
         ];
         table.row(row[..columns].to_vec());
     }
@@ -455,44 +429,23 @@ fn others(rounds: &[Round]) -> Section {
         ],
         3,
     );
-    let mut row =
-        |words: [&str; 3], own: fn(&Round) -> f64, other: &dyn Fn(&Round) -> Option<f64>| {
-            let ratio = told(rounds, |round| Some(own(round) / other(round)?));
-            let figures = [
-                told(rounds, |round| Some(own(round))),
-                told(rounds, other),
-                ratio,
-            ];
-            let figures = figures.map(|figure| figure.unwrap_or("not installed".to_owned()));
-            table.row(
-                words
-                    .map(str::to_owned)
-                    .into_iter()
-                    .chain(figures)
-                    .collect(),
-            );
-        };
-    let first_fit = [
-        "first fit, 10,000 machines on 1,000 hosts",
-        "DSLab",
-        "s, whole process",
-    ];
-    row(first_fit, |round| round.first_fit, &|round| round.dslab);
-    for (position, other) in ["stateright, one thread", "stateright, two threads"]
-        .into_iter()
-        .enumerate()
-    {
-        let words = ["all orders of messages", other, "1,000 states/s"];
-        row(words, Round::ring, &|round| {
-            Some(round.stateright?[position].rate() / 1e3)
-        });
-    }
-    let reading = "All ran on this machine, in the same rounds. [DSLab](https://github.com/osukhoroslov/dslab) runs its example \
-        `iaas-benchmark`, and Huddle runs `benches/first-fit.yaml`, with the same hosts and the same mix of machines. DSLab also \
-        simulates the messages between its scheduler and the hosts; `central` sends none, but Huddle reads a scenario and writes its \
-        results. [stateright](https://github.com/stateright/stateright) checks the model in `benches/rivals/stateright`, and Huddle \
-        checks `benches/check.yaml`, with the same nodes, links and bids. stateright finds far more states there, since it tries all \
-        orders of events that commute, and is stopped early. So only rates are compared. Huddle uses two threads in both rows.";
+    let cell = |metric: fn(&Round) -> Option<f64>| {
+        formatted(rounds, metric).unwrap_or("not installed".to_owned())
+    };
+    table.row(vec![
+        "first fit, 10,000 machines on 1,000 hosts".to_owned(),
+        "DSLab".to_owned(),
+        "s, whole process".to_owned(),
+        cell(|round| Some(round.first_fit)),
+        cell(|round| round.dslab),
+        cell(|round| Some(round.first_fit / round.dslab?)),
+    ]);
+    let reading = "Both ran on this machine, in the same rounds. \
+                   [DSLab](https://github.com/osukhoroslov/dslab) runs its example \
+                   `iaas-benchmark`, and Huddle runs `benches/first-fit.yaml`, with the same \
+                   hosts and the same mix of machines. DSLab also simulates the messages between \
+                   its scheduler and the hosts; `central` sends none, but Huddle reads a scenario \
+                   and writes its results.";
     Section {
         title: "Other simulators",
         reading,

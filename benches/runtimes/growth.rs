@@ -2,9 +2,9 @@
 
 use huddle_sim::report::study::{Growth, Measured, PowerLaw, Scaling, ScalingPanel, Words};
 
-use super::figures::spread;
 use super::session::Cell;
 use super::setting::{Problem, Subject, Topology};
+use super::statistics::spread;
 
 /// The sizes between which power laws are fitted. A grid has a few nodes more or less than
 /// requested.
@@ -32,7 +32,7 @@ pub fn chart(cells: &[Cell], machine: &str) -> Option<Scaling> {
             let point = Measured {
                 size,
                 median: seconds.median,
-                range: (seconds.least, seconds.most),
+                range: (seconds.min, seconds.max),
             };
             match series
                 .iter_mut()

@@ -21,7 +21,6 @@
 
 mod actors;
 mod arguments;
-mod figures;
 mod floor;
 mod goals;
 mod growth;
@@ -31,6 +30,7 @@ mod page;
 mod problem;
 mod session;
 mod setting;
+mod statistics;
 mod table;
 mod tables;
 mod topology;

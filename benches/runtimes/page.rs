@@ -107,7 +107,7 @@ fn text(
     let _ = writeln!(
         page,
         "- Command: `{}`, {:.0} minutes",
-        arguments.told(),
+        arguments.format(),
         circumstances.minutes
     );
     page + &method(arguments)
@@ -133,7 +133,7 @@ The first two tables time the program `huddle`: the one that `--program` names, 
 Each measurement runs in its own process, which first builds the graph and the problem. \
          Measurements take turns: one of each kind for every setting, then again, up to {} times \
          and as long as time permits. So a busy machine slows everything alike that is compared. \
-         Figures are medians, with the range in brackets; ratios are taken within a round.
+         Values are medians, with the range in brackets; ratios are taken within a round.
 
 Graphs are Barabási–Albert (m = 2), random regular (degree 4) and square grids. {kdl} The five \
          request nodes alternate between two types, with credits from two attributes that are \

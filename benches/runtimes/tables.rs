@@ -1,8 +1,8 @@
 //! The tables of results.
 
-use super::figures::{Spread, digits, rate, ratio, spread};
 use super::session::Cell;
 use super::setting::{Measurement, Problem, Subject};
+use super::statistics::{Spread, digits, rate, ratio, spread};
 use super::table::Table;
 
 const NONE: &str = "–";
@@ -54,18 +54,18 @@ fn measured(cells: &[Cell], subject: Subject, of_jobs: bool) -> impl Iterator<It
     })
 }
 
-/// A figure with its range, as text.
+/// A metric with its range, as text.
 fn told(spread: Option<Spread>) -> String {
-    spread.map_or(NONE.to_owned(), |spread| spread.told(digits))
+    spread.map_or(NONE.to_owned(), |spread| spread.format(digits))
 }
 
-/// The median of a figure, as text.
-fn median(cell: &Cell, subject: Subject, figure: impl Fn(&Measurement) -> f64) -> String {
-    spread(cell, subject, figure).map_or(NONE.to_owned(), |spread| digits(spread.median))
+/// The median of a metric, as text.
+fn median(cell: &Cell, subject: Subject, metric: impl Fn(&Measurement) -> f64) -> String {
+    spread(cell, subject, metric).map_or(NONE.to_owned(), |spread| digits(spread.median))
 }
 
-fn per_second(cell: &Cell, subject: Subject, figure: impl Fn(&Measurement) -> f64) -> String {
-    let found = spread(cell, subject, |found| figure(found) / found.seconds);
+fn per_second(cell: &Cell, subject: Subject, metric: impl Fn(&Measurement) -> f64) -> String {
+    let found = spread(cell, subject, |found| metric(found) / found.seconds);
     found
         .filter(|spread| spread.median > 0.0)
         .map_or(NONE.to_owned(), |spread| rate(spread.median))

@@ -62,7 +62,7 @@ fn from_file(file: &Path) -> Result<ContainerBuilder, String> {
         .map_err(told)
 }
 
-/// Degree 4: two random cycles through all nodes, drawn like the shortcuts of an overlay. A few
+/// Degree 4: two random cycles through all nodes, generated like the shortcuts of an overlay. A few
 /// edges coincide.
 fn random_regular(nodes: u32) -> ContainerBuilder {
     let path = generate(&generate::Topology::Path { nodes }, true, SEED).build();

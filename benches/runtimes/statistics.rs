@@ -6,9 +6,9 @@ use super::setting::{Measurement, Subject};
 /// The median and the range of some numbers.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Spread {
-    pub least: f64,
+    pub min: f64,
     pub median: f64,
-    pub most: f64,
+    pub max: f64,
     pub count: usize,
 }
 
@@ -17,8 +17,8 @@ impl Spread {
     pub fn of(numbers: impl Iterator<Item = f64>) -> Option<Self> {
         let mut numbers: Vec<f64> = numbers.filter(|number| number.is_finite()).collect();
         numbers.sort_unstable_by(f64::total_cmp);
-        let least = *numbers.first()?;
-        let most = *numbers.last()?;
+        let min = *numbers.first()?;
+        let max = *numbers.last()?;
         let middle = numbers.len() / 2;
         let lower = if numbers.len().is_multiple_of(2) {
             numbers[middle - 1]
@@ -26,34 +26,34 @@ impl Spread {
             numbers[middle]
         };
         Some(Self {
-            least,
+            min,
             median: (lower + numbers[middle]) / 2.0,
-            most,
+            max,
             count: numbers.len(),
         })
     }
 
     /// As text: `0.52 (0.50–0.61)`, or without the range if there is only one number.
-    pub fn told(&self, number: impl Fn(f64) -> String) -> String {
+    pub fn format(&self, number: impl Fn(f64) -> String) -> String {
         match self.count {
             1 => number(self.median),
             _ => format!(
                 "{} ({}–{})",
                 number(self.median),
-                number(self.least),
-                number(self.most)
+                number(self.min),
+                number(self.max)
             ),
         }
     }
 }
 
-/// Median and range of a figure over all measurements of a subject.
+/// Median and range of a metric over all measurements of a subject.
 pub fn spread(
     cell: &Cell,
     subject: Subject,
-    figure: impl Fn(&Measurement) -> f64,
+    metric: impl Fn(&Measurement) -> f64,
 ) -> Option<Spread> {
-    Spread::of(cell.of(subject).iter().map(figure))
+    Spread::of(cell.of(subject).iter().map(metric))
 }
 
 /// Time per delivery as a multiple of the floor's, which was measured in the same round.
