@@ -1,4 +1,4 @@
-# The scenario by which the speed of `huddle check` is measured for jobs: one job on three nodes, two of which have room.
+# The scenario by which the speed of `huddle check` is measured for jobs: one job on three nodes, two of which can take it.
 #
 #     huddle check --losses 1 --crashes 1 benches/check-jobs.yaml
 version: 1

@@ -40,7 +40,7 @@ fn meet(own: usize, first: &str, listener: Option<&TcpListener>) -> Connection {
         facts: Vec::new(),
         wait: Some(Duration::from_secs(10)),
         cancelled: Arc::default(),
-        look: &|| Ok(()),
+        on_poll: &|| Ok(()),
     };
     match listener {
         Some(listener) => rendezvous.connect_from(listener),

@@ -104,24 +104,48 @@ pub struct Arguments {
     links: LinkOrder,
     /// The most messages and acknowledgements that may be lost in a run; nodes then gossip as on a
     /// lossy network
-    #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = 0,
+        value_parser = clap::value_parser!(u8).range(..=16)
+    )]
     losses: u8,
     /// The most crashes in a run, each at any time (with jobs: in the first half of a lease) and
     /// noticed by each neighbour at any later time
-    #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = 0,
+        value_parser = clap::value_parser!(u8).range(..=16)
+    )]
     crashes: u8,
     /// Crashed nodes restart at any later time, without memory; otherwise they stay away
     #[arg(long, requires = "crashes")]
     restarts: bool,
     /// The most false suspicions of a neighbour in a run; each is revised at any later time
-    #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = 0,
+        value_parser = clap::value_parser!(u8).range(..=16)
+    )]
     false_alarms: u8,
     /// The most states to explore (each takes from 100 bytes to a few kB)
-    #[arg(long, value_name = "NUMBER", default_value_t = Settings::DEFAULT_STATES, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = Settings::DEFAULT_STATES,
+        value_parser = clap::value_parser!(u64).range(1..=1_000_000_000)
+    )]
     states: u64,
     /// The number of random schedules to try if there are more states [default: 1000]; if given,
     /// finding no counterexample counts as success
-    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(..=1_000_000_000))]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        value_parser = clap::value_parser!(u64).range(..=1_000_000_000)
+    )]
     random: Option<u64>,
     #[command(flatten)]
     changes: Changes,
@@ -243,8 +267,8 @@ fn describe_progress(
     )
 }
 
-/// Only a proof is a success, unless the user has asked for a random search: a pipeline that wants a
-/// proof must not pass without one.
+/// Only a proof is a success, unless the user has asked for a random search: a pipeline that wants
+/// a proof must not pass without one.
 fn exit(result: &CheckResult, search_suffices: bool) -> Exit {
     let have_all_ended = result
         .random_search

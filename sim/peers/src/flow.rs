@@ -25,7 +25,7 @@ use crate::link::LinkStatus;
 const PIECE: usize = 1 << 15;
 
 /// How often a waiting call looks whether a process is lost.
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// What each process gives to each, or has got from each.
 pub type Exchanged = Vec<Vec<u8>>;
@@ -94,7 +94,7 @@ pub fn carry(
                 while calls.recv().is_ok() {}
                 return;
             }
-            worker.step_or_park(Some(LOOK));
+            worker.step_or_park(Some(POLL_INTERVAL));
         }
         let got = std::mem::replace(
             &mut inboxes.borrow_mut()[parity(call)],

@@ -2,7 +2,8 @@
 //! dataflow.
 //!
 //! ```text
-//! Rendezvous::connect (all find each other, and agree on what they run) ──▶ Connection (they exchange bytes) ──▶ Connection::part
+//! Rendezvous::connect ──────────────▶ Peers::exchange ─────▶ Connection::finish
+//! (all find each other and agree)     (all-to-all, repeated)  (orderly shutdown)
 //! ```
 //!
 //! A process that is gone is noticed within seconds, and every later exchange fails. Nothing here
@@ -36,11 +37,11 @@ use rendezvous::Sockets;
 pub use rendezvous::{Fact, Rendezvous, RendezvousError};
 
 /// How long a cancelled process waits for the others.
-const PATIENCE: Duration = Duration::from_secs(1);
+const CANCEL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How long a process goes on after it has lost another one, so that all others notice that loss
 /// too. Otherwise they might take this process for the lost one.
-const NOTICE: Duration = Duration::from_millis(500);
+const LINGER: Duration = Duration::from_millis(500);
 
 /// So many empty buffers of a megabyte are kept for each link. Without a limit, timely keeps as
 /// many as the largest exchange took.
@@ -57,7 +58,7 @@ pub struct Connection {
 
 /// The two ends of the thread that carries bytes.
 struct Carrier {
-    /// `None` once this process has parted.
+    /// `None` once this process has closed the connection.
     calls: Option<Sender<Exchanged>>,
     /// `None` when a process is lost.
     answers: Receiver<Option<Exchanged>>,
@@ -111,7 +112,7 @@ impl Connection {
     /// Lets the others notice that this process is gone. Every later exchange fails.
     pub fn close(&self) {
         if self.lost().is_some() {
-            thread::sleep(NOTICE);
+            thread::sleep(LINGER);
         }
         self.carrier.lock().calls = None;
     }
@@ -122,7 +123,7 @@ impl Connection {
     /// # Errors
     /// If a process is lost before. Every later exchange fails.
     pub fn finish(&self, last: u8) -> Result<u8, PeerError> {
-        self.status.begin_to_part();
+        self.status.begin_shutdown();
         let said = self.exchange(vec![vec![last]; self.count])?;
         self.close();
         self.status.wait_until_closed(self.count - 1);
@@ -157,7 +158,7 @@ impl Peers for Connection {
             .send(given)
             .map_err(|_| PeerError::Closed)?;
         loop {
-            match carrier.answers.recv_timeout(PATIENCE) {
+            match carrier.answers.recv_timeout(CANCEL_TIMEOUT) {
                 Ok(Some(got)) => return Ok(got),
                 Err(RecvTimeoutError::Timeout) if self.status.is_cancelled() => {
                     self.status.give_up();

@@ -18,7 +18,7 @@ use timely::communication::allocator::zero_copy::stream::Stream;
 use crate::flow::Exchanged;
 
 /// How long the last words of processes may take, once all have come to their end.
-const PARTING: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The length of the header that timely sends last. It consists of zeros.
 const LAST_HEADER: usize = 48;
@@ -32,7 +32,7 @@ pub struct LinkStatus {
     /// Wakes the waiting exchange.
     waiting: Mutex<Sender<Option<Exchanged>>>,
     /// Whether the others may close their sockets.
-    parting: AtomicBool,
+    is_shutting_down: AtomicBool,
     /// The first process that closed its socket after this one came to its end, what it did, and
     /// when.
     gone: Mutex<Option<(PeerError, Instant)>>,
@@ -48,7 +48,7 @@ impl LinkStatus {
             cancelled,
             lost: OnceLock::new(),
             waiting: Mutex::new(waiting),
-            parting: AtomicBool::new(false),
+            is_shutting_down: AtomicBool::new(false),
             gone: Mutex::new(None),
             closed: Mutex::new(0),
             has_closed: Condvar::new(),
@@ -70,8 +70,8 @@ impl LinkStatus {
         let _ = self.lost.set(PeerError::Interrupted);
     }
 
-    pub fn begin_to_part(&self) {
-        self.parting.store(true, Ordering::SeqCst);
+    pub fn begin_shutdown(&self) {
+        self.is_shutting_down.store(true, Ordering::SeqCst);
     }
 
     /// Once all have come to their end, waits until `links` links are closed in both directions,
@@ -80,14 +80,14 @@ impl LinkStatus {
     pub fn wait_until_closed(&self, links: usize) {
         let mut closed = self.closed.lock();
         self.has_closed
-            .wait_while_for(&mut closed, |closed| *closed < 2 * links, PARTING);
+            .wait_while_for(&mut closed, |closed| *closed < 2 * links, SHUTDOWN_TIMEOUT);
     }
 
     /// Whether a process has closed its socket at the end, but something is still missing a while
     /// later. Then it is lost.
     pub fn is_overdue(&self) -> bool {
         match &*self.gone.lock() {
-            Some((loss, since)) if since.elapsed() >= PARTING => {
+            Some((loss, since)) if since.elapsed() >= SHUTDOWN_TIMEOUT => {
                 self.note_loss(loss.clone());
                 true
             }
@@ -149,7 +149,7 @@ impl Link {
             name: self.name.clone(),
             reason,
         };
-        if self.status.parting.load(Ordering::SeqCst) {
+        if self.status.is_shutting_down.load(Ordering::SeqCst) {
             self.status
                 .gone
                 .lock()
@@ -172,7 +172,7 @@ impl Link {
 
     /// Whether timely at the other end has said that nothing more will come.
     fn is_complete(&self) -> bool {
-        self.status.parting.load(Ordering::SeqCst) && self.zeros >= LAST_HEADER
+        self.status.is_shutting_down.load(Ordering::SeqCst) && self.zeros >= LAST_HEADER
     }
 }
 

@@ -1,4 +1,4 @@
-//! What processes say to each other before a run: short JSON texts behind a mark and their length.
+//! The frames of the rendezvous: magic bytes, a length, and JSON.
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
@@ -8,18 +8,18 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// Whoever begins with other bytes is no process of a run.
-const MARK: [u8; 8] = *b"huddle\x00\x01";
+const MAGIC: [u8; 8] = *b"huddle\x00\x01";
 
 /// The most bytes of a text.
 const MAX_LENGTH: usize = 1 << 20;
 
 /// How long a text that has begun to arrive may take.
-const TEXT_TIME: Duration = Duration::from_secs(2);
+const READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Sends a text.
 pub fn send(mut socket: &TcpStream, text: &impl Serialize) -> io::Result<()> {
     let text = serde_json::to_vec(text)?;
-    let mut bytes = MARK.to_vec();
+    let mut bytes = MAGIC.to_vec();
     bytes.extend((text.len() as u32).to_be_bytes());
     bytes.extend(text);
     socket.write_all(&bytes)
@@ -30,14 +30,14 @@ pub fn send(mut socket: &TcpStream, text: &impl Serialize) -> io::Result<()> {
 /// # Errors
 /// `InvalidData` if something else arrives, `WouldBlock` or `TimedOut` if nothing does.
 pub fn receive<T: DeserializeOwned>(mut socket: &TcpStream) -> io::Result<T> {
-    socket.set_read_timeout(Some(TEXT_TIME))?;
-    let mut head = [0; MARK.len() + 4];
+    socket.set_read_timeout(Some(READ_TIMEOUT))?;
+    let mut head = [0; MAGIC.len() + 4];
     socket.read_exact(&mut head)?;
-    let (mark, length) = head.split_at(MARK.len());
+    let (mark, length) = head.split_at(MAGIC.len());
     let length = length
         .iter()
         .fold(0, |length, byte| length << 8 | usize::from(*byte));
-    if mark != MARK || length > MAX_LENGTH {
+    if mark != MAGIC || length > MAX_LENGTH {
         return Err(io::ErrorKind::InvalidData.into());
     }
     let mut text = vec![0; length];

@@ -1,8 +1,8 @@
 //! How processes find each other and agree on what they run.
 //!
 //! ```text
-//! process 0: listen ──▶ hear what each process runs ──▶ compare ──▶ tell all ──▶ Connection
-//! others:    listen ──▶ tell process 0 what this one runs ────────▶ hear ──────▶ connect to those between ──▶ Connection
+//! process 0: listen ──▶ accept greetings ──▶ compare facts ──▶ answer all
+//! others:    listen ──▶ greet process 0 ───▶ await answer ───▶ connect to lower numbers
 //! ```
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
@@ -19,16 +19,16 @@ use crate::Connection;
 use crate::message::{receive, send};
 
 /// How often a waiting process looks around.
-const LOOK: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// How long one attempt to connect may take.
-const ATTEMPT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long connections between the other processes may take once all have met.
-const LAST_STEPS: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A machine that does not answer for this long is lost.
-const SILENCE: Duration = Duration::from_secs(10);
+const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Something that must be the same for all processes: what it is, and its value.
 pub type Fact = (String, String);
@@ -120,13 +120,13 @@ pub struct Rendezvous<'a> {
     pub addresses: Vec<String>,
     /// What must be the same for all.
     pub facts: Vec<Fact>,
-    /// How long to wait for the others; `None` to wait until `look` fails.
+    /// How long to wait for the others; `None` to wait until `on_poll` fails.
     pub wait: Option<Duration>,
-    /// Ends the rendezvous, and later an exchange that waits for others. Is also set when a process is
-    /// lost, so that the others stop what they do between two exchanges.
+    /// Ends the rendezvous, and later an exchange that waits for others. Is also set when a process
+    /// is lost, so that the others stop what they do between two exchanges.
     pub cancelled: Arc<AtomicBool>,
     /// Is called several times per second while this process waits; an error ends the rendezvous.
-    pub look: &'a dyn Fn() -> Result<(), RendezvousError>,
+    pub on_poll: &'a dyn Fn() -> Result<(), RendezvousError>,
 }
 
 /// What a process says to process 0.
@@ -201,7 +201,7 @@ impl Rendezvous<'_> {
             self.join(listener)?
         };
         for (socket, _) in sockets.iter().flatten() {
-            watch(socket)?;
+            enable_keepalive(socket)?;
         }
         Ok(Connection::new(self.own, sockets, self.cancelled)?)
     }
@@ -215,17 +215,17 @@ impl Rendezvous<'_> {
         }
     }
 
-    fn look_around(&self) -> Result<(), RendezvousError> {
+    fn poll(&self) -> Result<(), RendezvousError> {
         if self.cancelled.load(Ordering::Relaxed) {
             return Err(RendezvousError::Interrupted);
         }
-        (self.look)()
+        (self.on_poll)()
     }
 
     /// Process 0 waits for all others.
     fn host(&self, listener: &TcpListener) -> Result<Sockets, RendezvousError> {
         let mut sockets: Sockets = self.addresses.iter().map(|_| None).collect();
-        let come = self.hear_greetings(listener, &mut sockets);
+        let come = self.accept_greetings(listener, &mut sockets);
         let answer = match &come {
             Ok(ports) => Answer::Begin {
                 ports: ports.clone(),
@@ -243,7 +243,7 @@ impl Rendezvous<'_> {
     }
 
     /// Fills in the sockets of all others, and returns their ports.
-    fn hear_greetings(
+    fn accept_greetings(
         &self,
         listener: &TcpListener,
         sockets: &mut Sockets,
@@ -252,7 +252,7 @@ impl Rendezvous<'_> {
         let mut ports = vec![0; sockets.len()];
         for _ in 1..sockets.len() {
             let Some((socket, greeting)) =
-                self.next_caller::<Greeting>(listener, sockets, until)?
+                self.accept_next::<Greeting>(listener, sockets, until)?
             else {
                 let missing = (1..sockets.len()).filter(|number| sockets[*number].is_none());
                 return Err(RendezvousError::Missing {
@@ -285,7 +285,7 @@ impl Rendezvous<'_> {
 
     /// The next process that connects, and what it says first; `None` if none does in time. Fails
     /// if one that is `here` already is gone.
-    fn next_caller<T: DeserializeOwned>(
+    fn accept_next<T: DeserializeOwned>(
         &self,
         listener: &TcpListener,
         here: &Sockets,
@@ -299,7 +299,7 @@ impl Rendezvous<'_> {
                     let Ok(text) = receive(&socket) else { continue };
                     return Ok(Some((socket, text)));
                 }
-                Err(error) if is_pause(&error) => self.look_around()?,
+                Err(error) if is_transient(&error) => self.poll()?,
                 Err(error) => return Err(error.into()),
             }
             if let Some((_, name)) = here.iter().flatten().find(|(socket, _)| is_closed(socket)) {
@@ -308,7 +308,7 @@ impl Rendezvous<'_> {
             if until.is_some_and(|until| Instant::now() >= until) {
                 return Ok(None);
             }
-            thread::sleep(LOOK);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -344,9 +344,9 @@ impl Rendezvous<'_> {
             },
         )?;
         // Process 0 says at once that it has heard, and the rest when all are here.
-        let mut until = Some(Instant::now() + self.wait.unwrap_or(LAST_STEPS));
+        let mut until = Some(Instant::now() + self.wait.unwrap_or(HANDSHAKE_TIMEOUT));
         let (ports, secret) = loop {
-            self.wait_for_text(&first, until)?;
+            self.wait_for_answer(&first, until)?;
             match receive(&first).map_err(|_| RendezvousError::ForeignProgram(self.name(0)))? {
                 Answer::Wait => until = None,
                 Answer::Begin { ports, secret } => break (ports, secret),
@@ -370,11 +370,11 @@ impl Rendezvous<'_> {
             )?;
             sockets[number] = Some((socket, self.name(number)));
         }
-        let until = Instant::now() + LAST_STEPS;
+        let until = Instant::now() + HANDSHAKE_TIMEOUT;
         while let Some(missing) =
             (self.own + 1..sockets.len()).find(|number| sockets[*number].is_none())
         {
-            let caller = self.next_caller::<Introduction>(listener, &sockets, Some(until))?;
+            let caller = self.accept_next::<Introduction>(listener, &sockets, Some(until))?;
             let (socket, other) =
                 caller.ok_or_else(|| RendezvousError::NotReachedBy(self.name(missing)))?;
             if other.secret == secret && other.process > self.own {
@@ -385,17 +385,17 @@ impl Rendezvous<'_> {
     }
 
     /// Waits until process 0 says something.
-    fn wait_for_text(
+    fn wait_for_answer(
         &self,
         first: &TcpStream,
         until: Option<Instant>,
     ) -> Result<(), RendezvousError> {
-        first.set_read_timeout(Some(LOOK))?;
+        first.set_read_timeout(Some(POLL_INTERVAL))?;
         loop {
-            self.look_around()?;
+            self.poll()?;
             match first.peek(&mut [0]) {
                 Ok(1..) => return Ok(()),
-                Err(error) if is_pause(&error) => {
+                Err(error) if is_transient(&error) => {
                     if until.is_some_and(|until| Instant::now() >= until) {
                         return Err(RendezvousError::ForeignProgram(self.name(0)));
                     }
@@ -412,9 +412,9 @@ impl Rendezvous<'_> {
         address: &str,
         wait: Option<Duration>,
     ) -> Result<TcpStream, RendezvousError> {
-        let until = Instant::now() + wait.unwrap_or(LAST_STEPS);
+        let until = Instant::now() + wait.unwrap_or(HANDSHAKE_TIMEOUT);
         loop {
-            self.look_around()?;
+            self.poll()?;
             let error = match connect_once(address) {
                 Ok(socket) => return Ok(socket),
                 Err(error) => error,
@@ -430,7 +430,7 @@ impl Rendezvous<'_> {
                     error,
                 });
             }
-            thread::sleep(LOOK * 5);
+            thread::sleep(POLL_INTERVAL * 5);
         }
     }
 }
@@ -463,7 +463,7 @@ fn listen(address: &str) -> Result<TcpListener, RendezvousError> {
 fn connect_once(address: &str) -> io::Result<TcpStream> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the host has no address");
     for address in address.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&address, ATTEMPT) {
+        match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
             Ok(socket) => return Ok(socket),
             Err(error) => last = error,
         }
@@ -471,7 +471,7 @@ fn connect_once(address: &str) -> io::Result<TcpStream> {
     Err(last)
 }
 
-fn is_pause(error: &io::Error) -> bool {
+fn is_transient(error: &io::Error) -> bool {
     use io::ErrorKind::{ConnectionAborted, Interrupted, TimedOut, WouldBlock};
     matches!(
         error.kind(),
@@ -487,19 +487,19 @@ fn is_closed(socket: &TcpStream) -> bool {
     let reset = socket.set_nonblocking(false);
     match peeked {
         Ok(read) => read == 0 || reset.is_err(),
-        Err(error) => !is_pause(&error),
+        Err(error) => !is_transient(&error),
     }
 }
 
 /// Lets the system notice a machine that has vanished, also while nothing is sent.
-fn watch(socket: &TcpStream) -> io::Result<()> {
+fn enable_keepalive(socket: &TcpStream) -> io::Result<()> {
     socket.set_nodelay(true)?;
     socket.set_read_timeout(None)?;
     let socket = SockRef::from(socket);
-    let pause = SILENCE / 5;
+    let pause = KEEPALIVE_TIMEOUT / 5;
     socket.set_tcp_keepalive(&TcpKeepalive::new().with_time(pause).with_interval(pause))?;
     #[cfg(target_os = "linux")]
-    socket.set_tcp_user_timeout(Some(SILENCE))?;
+    socket.set_tcp_user_timeout(Some(KEEPALIVE_TIMEOUT))?;
     Ok(())
 }
 

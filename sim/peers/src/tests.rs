@@ -22,7 +22,7 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
             facts: vec![("the test".to_owned(), "this one".to_owned())],
             wait: Some(Duration::from_secs(20)),
             cancelled: Arc::default(),
-            look: &|| Ok(()),
+            on_poll: &|| Ok(()),
         };
         act(if own == 0 {
             rendezvous.connect_from(&listener)
@@ -47,7 +47,9 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
 fn bytes(call: usize, from: usize, to: usize) -> Vec<u8> {
     let length = [0, 1, 7, 700, 300_000][(call + from + 2 * to) % 5];
     // The period is a prime, so bytes that are moved by the size of a buffer differ.
-    let period = Vec::from_iter((0..251).map(|at| (at * 31 + call * 7 + from * 3 + to) as u8));
+    let period: Vec<_> = (0..251)
+        .map(|at| (at * 31 + call * 7 + from * 3 + to) as u8)
+        .collect();
     period.repeat(length / period.len() + 1)[..length].to_vec()
 }
 

@@ -3,7 +3,7 @@
 //! strategy, on the same networks, with the same faults, in simulated time or as actors. What
 //! becomes of the jobs goes to a `JobTracker`.
 //!
-//! The schedulers of frameworks stand at their entries. They take and give back hosts through the
+//! The schedulers of frameworks stand at their entries. They take and release hosts through the
 //! node there.
 
 mod journal;
@@ -55,7 +55,7 @@ pub fn run(
 ) -> Result<Outcome, RuntimeError> {
     let workload = plan.workload().expect("the plan has a workload");
     let parameters = &plan.bidding.parameters;
-    let schedule = plan
+    let timeline = plan
         .needs_resilience()
         .then(|| faults::FaultTimeline::new(plan, seed))
         .transpose()?;
@@ -63,13 +63,13 @@ pub fn run(
         plan,
         seed,
         Some(ContractNet::reach(parameters)),
-        schedule.as_ref(),
+        timeline.as_ref(),
     );
     let jobs: Arc<[Job]> = match plan.frameworks().len() {
         0 => workload.jobs(&plan.instance.container, seed).into(),
         count => (0..count).map(|number| frameworks.host(number)).collect(),
     };
-    let net = Protocol::new(plan, &jobs, schedule.as_ref(), seed);
+    let net = Protocol::new(plan, &jobs, timeline.as_ref(), seed);
     let is_live = plan.run.runtime == RuntimeKind::Live;
     let is_listed = plan.frameworks().is_empty();
     let mut job_tracker = JobTracker::new(
@@ -77,8 +77,8 @@ pub fn run(
         &plan.instance.container,
         if is_listed { &jobs } else { &[] },
     );
-    if let Some(schedule) = &schedule {
-        job_tracker.expect_faults(schedule);
+    if let Some(timeline) = &timeline {
+        job_tracker.expect_faults(timeline);
     } else if workload.has_priorities() {
         // Jobs may have to leave, as if their node were lost.
         job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?);
@@ -91,8 +91,8 @@ pub fn run(
         JobsOutcome::MAX_AUCTIONS
     };
     let trace = AuctionTrace::new(&plan.instance, traceable, traced);
-    let framework_tracker = Mutex::new(FrameworkTracker::new(&frameworks, schedule.as_ref()));
-    let has_faults = schedule.is_some();
+    let framework_tracker = Mutex::new(FrameworkTracker::new(&frameworks, timeline.as_ref()));
+    let has_faults = timeline.is_some();
     let auctions = Arc::new(Auctions {
         net,
         job_tracker: Mutex::new(job_tracker),
@@ -118,7 +118,7 @@ pub fn run(
         }
         RuntimeKind::Live => {
             let passed = |moment| auctions.enter_before(moment);
-            live::run_and_tell(
+            live::run_with_horizon(
                 Arc::clone(&auctions).into(),
                 &plan,
                 seed,
@@ -130,7 +130,7 @@ pub fn run(
         }
     }?;
     // The return of a node causes no event.
-    let last_step = schedule
+    let last_step = timeline
         .as_ref()
         .and_then(|it| it.steps().last())
         .map_or(0, |step| step.at);
@@ -171,7 +171,7 @@ pub fn run(
             // Jobs that run from the start need no entry.
             is_forgotten && auctions.net.has_no_jobs_in_transit()
                 || job.arrives > 0
-                    && schedule
+                    && timeline
                         .as_ref()
                         .is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
@@ -196,9 +196,9 @@ pub fn run(
             .extend(is_idle.then(|| IDLE_AT_LIMIT.to_owned()));
     }
     outcome.warnings.extend(
-        schedule
+        timeline
             .as_ref()
-            .and_then(|schedule| crate::faults::extended_lease_warning(&plan, schedule)),
+            .and_then(|timeline| crate::faults::extended_lease_warning(&plan, timeline)),
     );
     control.end_jobs(|| JobsSnapshot {
         at: outcome.ended_at,
@@ -232,7 +232,7 @@ pub fn run(
     } else {
         Verdict::Exhausted
     };
-    let refusals = refusals(&plan, schedule.as_ref(), &found, is_complete);
+    let refusals = refusals(&plan, timeline.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome {
         auctions,

@@ -18,7 +18,8 @@
 //!     until: Until { jobs: Some(2), ..Until::default() },
 //!     ..Workload::default()
 //! };
-//! let mut plan = Plan::new("two", Instance { container: container.build(), ..Instance::default() });
+//! let instance = Instance { container: container.build(), ..Instance::default() };
+//! let mut plan = Plan::new("two", instance);
 //! plan.work = workload.into();
 //!
 //! let outcome = central::run(&plan, 42, &Control::default())?;
@@ -60,7 +61,7 @@ use rustc_hash::FxHashMap;
 use crate::error::RuntimeError;
 use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::frameworks::{FrameworkTracker, Frameworks, Order, Scheduler};
-use crate::job_tracker::{JobTracker, empty_rooms};
+use crate::job_tracker::{JobTracker, full_capacities};
 use crate::{Control, Progress, follow};
 use fit::Fit;
 use queue::Queue;
@@ -180,7 +181,7 @@ struct Central {
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
     /// Jobs that had to leave for others of a higher priority, and have not been placed again yet.
-    evicted: Vec<usize>,
+    preempted: Vec<usize>,
     truncated_searches: u64,
     frameworks: Arc<Frameworks>,
     /// The schedulers of frameworks whose entries are up.
@@ -195,8 +196,8 @@ impl Central {
         let workload = plan.workload().expect("the plan has a workload");
         let container = &plan.instance.container;
         let counted = workload.with_counts();
-        let empty = empty_rooms(&counted, container);
-        let schedule = plan
+        let empty = full_capacities(&counted, container);
+        let timeline = plan
             .needs_resilience()
             .then(|| FaultTimeline::new(plan, seed))
             .transpose()?;
@@ -214,11 +215,11 @@ impl Central {
                 .count(&mut tallies, kind, place.node, true);
         }
         let is_up = |node| {
-            schedule
+            timeline
                 .as_ref()
-                .is_none_or(|schedule| schedule.is_present_at_start(node))
+                .is_none_or(|timeline| timeline.is_present_at_start(node))
         };
-        let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
+        let frameworks = Frameworks::new(plan, seed, None, timeline.as_ref());
         let schedulers = frameworks.all.iter().enumerate();
         let schedulers = schedulers.map(|(number, framework)| {
             is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
@@ -231,13 +232,13 @@ impl Central {
             shapes: workload.kinds.iter().map(Shape::of).collect(),
             job_tracker: JobTracker::new(workload, container, &jobs),
             is_up: container.nodes().map(is_up).collect(),
-            steps: schedule
+            steps: timeline
                 .as_ref()
-                .map(|schedule| schedule.steps().iter().copied().collect())
+                .map(|timeline| timeline.steps().iter().copied().collect())
                 .unwrap_or_default(),
-            problems: schedule
+            problems: timeline
                 .as_ref()
-                .map(|schedule| schedule.problems().to_vec())
+                .map(|timeline| timeline.problems().to_vec())
                 .unwrap_or_default(),
             problem: 0,
             rooms,
@@ -256,9 +257,9 @@ impl Central {
             aside: Vec::new(),
             queue: Queue::new(workload.kinds.len()),
             next_in_queue: None,
-            evicted: Vec::new(),
+            preempted: Vec::new(),
             truncated_searches: 0,
-            framework_tracker: FrameworkTracker::new(&frameworks, schedule.as_ref()),
+            framework_tracker: FrameworkTracker::new(&frameworks, timeline.as_ref()),
             schedulers: schedulers.collect(),
             wakes: vec![Some(0); frameworks.all.len()],
             frameworks,
@@ -349,8 +350,8 @@ impl Central {
                 return Verdict::Exhausted;
             }
             self.job_tracker.pass_time(now);
-            // Who leaves makes room for who arrives at the same moment. Jobs that run from the
-            // start are there before any fault.
+            // Jobs that end free their capacity for those that arrive at the same moment. Jobs that
+            // run from the start are there before any fault.
             if end == Some(now) {
                 self.end_jobs(now);
             } else if step == Some(now) && self.settled.is_empty() {
@@ -359,7 +360,7 @@ impl Central {
                 self.next_in_queue = None;
                 self.start_next();
                 self.admit_waiting();
-                self.place_evicted();
+                self.place_preempted();
             } else if let Some((_, framework)) = framework.filter(|(at, _)| *at == now) {
                 self.serve(framework);
                 control.report(Progress {
@@ -412,7 +413,7 @@ impl Central {
             || self.workload.overtaking && !self.queue.is_stuck(kind) && !must_queue;
         if may_pass && self.start(job) {
             self.admit_waiting();
-            return self.place_evicted();
+            return self.place_preempted();
         }
         if waits && (self.workload.overtaking || self.fits_empty(kind)) {
             self.wait(job);
@@ -420,7 +421,7 @@ impl Central {
                 self.admit_waiting();
             }
             self.backfill();
-            return self.place_evicted();
+            return self.place_preempted();
         }
         let may_fit_if_empty = self.fit_if_empty(kind) != Fit::No || !self.has_candidates(kind);
         self.refuse(
@@ -465,13 +466,14 @@ impl Central {
         let has_tasks = self.workload.kinds[kind].demands.len() > 1;
         match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
             found if is_behind && found.as_ref().is_none_or(|found| found.places.is_some()) => {
-                refusal.with_open_nodes("with room, but an earlier job comes first")
+                refusal.with_open_nodes("with free capacity, but an earlier job comes first")
             }
             None => refusal,
             Some(found) if found.is_truncated => refusal.with_open_nodes(
-                "with room for a task; the search for all tasks took too long, and found nothing",
+                "with capacity for a task; the search for all tasks took too long, and found \
+                 nothing",
             ),
-            _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),
+            _ => refusal.with_open_nodes("with capacity for a task, but the tasks do not all fit"),
         }
     }
 
@@ -502,12 +504,12 @@ impl Central {
         while let Some((_, job)) = self.next_end().filter(|(at, _)| *at == now) {
             self.ends.pop();
             self.job_tracker.finished(job as usize);
-            self.give_back(job as usize);
+            self.release_capacity(job as usize);
         }
         // If nodes change in this moment, waiting jobs start after that.
         if self.steps.front().is_none_or(|step| step.at > now) {
             self.admit_waiting();
-            self.place_evicted();
+            self.place_preempted();
         }
     }
 
@@ -520,7 +522,7 @@ impl Central {
             .min()
     }
 
-    /// Lets a framework take and give back hosts until it wants nothing more for now.
+    /// Lets a framework take and release hosts until it wants nothing more for now.
     fn serve(&mut self, framework: usize) {
         let now = self.job_tracker.load.at;
         let mut is_changed = false;
@@ -539,7 +541,7 @@ impl Central {
                         self.arrive(host);
                         self.tell(host);
                     }
-                    Order::GiveBack(host) => self.release(host as usize),
+                    Order::Release(host) => self.release(host as usize),
                 }
             }
         }
@@ -568,7 +570,7 @@ impl Central {
     fn release(&mut self, host: usize) {
         self.job_tracker.release(host, self.job_tracker.load.at);
         self.job_tracker.finished(host);
-        self.give_back(host);
+        self.release_capacity(host);
     }
 
     /// The framework of a host is gone. The host is lost if its node goes down with these steps,
@@ -581,7 +583,7 @@ impl Central {
         {
             return self.release(host);
         }
-        self.give_back(host);
+        self.release_capacity(host);
         self.job_tracker.interrupt(host);
         self.job_tracker.refused(host, JobState::Lost);
         let kind = self.kind_of(host);
@@ -671,7 +673,7 @@ impl Central {
                 }
             }
             for job in &here {
-                self.give_back(*job);
+                self.release_capacity(*job);
                 self.job_tracker.interrupt(*job);
             }
             if let Some(room) = resized {
@@ -681,7 +683,7 @@ impl Central {
             leaving.extend(here);
         }
         leaving.sort();
-        self.sort_out_waiting();
+        self.set_aside_unplaceable();
         self.place_again(&leaving);
         leaving
     }
@@ -712,15 +714,15 @@ impl Central {
         }
         self.queue.set_all_free();
         self.admit_waiting();
-        self.place_evicted();
+        self.place_preempted();
     }
 
     /// Those that had to leave for others are placed again after them. This ends, since they only
-    /// ever take the room of lower priorities.
-    fn place_evicted(&mut self) {
-        if !self.evicted.is_empty() {
-            let evicted = std::mem::take(&mut self.evicted);
-            self.place_again(&evicted);
+    /// ever preempt lower priorities.
+    fn place_preempted(&mut self) {
+        if !self.preempted.is_empty() {
+            let preempted = std::mem::take(&mut self.preempted);
+            self.place_again(&preempted);
         }
     }
 
@@ -779,10 +781,10 @@ impl Central {
         )
     }
 
-    /// Starts a job if there is room, or if others have to make room for it.
+    /// Starts a job if there is capacity, or if it can preempt others.
     fn start(&mut self, job: usize) -> bool {
         let kind = self.kind_of(job);
-        let Some(places) = self.find(job, kind).or_else(|| self.make_room(job, kind)) else {
+        let Some(places) = self.find(job, kind).or_else(|| self.preempt_for(job, kind)) else {
             return false;
         };
         self.run(job, places);
@@ -872,8 +874,8 @@ impl Central {
         )
     }
 
-    /// Gives back what a job has.
-    fn give_back(&mut self, job: usize) {
+    /// Releases what a job has.
+    fn release_capacity(&mut self, job: usize) {
         let kind = self.kind_of(job);
         let places = self.job_tracker.jobs[job].places.clone();
         self.running[kind] -= 1;
@@ -894,7 +896,7 @@ impl Central {
         }
     }
 
-    /// Whether a kind that has found no room may find some now that a job has left this node.
+    /// Whether a kind that has found no capacity may find some now that a job has left this node.
     fn may_gain(&self, kind: usize, node: ContainerId) -> bool {
         // A search for several tasks may have been cut short, and can end differently the next
         // time.
@@ -902,9 +904,13 @@ impl Central {
             return true;
         };
         let is_lower = |job: &u32| self.is_below(self.kind_of(*job as usize), kind);
-        let may_evict =
+        let may_preempt =
             self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
-        let rooms = if may_evict { &self.empty } else { &self.rooms };
+        let rooms = if may_preempt {
+            &self.empty
+        } else {
+            &self.rooms
+        };
         !self.scorer.affinities().is_plain(kind) || rooms[node.index()].fits(demand)
     }
 

@@ -76,7 +76,7 @@ pub struct Checkpoints {
 
 struct SavedSoFar {
     log: Log,
-    /// What is left of the log, while a run goes through it again.
+    /// What is left of the log, while a run replays it.
     replay: Option<Entries>,
     /// The number of the last state.
     number: u64,
@@ -152,7 +152,7 @@ impl Checkpoints {
         states_in(folder).is_ok_and(|states| !states.is_empty())
     }
 
-    /// Whether the run goes through the log, so that nothing must be simulated.
+    /// Whether the run replays the log, so that nothing must be simulated.
     pub fn is_replaying(&self) -> bool {
         self.progress.lock().replay.is_some()
     }
@@ -165,7 +165,7 @@ impl Checkpoints {
     }
 
     /// What all `processes` tell now: from the log, or by asking them.
-    pub(crate) fn told(
+    pub(crate) fn replay_or_log(
         &self,
         processes: usize,
         ask: impl FnOnce() -> Result<Vec<Vec<u8>>, PeerError>,

@@ -1,9 +1,9 @@
 //! Entities that move, and the leaders that they obey.
 //!
 //! ```text
-//! election ──▶ history ──▶ hearing ──▶ Listener::obey ──▶ terms ──▶ entries ──▶ (jobs are placed)
-//! (a run       who leads    what entities                  of each   where and when
-//!  of its own)  whom        know of it                     entity    its jobs arrive
+//! election ──▶ history ──────▶ hearing ───────▶ attachments ──▶ entries ──▶ (jobs are placed)
+//! (a run       the head of     what entities    of each         where and when
+//!  of its own) each node       know of it       entity          its jobs arrive
 //! ```
 //!
 //! Nodes elect each other without regard to entities, and entities do not touch each other. So
@@ -28,7 +28,7 @@ use history::History;
 
 pub use entries::enter;
 
-/// Lets the entities of a plan go their ways.
+/// Lets the entities of a plan follow their trajectories.
 ///
 /// # Errors
 /// Fails if the plan's faults are impossible, or the first election takes more messages than the
@@ -40,27 +40,27 @@ pub fn run(
     control: &Control,
 ) -> Result<MobilityOutcome, RuntimeError> {
     let ends = mobility.ends();
-    let schedule = FaultTimeline::new(plan, seed)?;
+    let timeline = FaultTimeline::new(plan, seed)?;
     let Timing {
         probe_interval: interval,
         lost_after,
         ..
-    } = timing(plan, &schedule);
+    } = timing(plan, &timeline);
     let history = match &mobility.heads {
         ClusterHeads::Given(leaders) => History::given(&plan.instance.container, leaders),
         ClusterHeads::Elected(preference) => {
             let margin = 3 * (lost_after + interval);
-            let faults = schedule
+            let faults = timeline
                 .steps()
                 .iter()
                 .map(|step| step.at)
-                .chain(schedule.link_changes().into_keys());
+                .chain(timeline.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
             faults.sort();
             let spans = if plan.network.impairment.is_unreliable() {
                 vec![(0, ends)]
             } else {
-                restless(&faults, margin)
+                monitoring_spans(&faults, margin)
             };
             let beat = Heartbeat {
                 interval,
@@ -70,12 +70,12 @@ pub fn run(
             History::elected(
                 (&election_plan(plan, ends), seed),
                 preference,
-                (&schedule, beat),
+                (&timeline, beat),
                 control,
             )?
         }
     };
-    let clusters = hear(&history, &schedule, (interval, lost_after), ends);
+    let clusters = hear(&history, &timeline, (interval, lost_after), ends);
     let listener = HandoverModel::new(&mobility.places, &mobility.handover);
     let terms: Vec<Vec<Attachment>> = mobility
         .entities
@@ -91,16 +91,16 @@ pub fn run(
     let both = match &mobility.heads {
         ClusterHeads::Given(_) => Vec::new(),
         ClusterHeads::Elected(preference) => {
-            history.rivals(container, &schedule, preference.hops, ends)
+            history.rivals(container, &timeline, preference.hops, ends)
         }
     };
     let down: Vec<_> = container
         .nodes()
-        .map(|node| schedule.outages(node))
+        .map(|node| timeline.outages(node))
         .collect();
     Ok(MobilityOutcome {
-        under_dead_head: shared(&terms, &down),
-        under_two_heads: shared(&terms, &both),
+        under_dead_head: time_attached_during(&terms, &down),
+        under_two_heads: time_attached_during(&terms, &both),
         attachments: terms,
         clusters,
         jobs_kept: 0,
@@ -109,7 +109,7 @@ pub fn run(
 }
 
 /// When nodes must watch each other: from some time before every fault to some time after it.
-fn restless(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
+fn monitoring_spans(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
     let mut spans: Vec<(Nanos, Nanos)> = Vec::new();
     for at in faults {
         let from = at.saturating_sub(margin);
@@ -125,7 +125,7 @@ fn restless(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
 /// The election of a plan without faults, as a run of its own.
 ///
 /// # Errors
-/// If the leaders are given.
+/// If the cluster heads are given.
 pub fn election(plan: &Plan, mobility: &Mobility) -> Result<(AnyStrategy, Plan), Unsupported> {
     let ClusterHeads::Elected(preference) = &mobility.heads else {
         return Err(Unsupported::CheckWithoutElection);
@@ -146,8 +146,8 @@ fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
     plan
 }
 
-/// For how long entities obeyed nodes during the spans of these nodes.
-fn shared(terms: &[Vec<Attachment>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
+/// For how long entities were attached to nodes during the spans of these nodes.
+fn time_attached_during(terms: &[Vec<Attachment>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
     let in_term = |term: &Attachment| {
         let spans = spans.get(term.head.index()).into_iter().flatten();
         spans

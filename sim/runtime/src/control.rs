@@ -104,7 +104,7 @@ impl Control {
         }
     }
 
-    /// The processes that simulate the run, if there are several, or if it is saved now and then.
+    /// The processes that simulate the run, if there are several, or if it is checkpointed.
     pub fn peers(&self) -> Option<&dyn Peers> {
         self.peers
             .as_deref()

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 
 use crate::faults::FaultTimeline;
 
-/// Draws the durations of one run.
+/// Samples the durations of one run.
 #[derive(Clone, Copy, Debug)]
 pub struct Durations<'a> {
     seed: u64,

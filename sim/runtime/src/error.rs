@@ -99,7 +99,10 @@ impl From<RuntimeError> for io::Error {
 
 /// An agent could not go on, as [`Inspect::failure`](huddle_agent::Inspect::failure) says.
 #[derive(Debug, thiserror::Error)]
-#[error("`{strategy}` failed at node `{node}` after {} ms: {reason}", *.at as f64 / MILLISECOND as f64)]
+#[error(
+    "`{strategy}` failed at node `{node}` after {} ms: {reason}",
+    *.at as f64 / MILLISECOND as f64
+)]
 pub struct AgentFailure {
     /// The scenario's name.
     pub scenario: String,

@@ -222,13 +222,13 @@ pub struct CheckResult {
     pub stats: SearchStats,
     /// The search with random schedules, if there was one.
     pub random_search: Option<RandomSearch>,
-    /// The ends that `conclusion` is about: those of the counterexample, or the one in which all runs
-    /// converge (one for each set of nodes that can be gone).
+    /// The ends that `conclusion` is about: those of the counterexample, or the one in which all
+    /// runs converge (one for each set of nodes that can be gone).
     pub outcomes: Vec<FinalViews>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
-    /// A counterexample for jobs, step by step, and then the invariant that it violates. For an agent that cannot
-    /// go on, why.
+    /// A counterexample for jobs, step by step, and then the invariant that it violates. For an
+    /// agent that cannot go on, why.
     pub trace: Vec<String>,
     /// Whether cycles were found, but no fair one. If the conclusion is a proof, it is certain that
     /// none is fair.

@@ -1,17 +1,17 @@
 //! The faults of one run, computed from the plan and the seed before the run begins.
 //!
 //! ```text
-//! plan::faults ──▶ churn (drawn) ──▶ FaultTimeline ──▶ engine, actors
-//!                                    (outages, problems, survivors)
+//! plan::faults ──▶ churn (random) ──▶ FaultTimeline ──▶ engine, actors
+//!                                     (outages, problems, survivors)
 //! ```
 //!
 //! A [`FaultTimeline`] knows every outage in advance. Runtimes ask it whether a link is cut,
 //! whether a node is down, and which nodes remain at the end. What happens to single messages is
-//! drawn when they are sent.
+//! sampled when they are sent.
 
 mod annotations;
+mod builder;
 mod churn;
-mod draft;
 mod error;
 mod outages;
 #[cfg(test)]
@@ -20,7 +20,7 @@ mod timeline;
 mod timing;
 
 pub use annotations::{FaultAnnotation, annotations};
-pub use draft::surviving_problem;
+pub use builder::surviving_problem;
 pub use error::FaultError;
 pub use timeline::{FaultTimeline, NodeStep, Step};
 pub use timing::{extended_lease_warning, reliability, slow_hop, timing, usual_hop};

@@ -72,7 +72,7 @@ impl JobTracker {
             jobs: jobs.iter().map(waiting).collect(),
             time_series: TimeSeries::new(&load, JobsOutcome::MAX_SAMPLES),
             load,
-            rooms: empty_rooms(workload, container),
+            rooms: full_capacities(workload, container),
             awards: ReservationCounts::default(),
             starts: 0,
             amounts: Vec::new(),
@@ -87,13 +87,13 @@ impl JobTracker {
     }
 
     /// Follows these faults, too, and lists all reservations.
-    pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
+    pub fn expect_faults(&mut self, timeline: &FaultTimeline) {
         let mut changes = VecDeque::new();
         let mut memory_losses = FxHashSet::default();
-        for (position, &NodeStep { at, node, step }) in schedule.steps().iter().enumerate() {
+        for (position, &NodeStep { at, node, step }) in timeline.steps().iter().enumerate() {
             if let Step::ProblemChanged(problem) = step {
                 changes.push_back((at, node, problem));
-            } else if schedule.loses_memory(position) {
+            } else if timeline.loses_memory(position) {
                 memory_losses.insert((node, at));
             }
         }
@@ -101,14 +101,14 @@ impl JobTracker {
         let is_unheard = |Job { entry, arrives, .. }: Job| {
             [arrives.saturating_sub(1), arrives.saturating_add(1)]
                 .iter()
-                .all(|at| schedule.is_down(entry, *at))
+                .all(|at| timeline.is_down(entry, *at))
         };
         self.faults = Some(Faults {
             unheard: (0..self.jobs.len())
                 .filter(|job| is_unheard(self.jobs[*job].job))
                 .collect(),
             changes,
-            problems: schedule.problems().to_vec(),
+            problems: timeline.problems().to_vec(),
             reservations: Vec::new(),
             open: FxHashMap::default(),
             memory_losses,
@@ -143,7 +143,7 @@ impl JobTracker {
             JobEvent::Denied => return self.awards.refused += 1,
             JobEvent::Outbid => return self.awards.outbid += 1,
             JobEvent::Preempted => return self.preempted(job, node),
-            // Nodes tell by themselves which room is gone.
+            // Nodes tell by themselves which reservations are gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
             JobEvent::Pending => {
                 self.waiting.insert((job as u32, node));
@@ -199,16 +199,16 @@ impl JobTracker {
             .is_some_and(|(started, runs)| started.saturating_add(runs) <= self.load.at)
     }
 
-    /// Whether all of these places of a job still have the room for it that they had when it
+    /// Whether all of these places of a job still hold the reservation for it that they had when it
     /// started.
     fn is_whole(&self, job: usize, places: &[Place], started: Nanos) -> bool {
         places
             .iter()
             .enumerate()
-            .all(|(task, place)| self.has_room(job, (task, place), started))
+            .all(|(task, place)| self.is_reserved(job, (task, place), started))
     }
 
-    fn has_room(&self, job: usize, (task, place): (usize, &Place), started: Nanos) -> bool {
+    fn is_reserved(&self, job: usize, (task, place): (usize, &Place), started: Nanos) -> bool {
         let Some(faults) = &self.faults else {
             return true;
         };
@@ -221,8 +221,8 @@ impl JobTracker {
         })
     }
 
-    /// A place of a job has the room back that it had given since a moment.
-    fn lost_room(&mut self, job: usize, node: ContainerId, since: Nanos) {
+    /// A place of a job has released the reservation that it had held since a moment.
+    fn lost_reservation(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let record = &self.jobs[job];
         if record.state == JobState::Finished {
             return;
@@ -230,7 +230,7 @@ impl JobTracker {
         if record.state != JobState::Running
             || !record.places.iter().any(|place| place.node == node)
         {
-            return self.lost_room_of_copy(job, node, since);
+            return self.lost_reservation_of_copy(job, node, since);
         }
         if self.is_due(job) {
             return self.finished(job);
@@ -270,9 +270,9 @@ impl JobTracker {
         self.load.waiting -= 1;
     }
 
-    /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even
-    /// if a later copy still runs beyond a partition.
-    fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
+    /// An earlier copy of a job has lost its reservation. If it ran to its end, the job is
+    /// finished, even if a later copy still runs beyond a partition.
+    fn lost_reservation_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let runs = self.jobs[job].job.runs;
         let now = self.load.at;
         let is_due = |execution: &Execution| {
@@ -283,7 +283,7 @@ impl JobTracker {
             since <= execution.started
                 && execution.places.iter().any(|place| place.node == node)
                 && tasks.all(|(task, place)| {
-                    place.node == node || self.has_room(job, (task, place), execution.started)
+                    place.node == node || self.is_reserved(job, (task, place), execution.started)
                 })
         };
         let ended = self.interrupted.iter().rposition(|execution| {
@@ -400,7 +400,7 @@ impl JobTracker {
             .map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
         for (job, since) in &held {
-            self.lost_room(*job as usize, node, *since);
+            self.lost_reservation(*job as usize, node, *since);
         }
         self.sample();
     }
@@ -434,7 +434,7 @@ impl JobTracker {
                 let since = faults.reservations[position].from;
                 self.pass_time(now);
                 let before = self.jobs[job].state;
-                self.lost_room(job, node, since);
+                self.lost_reservation(job, node, since);
                 if self.jobs[job].state != before {
                     self.sample();
                 }
@@ -457,7 +457,7 @@ impl JobTracker {
         self.jobs.len() - 1
     }
 
-    /// A framework gives back a host, which is then a job that ran as long as it should.
+    /// A framework releases a host, which is then a job that ran as long as it should.
     pub fn release(&mut self, job: usize, now: Nanos) {
         let record = &mut self.jobs[job];
         record.job.runs = record.started.map(|started| now - started);
@@ -769,7 +769,7 @@ fn waiting(job: &Job) -> JobRecord {
 }
 
 /// What nodes have when nothing runs.
-pub fn empty_rooms(workload: &Workload, container: &Container) -> Vec<FreeCapacity> {
+pub fn full_capacities(workload: &Workload, container: &Container) -> Vec<FreeCapacity> {
     container
         .nodes()
         .map(|node| workload.capacity(container, node))

@@ -2,13 +2,13 @@
 //!
 //! - [`virtual_time`]: a deterministic discrete-event simulation.
 //! - [`live`]: one actor per node, in wall-clock time.
-//! - [`explore`]: every interleaving of a small run; [`schedule`] replays one of them.
+//! - [`explore`]: a model checker for small scenarios; [`schedule`] replays a counterexample.
 //! - [`central`]: a scheduler without agents, for comparison.
-//! - [`clusters`]: entities that move, and the leaders that they obey.
+//! - [`clusters`]: entities that move, and the cluster heads that they attach to.
 //!
 //! The others drive the same agents through [`huddle_agent::Strategy::step`] and report the same
 //! events. A run ends in a [`huddle_problem::outcome::Outcome`]. [`Registry`] finds the strategy
-//! and the runtime that a plan names.
+//! and the runtime that a plan names, and [`RuntimeError`] says why a run has no outcome.
 #![forbid(unsafe_code)]
 
 pub mod auctions;

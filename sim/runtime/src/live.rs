@@ -49,7 +49,7 @@ use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::nodes::{Pending, Scheduled};
 
-/// Runs a plan until it falls silent, reaches a limit or is cancelled.
+/// Runs a plan until it is quiescent, reaches a limit or is cancelled.
 ///
 /// This blocks the calling thread until all threads of the run have ended. Several runs can take
 /// place at once, inside or outside a tokio runtime. The observer is called on the calling thread,
@@ -65,18 +65,18 @@ pub fn run(
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> Result<Outcome, RuntimeError> {
-    run_and_tell(strategy, plan, seed, observer, control, None)
+    run_with_horizon(strategy, plan, seed, observer, control, None)
 }
 
-/// As [`run`]. Every few milliseconds, `passed` gets a moment before which all nodes have taken all
-/// their steps.
-pub(crate) fn run_and_tell(
+/// As [`run`]. Every few milliseconds, `on_horizon` gets a moment before which all nodes have taken
+/// all their steps.
+pub(crate) fn run_with_horizon(
     strategy: AnyStrategy,
     plan: &Plan,
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-    passed: Option<&dyn Fn(Nanos)>,
+    on_horizon: Option<&dyn Fn(Nanos)>,
 ) -> Result<Outcome, RuntimeError> {
     // Shortens the lifetime inside the trait object to that of the borrow.
     let observer = observer.map(|observer| observer as &mut dyn Observer);
@@ -90,7 +90,7 @@ pub(crate) fn run_and_tell(
     if !network.injected {
         network.latency = Latency::Sampled(Distribution::Constant(0));
     }
-    let horizons = passed.map(|_| {
+    let horizons = on_horizon.map(|_| {
         plan.instance
             .container
             .nodes()
@@ -107,8 +107,9 @@ pub(crate) fn run_and_tell(
     let actors = Actors::start(&run).map_err(RuntimeError::Spawn)?;
     let mut recorder = Recorder::new(&run, observer);
     let ending = recorder.follow(control, || {
-        if let Some(passed) = passed {
-            passed(run.horizon());
+        if let Some(on_horizon) = on_horizon {
+            // No node can take a step before the horizon, so reports up to it are final.
+            on_horizon(run.horizon());
         }
     })?;
     drop(actors);
@@ -187,8 +188,12 @@ impl Run {
             .node_faults()
             .iter()
             .map(|it| (it.at, it.node, Task::Fault(it.step)));
-        let mut agendas =
-            Vec::from_iter(self.environment.container().nodes().map(|_| Agenda::new()));
+        let mut agendas = self
+            .environment
+            .container()
+            .nodes()
+            .map(|_| Agenda::new())
+            .collect::<Vec<_>>();
         // As in simulated time, faults come first at each moment.
         for (at, node, task) in faults.chain(self.environment.starts().into_iter().map(start)) {
             add_task(&mut agendas[node.index()], at, task);

@@ -1,8 +1,8 @@
 //! What nodes do with events and faults, in simulated time and in live runs alike.
 //!
 //! ```text
-//! event, fault ──▶ Nodes ──▶ Strategy::step ──▶ Outbox ──┬─▶ events that are scheduled: messages, timers
-//!                                                        ╰─▶ Report: traffic, changed states, events for observers
+//! event, fault ──▶ Nodes ──▶ Strategy::step ──▶ Outbox ──┬─▶ scheduled messages and timers
+//!                                                        ╰─▶ Report: traffic, changes, events
 //! ```
 //!
 //! A runtime only has to bring every scheduled event back to its node at the right time. The

@@ -58,8 +58,9 @@ pub trait Peers: Send + Sync {
     /// How many processes there are.
     fn count(&self) -> usize;
 
-    /// Gives bytes to every process, one entry for each in their order, and returns what each of
-    /// them gave to this one. Waits until all processes have called it as often as this one.
+    /// An all-to-all exchange: gives bytes to every process, one entry for each in their order, and
+    /// returns what each of them gave to this one. Waits until all processes have called it as
+    /// often as this one.
     ///
     /// # Errors
     /// If the connection to a process is lost. Every later call fails, too.
@@ -76,29 +77,29 @@ pub trait Peers: Send + Sync {
     }
 }
 
-/// What all processes tell: the result of `ask`, or that of the last time if the run is resumed.
-pub(crate) fn told(
+/// What all processes send in the exchange `ask`. A run that is resumed reads it from its log.
+pub(crate) fn exchange_or_replay(
     peers: &dyn Peers,
     ask: impl FnOnce() -> Result<Vec<Vec<u8>>, PeerError>,
 ) -> Result<Vec<Vec<u8>>, RuntimeError> {
     match peers.checkpoints() {
-        Some(checkpoints) => checkpoints.told(peers.count(), ask),
+        Some(checkpoints) => checkpoints.replay_or_log(peers.count(), ask),
         None => Ok(ask()?),
     }
 }
 
-/// Tells all processes the same, and returns what each of them tells.
+/// An all-gather: sends one value to all processes, and returns those of all in their order.
 pub(crate) fn gather<T: Serialize + DeserializeOwned>(
     peers: &dyn Peers,
     own: impl FnOnce() -> T,
 ) -> Result<Vec<T>, RuntimeError> {
-    let told = told(peers, || peers.exchange(vec![write(&own()); peers.count()]))?;
+    let told = exchange_or_replay(peers, || peers.exchange(vec![write(&own()); peers.count()]))?;
     told.iter()
         .map(|bytes| Ok(read(&mut &bytes[..])?))
         .collect()
 }
 
-/// Writes something down for another process.
+/// Serialises a value for another process.
 pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
     to_bytes(value).expect("memory takes every value")
 }
@@ -114,7 +115,7 @@ pub(crate) fn read<T: DeserializeOwned>(bytes: &mut &[u8]) -> Result<T, PeerErro
     Ok(value)
 }
 
-/// The same processes for a run that is saved now and then.
+/// The same processes for a run that is checkpointed.
 pub struct Checkpointed {
     /// The processes.
     pub peers: Arc<dyn Peers>,

@@ -21,24 +21,25 @@ const FEW_KINDS: usize = 20;
 /// More kinds are looked at if their passes take no more steps than this together.
 const MAX_STEPS: usize = 10_000_000;
 
-const NO_MAJORITY: &str = "with room (but too many servers of the scheduler are down or cut off)";
+const NO_QUORUM: &str =
+    "with free capacity (but too many servers of the scheduler are down or cut off)";
 
 /// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they
-/// have gained room, when the last was refused.
+/// have gained capacity, when the last was refused.
 pub fn refusals(
     plan: &Plan,
-    schedule: Option<&FaultTimeline>,
+    timeline: Option<&FaultTimeline>,
     outcome: &JobsOutcome,
     is_complete: bool,
 ) -> Vec<Option<Refusal>> {
     let workload = plan.workload().expect("the plan has a workload");
     let mut has_no_place = vec![false; workload.kinds.len()];
     let mut waits = has_no_place.clone();
-    let mut found_no_room = has_no_place.clone();
+    let mut found_no_capacity = has_no_place.clone();
     for JobRecord { job, state, .. } in &outcome.jobs {
         has_no_place[job.kind as usize] |= !matches!(state, JobState::Running | JobState::Finished);
         waits[job.kind as usize] |= *state == JobState::Waiting;
-        found_no_room[job.kind as usize] |=
+        found_no_capacity[job.kind as usize] |=
             matches!(state, JobState::NoCapacity | JobState::TooLarge);
     }
     if !has_no_place.contains(&true) {
@@ -46,7 +47,7 @@ pub fn refusals(
     }
     let at = outcome.quiescent_at();
     let before = &plan.instance.container;
-    let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
+    let instance = timeline.map_or(&plan.instance, |timeline| timeline.problem(at));
     let scorer = Scorer::new(workload, instance, 0);
     let mut tallies = scorer.affinities().tallies();
     for record in outcome
@@ -64,28 +65,29 @@ pub fn refusals(
         container: &instance.container,
         before,
         free_capacities: &outcome.free_capacities,
-        is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
+        is_up: &|node: ContainerId| timeline.is_none_or(|timeline| !timeline.is_down(node, at)),
     };
-    let may_add_room = |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
-    let has_gained_room = outcome
+    let may_add_capacity =
+        |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
+    let has_gained_capacity = outcome
         .jobs
         .iter()
         .any(|record| record.state == JobState::Finished)
         || !outcome.interrupted.is_empty()
-        || schedule.is_some_and(|schedule| schedule.steps().iter().any(may_add_room));
+        || timeline.is_some_and(|timeline| timeline.steps().iter().any(may_add_capacity));
     let total = |resource| {
         workload
             .total(resource, before)
             .max(workload.total(resource, nodes.container))
     };
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
-    let most_kinds =
+    let max_kinds =
         FEW_KINDS.max(MAX_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
     // Nodes also become better for a job when others start that it must be near.
     let may_have_gained =
-        |kind: usize| has_gained_room || !workload.kinds[kind].relations.is_empty();
+        |kind: usize| has_gained_capacity || !workload.kinds[kind].relations.is_empty();
     let last_refused = if (0..workload.kinds.len()).any(may_have_gained) {
-        last_refused(outcome, most_kinds)
+        last_refused(outcome, max_kinds)
     } else {
         HashMap::new()
     };
@@ -97,45 +99,47 @@ pub fn refusals(
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal =
             has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
-        // Nobody has looked for a place since these jobs were given up, so room at the end says
+        // Nobody has looked for a place since these jobs were given up, so capacity at the end says
         // nothing against the search.
-        let is_late = !waits[kind] && has_gained_room;
+        let is_late = !waits[kind] && has_gained_capacity;
         let is_too_large =
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
-            refusal.with_open_nodes("with room for a task, but all nodes together are too small")
+            refusal
+                .with_open_nodes("with capacity for a task, but all nodes together are too small")
         } else if let Some(at) = last_refused
             .get(&kind)
             .filter(|_| !waits[kind] && may_have_gained(kind))
         {
-            let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
+            let refusal = refusal_at(plan, outcome, timeline, &reservations, kind, *at);
             refusal.with_open_nodes(if ControlPlane::is_selected(&plan.bidding.parameters) {
-                "with room when the last was refused, which the scheduler may have given away \
-                 already"
+                "with free capacity when the last was refused, which the scheduler may have \
+                 assigned already"
             } else {
-                "with room when the last was refused (perhaps out of reach)"
+                "with free capacity when the last was refused (perhaps out of reach)"
             })
-        } else if !waits[kind] && !found_no_room[kind] && is_complete {
+        } else if !waits[kind] && !found_no_capacity[kind] && is_complete {
             refusal.with_open_nodes(
-                "with room at the end of the run, but nobody looks after these jobs any more",
+                "with free capacity at the end of the run, but nobody looks after these jobs any \
+                 more",
             )
-        } else if let Some(what) = unused_by_scheduler(plan, schedule, kind, at)
-            .filter(|what| !is_late && (is_complete || *what == NO_MAJORITY))
+        } else if let Some(what) = unused_by_scheduler(plan, timeline, kind, at)
+            .filter(|what| !is_late && (is_complete || *what == NO_QUORUM))
         {
             refusal.with_open_nodes(what)
         } else if is_late || !is_complete {
-            refusal.with_open_nodes("with room at the end of the run")
+            refusal.with_open_nodes("with free capacity at the end of the run")
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(if workload.kinds[kind].at_most_once {
-                "with room for a task, but without permits, or no room for all tasks was found in \
-                 reach"
+                "with capacity for a task, but without a quorum lease, or no placement of all \
+                 tasks was found in reach"
             } else {
-                "with room for a task, but no room for all tasks was found in reach"
+                "with capacity for a task, but no placement of all tasks was found in reach"
             })
         } else if outcome.awards.outbid > 0 && !waits[kind] {
             refusal.with_open_nodes(
-                "with room, but not tried within `attempts`, out of reach or ruled out by \
-                 conditions",
+                "with free capacity, but not tried within `attempts`, out of reach or ruled out \
+                 by conditions",
             )
         } else {
             refusal
@@ -145,7 +149,7 @@ pub fn refusals(
 }
 
 /// When the last job of a kind was refused, for the `most_kinds` kinds with the most refusals.
-fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nanos> {
+fn last_refused(outcome: &JobsOutcome, max_kinds: usize) -> HashMap<usize, Nanos> {
     let refused = outcome
         .jobs
         .iter()
@@ -156,7 +160,7 @@ fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nano
     let most = times
         .into_iter()
         .sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind))
-        .take(most_kinds);
+        .take(max_kinds);
     most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?)))
         .collect()
 }
@@ -169,17 +173,17 @@ fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nano
 pub fn refusal_at(
     plan: &Plan,
     outcome: &JobsOutcome,
-    schedule: Option<&FaultTimeline>,
+    timeline: Option<&FaultTimeline>,
     reservations: &[Reservation],
     kind: usize,
     at: Nanos,
 ) -> Refusal {
     let workload = plan.workload().expect("the plan has a workload");
-    let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
+    let instance = timeline.map_or(&plan.instance, |timeline| timeline.problem(at));
     let container = &instance.container;
     let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
-    // A framework that gives up returns its other hosts in the same moment. Their room was never
-    // free for this one.
+    // A framework that gives up returns its other hosts in the same moment. Their capacity was
+    // never free for this one.
     let is_own = |it: &Reservation| !plan.frameworks().is_empty() && kind_of(it) as usize == kind;
     let is_open = |it: &&Reservation| {
         it.from <= at && it.to.is_none_or(|to| to > at || to == at && is_own(it))
@@ -205,7 +209,7 @@ pub fn refusal_at(
         room
     };
     let rooms = container.nodes().map(room).collect_vec();
-    let is_up = |node| schedule.is_none_or(|schedule| !schedule.is_down(node, at));
+    let is_up = |node| timeline.is_none_or(|timeline| !timeline.is_down(node, at));
     let nodes = Nodes {
         container,
         before: &plan.instance.container,
@@ -217,25 +221,25 @@ pub fn refusal_at(
         .affinities()
         .tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
     let refusal = Refusal::new(workload, &scorer, kind, &nodes, &tally);
-    match unused_by_scheduler(plan, schedule, kind, at) {
+    match unused_by_scheduler(plan, timeline, kind, at) {
         Some(what) => refusal.with_open_nodes(what),
         None => refusal,
     }
 }
 
-/// Words for the nodes with room, if a scheduler on a node has a reason of its own to give them no
-/// job of a kind at a moment.
+/// Words for the nodes with capacity, if a scheduler on a node has a reason of its own to give them
+/// no job of a kind at a moment.
 fn unused_by_scheduler(
     plan: &Plan,
-    schedule: Option<&FaultTimeline>,
+    timeline: Option<&FaultTimeline>,
     kind: usize,
     at: Nanos,
 ) -> Option<&'static str> {
     let container = &plan.instance.container;
     let servers = Some(ControlPlane::servers(&plan.bidding.parameters, container))
         .filter(|it| !it.is_empty())?;
-    let is_up = |node| schedule.is_none_or(|it| !it.is_down(node, at));
-    let works = |link| schedule.is_none_or(|it| it.carries(container, link, at));
+    let is_up = |node| timeline.is_none_or(|it| !it.is_down(node, at));
+    let works = |link| timeline.is_none_or(|it| it.carries(container, link, at));
     let joined = |server: &ContainerId| {
         let joined = container
             .by_hops(*server, works)
@@ -244,11 +248,13 @@ fn unused_by_scheduler(
     };
     let most = servers.iter().map(joined).max()?;
     if most <= servers.len() / 2 {
-        return Some(NO_MAJORITY);
+        return Some(NO_QUORUM);
     }
-    let waits = "with room, but out of reach, or the job waits until its old node is heard again";
+    let waits =
+        "with free capacity, but out of reach, or the job waits until its old node is heard again";
     // A server that has lost its disk can only vote together with all others.
-    let unelected = "with room (but out of reach, or the remaining servers cannot elect a leader)";
+    let unelected =
+        "with free capacity (but out of reach, or the remaining servers cannot elect a leader)";
     plan.workload()?.kinds[kind]
         .at_most_once
         .then_some(waits)

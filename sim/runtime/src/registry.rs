@@ -143,8 +143,8 @@ impl Registry {
         }
         let Registered { make, run, .. } = self.registered(plan)?;
         if plan.needs_resilience() {
-            let schedule = faults::FaultTimeline::new(plan, seed)?;
-            let strategies = schedule
+            let timeline = faults::FaultTimeline::new(plan, seed)?;
+            let strategies = timeline
                 .problems()
                 .iter()
                 .map(|problem| make(problem, &plan.bidding))
@@ -152,7 +152,7 @@ impl Registry {
             let resilient = Resilient::new(
                 strategies,
                 &plan.instance.container,
-                timing(plan, &schedule),
+                timing(plan, &timeline),
             );
             return match plan.run.runtime {
                 RuntimeKind::Virtual => virtual_time::run_event_by_event(
@@ -241,16 +241,16 @@ impl Registry {
             if mobility.is_truncated || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
-            let ways_end = if mobility.is_truncated {
+            let trajectories_end = if mobility.is_truncated {
                 plan.run.until.time
             } else {
                 mobility.ends()
             };
             if !is_stopped || plan.workload().is_none_or(|it| it.kinds.is_empty()) {
-                found.ended_at = found.ended_at.max(ways_end);
-            } else if found.ended_at < ways_end {
+                found.ended_at = found.ended_at.max(trajectories_end);
+            } else if found.ended_at < trajectories_end {
                 found.warnings.push(
-                    "The jobs stopped early, so the figures of entities cover a longer time."
+                    "The jobs stopped early, so the metrics of entities cover a longer time."
                         .to_owned(),
                 );
             }
@@ -283,7 +283,7 @@ impl Registry {
     pub fn replay(
         &self,
         plan: &Plan,
-        schedule: &Replay,
+        timeline: &Replay,
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
@@ -292,11 +292,11 @@ impl Registry {
             return Err(Unsupported::ReplayOfJobs.into());
         }
         let strategy = (self.registered(plan)?.make)(&plan.instance, &plan.bidding);
-        if !schedule.resilient {
-            return replay(&strategy, plan, schedule, None, observer, control);
+        if !timeline.resilient {
+            return replay(&strategy, plan, timeline, None, observer, control);
         }
-        let (strategy, faults) = with_faults(strategy, &plan.instance, schedule.faults());
-        replay(&strategy, plan, schedule, Some(faults), observer, control)
+        let (strategy, faults) = with_faults(strategy, &plan.instance, timeline.faults());
+        replay(&strategy, plan, timeline, Some(faults), observer, control)
     }
 
     /// Explores every interleaving of a plan, with the strategy that it names.
@@ -315,8 +315,8 @@ impl Registry {
             let (election, plan) = clusters::election(plan, mobility)?;
             let mut result = explore_all(election, &plan, settings, control);
             let anew = "After a crash or a false alarm, all nodes elect anew here, and lost \
-                        messages are sent again. In runs, nodes repeat their state at each beat, \
-                        and only those near a fault elect anew; that is not explored.";
+                        messages are retransmitted. In runs, nodes repeat their state at each \
+                        beat, and only those near a fault elect anew; that is not explored.";
             result
                 .warnings
                 .extend((!settings.faults.is_empty()).then(|| anew.to_owned()));

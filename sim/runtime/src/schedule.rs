@@ -48,15 +48,15 @@ pub enum StepKind {
         /// Number of the message on its directed link, from 1.
         number: u32,
     },
-    /// The acknowledgement of a message in flight to it will be lost, so that the sender sends the
-    /// message again.
+    /// The acknowledgement of a message in flight to it will be lost, so that the sender
+    /// retransmits the message.
     Unacknowledged {
         /// Position of the sender among the node's neighbours.
         neighbour: u32,
         /// Number of the message on its directed link, from 1.
         number: u32,
     },
-    /// A message that it sent was not acknowledged in time, so it sends the message again.
+    /// A message that it sent was not acknowledged in time, so it retransmits the message.
     Timeout {
         /// Position of the receiver among the node's neighbours.
         neighbour: u32,
@@ -70,12 +70,12 @@ pub enum StepKind {
         /// Which of its incarnations ended, from 1.
         incarnation: u32,
     },
-    /// It takes a living neighbour for dead.
+    /// It falsely suspects a neighbour.
     Suspicion {
         /// Position of the neighbour among the node's neighbours.
         neighbour: u32,
     },
-    /// It probes a neighbour that took it for dead, and is found again.
+    /// It probes a neighbour that has suspected it, and is found again.
     Probe {
         /// Position of the neighbour among the node's neighbours.
         neighbour: u32,
@@ -129,9 +129,9 @@ impl StepKind {
 /// One step of a schedule.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Step {
-    /// The node.
+    /// Where the event happens; for a message, its receiver.
     pub node: ContainerId,
-    /// The event.
+    /// Neighbours in it are positions among those of `node`.
     pub kind: StepKind,
 }
 
@@ -168,7 +168,7 @@ impl Step {
             }
             StepKind::Detection { .. } => format!("{name} notices that {other} has crashed"),
             StepKind::Suspicion { .. } => {
-                format!("{name} takes {other} for dead, although it lives")
+                format!("{name} falsely suspects {other}")
             }
             StepKind::Probe { .. } => format!("{name} probes {other}"),
             StepKind::Crash => format!("{name} crashes"),
@@ -184,7 +184,7 @@ pub struct Replay {
     pub scenario: String,
     /// The strategy's name.
     pub strategy: String,
-    /// The steps.
+    /// In the order in which they are taken.
     pub steps: Vec<Step>,
     /// For a run that ends in a cycle: the numbers of steps after which each round begins, and the
     /// last one ends. Otherwise empty.

@@ -144,8 +144,8 @@ impl Screen<'_> {
             }
             Conclusion::Converges => "every run ends, with the same outcome",
             Conclusion::Holds if faults.crashes > 0 => {
-                "every job is placed whole and once (once on each side of a partition), or not at all; \
-                 a single crash loses no job that was handed over; no node exceeds its \
+                "every job is placed whole and once (once on each side of a partition), or not \
+                 at all; a single crash loses no job that was handed over; no node exceeds its \
                  capacity"
             }
             Conclusion::Holds => {
@@ -274,7 +274,8 @@ impl Screen<'_> {
         without + &texts
     }
 
-    /// The conditions that the final views violate. Nodes can agree on a stitching that is not valid.
+    /// The conditions that the final views violate. Nodes can agree on a stitching that is not
+    /// valid.
     fn violations(&self, end: &FinalViews) -> Vec<String> {
         let views = end.survivors().filter(|_| self.plan.mobility().is_none());
         let all = views.flat_map(|(_, view)| violations(&self.plan.instance, view));

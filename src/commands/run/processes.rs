@@ -31,10 +31,10 @@ use crate::{console, interrupt, own};
 
 /// Tells a process that was started by another one its number and the address of process 0 behind a
 /// colon.
-const STARTED: &str = "HUDDLE_STARTED_AS";
+const STARTED_AS: &str = "HUDDLE_STARTED_AS";
 
 /// How long a process may take to end once the run is over.
-const END: Duration = Duration::from_secs(2);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Options that divide a run among processes.
 #[derive(Debug, clap::Args)]
@@ -53,11 +53,24 @@ pub struct Division {
     #[arg(long, value_name = "NUMBER", requires = "hosts")]
     process: Option<usize>,
     /// How long to wait for the other processes of --hosts to start
-    #[arg(long, value_name = "TIME", value_parser = duration, default_value = "10s", requires = "hosts", conflicts_with = "processes")]
+    #[arg(
+        long,
+        value_name = "TIME",
+        value_parser = duration,
+        default_value = "10s",
+        requires = "hosts",
+        conflicts_with = "processes"
+    )]
     wait: Duration,
     /// Save the run after this time, again and again, so that the same command resumes it if it is
     /// stopped
-    #[arg(long, value_name = "TIME", value_parser = duration, default_value = "1min", requires = "divided")]
+    #[arg(
+        long,
+        value_name = "TIME",
+        value_parser = duration,
+        default_value = "1min",
+        requires = "divided"
+    )]
     checkpoint: Duration,
 }
 
@@ -65,7 +78,7 @@ pub struct Division {
 pub struct ProcessGroup {
     connection: Arc<Connection>,
     /// Processes 1, 2, ..., if this one has started them.
-    started: Vec<Mutex<Started>>,
+    started: Vec<Mutex<ChildProcess>>,
     /// Where a process other than 0 writes what nobody reads.
     pub scratch: Option<TempDir>,
     /// The folder for results. A run is saved beside its own folder.
@@ -117,10 +130,10 @@ impl Division {
         if let Some(listener) = &listener {
             addresses[0] = listener.local_addr()?.to_string();
             for number in 1..addresses.len() {
-                started.push(Mutex::new(Started::new(number, &addresses[0])?));
+                started.push(Mutex::new(ChildProcess::new(number, &addresses[0])?));
             }
         }
-        let look = || {
+        let check_children = || {
             for (child, number) in started.iter().zip(1..) {
                 if let Some(status) = child.lock().end() {
                     return Err(RendezvousError::EndedEarly {
@@ -140,7 +153,7 @@ impl Division {
             addresses,
             wait,
             cancelled: control.cancel_flag(),
-            look: &look,
+            on_poll: &check_children,
         };
         let connection = match &listener {
             Some(listener) => rendezvous.connect_from(listener),
@@ -196,7 +209,7 @@ impl Division {
         }
         // Each process listens where it likes, and the others are told where the first one does.
         let mut addresses = vec!["127.0.0.1:0".to_owned(); self.processes.unwrap_or(0).into()];
-        let started_as = std::env::var(STARTED).unwrap_or_default();
+        let started_as = std::env::var(STARTED_AS).unwrap_or_default();
         let Some((own, first)) = started_as
             .split_once(':')
             .filter(|_| self.processes.is_some())
@@ -350,13 +363,13 @@ fn no_temporary(error: io::Error) -> Failure {
 }
 
 /// A process that this one has started. It is killed if it has not ended when this one has.
-struct Started {
+struct ChildProcess {
     process: Child,
     /// What it wrote to standard error.
     errors: File,
 }
 
-impl Started {
+impl ChildProcess {
     /// Starts a process with the arguments of this one. `first` is the address of process 0.
     fn new(number: usize, first: &str) -> Result<Self, Failure> {
         let command = own::program()?.0;
@@ -364,7 +377,7 @@ impl Started {
         let process = Command::new(&command[0])
             .args(&command[1..])
             .args(own::ARGUMENTS.get().into_iter().flatten().skip(1))
-            .env(STARTED, format!("{number}:{first}"))
+            .env(STARTED_AS, format!("{number}:{first}"))
             // Its errors are shown, its log is not.
             .env("RUST_LOG", "off")
             .stdin(Stdio::null())
@@ -377,7 +390,7 @@ impl Started {
 
     /// Waits until it has ended, unless that takes too long, and says how.
     fn wait(&mut self) -> Option<String> {
-        let until = Instant::now() + END;
+        let until = Instant::now() + EXIT_TIMEOUT;
         while matches!(self.process.try_wait(), Ok(None)) && Instant::now() < until {
             std::thread::sleep(Duration::from_millis(5));
         }
@@ -400,7 +413,7 @@ impl Started {
     }
 }
 
-impl Drop for Started {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
         self.wait();
         // It may have ended in time.

@@ -1,6 +1,6 @@
 //! What nodes report about jobs, in the order of the run.
 //!
-//! One process enters everything at once. If several simulate a run, each notes down what its own
+//! One process enters everything at once. If several simulate a run, each buffers what its own
 //! nodes report, and all enter the same. Live nodes can be late, so what they report waits until no
 //! node can report anything earlier.
 
@@ -34,7 +34,7 @@ pub enum Entry {
     Stopped,
     /// This framework takes another host.
     Taken(u32),
-    /// A framework gave back a host.
+    /// A framework released a host.
     Released(u32),
     /// What the scheduler of this framework reports.
     Noted(u32, Note),
@@ -100,7 +100,7 @@ impl Auctions {
         }
     }
 
-    /// Takes what was noted down before a moment.
+    /// Takes what was buffered before a moment.
     fn take_before(&self, moment: Nanos) -> Vec<Dated> {
         let taken = |journal: &Mutex<Vec<Dated>>| {
             journal.lock().extract_if(.., |it| it.0 < moment).collect()
@@ -122,12 +122,12 @@ impl Auctions {
         self.enter_in_order(self.take_before(Nanos::MAX));
     }
 
-    /// What was noted down since the last call.
+    /// What was buffered since the last call.
     pub(super) fn noted(&self) -> Vec<u8> {
         write(&self.take_before(Nanos::MAX))
     }
 
-    /// Enters what all processes have noted down.
+    /// Enters what all processes have buffered.
     pub(super) fn enter_all(&self, noted: &[Vec<u8>]) {
         let mut all: Vec<Dated> = Vec::new();
         for noted in noted {

@@ -66,7 +66,7 @@ impl LocalFrameworks {
         }
     }
 
-    /// Passes on the news, and lets frameworks take and give back hosts until they want nothing
+    /// Passes on the news, and lets frameworks take and release hosts until they want nothing
     /// more for now.
     pub fn act<W: World<Message>>(&mut self, node: &mut Node, context: &mut JobContext<'_, W>) {
         if !self.is_open() {
@@ -106,7 +106,7 @@ impl LocalFrameworks {
                 is_done &= orders.is_empty();
                 for order in orders {
                     let input = match order {
-                        Order::GiveBack(host) => JobInput::Release(host),
+                        Order::Release(host) => JobInput::Release(host),
                         Order::Take => {
                             let _numbering = auctions.numbering.lock();
                             let number = scheduler.number();

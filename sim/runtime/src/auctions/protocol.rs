@@ -76,15 +76,15 @@ impl Protocol {
     pub fn new(
         plan: &Plan,
         jobs: &Arc<[Job]>,
-        schedule: Option<&FaultTimeline>,
+        timeline: Option<&FaultTimeline>,
         seed: u64,
     ) -> Self {
         let workload = plan.workload().expect("the plan has a workload");
         let parameters = &plan.bidding.parameters;
         let jobs = Arc::clone(jobs);
         let at_the_start = [Arc::clone(&plan.instance)];
-        let problems = schedule.map_or(&at_the_start[..], FaultTimeline::problems);
-        let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));
+        let problems = timeline.map_or(&at_the_start[..], FaultTimeline::problems);
+        let mut reliability = timeline.map(|timeline| faults::reliability(plan, timeline));
         if !ControlPlane::is_selected(parameters) {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
             return Self::Bidding(net.with_delays(
@@ -96,13 +96,13 @@ impl Protocol {
         let has_losses = plan.network.impairment.worst_loss() > 0.0;
         // A control plane needs its heartbeats to make up for lost messages, so they go on as long
         // as jobs arrive.
-        if let (Some(reliability), Some(schedule), Some(last)) =
-            (&mut reliability, schedule, jobs.last())
+        if let (Some(reliability), Some(timeline), Some(last)) =
+            (&mut reliability, timeline, jobs.last())
             && has_losses
         {
             reliability.until = reliability
                 .until
-                .saturating_add(last.arrives.saturating_sub(schedule.last()));
+                .saturating_add(last.arrives.saturating_sub(timeline.last()));
         }
         let plane = ControlPlane::new(workload, problems, jobs, parameters, seed, reliability);
         Self::Central(if has_losses {
@@ -113,7 +113,7 @@ impl Protocol {
     }
 
     /// Whether a job that no node looks after is gone. A control plane lets go of a job only when
-    /// another node has it. Between bidders, it may be on its way.
+    /// another node has it. Between bidders, it may be in flight.
     pub fn has_no_jobs_in_transit(&self) -> bool {
         matches!(self, Self::Central(_))
     }

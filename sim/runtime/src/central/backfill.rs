@@ -59,13 +59,13 @@ impl Central {
         // Which node it will get is not known if it waits for a label.
         let needs_label = !can_start
             && self.will_be_opened(self.kind_of(first))
-            && !self.has_room(first, self.kind_of(first), &self.empty, &is_up);
+            && !self.has_capacity(first, self.kind_of(first), &self.empty, &is_up);
         let mut without_room = FxHashSet::default();
         let mut is_watched = false;
         let mut without_spare = FxHashSet::default();
         // The attempts since the last start whose places would have delayed the first job. An equal
-        // attempt finds the same places, and can be left out if it changed nothing. That saves a
-        // fifth of the time for the log of KTH-SP2, and more for longer queues.
+        // attempt finds the same places, and can be left out if it changed nothing. Long queues
+        // repeat most attempts.
         let mut in_the_way = FxHashSet::default();
         let is_by_chance = self.scorer.varies_by_job() || self.workload.breaks_ties_randomly;
         let mut starts = |central: &mut Self, job: usize| {
@@ -95,7 +95,7 @@ impl Central {
             };
             if can_delay {
                 let mut rest = central.without(&reservation.rooms, kind, &places);
-                if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
+                if !central.has_capacity(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
                     let is_untried = !without_spare.contains(&kind);
                     let spare =
@@ -127,10 +127,10 @@ impl Central {
         }
     }
 
-    /// The reservation of a job, and whether it has room then. Nodes that return or grow may let it
+    /// The reservation of a job, and whether it fits then. Nodes that return or grow may let it
     /// start before enough jobs have ended.
     fn reservation(&self, job: usize) -> (Reservation, bool) {
-        let by_ends = self.first_room(job, &[]);
+        let by_ends = self.first_fit_in_time(job, &[]);
         let latest = by_ends.0.at;
         let steps = || self.steps.iter().take_while(|step| step.at < latest);
         let grows = |node: ContainerId, problem: u32| {
@@ -146,11 +146,11 @@ impl Central {
             Step::ProblemChanged(problem) => grows(*node, problem) || !self.is_up[node.index()],
             Step::Down { .. } => false,
         });
-        let helpful = Vec::from_iter(helpful);
+        let helpful: Vec<_> = helpful.collect();
         let (mut reservation, can_start) = if helpful.is_empty() {
             by_ends
         } else {
-            self.first_room(job, &helpful)
+            self.first_fit_in_time(job, &helpful)
         };
         // A label may let it start earlier.
         let opening = steps().filter(|_| can_start).find(|it| match it.step {
@@ -163,11 +163,11 @@ impl Central {
         (reservation, can_start)
     }
 
-    /// What is left of these rooms if a job of a kind has these places.
+    /// What is left of these free capacities if a job of a kind has these places.
     fn without(&self, rooms: &[FreeCapacity], kind: usize, places: &[Place]) -> Vec<FreeCapacity> {
         let mut rest = rooms.to_vec();
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
-            // If the node will have lost that room by then, the job will be gone, too.
+            // If the node will have lost that capacity by then, the job will be gone, too.
             rest[place.node.index()].keep([(demand, &place.held)].into_iter());
         }
         rest
@@ -198,7 +198,7 @@ impl Central {
         let kind =
             Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
         // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change:
-        // the job may have lost its room by then.
+        // the job may have lost its capacity by then.
         let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
         if self.problems.len() <= 1 && exceeds_total_capacity(&both, rooms) {
             return None;
@@ -215,13 +215,13 @@ impl Central {
         let places = self.search(job, kind, &self.rooms, &is_spare).places?;
         // It may get other units than those that are left over.
         let rest = self.without(rooms, kind, &places);
-        self.has_room(first, self.kind_of(first), &rest, will_be_up)
+        self.has_capacity(first, self.kind_of(first), &rest, will_be_up)
             .then_some(places)
     }
 
-    /// The first moment at which a job has room, if running jobs end as expected and these steps
+    /// The first moment at which a job fits, if running jobs end as expected and these steps
     /// happen, and whether there is one.
-    fn first_room(&self, job: usize, steps: &[&NodeStep]) -> (Reservation, bool) {
+    fn first_fit_in_time(&self, job: usize, steps: &[&NodeStep]) -> (Reservation, bool) {
         let now = self.job_tracker.load.at;
         // The jobs that it can preempt are as good as gone.
         let kind = self.kind_of(job);
@@ -245,7 +245,7 @@ impl Central {
         {
             return found;
         }
-        let ends = Vec::from_iter(ends);
+        let ends: Vec<_> = ends.collect();
         let state = |at: Nanos| {
             let mut rooms = self.rooms.clone();
             let mut is_up = self.is_up.clone();
@@ -256,7 +256,9 @@ impl Central {
             }
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
             let size = |room: &FreeCapacity| {
-                Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
+                (0..self.workload.resources.len())
+                    .map(|it| room.amount(it))
+                    .collect::<Vec<_>>()
             };
             let mut returned = FxHashMap::default();
             for NodeStep { node, step, at } in steps.iter().take_while(|step| step.at <= at) {
@@ -285,17 +287,17 @@ impl Central {
             }
             Reservation { at, rooms, is_up }
         };
-        let mut moments = Vec::from_iter(
-            ends.iter()
-                .map(|(at, _)| *at)
-                .chain(steps.iter().map(|it| it.at)),
-        );
+        let mut moments: Vec<_> = ends
+            .iter()
+            .map(|(at, _)| *at)
+            .chain(steps.iter().map(|it| it.at))
+            .collect();
         moments.sort();
-        // Room only grows from one moment to the next, so few of them need a search.
-        let has_room = |it: &Reservation| self.has_room(job, kind, &it.rooms, &it.is_up);
-        let first = moments.get(moments.partition_point(|at| !has_room(&state(*at))));
+        // Free capacity only grows from one moment to the next, so few of them need a search.
+        let has_capacity = |it: &Reservation| self.has_capacity(job, kind, &it.rooms, &it.is_up);
+        let first = moments.get(moments.partition_point(|at| !has_capacity(&state(*at))));
         let reservation = state(first.copied().unwrap_or(Nanos::MAX));
-        let can_start = first.is_some() || has_room(&reservation);
+        let can_start = first.is_some() || has_capacity(&reservation);
         (reservation, can_start)
     }
 

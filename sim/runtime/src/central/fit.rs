@@ -1,4 +1,4 @@
-//! Whether nodes could run a job: with the room that they have, when they are empty, or after
+//! Whether nodes could run a job: with the capacity that they have, when they are empty, or after
 //! events.
 //!
 //! A job that would not even fit on empty nodes is too large. If it waits, it holds up no others.
@@ -14,7 +14,7 @@ use itertools::Itertools;
 
 use super::Central;
 use crate::faults::{NodeStep, Step};
-use crate::job_tracker::empty_rooms;
+use crate::job_tracker::full_capacities;
 
 /// Whether a job fits.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,9 +26,9 @@ pub(super) enum Fit {
 }
 
 impl Central {
-    /// Whether nodes that have this free could run a job, also if they would rather keep their room
-    /// for better ones.
-    pub(super) fn has_room(
+    /// Whether nodes that have this free could run a job, also if they would rather keep their
+    /// capacity for better ones.
+    pub(super) fn has_capacity(
         &self,
         job: usize,
         kind: usize,
@@ -58,8 +58,8 @@ impl Central {
         }
     }
 
-    /// How many tasks of one job a node with some room can take. A job fits if there are slots for
-    /// all its tasks. `None` if only a search can tell, for example because the tasks differ.
+    /// How many tasks of one job a node with some capacity can take. A job fits if there are slots
+    /// for all its tasks. `None` if only a search can tell, for example because the tasks differ.
     /// Counting saves more than half of the time of backfilling parallel jobs.
     pub(super) fn slots(
         &self,
@@ -88,8 +88,8 @@ impl Central {
             .then_some(slots)
     }
 
-    /// The nodes that may run the first task of a kind, and have room for it.
-    pub(super) fn nodes_with_room(
+    /// The nodes that may run the first task of a kind, and have capacity for it.
+    pub(super) fn nodes_with_capacity(
         &self,
         kind: usize,
         rooms: &[FreeCapacity],
@@ -103,7 +103,7 @@ impl Central {
         })
     }
 
-    /// Whether a job of a kind is known to have room if nothing else runs, now or after events.
+    /// Whether a job of a kind is known to fit if nothing else runs, now or after events.
     pub(super) fn fits_empty(&mut self, kind: usize) -> bool {
         self.fit_if_empty(kind) == Fit::Yes
     }
@@ -115,7 +115,7 @@ impl Central {
         }
         let now = self.fit(0, kind, &self.empty, &self.is_up);
         let fits_later = || {
-            self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up())
+            self.has_capacity(0, kind, &self.largest_capacities(), &self.will_be_up())
                 || self.will_be_opened(kind)
         };
         let fit = if now != Fit::Yes && !self.steps.is_empty() && fits_later() {
@@ -159,10 +159,12 @@ impl Central {
             })
     }
 
-    /// For each node, the largest room that it has or will have. A drain can end, for example.
-    fn largest_rooms(&self) -> Cow<'_, [FreeCapacity]> {
+    /// For each node, the largest capacity that it has or will have. A drain can end, for example.
+    fn largest_capacities(&self) -> Cow<'_, [FreeCapacity]> {
         let size = |room: &FreeCapacity| {
-            Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
+            (0..self.workload.resources.len())
+                .map(|it| room.amount(it))
+                .collect::<Vec<_>>()
         };
         let mut rooms = Cow::Borrowed(&self.empty[..]);
         for (node, problem) in self.changes() {
@@ -185,8 +187,9 @@ impl Central {
             .any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
     }
 
-    /// Whether an event will make room for a job, by a label, or by more of one resource and less
-    /// of another. For a job of several tasks, only labels count, since each look takes a search.
+    /// Whether an event will free capacity for a job, by a label, or by more of one resource and
+    /// less of another. For a job of several tasks, only labels count, since each look takes a
+    /// search.
     pub(super) fn will_be_opened(&self, number: usize) -> bool {
         let kind = &self.workload.kinds[number];
         let is_up = self.will_be_up();
@@ -208,7 +211,7 @@ impl Central {
             .dedup_by(|one, other| Arc::ptr_eq(one, other))
             .any(|problem| {
                 let scorer = Scorer::new(&self.workload, problem, self.seed);
-                let rooms = empty_rooms(&self.workload, &problem.container);
+                let rooms = full_capacities(&self.workload, &problem.container);
                 best_of_all(
                     (0, number, &self.shapes[number]),
                     &scorer,

@@ -1,4 +1,4 @@
-//! Jobs of a higher priority take the room of others, as in `DefaultPreemption` of the Kubernetes
+//! Jobs of a higher priority preempt others, as in `DefaultPreemption` of the Kubernetes
 //! scheduler.
 
 use std::cmp::Reverse;
@@ -17,7 +17,7 @@ const MIN_CANDIDATES: usize = 100;
 impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority,
     /// and lets them. They are placed again later.
-    pub(super) fn make_room(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
+    pub(super) fn preempt_for(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if !self.has_victims(job) {
             return None;
         }
@@ -39,15 +39,15 @@ impl Central {
             |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
         let (node, victims) = found.into_iter().min_by_key(rank)?;
         for victim in victims.jobs {
-            self.give_back(victim as usize);
+            self.release_capacity(victim as usize);
             self.job_tracker.interrupt(victim as usize);
             self.job_tracker.preempted(victim as usize, node);
-            self.evicted.push(victim as usize);
+            self.preempted.push(victim as usize);
         }
         Some(vec![self.take(kind, node)])
     }
 
-    /// Whether a job takes the room of lower priorities if it finds no other.
+    /// Whether a job preempts lower priorities if it finds no free capacity.
     pub(super) fn may_preempt(&self, job: usize) -> bool {
         let kind = &self.workload.kinds[self.kind_of(job)];
         let is_early = |time| self.job_tracker.jobs[job].job.arrives < time;
@@ -98,7 +98,7 @@ impl Central {
         };
         let victims = Victims::among(&mut candidate, &lower, workload, |kind| running[kind]);
         self.running = running;
-        // A node that has room as it is did not want the job.
+        // A node that has capacity as it is did not want the job.
         victims.filter(|victims| !victims.jobs.is_empty())
     }
 

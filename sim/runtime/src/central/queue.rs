@@ -1,4 +1,4 @@
-//! Jobs that wait for room, and may overtake each other.
+//! Jobs that wait for capacity, and may overtake each other.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The place of a job in the queue: higher priorities first, then first come first.
 type Position = (Reverse<i64>, u64);
 
-/// Jobs that wait, by kind. Of a kind that has found no room, none is tried again before something
-/// changes for it.
+/// Jobs that wait, by kind. Of a kind that has found no capacity, none is tried again before
+/// something changes for it.
 #[derive(Clone)]
 pub(super) struct Queue {
     kinds: Vec<BTreeMap<Position, u32>>,
     count: usize,
-    /// The first job of each kind that may find room.
+    /// The first job of each kind that may find capacity.
     ready: BTreeSet<(Position, usize)>,
     stuck: BTreeSet<usize>,
     /// The number of the last job that came.
@@ -42,7 +42,7 @@ impl Queue {
         self.change(kind, |jobs| _ = jobs.insert(position, job));
     }
 
-    /// The first job that may find room, and its kind.
+    /// The first job that may find capacity, and its kind.
     pub fn next(&self) -> Option<(u32, usize)> {
         let (position, kind) = self.ready.first()?;
         Some((self.kinds[*kind][position], *kind))
@@ -73,7 +73,7 @@ impl Queue {
         self.stuck.contains(&kind)
     }
 
-    /// A job of this kind has found no room.
+    /// A job of this kind has found no capacity.
     pub fn set_stuck(&mut self, kind: usize) {
         self.stuck.insert(kind);
         if let Some((position, _)) = self.kinds[kind].first_key_value() {
@@ -81,19 +81,19 @@ impl Queue {
         }
     }
 
-    /// Jobs of this kind may find room again.
+    /// Jobs of this kind may find capacity again.
     pub fn set_free(&mut self, kind: usize) {
         if self.stuck.remove(&kind) {
             self.change(kind, |_| ());
         }
     }
 
-    /// The kinds that have found no room.
+    /// The kinds that have found no capacity.
     pub fn stuck(&self) -> Vec<usize> {
         self.stuck.iter().copied().collect()
     }
 
-    /// Nodes have more room than before, so that any job may find some.
+    /// Nodes have more capacity than before, so that any job may find some.
     pub fn set_all_free(&mut self) {
         while let Some(kind) = self.stuck.first().copied() {
             self.set_free(kind);

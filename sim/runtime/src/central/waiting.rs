@@ -30,7 +30,7 @@ pub(super) fn lines(workload: &Workload) -> Vec<Line> {
         .iter()
         .map(|kind| (Reverse(kind.priority), None))
         .collect();
-    // Backfilling lets others pass anyway, and keeps the room of the first job.
+    // Backfilling lets others pass anyway, and keeps the capacity of the first job.
     if workload.when_full == WhenFull::Wait {
         for kind in 0..lines.len() {
             for needed in needed_nearby(workload, kind) {
@@ -101,7 +101,7 @@ impl Central {
 
     /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again
     /// that have one.
-    pub(super) fn sort_out_waiting(&mut self) {
+    pub(super) fn set_aside_unplaceable(&mut self) {
         let mut waiting = std::mem::take(&mut self.waiting);
         let mut others = std::mem::take(&mut self.aside);
         for jobs in waiting.values_mut() {
@@ -117,9 +117,9 @@ impl Central {
         }
     }
 
-    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and
-    /// one after the other. Where new jobs are refused, only those wait that have lost their node,
-    /// and all start that can.
+    /// Starts waiting jobs up to the first for which there is no capacity; with `overtaking`, soon
+    /// and one after the other. Where new jobs are refused, only those wait that have lost their
+    /// node, and all start that can.
     pub(super) fn admit_waiting(&mut self) {
         if self.workload.when_full == WhenFull::Refuse {
             while self.start_next() {}
@@ -135,7 +135,7 @@ impl Central {
         }
         loop {
             // Those that have just been preempted may come before all that wait.
-            for job in std::mem::take(&mut self.evicted) {
+            for job in std::mem::take(&mut self.preempted) {
                 self.wait(job);
             }
             if let Some((_, line)) = self
@@ -188,11 +188,11 @@ impl Central {
             .scorer
             .affinities()
             .view(kind, &self.tallies[kind], is_up);
-        self.nodes_with_room(kind, &self.rooms, &self.is_up)
+        self.nodes_with_capacity(kind, &self.rooms, &self.is_up)
             .any(|node| view.lacks_only_neighbours(node))
     }
 
-    /// Starts the first job in the queue for which there is room; returns whether there is one.
+    /// Starts the first job in the queue for which there is capacity; returns whether there is one.
     pub(super) fn start_next(&mut self) -> bool {
         while let Some((job, kind)) = self.queue.next() {
             if self.start(job as usize) {

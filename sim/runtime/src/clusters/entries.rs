@@ -6,15 +6,15 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::{Job, Workload};
 
-/// Random entities are drawn so often until one is there. After that, all that are there are
+/// Random entities are sampled so often until one is there. After that, all that are there are
 /// listed.
 const DRAWS: u64 = 64;
 
-/// The jobs of a run, each at the leader that its entity obeys. An entity without a leader keeps
-/// its jobs until it has one; jobs that it still has at the end are the second result. A job that
-/// follows its entity ends at a hand-off, and the rest of it arrives at the new leader as a job of
-/// its own. Jobs that are `running` from the start belong to no entity. Jobs from `limit` on are
-/// not counted in the second result.
+/// The jobs of a run, each at the cluster head that its entity is attached to. An entity without a
+/// cluster head keeps its jobs until it has one; jobs that it still has at the end are the second
+/// result. A job that follows its entity ends at a handover, and the rest of it arrives at the new
+/// cluster head as a job of its own. Jobs that are `running` from the start belong to no entity.
+/// Jobs from `limit` on are not counted in the second result.
 pub fn enter(
     workload: &Workload,
     container: &Container,

@@ -15,7 +15,7 @@ use crate::faults::FaultTimeline;
 /// What changes for entities at one moment.
 #[derive(Clone, Copy)]
 enum ClusterChange {
-    /// A node has another leader.
+    /// A node has another cluster head.
     Leader(ContainerId, Option<ContainerId>),
     /// A node has been silent for too long, or speaks again.
     Silent(ContainerId, bool),
@@ -24,7 +24,7 @@ enum ClusterChange {
 /// The clusters as entities hear them, from 0 on.
 pub fn hear(
     history: &History,
-    schedule: &FaultTimeline,
+    timeline: &FaultTimeline,
     (interval, lost_after): (Nanos, Nanos),
     until: Nanos,
 ) -> Vec<Clusters> {
@@ -44,9 +44,9 @@ pub fn hear(
                 Err((one, next))
             }
         };
-        for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
+        for (down, up) in timeline.outages(node).into_iter().coalesce(join) {
             // Nothing is sent in the moment in which a node goes down. Entities give it up at a
-            // beat, which also tells them of a new leader.
+            // beat, which also tells them of a new cluster head.
             let silent = match down {
                 0 => 0,
                 _ => next_beat(next_beat(down).saturating_sub(interval) + lost_after),

@@ -1,4 +1,4 @@
-//! Who leads whom over time.
+//! Which cluster head each node has over time.
 
 use std::collections::VecDeque;
 use std::io;
@@ -15,16 +15,16 @@ use crate::error::RuntimeError;
 use crate::faults::FaultTimeline;
 use crate::{Control, virtual_time};
 
-/// The leader of each node, from the start and after each change.
+/// The cluster head of each node, from the start and after each change.
 #[derive(Default)]
 pub struct History {
     pub at_start: Vec<Option<ContainerId>>,
-    /// By time. At time 0, nodes may repeat the leader that they have at the start.
+    /// By time. At time 0, nodes may repeat the cluster head that they have at the start.
     pub changes: Vec<Change>,
     pub messages: u64,
 }
 
-/// A node has another leader.
+/// A node has another cluster head.
 #[derive(Clone, Copy, Debug)]
 pub struct Change {
     pub at: Nanos,
@@ -33,7 +33,8 @@ pub struct Change {
 }
 
 impl History {
-    /// Every node belongs to the nearest of these leaders; of equally near ones, to the first.
+    /// Every node belongs to the nearest of these cluster heads; of equally near ones, to the
+    /// first.
     pub fn given(container: &Container, leaders: &[ContainerId]) -> Self {
         let mut leader_of = vec![None; container.len()];
         let mut next: VecDeque<ContainerId> = VecDeque::new();
@@ -61,7 +62,7 @@ impl History {
     pub fn elected(
         (plan, seed): (&Plan, u64),
         preference: &ElectionPolicy,
-        (schedule, beat): (&FaultTimeline, Heartbeat),
+        (timeline, beat): (&FaultTimeline, Heartbeat),
         control: &Control,
     ) -> Result<Self, RuntimeError> {
         let container = &plan.instance.container;
@@ -100,9 +101,9 @@ impl History {
             .flat_map(|node| container.links(node).map(move |link| (node, link)))
         {
             let other = container.target(link);
-            let is_closed = schedule.is_down(node, 0)
-                || schedule.is_down(other, 0)
-                || schedule.is_cut(container, link, 0, 0);
+            let is_closed = timeline.is_down(node, 0)
+                || timeline.is_down(other, 0)
+                || timeline.is_cut(container, link, 0, 0);
             is_open.push(!is_closed);
             let cut = FaultEvent {
                 at: 0,
@@ -116,7 +117,7 @@ impl History {
         }
         let mut at_start = vec![None; container.len()];
         for Change { node, leader, .. } in run(Election::new(container, preference), &first)? {
-            at_start[node.index()] = leader.filter(|_| !schedule.is_down(node, 0));
+            at_start[node.index()] = leader.filter(|_| !timeline.is_down(node, 0));
         }
         let leaders = container
             .nodes()
@@ -139,21 +140,21 @@ impl History {
         })
     }
 
-    /// When each node leads although another leader is within so many hops.
+    /// When each node leads although another cluster head is within so many hops.
     pub fn rivals(
         &self,
         container: &Container,
-        schedule: &FaultTimeline,
+        timeline: &FaultTimeline,
         hops: u8,
         ends: Nanos,
     ) -> Vec<Vec<(Nanos, Nanos)>> {
         let mut spans = vec![Vec::new(); container.len()];
         let mut times: Vec<Nanos> = self.changes.iter().map(|change| change.at).collect();
         times.extend(
-            schedule
+            timeline
                 .link_changes()
                 .into_keys()
-                .chain(schedule.steps().iter().map(|step| step.at)),
+                .chain(timeline.steps().iter().map(|step| step.at)),
         );
         times.sort();
         times.dedup();
@@ -165,9 +166,9 @@ impl History {
             }
             let to = times.get(position + 1).copied().unwrap_or(ends).min(ends);
             let leads = |node: ContainerId| {
-                leader_of[node.index()] == Some(node) && !schedule.is_down(node, *from)
+                leader_of[node.index()] == Some(node) && !timeline.is_down(node, *from)
             };
-            let is_open = |link| schedule.carries(container, link, *from);
+            let is_open = |link| timeline.carries(container, link, *from);
             for node in container.nodes().filter(|node| leads(*node)) {
                 let mut near = container
                     .by_hops(node, is_open)
@@ -181,7 +182,7 @@ impl History {
     }
 }
 
-/// Every change of a leader.
+/// Every change of a cluster head.
 #[derive(Default)]
 struct Log(Vec<Change>);
 

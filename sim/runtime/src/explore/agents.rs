@@ -2,8 +2,8 @@
 //! steps.
 //!
 //! A graph has many local states, but they are made of far fewer agents and messages. So each of
-//! these is stored once, and each step of an agent is taken once and then remembered. That makes a
-//! check several times faster. A single run remembers nothing: it must work without descriptions,
+//! these is interned, and the steps of agents are memoised. That makes a
+//! check several times faster. A single run memoises nothing: it must work without descriptions,
 //! and it confirms what the graph has found.
 
 use std::rc::Rc;
@@ -96,20 +96,16 @@ pub struct Agents<'a> {
 impl<'a> Agents<'a> {
     /// Agents for a single run.
     pub fn of_run(rules: &'a Rules<'a>) -> Self {
-        let agents = Interner::new();
-        let messages = Interner::new();
-        let in_flight = Interner::new();
-        let (effects, fresh, memos) = Default::default();
         Self {
             rules,
             reduced: false,
             memoises: false,
-            agents,
-            messages,
-            in_flight,
-            effects,
-            fresh,
-            memos,
+            agents: Interner::new(),
+            messages: Interner::new(),
+            in_flight: Interner::new(),
+            effects: FxHashMap::default(),
+            fresh: FxHashMap::default(),
+            memos: Vec::new(),
         }
     }
 
@@ -179,8 +175,8 @@ impl<'a> Agents<'a> {
     /// use that number.
     ///
     /// With faults, many runs reach the same state after different numbers of messages. Without
-    /// these numbers, a triangle with a loss and a crash has half as many local states, and takes a
-    /// quarter less time. Links that keep the order of messages need the numbers.
+    /// these numbers, a triangle with a loss and a crash has half as many local states. Links that
+    /// keep the order of messages need the numbers.
     pub fn name(&self, message: &MessageRef) -> Option<u32> {
         let is_named =
             self.memoises && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
@@ -266,6 +262,8 @@ impl<'a> Agents<'a> {
         let message = &in_flight.message.value;
         let node = in_flight.arrival.node;
         let neighbour = in_flight.neighbour();
+        // A message that cannot change what the agent does is taken at once, since its place in the
+        // order of events makes no difference.
         let effect = if self.reduced && strategy.is_spent(&agent.value, neighbour, message) {
             let mut after = agent.value.clone();
             strategy.absorb(&mut after, neighbour, message);

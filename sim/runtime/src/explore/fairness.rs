@@ -6,9 +6,10 @@
 //! message arrives.
 //!
 //! Take a fair run that stays in a component for ever. A node that has macro steps again and again
-//! receives all its messages in these macro steps. So if every transition leaves the same message to a
-//! node waiting, that node has a last macro step. Its transitions are removed, and the cycles that
-//! remain are examined in the same way. A node without macro steps must be able to become quiescent.
+//! receives all its messages in these macro steps. So if every transition leaves the same message
+//! to a node waiting, that node has a last macro step. Its transitions are removed, and the cycles
+//! that remain are examined in the same way. A node without macro steps must be able to become
+//! quiescent.
 
 use huddle_problem::model::ContainerId;
 
@@ -26,8 +27,8 @@ pub struct Transition {
     /// The messages that are in flight before it, and all of which are still in flight afterwards,
     /// with the same effect.
     pub waiting: Vec<MessageClass>,
-    /// The other nodes that cannot become quiescent without a macro step, and all of whose messages are
-    /// waiting.
+    /// The other nodes that cannot become quiescent without a macro step, and all of whose messages
+    /// are waiting.
     pub stuck: Vec<ContainerId>,
 }
 

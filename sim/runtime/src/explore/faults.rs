@@ -1,8 +1,8 @@
 //! Faults in explored runs.
 //!
 //! The number of faults in one run is limited. What follows from a fault is not limited: the
-//! time-out that sends a lost message again, the moment at which a neighbour notices a crash, and
-//! the probe by which a node that was wrongly taken for dead is found again. They happen at any
+//! time-out that retransmits a lost message, the moment at which a neighbour notices a crash, and
+//! the probe by which a node that was falsely suspected is found again. They happen at any
 //! later time, and always happen.
 
 use huddle_agent::AnyValue;
@@ -19,7 +19,7 @@ pub struct FaultBudget {
     pub crashes: u8,
     /// Whether crashed nodes restart later, without memory. Otherwise they stay down.
     pub restarts: bool,
-    /// How often nodes may take a living neighbour for dead in one run, as when a link fails for
+    /// How often nodes may falsely suspect a neighbour in one run, as when a link fails for
     /// some time. An outage that both ends notice counts twice.
     pub false_alarms: u8,
 }
@@ -92,7 +92,7 @@ impl FaultCount {
 /// The faults to explore, and the signals by which nodes learn of them.
 pub struct Faults {
     pub budget: FaultBudget,
-    /// Tells the sender of a lost message to send it again; `None` if it does not wait for an
+    /// Tells the sender of a lost message to retransmit it; `None` if it does not wait for an
     /// acknowledgement.
     pub overdue: fn(&AnyValue) -> Option<AnyValue>,
     /// Whether two messages on one link are copies of the same packet, or time-outs of the same
@@ -102,8 +102,8 @@ pub struct Faults {
     pub crashed: fn(u16) -> AnyValue,
     /// The incarnation in such a signal; `None` for anything else.
     pub crash_in: fn(&AnyValue) -> Option<u16>,
-    /// Makes a node take a neighbour for dead.
+    /// Makes a node suspect a neighbour.
     pub suspicion: AnyValue,
-    /// Makes a living node probe a neighbour that took it for dead.
+    /// Makes a living node probe a neighbour that has suspected it.
     pub suspected: AnyValue,
 }

@@ -11,7 +11,7 @@
 //!   the node announces anyway.
 //! - Each neighbour notices a crash at any later time. If it lasts, it is noticed again whenever a
 //!   late packet has made the node look alive.
-//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any
+//! - A neighbour is falsely suspected as often as the budget allows. Then it probes at any
 //!   later time, and is found again. After a restart, a probe also takes the place of a lost packet
 //!   that is out of date. There are no other probes.
 
@@ -50,9 +50,9 @@ pub enum Wire {
     /// The crash of a neighbour in this incarnation. If a node sends it, it is for that node
     /// itself.
     Crashed(u16),
-    /// The wrong suspicion that a neighbour is dead.
+    /// The false suspicion that a neighbour is dead.
     Suspicion,
-    /// The time to probe a neighbour that took this node for dead.
+    /// The time to probe a neighbour that has suspected this node.
     Suspected,
     /// The probe. It is repeated until it arrives, so its loss is no event.
     Probe(Packet<AnyValue>),
@@ -98,7 +98,7 @@ pub fn with_faults(
     )
 }
 
-/// The time-out of a lost packet. Only packets that ask for an answer are sent again.
+/// The time-out of a lost packet. Only packets that ask for an answer are retransmitted.
 fn overdue(wire: &AnyValue) -> Option<AnyValue> {
     match wire.get() {
         Wire::Packet(packet) if packet.wants_acknowledgement => {

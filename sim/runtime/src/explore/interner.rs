@@ -1,5 +1,5 @@
-//! Stores equal values once, and gives each a number. Whatever is computed from a value can then be
-//! remembered by that number.
+//! Interning: equal values are stored once, and each gets a number. Whatever is computed from a
+//! value can then be memoised by that number.
 
 use std::hash::Hash;
 use std::ops::{Deref, Index};

@@ -1,13 +1,13 @@
-//! Explores small runs of jobs under `contract_net`, and looks for one that breaks a promise.
+//! Explores small runs of jobs under `contract_net`, and looks for one that violates an invariant.
 //!
 //! Reservations are leases, so time counts here, unlike in the model for requests. Messages take no
-//! time, but arrive in any order. Time passes only when none is on its way, up to the next timer. A
+//! time, but arrive in any order. Time passes only when none is in flight, up to the next timer. A
 //! message that is held back does not stop time: it arrives at any later moment, or never. If nodes
 //! can crash, all this happens within a lease, and nodes restart within two, so that the jobs can
 //! settle afterwards. All jobs arrive at the start.
 //!
-//! Neighbours greet each other as long as nodes can fail. A hello without news arrives at once,
-//! since its order among other messages does not matter.
+//! Neighbours exchange heartbeats as long as nodes can fail. A heartbeat without news arrives at
+//! once, since its order among other messages does not matter.
 
 mod invariants;
 mod nodes;
@@ -265,6 +265,7 @@ impl<'a> Jobs<'a> {
                 events.push(Event::IsHeldBack(position));
             }
         }
+        // Time passes only when no message is in flight, apart from those that are held back.
         if state.is_quiet() {
             events.extend(timers);
         }
@@ -281,7 +282,7 @@ impl<'a> Jobs<'a> {
         events
     }
 
-    /// Lets an event happen. Returns what it breaks.
+    /// Lets an event happen. Returns the invariant that it violates.
     fn apply(&mut self, state: &mut State, event: Event) -> Option<String> {
         let (id, input) = match event {
             Event::Start(id) => (id, JobInput::Start),
@@ -338,7 +339,7 @@ impl<'a> Jobs<'a> {
         violation
     }
 
-    /// Lets a node take a step. Returns what it breaks.
+    /// Lets a node take a step. Returns the invariant that it violates.
     fn step(
         &mut self,
         state: &mut State,
@@ -459,7 +460,7 @@ impl<'a> Model for Jobs<'a> {
             ));
             self.apply(&mut state, event);
         }
-        // Hellos go on for several leases, and would bury the rest.
+        // Heartbeats go on for several leases, and would bury the rest.
         for alike in lines.chunk_by(|(one, _), (other, _)| one == other) {
             match alike {
                 [(true, first), between @ .., (_, last)] if between.len() > 2 => {
@@ -527,7 +528,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_job_that_waits_for_ever_beside_free_room_is_a_counterexample_in_the_graph_and_at_random() {
+    fn a_job_that_starves_beside_free_capacity_is_found_in_the_graph_and_at_random() {
         let mut builder = ContainerBuilder::default();
         let [one, other] = ["A", "B"].map(|name| builder.node(name));
         builder.attribute(one, "cpu", 1);
@@ -548,7 +549,7 @@ mod tests {
             when_full: WhenFull::Wait,
             ..Workload::default()
         };
-        // B has room, but no rank to bid with. The promises do not know that it needs one.
+        // B has capacity, but no rank to bid with. The invariants do not know that it needs one.
         let rule = Rule::Formula(Box::new(
             Expression::parse("rank").expect("it is a formula"),
         ));

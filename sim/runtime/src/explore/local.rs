@@ -233,7 +233,7 @@ impl LocalState {
         events
     }
 
-    /// The wrong suspicions that this node can have now, if they are explored.
+    /// The false suspicions that this node can have now, if they are explored.
     pub fn suspicions(&self, rules: &Rules<'_>) -> Vec<StepKind> {
         let faults = rules
             .faults
@@ -261,6 +261,8 @@ impl LocalState {
         let node = self.node;
         let mut probe = None;
         let input = match kind {
+            // The agent notices nothing, but the sender will time out. If only the acknowledgement
+            // is lost, the message itself stays in flight.
             StepKind::Loss { neighbour, number }
             | StepKind::Unacknowledged { neighbour, number } => {
                 let position = self.position(StepKind::Delivery { neighbour, number })?;
@@ -280,6 +282,7 @@ impl LocalState {
             StepKind::Timer(timer) => {
                 Input::Timer(self.timers.remove(self.timers.binary_search(&timer).ok()?))
             }
+            // The suspected neighbour is alive, so it will probe this node at some later time.
             StepKind::Suspicion { neighbour } => {
                 let faults = rules
                     .faults
@@ -297,6 +300,7 @@ impl LocalState {
                 let message = agents.message(node, neighbour, faults.suspicion.clone());
                 Input::Message { neighbour, message }
             }
+            // A delivery, a time-out, a detection or a probe: all wait in the inbox.
             _ => {
                 let in_flight = self.inbox.remove(self.position(kind)?).in_flight;
                 Input::Message {
@@ -394,7 +398,10 @@ impl LocalState {
         let mut position = 0;
         while let Some(queued) = self.inbox.get_mut(position) {
             match agents.effect(&self.agent, &queued.in_flight) {
-                Effect::Pending(effect) => (queued.effect, position) = (effect, position + 1),
+                Effect::Pending(effect) => {
+                    queued.effect = effect;
+                    position += 1;
+                }
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.

@@ -173,7 +173,7 @@ impl<'a> Run<'a> {
     pub fn schedule(self, rounds: Vec<usize>) -> Replay {
         let rules = self.agents.rules;
         let mut again = Self::new(rules);
-        let trace = self.steps.iter().map(|step| again.tell(*step)).collect();
+        let trace = self.steps.iter().map(|step| again.narrate(*step)).collect();
         Replay {
             resilient: rules.faults.is_some(),
             ..Replay::new(rules.plan, self.steps, rounds, trace)
@@ -181,7 +181,7 @@ impl<'a> Run<'a> {
     }
 
     /// Takes a step, and tells it in words, such as "B hears A (message 1): ...; tells C: ...".
-    fn tell(&mut self, step: Step) -> String {
+    fn narrate(&mut self, step: Step) -> String {
         let strategy = self.agents.rules.strategy;
         let container = self.agents.rules.container();
         let local = &self.locals[step.node.index()];

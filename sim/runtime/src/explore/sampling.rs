@@ -86,6 +86,8 @@ pub fn sample(
             && let Some(key) = run.key()
         {
             let visits = visits.entry(run.faults.key_of(key)).or_default();
+            // The run is back in an earlier state. That is a livelock only if the cycle is fair:
+            // everything that was pending then has happened since.
             if let Some(first) = visits
                 .iter()
                 .position(|(from, pending)| all_happen(pending, &run.steps[*from..]))

@@ -12,7 +12,7 @@ use super::timeline::{FaultTimeline, Step};
 /// What happens to some nodes or links at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FaultAnnotation {
-    /// When.
+    /// Since the start of the run.
     pub at: Nanos,
     /// What happens, such as `zone a crashes (4 nodes)`.
     pub text: String,
@@ -63,17 +63,17 @@ impl NodeChange {
 
 /// All that happens in a run, by time. `resources` are the attributes that jobs use.
 pub fn annotations(
-    schedule: &FaultTimeline,
+    timeline: &FaultTimeline,
     container: &Container,
     resources: &[&str],
 ) -> Vec<FaultAnnotation> {
     let mut known = vec![0; container.len()];
     let mut down: BTreeSet<ContainerId> = container
         .nodes()
-        .filter(|node| !schedule.is_present_at_start(*node))
+        .filter(|node| !timeline.is_present_at_start(*node))
         .collect();
     let amounts = |problem: usize, node: ContainerId| -> Vec<f64> {
-        let container = &schedule.problems()[problem].container;
+        let container = &timeline.problems()[problem].container;
         let amount = |name: &&str| {
             container
                 .attribute(node, name)
@@ -84,7 +84,7 @@ pub fn annotations(
     };
     let is_drained = |amounts: &[f64]| amounts.iter().all(|amount| *amount == 0.0);
     let mut all = Vec::new();
-    for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
+    for steps in timeline.steps().chunk_by(|one, other| one.at == other.at) {
         let at = steps[0].at;
         let mut changes = BTreeMap::<NodeChange, Vec<ContainerId>>::new();
         let returned: FxHashSet<_> = steps
@@ -146,10 +146,10 @@ pub fn annotations(
             });
         }
     }
-    for (at, (failed, mended)) in schedule.link_changes() {
+    for (at, (failed, restored)) in timeline.link_changes() {
         for (links, words, is_loss) in [
             (failed, ["fails", "fail"], true),
-            (mended, ["works again", "work again"], false),
+            (restored, ["works again", "work again"], false),
         ] {
             if links > 0 {
                 let text = match links {

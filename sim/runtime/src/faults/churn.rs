@@ -1,4 +1,4 @@
-//! Random faults at a given rate (a Poisson process). Gaps, victims and durations are drawn
+//! Random faults at a given rate (a Poisson process). Gaps, victims and durations are sampled
 //! independently of each other.
 
 use std::collections::BTreeMap;
@@ -11,9 +11,9 @@ use itertools::Itertools;
 
 use super::FaultError;
 
-/// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn
+/// Limits for all entries of a scenario together: sampled faults, and nodes cut off by sampled
 /// partitions.
-pub const MAX_DRAWN: usize = 1_000_000;
+pub const MAX_GENERATED: usize = 1_000_000;
 pub const MAX_CUT_OFF: usize = 20_000_000;
 
 /// What is left of these limits.
@@ -25,7 +25,7 @@ pub struct Allowance {
 impl Default for Allowance {
     fn default() -> Self {
         Self {
-            faults: MAX_DRAWN,
+            faults: MAX_GENERATED,
             cut_off: MAX_CUT_OFF,
         }
     }
@@ -46,7 +46,7 @@ impl Allowance {
     }
 }
 
-/// The faults of one entry, in time order. `entry` is its position, so that entries draw
+/// The faults of one entry, in time order. `entry` is its position, so that entries sample
 /// independently.
 ///
 /// # Errors
@@ -87,8 +87,8 @@ pub fn faults(
         if at >= churn.until as f64 || candidates.is_empty() {
             break;
         }
-        let drawn = candidates[below(candidates.len() as u64, bits(1)) as usize];
-        let fault = fault(&churn.kind, drawn, container, bits(2));
+        let generated = candidates[below(candidates.len() as u64, bits(1)) as usize];
+        let fault = fault(&churn.kind, generated, container, bits(2));
         allowance.take(&fault)?;
         let lasts = churn
             .lasts
@@ -103,7 +103,7 @@ pub fn faults(
     Ok(events)
 }
 
-/// The fault at a drawn node, or of the link to its `neighbour`.
+/// The fault at a sampled node, or of the link to its `neighbour`.
 fn fault(
     kind: &ChurnKind,
     (node, neighbour): (ContainerId, ContainerId),
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn all_links_fail_equally_often() {
-        // A link to a leaf was once drawn three times as often as the one between the two hubs.
+        // A link to a leaf was once sampled three times as often as the one between the two hubs.
         let mut builder = ContainerBuilder::default();
         let nodes: Vec<ContainerId> = (0..10)
             .map(|node| builder.node(format!("n{node}")))
@@ -173,7 +173,7 @@ mod tests {
         );
     }
 
-    fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, FaultError> {
+    fn generated(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, FaultError> {
         let mut builder = ContainerBuilder::default();
         let nodes: Vec<ContainerId> = (0..10)
             .map(|node| builder.node(format!("n{node}")))
@@ -217,10 +217,10 @@ mod tests {
     #[test]
     fn too_many_faults_are_refused_instead_of_truncated() {
         let crash = || ChurnKind::Crash { memory: false };
-        let count = drawn(crash(), Allowance::default()).unwrap();
+        let count = generated(crash(), Allowance::default()).unwrap();
         assert!((50..200).contains(&count), "{count}");
         assert_eq!(
-            drawn(
+            generated(
                 crash(),
                 Allowance {
                     faults: count,
@@ -229,7 +229,7 @@ mod tests {
             ),
             Ok(count)
         );
-        let few = drawn(
+        let few = generated(
             crash(),
             Allowance {
                 faults: count - 1,
@@ -239,7 +239,7 @@ mod tests {
         .unwrap_err();
         assert_eq!(few, FaultError::TooManyEvents);
         let whole = ChurnKind::Partition { hops: 9 };
-        let count = drawn(
+        let count = generated(
             whole.clone(),
             Allowance {
                 faults: count,
@@ -247,7 +247,7 @@ mod tests {
             },
         )
         .unwrap();
-        let wide = drawn(
+        let wide = generated(
             whole,
             Allowance {
                 faults: count,

@@ -1,12 +1,12 @@
 //! Why the faults of a plan cannot be simulated.
 
-use super::churn::{MAX_CUT_OFF, MAX_DRAWN};
+use super::churn::{MAX_CUT_OFF, MAX_GENERATED};
 
 /// Why a plan has no [`FaultTimeline`](super::FaultTimeline).
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum FaultError {
     /// Churn generates too many faults.
-    #[error("`events` generate more than {MAX_DRAWN} events; use a lower rate")]
+    #[error("`events` generate more than {MAX_GENERATED} events; use a lower rate")]
     TooManyEvents,
     /// Churn generates partitions with too many nodes in total.
     #[error("`events` put more than {MAX_CUT_OFF} nodes into partitions; use a lower rate")]

@@ -65,16 +65,16 @@ fn a_link_comes_back_only_when_every_fault_that_cut_it_is_over() {
         at(3, Fault::LinkUp(B, A)),
         at(5, Fault::Heal),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
     let container = &plan.instance.container;
     let link = container.links(A).start;
-    let cut = |at| schedule.is_cut(container, link, at, at);
+    let cut = |at| timeline.is_cut(container, link, at, at);
     assert_eq!([0, 1, 3, 4, 5].map(cut), [false, true, true, true, false]);
     assert!(
-        schedule.is_cut(container, container.reverse(link), 0, 9),
+        timeline.is_cut(container, container.reverse(link), 0, 9),
         "both ways, messages in flight too"
     );
-    assert_eq!(schedule.judged().all(), [[A, B, C]]);
+    assert_eq!(timeline.judged().all(), [[A, B, C]]);
 }
 
 fn lasting(from: u64, lasts: u64, fault: Fault) -> FaultEvent {
@@ -89,8 +89,8 @@ fn lasting(from: u64, lasts: u64, fault: Fault) -> FaultEvent {
 fn ups_and_downs(events: Vec<FaultEvent>, node: ContainerId) -> Vec<(u64, bool)> {
     let mut plan = path(3);
     plan.faults.events = events;
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    let steps = schedule.steps().iter().filter(|step| step.node == node);
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
+    let steps = timeline.steps().iter().filter(|step| step.node == node);
     steps
         .map(|step| (step.at, matches!(step.step, Step::Up { .. })))
         .collect()
@@ -154,8 +154,8 @@ fn an_outage_without_duration_ends_at_once() {
     for fault in [Fault::LinkDown(A, B), Fault::Partition(vec![A])] {
         let mut plan = path(3);
         plan.faults.events = vec![lasting(4, 0, fault)];
-        let schedule = FaultTimeline::new(&plan, 0).unwrap();
-        assert_eq!(schedule.judged().all(), [[A, B, C]]);
+        let timeline = FaultTimeline::new(&plan, 0).unwrap();
+        assert_eq!(timeline.judged().all(), [[A, B, C]]);
     }
 }
 
@@ -166,9 +166,9 @@ fn a_link_stays_down_while_any_of_its_outages_lasts() {
         lasting(1, 9, Fault::LinkDown(A, B)),
         lasting(2, 1, Fault::LinkDown(B, A)),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
     let container = &plan.instance.container;
-    let cut = |at| schedule.is_cut(container, container.links(A).start, at, at);
+    let cut = |at| timeline.is_cut(container, container.links(A).start, at, at);
     assert_eq!([0, 1, 3, 9, 10].map(cut), [false, true, true, true, false]);
 }
 
@@ -186,8 +186,8 @@ fn a_node_loses_its_memory_if_any_of_its_overlapping_outages_erases_it() {
     };
     assert!(nodes > 1);
     plan.faults.churn = vec![crash(true), crash(false)];
-    let schedule = FaultTimeline::new(&plan, 1).unwrap();
-    let steps = schedule.steps();
+    let timeline = FaultTimeline::new(&plan, 1).unwrap();
+    let steps = timeline.steps();
     let mut forgot = 0;
     let mut knew = 0;
     for pair in steps.windows(2) {
@@ -207,12 +207,12 @@ fn dead_nodes_are_not_judged_and_cut_off_nodes_form_parts_of_their_own() {
         at(1, Fault::Crash(B)),
         at(2, Fault::LinkDown(ContainerId(3), ContainerId(4))),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
     assert_eq!(
-        schedule.judged().all(),
+        timeline.judged().all(),
         [vec![A], vec![C, ContainerId(3)], vec![ContainerId(4)]]
     );
-    assert_eq!(schedule.judged().of(B), None);
+    assert_eq!(timeline.judged().of(B), None);
 }
 
 #[test]
@@ -223,10 +223,10 @@ fn a_node_whose_first_event_is_to_join_is_absent_until_then() {
         at(9, Fault::Join(B)),
         at(8, Fault::Leave(B)),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    assert!(!schedule.is_present_at_start(C) && schedule.is_present_at_start(B));
-    assert!(schedule.is_down(C, 6) && !schedule.is_down(C, 7));
-    let steps: Vec<_> = schedule
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
+    assert!(!timeline.is_present_at_start(C) && timeline.is_present_at_start(B));
+    assert!(timeline.is_down(C, 6) && !timeline.is_down(C, 7));
+    let steps: Vec<_> = timeline
         .steps()
         .iter()
         .map(|step| (step.at, step.node, step.step))
@@ -263,8 +263,8 @@ fn a_node_that_is_down_when_the_problem_changes_learns_of_it_when_it_returns() {
             },
         ),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    let steps: Vec<Step> = schedule.steps().iter().map(|step| step.step).collect();
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
+    let steps: Vec<Step> = timeline.steps().iter().map(|step| step.step).collect();
     assert_eq!(
         steps,
         [
@@ -274,10 +274,10 @@ fn a_node_that_is_down_when_the_problem_changes_learns_of_it_when_it_returns() {
         ]
     );
     assert_eq!(
-        schedule.final_problem().container.attribute(B, "rank"),
+        timeline.final_problem().container.attribute(B, "rank"),
         Some(&Value::Integer(7))
     );
-    assert_eq!(schedule.problems()[0].container.attribute(B, "rank"), None);
+    assert_eq!(timeline.problems()[0].container.attribute(B, "rank"), None);
 }
 
 #[test]
@@ -324,8 +324,8 @@ fn a_drained_node_has_nothing_for_jobs_until_the_last_drain_ends() {
             },
         ),
     ];
-    let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    let versions = schedule.problems().iter().map(|problem| {
+    let timeline = FaultTimeline::new(&plan, 0).unwrap();
+    let versions = timeline.problems().iter().map(|problem| {
         [A, B].map(|node| {
             problem
                 .container
@@ -339,7 +339,7 @@ fn a_drained_node_has_nothing_for_jobs_until_the_last_drain_ends() {
         versions,
         [[0.0, 0.0], [4.0, 5.0], [0.0, 0.0], [0.0, 5.0], [7.0, 5.0]]
     );
-    let texts: Vec<String> = annotations(&schedule, &plan.instance.container, &["cpu"])
+    let texts: Vec<String> = annotations(&timeline, &plan.instance.container, &["cpu"])
         .into_iter()
         .map(|news| format!("{} {}", news.at, news.text))
         .collect();

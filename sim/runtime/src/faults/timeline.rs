@@ -13,11 +13,11 @@ use super::outages::Outages;
 /// Something that happens to a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NodeStep {
-    /// When it happens.
+    /// Since the start of the run.
     pub at: Nanos,
-    /// The node.
+    /// The node that is affected.
     pub node: ContainerId,
-    /// What happens.
+    /// Overlapping faults are resolved, so a node that is down never goes down again.
     pub step: Step,
 }
 
@@ -59,13 +59,13 @@ impl FaultTimeline {
     /// A moment at which only the faults are left that last for ever.
     pub const END: Nanos = Nanos::MAX - 1;
 
-    /// Draws the schedule of a run with this seed.
+    /// Generates the faults of a run with this seed.
     ///
     /// # Errors
-    /// If too many faults are drawn, if listed faults leave no node to judge a
+    /// If too many faults are generated, if listed faults leave no node to judge a
     /// request, or if the problem changes or a node restarts too often.
     pub fn new(plan: &Plan, seed: u64) -> Result<Self, FaultError> {
-        super::draft::timeline(plan, seed).map_err(|error| {
+        super::builder::timeline(plan, seed).map_err(|error| {
             if plan.faults.churn.is_empty() {
                 error
             } else {

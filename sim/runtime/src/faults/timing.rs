@@ -18,11 +18,11 @@ const PROBE_INTERVAL: Nanos = 100 * MILLISECOND;
 
 /// The chance that a living neighbour is declared lost because all probes within `lost_after` were
 /// lost.
-const FALSE_ALARM: f64 = 1e-3;
+const FALSE_ALARM_CHANCE: f64 = 1e-3;
 
 /// The chance that two living neighbours have not found each other again when probing ends, or that
 /// a message is not acknowledged in half the longest time that the run may take.
-const NEVER: f64 = 1e-9;
+const NEGLIGIBLE_CHANCE: f64 = 1e-9;
 
 /// How much longer than its latencies a round trip can take in a live run: each delay ends up to
 /// two milliseconds late.
@@ -31,18 +31,18 @@ const LATE_WHEN_LIVE: Nanos = 6 * MILLISECOND;
 /// The most that the time between two attempts grows.
 const MAX_BACKOFF: u64 = 16;
 
-/// The most messages that are sent again at once on one link.
-const MAX_RESENT: usize = 16;
+/// The most messages that are retransmitted at once on one link.
+const MAX_RETRANSMITTED: usize = 16;
 
 /// So many attempts more than loss explains, because nodes or links may be busy.
 const SPARE_ATTEMPTS: u32 = 10;
 
-/// The random bits that one draw in a thousand exceeds.
+/// The random bits that one sample in a thousand exceeds.
 const RARE: u64 = u64::MAX / 1000 * 999;
 
-/// The longest pause before a message is first sent again. Leases and other multiples of this time
-/// then fit into 64 bits.
-const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
+/// The longest pause before a message is first retransmitted. Leases and other multiples of this
+/// time then fit into 64 bits.
+const MAX_RETRANSMIT_TIMEOUT: Nanos = 24 * 3_600 * SECOND;
 
 /// A queue is long with so many messages for a link, or from each neighbour of a node.
 const LONG_QUEUE: u64 = 32;
@@ -52,19 +52,19 @@ const BID_BYTES: u64 = 28;
 
 /// A long time for a short message to reach a neighbour, if it waits in no queue.
 pub fn usual_hop(plan: &Plan) -> Nanos {
-    longest_way(plan).saturating_add(sending(plan, HEADER_BYTES.into()))
+    longest_travel_time(plan).saturating_add(sending(plan, HEADER_BYTES.into()))
 }
 
 /// A long time for a short message to reach a neighbour, also if it has to wait in a long queue for
 /// the link or the node.
 pub fn slow_hop(plan: &Plan) -> Nanos {
     let turn = processing(plan).saturating_add(sending(plan, HEADER_BYTES.into()));
-    longest_way(plan).saturating_add(turn.saturating_mul(LONG_QUEUE))
+    longest_travel_time(plan).saturating_add(turn.saturating_mul(LONG_QUEUE))
 }
 
 /// The time after which an answer is overdue, also over the slowest link.
 fn long_round_trip(plan: &Plan) -> Nanos {
-    let round_trip = longest_way(plan)
+    let round_trip = longest_travel_time(plan)
         .saturating_mul(2)
         .saturating_add(sending(plan, HEADER_BYTES.into()));
     let spare = if plan.run.runtime == RuntimeKind::Live {
@@ -72,20 +72,20 @@ fn long_round_trip(plan: &Plan) -> Nanos {
     } else {
         MILLISECOND
     };
-    round_trip.saturating_add(spare).min(LONGEST_RETRY)
+    round_trip.saturating_add(spare).min(MAX_RETRANSMIT_TIMEOUT)
 }
 
 /// The time-outs of all agents of a run.
 ///
-/// A message is sent again after a long round trip, once everything sent before has left: agents
+/// A message is retransmitted after a long round trip, once everything sent before has left: agents
 /// know how long their own links are busy. The pauses grow, but only so far that enough attempts
 /// fit into the run. If nodes or links fail, nodes probe their neighbours until some time after the
 /// last fault, when all living neighbours have found each other again with near certainty. Then
-/// probing ends, so that the run can fall silent.
-pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
+/// probing ends, so that the run can become quiescent.
+pub fn timing(plan: &Plan, timeline: &FaultTimeline) -> Timing {
     let retry = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
-    let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
+    let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEGLIGIBLE_CHANCE);
     let max_timeout =
         (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MAX_BACKOFF));
     // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all
@@ -101,31 +101,31 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
         .interval
         .unwrap_or(PROBE_INTERVAL.max(silence).min(longest));
     let patience = interval
-        .saturating_mul(2 + rounds(loss, FALSE_ALARM))
+        .saturating_mul(2 + rounds(loss, FALSE_ALARM_CHANCE))
         .saturating_add(silence);
     // After a fault, all nodes send their bids again, and probes wait behind these in the queue of
     // a node with many neighbours.
     let patience = patience.saturating_add(processing(plan).saturating_mul(LONG_QUEUE / 2));
     let lost_after = detector.lost_after.unwrap_or(patience);
-    let watched = schedule.has_outages();
+    let watched = timeline.has_outages();
     // The last probes of a node that has failed are still on their way, however short the user's
     // `lost_after` is.
     let noticed = lost_after
         .max(retry)
         .saturating_add(lost_after)
         .saturating_add(2 * interval);
-    let declare_until = schedule.last().saturating_add(noticed);
+    let declare_until = timeline.last().saturating_add(noticed);
     // On a slow link, every probe may have to wait.
     let search = interval
         .max(silence)
-        .saturating_mul(2 + rounds(loss, NEVER))
+        .saturating_mul(2 + rounds(loss, NEGLIGIBLE_CHANCE))
         .saturating_add(silence);
     Timing {
         initial_timeout: retry,
         max_timeout,
         max_attempts: attempts as u32 + SPARE_ATTEMPTS,
         max_retransmissions: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize)
-            .clamp(1, MAX_RESENT),
+            .clamp(1, MAX_RETRANSMITTED),
         probe_interval: interval,
         lost_after,
         declare_until: if watched { declare_until } else { 0 },
@@ -138,7 +138,7 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
 }
 
 /// The chance that a living neighbour counts as gone in an auction. Its bids are then missing.
-const MISSED: f64 = 1e-4;
+const MISSED_BID_CHANCE: f64 = 1e-4;
 
 /// A lease lasts at least so many round trips: an entry and a node that lost each other need some
 /// tries to meet again.
@@ -156,7 +156,7 @@ const LEASES_TO_FIND_AGAIN: u64 = 5;
 const LEASES_AFTER_LOSS: u64 = 42;
 
 /// What nodes do under these faults, so that no job is lost.
-pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
+pub fn reliability(plan: &Plan, timeline: &FaultTimeline) -> Reliability {
     let round_trip = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let parameters = &plan.bidding.parameters;
@@ -171,15 +171,16 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         .instance
         .container
         .nodes()
-        .any(|node| schedule.is_down(node, FaultTimeline::END));
+        .any(|node| timeline.is_down(node, FaultTimeline::END));
     let leases = if loses_nodes && !has_servers {
         LEASES_AFTER_LOSS
     } else {
         LEASES_AFTER
     };
-    let until = schedule.last().saturating_add(lease.saturating_mul(leases));
-    // A link that stays down must be noticed, and the last hello over it may wait in a long queue.
-    let is_short_of_time = !loses_nodes && schedule.loses_links();
+    let until = timeline.last().saturating_add(lease.saturating_mul(leases));
+    // A link that stays down must be noticed, and the last heartbeat over it may wait in a long
+    // queue.
+    let is_short_of_time = !loses_nodes && timeline.loses_links();
     let spare = if is_short_of_time {
         0
     } else {
@@ -187,18 +188,18 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     };
     Reliability {
         round_trip,
-        attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED) as u32,
+        attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED_BID_CHANCE) as u32,
         // A job that must leave for another one is like one whose node is lost: its news must not
         // get lost, too.
-        has_outages: schedule.has_outages()
-            || schedule.problems().len() > 1
+        has_outages: timeline.has_outages()
+            || timeline.problems().len() > 1
             || plan
                 .workload()
                 .is_some_and(|workload| workload.has_priorities()),
-        has_queues: slow_hop(plan) - longest_way(plan) > longest_way(plan) / 10,
+        has_queues: slow_hop(plan) - longest_travel_time(plan) > longest_travel_time(plan) / 10,
         drops_any: loss > 0.0,
         has_duplicates: plan.network.impairment.duplication > 0.0,
-        restarts_at_once: schedule
+        restarts_at_once: timeline
             .nodes
             .values()
             .flat_map(|outages| outages.spans())
@@ -211,14 +212,14 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
 
 /// A warning if the leases of `contract_net` matter in a run, and slow links make them longer than
 /// the strategy says.
-pub fn extended_lease_warning(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
+pub fn extended_lease_warning(plan: &Plan, timeline: &FaultTimeline) -> Option<String> {
     let Reliability {
         lease,
         round_trip,
         has_outages,
         has_queues,
         ..
-    } = reliability(plan, schedule);
+    } = reliability(plan, timeline);
     let sets_pauses = has_queues
         && plan
             .workload()
@@ -263,8 +264,8 @@ fn long_message(plan: &Plan) -> u64 {
 }
 
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node
-/// processes a message from each of its neighbours. One drawn time in a thousand is longer.
-fn longest_way(plan: &Plan) -> Nanos {
+/// processes a message from each of its neighbours. One sampled time in a thousand is longer.
+fn longest_travel_time(plan: &Plan) -> Nanos {
     let network = &plan.network;
     let latency = Durations::new(0, network)
         .latencies(RARE)

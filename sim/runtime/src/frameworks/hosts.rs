@@ -22,7 +22,7 @@ pub struct WorkingHosts {
     instance: Arc<Instance>,
     /// When each phase begins. Nothing fails or returns within a phase.
     phases: Vec<Nanos>,
-    /// What events do to the room of each node.
+    /// What events do to the capacity of each node.
     changes: FxHashMap<ContainerId, Vec<(Nanos, Change)>>,
     /// The phase that was looked at last. Without it, every job would search the whole container.
     latest: Mutex<Option<Phase>>,
@@ -91,8 +91,8 @@ impl WorkingHosts {
     }
 
     /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or
-    /// without room for it since the host was `granted`, or was cut off all the time. If the node
-    /// has shrunk and been cut off ever since, nobody knows which of its hosts are left.
+    /// without capacity for it since the host was `granted`, or was cut off all the time. If the
+    /// node has shrunk and been cut off ever since, nobody knows which of its hosts are left.
     pub fn is_silent(&self, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
         let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
         let is_cut_off_from = |from| {
@@ -101,8 +101,8 @@ impl WorkingHosts {
                 .all(|phase| !self.reaches(phase, node))
         };
         let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
-        // The last change before the grant counts too: it may have come while the grant was on its
-        // way.
+        // The last change before the grant counts too: it may have come while the grant was in
+        // flight.
         let [first, end] =
             [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
         let is_gone =

@@ -1,4 +1,4 @@
-//! What a framework does at its entry: starts its jobs on hosts, takes more of them, and gives back
+//! What a framework does at its entry: starts its jobs on hosts, takes more of them, and releases
 //! what it does not need.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -33,7 +33,7 @@ pub enum Order {
     /// Find a node for another host.
     Take,
     /// Take back this host.
-    GiveBack(u32),
+    Release(u32),
 }
 
 /// The state of a framework at its entry.
@@ -67,7 +67,7 @@ pub struct Scheduler {
     next_step: Nanos,
     /// The pause after the last refusal; `None` if the last host was granted.
     pause: Option<Nanos>,
-    /// When it began to give back hosts that are too few for its first job; `None` if it has got
+    /// When it began to release hosts that are too few for its first job; `None` if it has got
     /// one since.
     yields_since: Option<Nanos>,
     /// It takes no host earlier.
@@ -176,7 +176,7 @@ impl Scheduler {
         }
     }
 
-    /// No node has room for a host.
+    /// No node has capacity for a host.
     pub fn refused(&mut self, host: u32, now: Nanos) {
         self.asked.remove(&host);
         // Several hosts can be refused together.
@@ -252,7 +252,7 @@ impl Scheduler {
             u32::MAX
         };
         self.start_jobs(most, now, note);
-        // Jobs that were cancelled while they waited take no time, and make room at once.
+        // Jobs that were cancelled while they waited take no time, and free capacity at once.
         while self.finish_jobs(now, note, &mut orders) {
             self.start_jobs(most, now, note);
         }
@@ -266,7 +266,7 @@ impl Scheduler {
         }
         orders.extend(self.orders(now));
         for order in &orders {
-            if let Order::GiveBack(host) = order {
+            if let Order::Release(host) = order {
                 self.nodes.remove(host);
             }
         }
@@ -283,7 +283,7 @@ impl Scheduler {
 
     /// Ends the jobs that have run long enough; returns whether there were any.
     ///
-    /// A host that is gone or cut off reports no end. The framework then gives that host back, and
+    /// A host that is gone or cut off reports no end. The framework then releases that host, and
     /// runs the job again.
     fn finish_jobs(
         &mut self,
@@ -316,7 +316,7 @@ impl Scheduler {
             } else {
                 self.interrupt(job, now, note);
                 self.idle.retain(|(_, host)| !silent.contains(host));
-                orders.extend(silent.into_iter().map(Order::GiveBack));
+                orders.extend(silent.into_iter().map(Order::Release));
             }
         }
         self.running.len() < before
@@ -360,7 +360,7 @@ impl Scheduler {
                 self.active = now;
                 continue;
             }
-            // Hosts that have been idle for long can be given back soon.
+            // Hosts that have been idle for long can be released soon.
             let hosts: Vec<u32> = (0..needs)
                 .filter_map(|_| self.idle.pop_last())
                 .map(|(_, host)| host)
@@ -462,11 +462,11 @@ impl Scheduler {
                 break;
             }
             self.idle.pop_first();
-            orders.push(Order::GiveBack(host));
+            orders.push(Order::Release(host));
         }
         if hoards && !orders.is_empty() {
             // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of
-            // many draws would be alike for all. The pause after a refusal is alike, too, so the
+            // many samples would be alike for all. The pause after a refusal is alike, too, so the
             // random one comes on top.
             let from = if self.yields_since.is_none() {
                 self.pauses_until.max(now)
@@ -485,7 +485,7 @@ impl Scheduler {
                 .max(from + 1 + below(patience.max(PAUSE), bits));
         }
         if self.pauses_until <= now {
-            // After a refusal, one host shows whether there is room again.
+            // After a refusal, one host shows whether there is capacity again.
             let most = if self.pause.is_some() { 1 } else { MAX_ASKED };
             let more = most.saturating_sub(self.asked.len() as u32);
             orders.extend((0..self.lacks().min(more)).map(|_| Order::Take));
@@ -497,7 +497,7 @@ impl Scheduler {
     pub fn next(&self, now: Nanos) -> Option<Nanos> {
         let first = |times: &BTreeSet<(Nanos, u32)>| times.first().map(|(at, _)| *at);
         if self.is_over() {
-            // A host is given back once it has started.
+            // A host is released once it has started.
             return first(&self.starting);
         }
         let arrival = self.jobs().get(self.arrived).map(|(job, _)| job.arrives);

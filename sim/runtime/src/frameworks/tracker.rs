@@ -78,10 +78,10 @@ struct Ratio {
 
 impl FrameworkTracker {
     /// The state before the first job has arrived.
-    pub fn new(frameworks: &Arc<Frameworks>, schedule: Option<&FaultTimeline>) -> Self {
+    pub fn new(frameworks: &Arc<Frameworks>, timeline: Option<&FaultTimeline>) -> Self {
         // A node does not receive a job in the moment of its return.
         let is_missed = |entry, at: Nanos| {
-            schedule
+            timeline
                 .is_some_and(|it| it.is_down(entry, at) || it.is_down(entry, at.saturating_sub(1)))
         };
         let record =

@@ -24,7 +24,7 @@ pub struct Log {
     is_closed: AtomicBool,
     state: Mutex<State>,
     /// Wakes the recorder when there is much to read or nothing left to do, and nodes when there is
-    /// room again.
+    /// capacity again.
     changed: Condvar,
 }
 

@@ -111,7 +111,7 @@ impl Replayer<'_> {
         // the record.
         let taken = self.run.take(step);
         let (sent, notes) =
-            taken.ok_or_else(|| misfit(&plan.instance.container, step, position))?;
+            taken.ok_or_else(|| not_enabled(&plan.instance.container, step, position))?;
         match step.kind {
             StepKind::Delivery { .. } => self.deliver(step)?,
             StepKind::Loss { neighbour, number } => self.lose(Step {
@@ -126,7 +126,9 @@ impl Replayer<'_> {
                     .filter(|lost| lost.node == node)
                     .copied()
                     .collect();
-                lost.into_iter().try_for_each(|lost| self.lose(lost))?;
+                for delivery in lost {
+                    self.lose(delivery)?;
+                }
             }
             StepKind::Restart => {
                 let incarnation = self.run.locals[node.index()].incarnation;
@@ -134,12 +136,12 @@ impl Replayer<'_> {
             }
             _ => {}
         }
-        notes
-            .into_iter()
-            .try_for_each(|note| self.observe(node, note))?;
-        sent.iter()
-            .filter(|sent| sent.is_message())
-            .try_for_each(|sent| self.send(node, sent))?;
+        for note in notes {
+            self.observe(node, note)?;
+        }
+        for message in sent.iter().filter(|sent| sent.is_message()) {
+            self.send(node, message)?;
+        }
         if let Some(reason) = strategy.failure(self.run.agent(node)) {
             return Err(AgentFailure::error(plan, (node, self.now), reason, None));
         }
@@ -254,7 +256,7 @@ fn decide(run: &Run<'_>, states: &[ChangedState]) -> huddle_agent::Decision {
     strategy.decide(&strategy.snapshot(run.agent(states[0].node)))
 }
 
-fn misfit(container: &Container, step: Step, position: usize) -> ScheduleError {
+fn not_enabled(container: &Container, step: Step, position: usize) -> ScheduleError {
     let (name, other) = step.names(container);
     let number = step.kind.number();
     let message = match step.kind {
@@ -279,10 +281,10 @@ fn misfit(container: &Container, step: Step, position: usize) -> ScheduleError {
             )
         }
         StepKind::Suspicion { .. } => {
-            format!("`{name}` already takes `{other}` for dead, or is down or has not started")
+            format!("`{name}` already suspects `{other}`, or is down or has not started")
         }
         StepKind::Probe { .. } => {
-            format!("`{other}` has not taken `{name}` for dead, or was already probed")
+            format!("`{other}` does not suspect `{name}`, or was already probed")
         }
         StepKind::Crash => format!("`{name}` is already down, or the schedule is not `resilient`"),
         StepKind::Restart => format!("`{name}` is not down"),

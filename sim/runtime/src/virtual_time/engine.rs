@@ -40,8 +40,8 @@ use crate::schedule;
 use crate::tracker::{ChangedState, Tracker};
 use crate::traffic::Traffic;
 
-/// The most events in a turn of the only shard of a run, so that the run is soon cancelled when it is
-/// asked to.
+/// The most events in a turn of the only shard of a run, so that the run is soon cancelled when it
+/// is asked to.
 const EVENTS_PER_TURN: u64 = 256;
 
 /// Events between two reports of progress, in such a run.
@@ -126,8 +126,8 @@ struct Engine<'a> {
     workers: Workers<'a>,
     /// Present if several processes simulate the run, or if it has checkpoints.
     group: Option<ProcessGroup<'a>>,
-    /// Small containers are sampled after every change. So that this needs no exchange, a process group
-    /// reports each moment of each node by itself, and the samples are taken afterwards.
+    /// Small containers are sampled after every change. So that this needs no exchange, a process
+    /// group reports each moment of each node by itself, and the samples are taken afterwards.
     reports_moments: bool,
     tracker: Tracker,
     /// `None` if states are not compared, or not any more.

@@ -24,7 +24,7 @@ use crate::ending::Footprints;
 use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::nodes::{Key, Report};
-use crate::peers::{PeerError, Peers, gather, read, told, write};
+use crate::peers::{PeerError, Peers, exchange_or_replay, gather, read, write};
 use crate::tracker::{ChangedState, MAX_DECISIONS, SAMPLE_STEPS, ViewChange};
 
 /// This process, as one of several.
@@ -41,7 +41,7 @@ pub struct ProcessGroup<'a> {
     /// By fingerprint, the decisions that all processes have heard, and those that they will hear
     /// at the end of this turn.
     known: FxHashMap<u64, Decision>,
-    untold: FxHashMap<u64, Decision>,
+    unsent: FxHashMap<u64, Decision>,
 }
 
 /// What a process tells all others at the end of a turn.
@@ -85,7 +85,7 @@ impl<'a> ProcessGroup<'a> {
             is_cancelled: false,
             segment: Segment::new(peers.checkpoints()),
             known: FxHashMap::default(),
-            untold: FxHashMap::default(),
+            unsent: FxHashMap::default(),
         }
     }
 
@@ -110,7 +110,7 @@ impl<'a> ProcessGroup<'a> {
                 .flat_map(|report| report.notes.drain(..))
                 .collect(),
         )?;
-        let decisions = std::mem::take(&mut self.untold);
+        let decisions = std::mem::take(&mut self.unsent);
         let job_reports = self.simulation.take_job_reports();
         let is_saved = self.peers.checkpoints().is_some_and(Checkpoints::is_due);
         let own = write(&TurnReport {
@@ -125,7 +125,7 @@ impl<'a> ProcessGroup<'a> {
         let mut reports = Vec::new();
         let mut job_reports = Vec::new();
         let mut is_saved = false;
-        for bytes in told(self.peers, || self.exchange_with_mail(&own))? {
+        for bytes in exchange_or_replay(self.peers, || self.exchange_with_mail(&own))? {
             let report: TurnReport = read(&mut &bytes[..])?;
             next = next.into_iter().chain(report.next).min();
             reports.extend(report.reports);
@@ -206,7 +206,7 @@ impl<'a> ProcessGroup<'a> {
             report.changes.last()
             && !self.known.contains_key(&state)
         {
-            self.untold
+            self.unsent
                 .entry(state)
                 .or_insert_with(|| self.simulation.decide(node));
         }
@@ -269,7 +269,7 @@ impl<'a> ProcessGroup<'a> {
         observer: Option<&mut (dyn Observer + '_)>,
     ) -> Result<Footprints, RuntimeError> {
         self.segment
-            .tell(self.peers, self.division.windows.is_some(), observer)?;
+            .merge(self.peers, self.division.windows.is_some(), observer)?;
         let all = gather(self.peers, || self.simulation.footprints(now))?;
         Ok(all
             .into_iter()

@@ -48,7 +48,7 @@ impl Segment {
 
     /// Puts the segments of all processes together, and tells the observer all events in the order
     /// of the run.
-    pub fn tell(
+    pub fn merge(
         &mut self,
         peers: &dyn Peers,
         has_windows: bool,

@@ -22,8 +22,11 @@ impl<'scope> Workers<'scope> {
             let (give, jobs) = channel::<Job<'scope>>();
             let (tell, results) = channel();
             let work = move || {
-                jobs.iter()
-                    .try_for_each(|job| tell.send(catch_unwind(AssertUnwindSafe(&*job))).ok())
+                for job in jobs {
+                    if tell.send(catch_unwind(AssertUnwindSafe(&*job))).is_err() {
+                        break;
+                    }
+                }
             };
             thread::Builder::new()
                 .spawn_scoped(scope, work)

@@ -1,15 +1,15 @@
-//! What must hold for jobs: no node gives more than it has, no task has room twice, and every job
+//! What must hold for jobs: no node exceeds its capacity, no task is reserved twice, and every job
 //! ends whole or not at all.
 //!
-//! After two kinds of faults, nodes need time to *settle*, and a task may have room twice until
+//! After two kinds of faults, nodes need time to *settle*, and a task may be reserved twice until
 //! then:
 //!
 //! - A crash can split the network, and then each side may run the job. A restart that joins the
 //!   sides gives them a lease.
-//! - If a job has lost one of its nodes, the others may keep their room until their leases end.
-//!   That gives them two leases.
+//! - If a job has lost one of its nodes, the others may keep their reservations until their leases
+//!   end. That gives them two leases.
 //!
-//! Jobs that may run at most once get no such time, and must not have room on two sides either.
+//! Jobs that may run at most once get no such time, and must not be reserved on two sides either.
 //!
 //! A single crash may lose a job only if its entry crashes before it has handed the job over, or if
 //! it ran from the start on a node without neighbours.
@@ -50,19 +50,19 @@ pub struct Invariants<'a> {
     container: &'a Container,
     jobs: &'a [Job],
     lease: Nanos,
-    /// The tasks of each job that a node gave room to.
+    /// The tasks of each job that a node reserved capacity for.
     held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
     fates: SmallVec<[Fate; 8]>,
     /// By job.
     stages: SmallVec<[Stage; 8]>,
-    /// The jobs that had to make room for others, in rising order.
+    /// The jobs that were preempted, in rising order.
     preempted: SmallVec<[u32; 4]>,
     /// The nodes that look after each job while it waits.
     keepers: SmallVec<[(u32, ContainerId); 4]>,
     /// By node, its incarnation and whether it is down.
     nodes: SmallVec<[(u16, bool); 4]>,
-    /// Until then, a task may have room twice.
+    /// Until then, a task may be reserved twice.
     settles_until: Option<Nanos>,
 }
 
@@ -92,19 +92,18 @@ impl<'a> Invariants<'a> {
         let fates = smallvec![Fate::Waits; jobs.len()];
         let nodes = smallvec![(0, false); container.len()];
         let stages = smallvec![Stage::New; jobs.len()];
-        let (held, preempted, keepers, settles_until) = Default::default();
         Self {
             workload,
             container,
             jobs,
             lease,
-            held,
+            held: BTreeMap::new(),
             fates,
             stages,
-            preempted,
-            keepers,
+            preempted: SmallVec::new(),
+            keepers: SmallVec::new(),
             nodes,
-            settles_until,
+            settles_until: None,
         }
     }
 
@@ -160,24 +159,26 @@ impl<'a> Invariants<'a> {
         self.settles_until.is_some_and(|until| until <= now)
     }
 
-    /// Allows no second copies from now on. Says so if one is left.
+    /// Allows no second copies from now on. The violation if one is left.
     pub fn end_settling(&mut self) -> Option<String> {
         self.settles_until = None;
-        let twice = self
+        let double_reservation = self
             .held
             .keys()
-            .find_map(|(job, node)| self.twice(*node, *job))?;
-        Some(format!("{twice}, long after the last fault"))
+            .find_map(|(job, node)| self.double_reservation(*node, *job))?;
+        Some(format!("{double_reservation}, long after the last fault"))
     }
 
-    /// Enters what a node reports about a job. Returns what that breaks.
+    /// Enters what a node reports about a job. Returns the invariant that this violates.
     pub fn note(&mut self, id: ContainerId, job: u32, event: &JobEvent) -> Option<String> {
         match event {
             // The coordinator of a group is no job of the workload.
             _ if job as usize >= self.jobs.len() => {}
             JobEvent::Reserved(tasks) => {
                 self.held.insert((job, id), tasks.clone());
-                return self.too_much(id).or_else(|| self.twice(id, job));
+                return self
+                    .overcommitment(id)
+                    .or_else(|| self.double_reservation(id, job));
             }
             JobEvent::Released(_) => {
                 self.held.remove(&(job, id));
@@ -190,7 +191,7 @@ impl<'a> Invariants<'a> {
                     self.has_crashed(place.node) || self.holds(place.node, job, task)
                 }) {
                     return Some(format!(
-                        "job {job} starts although not all of its tasks have room"
+                        "job {job} starts although not all of its tasks are reserved"
                     ));
                 }
             }
@@ -230,12 +231,14 @@ impl<'a> Invariants<'a> {
             let on_side_of = |node| self.tasks_held(job, |other| sides.of(other) == sides.of(node));
             Some(match fate {
                 _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
-                    format!("job {job} ends with room for {held} of its {wanted} tasks")
+                    format!("job {job} ends with reservations for {held} of its {wanted} tasks")
                 }
                 Fate::Waits | Fate::IsOver if held > 0 => {
-                    format!("job {job} does not run, and still has room")
+                    format!("job {job} does not run, and still holds a reservation")
                 }
-                Fate::Runs if held == 0 => format!("job {job} counts as running, but has no room"),
+                Fate::Runs if held == 0 => {
+                    format!("job {job} counts as running, but holds no reservation")
+                }
                 Fate::Waits if crashes == 1 && self.is_lost(job) => format!("job {job} is lost"),
                 Fate::Waits if crashes == 0 && !self.may_wait(job) => {
                     format!("job {job} waits for ever")
@@ -277,7 +280,7 @@ impl<'a> Invariants<'a> {
             && !self.workload.rule.may_decline()
             && !self.workload.resources.iter().enumerate().any(needs_units);
         let tasks = || 0..kind.demands.len() as u16;
-        let has_room = |node: &ContainerId| {
+        let has_capacity = |node: &ContainerId| {
             let mut with_job = self.clone();
             with_job.held.insert(
                 (job, *node),
@@ -286,18 +289,18 @@ impl<'a> Invariants<'a> {
             tasks().all(|task| {
                 kind.request
                     .fits_task(self.container, *node, RequestId(task.into()))
-            }) && with_job.too_much(*node).is_none()
+            }) && with_job.overcommitment(*node).is_none()
         };
         let mut near = self.container.neighbours(keeper).iter().chain([&keeper]);
         (self.workload.when_full != WhenFull::Refuse || self.preempted.contains(&job))
-            && !(is_plain && near.any(has_room))
+            && !(is_plain && near.any(has_capacity))
     }
 
     fn kind(&self, job: u32) -> &Kind {
         &self.workload.kinds[self.jobs[job as usize].kind as usize]
     }
 
-    /// The nodes that gave room to a job, and to which of its tasks.
+    /// The nodes that reserved capacity for a job, and for which of its tasks.
     fn hosts(&self, job: u32) -> impl Iterator<Item = (ContainerId, &Tasks)> {
         self.held
             .iter()
@@ -311,7 +314,7 @@ impl<'a> Invariants<'a> {
             .is_some_and(|tasks| tasks.iter().any(|(held, _)| *held == task))
     }
 
-    /// How many tasks of a job have room on the nodes that count.
+    /// How many tasks of a job are reserved on the nodes that count.
     fn tasks_held(&self, job: u32, counts: impl Fn(ContainerId) -> bool) -> usize {
         self.hosts(job)
             .filter(|(node, _)| counts(*node))
@@ -325,7 +328,7 @@ impl<'a> Invariants<'a> {
         Components::survivors(self.container, |node| !self.is_down(node), |_| true)
     }
 
-    /// Jobs wait again if some of their tasks have no room any more.
+    /// Jobs wait again if some of their tasks are no longer reserved.
     fn interrupt_jobs(&mut self) {
         for job in 0..self.jobs.len() as u32 {
             if self.fates[job as usize] == Fate::Runs
@@ -336,8 +339,8 @@ impl<'a> Invariants<'a> {
         }
     }
 
-    /// Says so if a node gives more than it has.
-    fn too_much(&self, id: ContainerId) -> Option<String> {
+    /// The violation if a node exceeds its capacity.
+    fn overcommitment(&self, id: ContainerId) -> Option<String> {
         self.workload
             .resources
             .iter()
@@ -362,7 +365,7 @@ impl<'a> Invariants<'a> {
                     taken > has || units.values().any(|taken| *taken > WHOLE);
                 exceeds_total_capacity.then(|| {
                     format!(
-                        "{} gives more {} than it has",
+                        "{} exceeds its capacity of {}",
                         self.container.name(id),
                         resource.name
                     )
@@ -370,17 +373,18 @@ impl<'a> Invariants<'a> {
             })
     }
 
-    /// Says so if a task has room on this node and on another one, unless that is allowed now.
-    fn twice(&self, id: ContainerId, job: u32) -> Option<String> {
+    /// The violation if a task is reserved on this node and on another one, unless that is allowed
+    /// now.
+    fn double_reservation(&self, id: ContainerId, job: u32) -> Option<String> {
         let (other, _) = self.hosts(job).find(|(node, tasks)| {
-            // Room is hardly ever given twice, so only then it matters who can reach whom.
+            // Capacity is hardly ever given twice, so only then it matters who can reach whom.
             let is_twice = *node != id && tasks.iter().any(|(task, _)| self.holds(id, job, *task));
             let can_reach = || self.sides().of(*node) == self.sides().of(id);
             is_twice && (self.kind(job).at_most_once || self.settles_until.is_none() && can_reach())
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));
         Some(format!(
-            "job {job} has room for the same task on {name} and on {other}"
+            "job {job} has the same task reserved on {name} and on {other}"
         ))
     }
 }

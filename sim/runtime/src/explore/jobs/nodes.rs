@@ -122,8 +122,8 @@ impl Nodes {
     }
 }
 
-/// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes
-/// are shared only if these are equal, too.
+/// The hash of a node leaves out the numbers of heartbeats. But neighbours must agree on them, so
+/// nodes are shared only if these are equal, too.
 fn share(
     nodes: &mut Interner<(u64, u64), Box<Node>, u64>,
     node: Box<Node>,

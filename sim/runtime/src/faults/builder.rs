@@ -1,4 +1,4 @@
-//! Makes the [`FaultTimeline`] of a run from the faults that are listed and drawn.
+//! Makes the [`FaultTimeline`] of a run from the faults that are listed and generated.
 //!
 //! A node can crash for a second time while it is down, and a partition can cut a link that has
 //! already failed. Each outage therefore keeps track of the faults that cause it, and ends when
@@ -59,17 +59,17 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, FaultError> {
         );
     }
     moments.sort_by_key(|(at, ..)| *at);
-    let mut draft = Draft::new(plan);
+    let mut builder = Builder::new(plan);
     for (at, number, is_end) in moments {
-        draft.timeline.last = at;
+        builder.timeline.last = at;
         let fault = &events[number].fault;
         if is_end {
-            draft.end(number, fault)?;
+            builder.end(number, fault)?;
         } else {
-            draft.begin(number, fault)?;
+            builder.begin(number, fault)?;
         }
     }
-    draft.finish()
+    builder.finish()
 }
 
 /// What a fault can take down until it ends.
@@ -83,7 +83,7 @@ enum Outage {
 }
 
 /// A timeline under construction, with the state of all nodes and links at its last moment.
-struct Draft<'a> {
+struct Builder<'a> {
     plan: &'a Plan,
     container: &'a Container,
     timeline: FaultTimeline,
@@ -96,10 +96,10 @@ struct Draft<'a> {
     /// What drained nodes will have of each resource afterwards.
     drained: FxHashMap<ContainerId, BTreeMap<String, Option<Value>>>,
     /// The nodes that were told of the problem since it changed last.
-    told: FxHashSet<ContainerId>,
+    notified: FxHashSet<ContainerId>,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> Builder<'a> {
     /// The beginning of a run.
     fn new(plan: &'a Plan) -> Self {
         let mut timeline = FaultTimeline {
@@ -122,7 +122,7 @@ impl<'a> Draft<'a> {
             erased: FxHashSet::default(),
             partitions: FxHashMap::default(),
             drained: FxHashMap::default(),
-            told: FxHashSet::default(),
+            notified: FxHashSet::default(),
         }
     }
 
@@ -161,7 +161,7 @@ impl<'a> Draft<'a> {
                     .unwrap_or_default()
                 {
                     if !self.partitions.contains_key(&cause) {
-                        self.mend(pair, cause);
+                        self.restore(pair, cause);
                     }
                 }
             }
@@ -181,7 +181,7 @@ impl<'a> Draft<'a> {
             Fault::Heal => {
                 for (number, border) in std::mem::take(&mut self.partitions) {
                     for pair in border {
-                        self.mend(pair, number);
+                        self.restore(pair, number);
                     }
                 }
             }
@@ -205,7 +205,7 @@ impl<'a> Draft<'a> {
                         }
                     }
                 }
-                self.tell(node);
+                self.notify(node);
                 // Bids for jobs do not say where a node is. Whoever awards a job looks that up.
                 let relates =
                     |name: &String| self.plan.workload().is_some_and(|it| it.relates_by(name));
@@ -226,7 +226,7 @@ impl<'a> Draft<'a> {
                     .flat_map(|it| &it.conditions);
                 if is_looked_up || conditions.any(is_spread) {
                     for node in self.container.nodes() {
-                        self.tell(node);
+                        self.notify(node);
                     }
                 }
             }
@@ -235,7 +235,7 @@ impl<'a> Draft<'a> {
                 problem.request = change.request.clone();
                 problem.conditions = change.conditions.clone();
                 for node in self.container.nodes() {
-                    self.tell(node);
+                    self.notify(node);
                 }
             }
         }
@@ -264,16 +264,16 @@ impl<'a> Draft<'a> {
                 {
                     container.set_attribute(node, &resource, amount);
                 }
-                self.tell(node);
+                self.notify(node);
             }
             Fault::LinkDown(from, to) => {
                 if let Some(pair) = self.pair(from, to) {
-                    self.mend(pair, number);
+                    self.restore(pair, number);
                 }
             }
             Fault::Partition(_) => {
                 for pair in self.partitions.remove(&number).into_iter().flatten() {
-                    self.mend(pair, number);
+                    self.restore(pair, number);
                 }
             }
             _ => {}
@@ -315,8 +315,8 @@ impl<'a> Draft<'a> {
                 .or_default()
                 .end(self.timeline.last);
             self.add_step(node, Step::Up { memory });
-            self.told.remove(&node);
-            self.tell(node);
+            self.notified.remove(&node);
+            self.notify(node);
         }
     }
 
@@ -337,7 +337,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn mend(&mut self, pair: LinkId, number: usize) {
+    fn restore(&mut self, pair: LinkId, number: usize) {
         if self.remove_cause(Outage::Link(pair), number) {
             self.timeline
                 .links
@@ -364,7 +364,7 @@ impl<'a> Draft<'a> {
             amounts.insert(resource.name.to_string(), amount);
         }
         self.drained.insert(node, amounts);
-        self.tell(node);
+        self.notify(node);
         Ok(())
     }
 
@@ -383,7 +383,7 @@ impl<'a> Draft<'a> {
             if problems.len() > most {
                 return Err(FaultError::TooManyChanges { limit: most, nodes });
             }
-            self.told.clear();
+            self.notified.clear();
             changes.push(*now);
             problems.extend(problems.last().cloned());
         }
@@ -393,9 +393,12 @@ impl<'a> Draft<'a> {
     }
 
     /// Tells a node that is up about the latest problem, once.
-    fn tell(&mut self, node: ContainerId) {
+    fn notify(&mut self, node: ContainerId) {
         let problem = self.timeline.problems.len() as u32 - 1;
-        if problem > 0 && !self.causes.contains_key(&Outage::Node(node)) && self.told.insert(node) {
+        if problem > 0
+            && !self.causes.contains_key(&Outage::Node(node))
+            && self.notified.insert(node)
+        {
             self.add_step(node, Step::ProblemChanged(problem));
             let FaultTimeline {
                 nodes,
