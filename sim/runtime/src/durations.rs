@@ -21,6 +21,7 @@ impl<'a> Durations<'a> {
     }
 
     /// The travel time of the n-th message on a link.
+    #[inline]
     pub fn travel(&self, link: LinkId, number: u32) -> Nanos {
         let own = self
             .network

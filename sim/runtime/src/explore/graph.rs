@@ -3,7 +3,6 @@
 //! A state is kept only while it is in the frontier. Once it is expanded, its key, its edges and
 //! its parent remain. That is enough to find cycles, and to rebuild any state from the initial one.
 
-use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
@@ -38,7 +37,8 @@ struct Vertex {
 }
 
 pub struct Graph<S> {
-    ids: FxHashMap<Key, StateId>,
+    /// The number of each state, and its [distance](Vertex::distance).
+    known: FxHashMap<Key, (StateId, u64)>,
     vertices: Vec<Vertex>,
     /// The targets of all edges, grouped by their source.
     edges: Vec<StateId>,
@@ -50,7 +50,7 @@ pub struct Graph<S> {
 impl<S> Graph<S> {
     pub fn new(initial: Reached<S>) -> Self {
         let mut graph = Self {
-            ids: FxHashMap::default(),
+            known: FxHashMap::default(),
             vertices: Vec::new(),
             edges: Vec::new(),
             frontier: BTreeMap::new(),
@@ -78,11 +78,18 @@ impl<S> Graph<S> {
 
     /// Records all successors of a state, which then counts as expanded.
     pub fn add_successors(&mut self, source: StateId, successors: Vec<Reached<S>>) {
-        let mut targets: Vec<StateId> = successors
-            .into_iter()
-            .zip(0..)
-            .map(|(successor, choice)| self.relax(source, choice, successor))
+        // Nine in ten successors are known, on a path that is no longer. They only need an edge.
+        let known: Vec<Option<StateId>> = successors
+            .iter()
+            .map(|successor| self.find_within(successor))
             .collect();
+        let mut targets = Vec::with_capacity(successors.len());
+        for (choice, successor) in successors.into_iter().enumerate() {
+            targets.push(match known[choice] {
+                Some(id) => id,
+                None => self.relax(source, choice as u32, successor),
+            });
+        }
         targets.sort_unstable();
         targets.dedup();
 
@@ -92,32 +99,37 @@ impl<S> Graph<S> {
         self.expanded += 1;
     }
 
+    /// The number of a state, if a path to it is known that is no longer than this one.
+    fn find_within(&self, reached: &Reached<S>) -> Option<StateId> {
+        let &(id, distance) = self.known.get(&reached.key)?;
+        (distance <= reached.distance).then_some(id)
+    }
+
     /// Puts a state into the frontier if it is new, or if this path to it is the shortest so far.
     fn relax(&mut self, parent: StateId, choice: u32, reached: Reached<S>) -> StateId {
+        // An earlier successor of the same parent may have added it.
+        if let Some(id) = self.find_within(&reached) {
+            return id;
+        }
         let vertex = Vertex {
             distance: reached.distance,
             parent,
             choice,
             edges: 0..0,
         };
-        let id = match self.ids.entry(reached.key) {
-            Entry::Vacant(entry) => {
-                let id = *entry.insert(self.vertices.len() as StateId);
-                self.vertices.push(vertex);
+        let id = match self.find(reached.key) {
+            // Transitions differ in length, so the first path need not be the shortest. No edges
+            // are lost: states are expanded nearest first, so this one has none yet.
+            Some(id) => {
+                self.vertices[id as usize] = vertex;
                 id
             }
-            Entry::Occupied(entry) => {
-                let id = *entry.get();
-                let known = &mut self.vertices[id as usize];
-                if known.distance <= reached.distance {
-                    return id;
-                }
-                // Transitions differ in length, so the first path need not be the shortest. No
-                // edges are lost: states are expanded nearest first, so this one has none yet.
-                *known = vertex;
-                id
+            None => {
+                self.vertices.push(vertex);
+                self.vertices.len() as StateId - 1
             }
         };
+        self.known.insert(reached.key, (id, reached.distance));
         let queue = self.frontier.entry(reached.distance).or_default();
         queue.push_back((id, reached.state));
         id
@@ -138,7 +150,7 @@ impl<S> Graph<S> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        self.ids.get(&key).copied()
+        self.known.get(&key).map(|(id, _)| *id)
     }
 
     pub fn distance(&self, state: StateId) -> u64 {

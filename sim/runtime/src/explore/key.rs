@@ -75,13 +75,15 @@ impl Keys {
             plain = plain.wrapping_add(signature.plain);
             readings = readings.wrapping_add(signature.readings);
         }
+        if let Some(order) = self.orders.get(&readings) {
+            return plain.wrapping_add(*order);
+        }
         if self.orders.len() >= MAX_ORDERS {
             self.orders.clear();
         }
-        let order = self.orders.entry(readings).or_insert_with(|| {
-            order(signatures.flat_map(|signature| &self.readings[&signature.readings]))
-        });
-        plain.wrapping_add(*order)
+        let order = order(signatures.flat_map(|signature| &self.readings[&signature.readings]));
+        self.orders.insert(readings, order);
+        plain.wrapping_add(order)
     }
 }
 

@@ -71,7 +71,8 @@ pub struct Pool<'a> {
     pub is_too_large: bool,
     bare_nodes: Vec<BareNode>,
     bare_ids: FxHashMap<Packed, BareId>,
-    locals: IndexSet<Compact, FxBuildHasher>,
+    locals: Vec<Compact>,
+    local_ids: FxHashMap<Compact, LocalId>,
     keys: Keys,
     actions: IndexSet<Action, FxBuildHasher>,
     /// The results of [`Self::enqueue`].
@@ -94,7 +95,8 @@ impl<'a> Pool<'a> {
             is_too_large: false,
             bare_nodes: Vec::new(),
             bare_ids: FxHashMap::default(),
-            locals: IndexSet::default(),
+            locals: Vec::new(),
+            local_ids: FxHashMap::default(),
             keys: Keys::default(),
             actions: IndexSet::default(),
             enqueued: FxHashMap::default(),
@@ -129,11 +131,13 @@ impl<'a> Pool<'a> {
         self.bare_node_of(id).failure.as_deref()
     }
 
+    #[inline]
     pub fn action(&self, of: Move) -> &Action {
         &self.actions[of.action as usize]
     }
 
     /// The key of the global state in which the nodes have these local states.
+    #[inline]
     pub fn key(&mut self, locals: &[LocalId]) -> Key {
         self.keys.key(locals)
     }
@@ -215,20 +219,23 @@ impl<'a> Pool<'a> {
     }
 
     fn intern_compact(&mut self, compact: Compact) -> LocalId {
-        let (id, is_new) = self.locals.insert_full(compact);
-        if is_new {
-            let compact = &self.locals[id];
-            let node = &self.bare_nodes[compact.bare as usize];
-            let inbox = node.inbox(&compact.inbox);
-            let description = node
-                .local
-                .describe(inbox.iter().copied(), self.agents.rules);
-            self.is_described &= description.is_some();
-            self.keys
-                .push(node.local.node, &description.unwrap_or_default());
-            self.enabled.push(None);
+        if let Some(id) = self.local_ids.get(&compact) {
+            return *id;
         }
-        id as LocalId
+        let node = &self.bare_nodes[compact.bare as usize];
+        let inbox = node.inbox(&compact.inbox);
+        let description = node
+            .local
+            .describe(inbox.iter().copied(), self.agents.rules);
+        self.is_described &= description.is_some();
+        self.keys
+            .push(node.local.node, &description.unwrap_or_default());
+
+        let id = self.locals.len() as LocalId;
+        self.local_ids.insert(compact.clone(), id);
+        self.locals.push(compact);
+        self.enabled.push(None);
+        id
     }
 
     /// The local state of a bare node with these messages, once it has dropped or absorbed those

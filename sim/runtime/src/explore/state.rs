@@ -25,6 +25,7 @@ impl State {
     }
 
     /// Whether the faults of an action are possible here, and within the budget.
+    #[inline]
     pub fn allows(&self, action: &Action, pool: &Pool<'_>) -> bool {
         if action.faults == FaultCount::default() {
             return true;

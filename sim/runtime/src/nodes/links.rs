@@ -96,6 +96,7 @@ impl Links {
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message
     /// arrives.
+    #[inline]
     pub fn send(
         &mut self,
         environment: &Environment,
