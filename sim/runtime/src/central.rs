@@ -466,7 +466,7 @@ impl Central {
         let has_tasks = self.workload.kinds[kind].demands.len() > 1;
         match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
             found if is_behind && found.as_ref().is_none_or(|found| found.places.is_some()) => {
-                refusal.with_open_nodes("with free capacity, but an earlier job comes first")
+                refusal.with_open_nodes("with capacity, but an earlier job comes first")
             }
             None => refusal,
             Some(found) if found.is_truncated => refusal.with_open_nodes(

@@ -21,8 +21,7 @@ const FEW_KINDS: usize = 20;
 /// More kinds are looked at if their passes take no more steps than this together.
 const MAX_STEPS: usize = 10_000_000;
 
-const NO_QUORUM: &str =
-    "with free capacity (but too many servers of the scheduler are down or cut off)";
+const NO_QUORUM: &str = "with capacity (but too many servers of the scheduler are down or cut off)";
 
 /// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they
 /// have gained capacity, when the last was refused.
@@ -113,14 +112,14 @@ pub fn refusals(
         {
             let refusal = refusal_at(plan, outcome, timeline, &reservations, kind, *at);
             refusal.with_open_nodes(if ControlPlane::is_selected(&plan.bidding.parameters) {
-                "with free capacity when the last was refused, which the scheduler may have \
+                "with capacity when the last was refused, which the scheduler may have \
                  assigned already"
             } else {
-                "with free capacity when the last was refused (perhaps out of reach)"
+                "with capacity when the last was refused (perhaps out of reach)"
             })
         } else if !waits[kind] && !found_no_capacity[kind] && is_complete {
             refusal.with_open_nodes(
-                "with free capacity at the end of the run, but nobody looks after these jobs any \
+                "with capacity at the end of the run, but nobody looks after these jobs any \
                  more",
             )
         } else if let Some(what) = unused_by_scheduler(plan, timeline, kind, at)
@@ -128,7 +127,7 @@ pub fn refusals(
         {
             refusal.with_open_nodes(what)
         } else if is_late || !is_complete {
-            refusal.with_open_nodes("with free capacity at the end of the run")
+            refusal.with_open_nodes("with capacity at the end of the run")
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(if workload.kinds[kind].at_most_once {
                 "with capacity for a task, but without a quorum lease, or no placement of all \
@@ -138,7 +137,7 @@ pub fn refusals(
             })
         } else if outcome.awards.outbid > 0 && !waits[kind] {
             refusal.with_open_nodes(
-                "with free capacity, but not tried within `attempts`, out of reach or ruled out \
+                "with capacity, but not tried within `attempts`, out of reach or ruled out \
                  by conditions",
             )
         } else {
@@ -251,10 +250,10 @@ fn unused_by_scheduler(
         return Some(NO_QUORUM);
     }
     let waits =
-        "with free capacity, but out of reach, or the job waits until its old node is heard again";
+        "with capacity, but out of reach, or the job waits until its old node is heard again";
     // A server that has lost its disk can only vote together with all others.
     let unelected =
-        "with free capacity (but out of reach, or the remaining servers cannot elect a leader)";
+        "with capacity (but out of reach, or the remaining servers cannot elect a leader)";
     plan.workload()?.kinds[kind]
         .at_most_once
         .then_some(waits)
