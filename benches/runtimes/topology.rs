@@ -57,7 +57,7 @@ fn from_file(file: &Path) -> Result<ContainerBuilder, String> {
             .map_or("", |diagnostic| diagnostic.message.as_str());
         format!("{KDL_VARIABLE}: {} cannot be read: {first}", file.display())
     };
-    import::read(file, None, false)
+    import::read(file, None, &import::Options::default())
         .map(|imported| imported.builder)
         .map_err(told)
 }

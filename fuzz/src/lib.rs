@@ -41,7 +41,7 @@ pub fn shipped(text: &str) -> Plan {
 
 /// Reads and builds a graph, or checks the reasons for refusing it.
 pub fn graph(text: &str, format: Format) {
-    match import::parse(Path::new(FILE), text, format, false) {
+    match import::parse(Path::new(FILE), text, format, &import::Options::default()) {
         Ok(imported) => {
             let container = imported.builder.build();
             let parts = container.components().iter().map(Vec::len).sum::<usize>();

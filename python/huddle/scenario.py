@@ -56,7 +56,8 @@ class Scenario:
         """Makes a scenario from graphs.
 
         `container` is a networkx graph, or what a scenario has under that key. Nodes need the attribute
-        `type`. Attributes that are neither numbers, texts nor truth values are left out, with a warning.
+        `type`. A `pos` becomes `x` and `y`.
+        Other attributes that are neither numbers, strings nor booleans are left out, with a warning.
         So are attributes of edges that are called `from` or `to`. An attribute of edges is their latency only
         with `network={"latency": {"attribute": "delay"}}`.
         `request` has the attributes of each request node, or is a networkx graph. Of its edges, only a
@@ -333,7 +334,10 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     # An edge may call a node `3.0` that the graph calls `3`.
     name = {node: text for text, node in names.items()}
     dropped: set[str] = set()
-    nodes = {str(node): _attributes(values, dropped, is_container) for node, values in graph.nodes(data=True)}
+    nodes = {
+        str(node): _attributes(_with_coordinates(values) if is_container else values, dropped, is_container)
+        for node, values in graph.nodes(data=True)
+    }
     edges: list[Any] = []
     for start, end, values in graph.edges(data=True):
         more = _attributes(values, dropped, is_container)
@@ -351,6 +355,18 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     return {"nodes": nodes, "edges": edges}, names
 
 
+def _with_coordinates(values: Mapping[Any, Any]) -> Mapping[Any, Any]:
+    """The attributes of a node, with `x`, `y` and `z` in place of a `pos` of two or three numbers."""
+    position = values.get("pos")
+    if not (isinstance(position, (list, tuple)) or getattr(position, "ndim", None) == 1):
+        return values
+    coordinates = dict(zip("xyz", position, strict=False))
+    is_point = len(position) in (2, 3) and all(isinstance(one, Real) for one in position)
+    if not is_point or coordinates.keys() & values.keys():
+        return values
+    return {key: value for key, value in values.items() if key != "pos"} | coordinates
+
+
 def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool) -> dict[str, Any]:
     kept = {}
     for key, value in values.items():
@@ -359,7 +375,9 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool
         if _is_gap(value):
             continue
         if isinstance(value, float) and math.isinf(value):
-            raise ValueError(f"the attribute `{key}` is {value}, but numbers must be finite")
+            raise ValueError(
+                f'the attribute `{key}` is {value}, but numbers must be finite; a resource can be "unlimited"'
+            )
         is_section = not is_container and key in ("demand", "scores", "latency")
         if is_section or isinstance(value, (str, int, float, bool)):
             kept[str(key)] = _filled(value)

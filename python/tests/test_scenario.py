@@ -39,9 +39,19 @@ def test_a_networkx_graph_becomes_a_container_and_its_nodes_hold_the_request():
 def test_attributes_that_are_no_single_values_are_left_out_with_a_warning():
     graph = nx.random_geometric_graph(9, 0.9, seed=1)
     nx.set_node_attributes(graph, "host", "type")
-    with pytest.warns(UserWarning, match="pos"):
+    nx.set_node_attributes(graph, [80, 443], "ports")
+    with pytest.warns(UserWarning, match=": ports$"):
         scenario = huddle.Scenario(graph, {"web": {"type": "host"}})
     assert scenario.run().metrics["complete"]
+
+
+@pytest.mark.filterwarnings("error")
+def test_a_position_becomes_x_and_y():
+    graph = nx.path_graph(3)
+    nx.set_node_attributes(graph, "host", "type")
+    nx.set_node_attributes(graph, {0: (1, 2), 1: [3.5, 4], 2: np.array([5, 6], dtype=np.float32)}, "pos")
+    nodes = huddle.Scenario(graph, {"web": {"type": "host"}}).container.nodes
+    assert [(nodes[node]["x"], nodes[node]["y"]) for node in graph] == [(1, 2), (3.5, 4), (5, 6)]
 
 
 def test_attributes_of_an_edge_do_not_move_its_ends_and_names_in_tables_stay_texts():

@@ -160,3 +160,23 @@ fn the_files_of_the_original_tool_run_as_a_scenario() {
         "{summary}"
     );
 }
+
+#[test]
+fn a_request_node_whose_type_has_no_mapping_stays_unstitched() {
+    let place = files();
+    fs::write(place.path("stitch.json"), r#"{"u": "b"}"#).unwrap();
+    let imported = place.run("import container.json request.json stitch.json -o partial.yaml");
+    assert_eq!(imported.code, Some(0), "{imported:?}");
+    assert!(
+        imported.error.contains("`t` has no mapping"),
+        "{imported:?}"
+    );
+    for strategy in ["coalition", "classic", "cbba"] {
+        let run = place.run(&format!(
+            "run --format json --no-charts --strategy {strategy} partial.yaml"
+        ));
+        let summary = &run.json_lines()[0];
+        assert_eq!(summary["complete"], false, "{strategy}");
+        assert!(summary["stitching"]["x"].is_null() && summary["stitching"]["y"].is_string());
+    }
+}

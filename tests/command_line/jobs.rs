@@ -585,3 +585,42 @@ fn the_loss_of_a_job_is_put_down_to_a_drained_node_that_crashes_and_is_an_outage
         "{ended:?}"
     );
 }
+
+#[test]
+fn unlimited_nodes_take_all_jobs_that_limited_ones_cannot() {
+    let text = "\
+version: 1
+name: cloud
+container:
+  pools: {edge: {count: 2, ram: 4}, cloud: {count: 5, ram: unlimited}}
+  generate: {topology: complete}
+resources: {ram: {}}
+workload: {jobs: {large: {demand: {ram: 1000000}}}, until: {jobs: 50}}
+";
+    for options in [
+        "--strategy central",
+        "--strategy contract_net",
+        "--set credits=spread",
+        "--set credits=fragmentation",
+    ] {
+        assert_eq!(summary(text, options)["jobs"]["running"], 50, "{options}");
+    }
+}
+
+#[test]
+fn best_fit_still_tells_limited_nodes_apart_beside_an_unlimited_one() {
+    let text = "\
+version: 1
+name: tightest
+container:
+  nodes: {cloud: {ram: unlimited}, loose: {ram: 8}, tight: {ram: 3}}
+  edges: [[cloud, loose], [loose, tight]]
+resources: {ram: {}}
+workload: {jobs: {small: {demand: {ram: 3}}}, until: {jobs: 1}}
+";
+    let place = Place::with(&[("s.yaml", text)]);
+    let run = place.run("run s.yaml --strategy central --no-charts --output out");
+    assert_eq!(run.code, Some(0), "{run:?}");
+    let jobs = fs::read_to_string(place.path("out/tightest/central-seed0/jobs.csv")).unwrap();
+    assert!(jobs.contains("tight"), "{jobs}");
+}

@@ -20,7 +20,7 @@ mod conditions;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition, escaped, quoted};
@@ -29,7 +29,7 @@ use huddle_problem::parameter::StrategySpec;
 
 use super::context::{Context, Spot};
 use super::import::scanner::{Mistake, Scanner, locator};
-use super::import::{self, Format, literal};
+use super::import::{self, Format, Options, literal};
 use super::schema::{Built, read_problem};
 use super::tree::{Content, Key, Mark, Node};
 use super::{located, recorded, source, writing};
@@ -79,7 +79,7 @@ pub fn adopt(
     let [container, graph] = [&files.container, &files.request].map(|path| {
         // Files of no known extension are read as JSON, which the tool takes.
         let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
-        let imported = import::read(path, format, false)
+        let imported = import::read(path, format, &Options::default())
             .map_err(|diagnostics| found.extend(diagnostics))
             .ok()?;
         warnings.extend(
@@ -105,7 +105,16 @@ pub fn adopt(
     let request = graph
         .as_ref()
         .map(|graph| request_section(graph, &request.unwrap_or_default()));
-    let mapping = mapping.and_then(|text| parse(&text, 0, 1, &context));
+    let mut mapping = mapping.and_then(|text| parse(&text, 0, 1, &context));
+    if let Some((mapping, graph)) = mapping.as_mut().zip(graph.as_ref()) {
+        for kind in add_unmapped_types(mapping, graph) {
+            warnings.push(format!(
+                "{}: the request type {} has no mapping, so its nodes stay unstitched",
+                files.mapping.display(),
+                quoted(&kind)
+            ));
+        }
+    }
     let conditions = conditions.and_then(|text| conditions::read(&text, 2, &context));
     let built = container.map(Built::from);
     let problem = read_problem(
@@ -158,6 +167,27 @@ pub fn parse_conditions(
         .map(|(_, conditions)| conditions)
         .filter(|_| found.is_empty())
         .ok_or(found)
+}
+
+/// Maps the request types that the mapping omits to no container type, and returns them.
+/// graph_stitcher skips such nodes.
+fn add_unmapped_types(mapping: &mut Node, request: &Container) -> Vec<String> {
+    let Content::Map(entries) = &mut mapping.content else {
+        return Vec::new();
+    };
+    let spelled = |key: &Key| match key.scalar.as_ref().and_then(Content::value) {
+        Some(value) => value.to_string(),
+        None => key.text.clone(),
+    };
+    let mut mapped: HashSet<String> = entries.iter().map(|(key, _)| spelled(key)).collect();
+    let types = request
+        .values(TYPE_ATTRIBUTE)
+        .map(|(_, kind)| kind.to_string());
+    let unmapped: Vec<String> = types.filter(|kind| mapped.insert(kind.clone())).collect();
+    for kind in &unmapped {
+        entries.push((Key::new(kind), Node::new(Content::List(Vec::new()))));
+    }
+    unmapped
 }
 
 /// A scenario with those of these sections that are there.

@@ -26,6 +26,7 @@ mod gml;
 mod graphml;
 pub(super) mod literal;
 mod node_link;
+pub(super) mod position;
 pub(super) mod scanner;
 mod untyped;
 
@@ -36,6 +37,7 @@ use huddle_problem::model::ContainerBuilder;
 
 use super::source;
 use draft::{Draft, MAX_VALUES};
+pub use node_link::Keys;
 use scanner::Mistake;
 
 /// The largest graph file that is read, in bytes.
@@ -48,6 +50,15 @@ pub struct Imported {
     pub builder: ContainerBuilder,
     /// One sentence for each thing that was left out, or is probably not meant.
     pub warnings: Vec<String>,
+}
+
+/// How to read what a file leaves open.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// Whether edges are directed where the file does not specify it.
+    pub directed: bool,
+    /// The keys of node-link JSON. Other formats ignore them.
+    pub keys: Keys,
 }
 
 /// A format of graph files.
@@ -108,8 +119,7 @@ impl Format {
     }
 }
 
-/// Reads a graph; the format is recognised by extension when it is not given. `directed` says
-/// whether edges are directed where the file says nothing.
+/// Reads a graph; the format is recognised by extension when it is not given.
 ///
 /// # Errors
 /// Everything that is wrong, in the order of the file (a syntax error alone stops the reading): a
@@ -118,7 +128,7 @@ impl Format {
 pub fn read(
     path: &Path,
     format: Option<Format>,
-    directed: bool,
+    options: &Options,
 ) -> Result<Imported, Vec<Diagnostic>> {
     let text =
         source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|diagnostic| vec![diagnostic])?;
@@ -130,7 +140,7 @@ pub fn read(
         let mistake = Mistake::new(None, "no graph format has this extension").with_hint(hint);
         return Err(Mistake::locate([mistake], path, ""));
     };
-    parse(path, &text, format, directed)
+    parse(path, &text, format, options)
 }
 
 /// Reads a graph from its text; `path` names it in diagnostics.
@@ -141,21 +151,26 @@ pub fn parse(
     path: &Path,
     text: &str,
     format: Format,
-    directed: bool,
+    options: &Options,
 ) -> Result<Imported, Vec<Diagnostic>> {
-    let read = match format {
-        Format::NodeLinkJson => node_link::read,
-        Format::GraphMl => graphml::read,
-        Format::Gml => gml::read,
-        Format::Dot => dot::read,
-        Format::Csv => csv_edges::read,
-        Format::EdgeList => edge_list::read,
-    };
-    let mut draft = Draft::new(directed, MAX_VALUES);
-    read(text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
+    let mut draft = Draft::new(options.directed, MAX_VALUES);
+    if let Err(mistake) = fill(&mut draft, text, format, &options.keys) {
+        draft.report(mistake);
+    }
     draft
         .finish()
         .map_err(|mistakes| Mistake::locate(mistakes, path, text))
+}
+
+fn fill(draft: &mut Draft, text: &str, format: Format, keys: &Keys) -> Result<(), Mistake> {
+    match format {
+        Format::NodeLinkJson => node_link::read(text, keys, draft),
+        Format::GraphMl => graphml::read(text, draft),
+        Format::Gml => gml::read(text, draft),
+        Format::Dot => dot::read(text, draft),
+        Format::Csv => csv_edges::read(text, draft),
+        Format::EdgeList => edge_list::read(text, draft),
+    }
 }
 
 #[cfg(test)]

@@ -44,7 +44,7 @@ use itertools::Itertools;
 pub use differing::{Differing, DifferingField, differing};
 pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use schema::SCENARIO;
-pub use schema::duration::parse as parse_duration;
+pub use schema::duration::{DurationError, parse as parse_duration};
 pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
 pub use schema::resources::{MAX_NEEDED, MOST};

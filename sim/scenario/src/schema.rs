@@ -79,7 +79,8 @@ pub const FORM: Form = declare! {
         "container" = container::Source::FORM.required(),
         /// the graph whose nodes are bid on
         "request" = request::REQUEST,
-        /// request types, and the container types that fit each
+        /// the compatible container types for each request type; with `[]`, nodes of that type stay
+        /// unstitched
         "mapping" = request::MAPPING.such_as(&["{t1: a, t2: [b, c]}"]),
         /// what container nodes have a limited amount of
         "resources" = resources::RESOURCES.such_as(&["{cpu: {}, gpu: {units: true}}"]),

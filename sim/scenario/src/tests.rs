@@ -3,6 +3,7 @@
 mod diagnostics;
 mod plans;
 mod robustness;
+mod topologies;
 
 use std::path::Path;
 

@@ -15,6 +15,8 @@ pub struct RequestNode {
     /// The container types that fit it. Empty while it is not requested: before an event adds it,
     /// or after one removes it.
     pub fits: Vec<Value>,
+    /// Whether it is requested although no container type fits it, and so stays unstitched.
+    pub is_unmapped: bool,
     /// What it is worth to a container node, in credits, instead of the usual 1.
     pub scores: BTreeMap<ContainerId, f64>,
     /// What it takes of each of [`Instance::resources`](super::Instance::resources). Parts of jobs
@@ -25,7 +27,13 @@ pub struct RequestNode {
 impl RequestNode {
     /// Whether it is requested now.
     pub fn is_requested(&self) -> bool {
-        !self.fits.is_empty()
+        self.is_unmapped || !self.fits.is_empty()
+    }
+
+    /// Removes it from the request. It keeps its id.
+    pub fn withdraw(&mut self) {
+        self.fits.clear();
+        self.is_unmapped = false;
     }
 }
 

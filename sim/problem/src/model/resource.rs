@@ -16,6 +16,20 @@ use super::value::Value;
 /// One of anything. Amounts are whole millionths, so that sums are exact.
 pub const WHOLE: u64 = 1_000_000;
 
+/// The amount, in millionths, that stands for an unlimited resource. It exceeds any amount that a
+/// scenario can give as a number, so sums over nodes must saturate.
+pub const UNLIMITED: u64 = 1 << 62;
+
+/// `free` as a share of `largest`, the largest limited amount on any node. An unlimited resource is
+/// always entirely free.
+pub(crate) fn free_share(free: u64, largest: f64) -> f64 {
+    if free > UNLIMITED / 2 {
+        1.0
+    } else {
+        free as f64 / largest
+    }
+}
+
 /// Something that a container node has a limited amount of. The amount is the node's attribute of
 /// that name; without the attribute it is 0.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,10 +79,11 @@ pub type HeldUnits = SmallVec<[(u8, u16); 1]>;
 /// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0;
 /// scenarios are checked for them.
 pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -> u64 {
-    let amount = container
-        .attribute(node, resource)
-        .and_then(Value::number)
-        .unwrap_or(0.0);
+    let value = container.attribute(node, resource);
+    if value.is_some_and(Value::is_unlimited) {
+        return UNLIMITED;
+    }
+    let amount = value.and_then(Value::number).unwrap_or(0.0);
     (amount * WHOLE as f64).round() as u64
 }
 

@@ -23,6 +23,14 @@ pub enum Value {
 const WHOLE_RANGE: std::ops::Range<f64> = -9_223_372_036_854_775_808.0..9_223_372_036_854_775_808.0;
 
 impl Value {
+    /// The word for a resource or a capacity without a limit.
+    pub const UNLIMITED: &str = "unlimited";
+
+    /// Whether this is the word [`UNLIMITED`](Self::UNLIMITED).
+    pub fn is_unlimited(&self) -> bool {
+        self.as_text() == Some(Self::UNLIMITED)
+    }
+
     /// A string value.
     pub fn text(text: impl Into<Arc<str>>) -> Self {
         Self::Text(text.into())

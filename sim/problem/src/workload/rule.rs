@@ -27,6 +27,7 @@ use crate::model::{
     AttributeCondition, Condition, Container, ContainerId, Credits, Enforce, Expression, Instance,
     RequestId, Value, amount,
 };
+use crate::model::{UNLIMITED, free_share};
 use crate::random::{Purpose, draw, unit};
 
 /// The scoring rule by which nodes bid for jobs.
@@ -146,6 +147,7 @@ impl Scorer {
             amounts
                 .iter()
                 .map(|amount| amount[resource])
+                .filter(|amount| *amount != UNLIMITED)
                 .max()
                 .unwrap_or(0)
                 .max(1) as f64
@@ -363,7 +365,7 @@ impl Scorer {
             Rule::BestFit => {
                 let rests = self.largest.iter().enumerate();
                 -rests
-                    .map(|(resource, most)| after.amount(resource) as f64 / most)
+                    .map(|(resource, most)| free_share(after.amount(resource), *most))
                     .sum::<f64>()
             }
             Rule::Spread => {

@@ -75,6 +75,9 @@ fn missing_value(
 
 fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: &NoBid) -> String {
     match reason {
+        NoBid::Type if instance.request.nodes[request.index()].is_unmapped => {
+            "no container type is mapped to it".to_owned()
+        }
         NoBid::Type => {
             format!(
                 "wrong type (not {})",

@@ -47,7 +47,7 @@ impl Shortfall {
             .filter(|other| **other != request && stitching.get(**other).is_none());
         let mut narrowed = instance.clone();
         for id in instance.request.ids().filter(|id| !wanted.contains(id)) {
-            narrowed.request.nodes[id.index()].fits.clear();
+            narrowed.request.nodes[id.index()].withdraw();
         }
         match conflict::find(&narrowed, Limits::time(time)) {
             Feasibility::Feasible => Self::Possible,

@@ -131,6 +131,9 @@ impl Checker<'_> {
             .instance
             .container
             .attribute(node, &self.workload.resources[resource].name);
+        if value.is_some_and(Value::is_unlimited) {
+            return huddle_problem::model::UNLIMITED;
+        }
         (value.and_then(Value::number).unwrap_or(0.0) * WHOLE as f64).round() as u64
     }
 

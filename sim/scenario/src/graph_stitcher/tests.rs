@@ -82,7 +82,7 @@ fn four_files_become_one_commented_scenario() {
 fn the_scenario_says_what_the_files_say() {
     let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
-    let original = import::read(&files.container, None, false)
+    let original = import::read(&files.container, None, &Options::default())
         .unwrap()
         .builder
         .build();
@@ -220,7 +220,7 @@ fn names_and_values_of_every_kind_survive() {
         None,
     );
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
-    let original = import::read(&files.container, None, false)
+    let original = import::read(&files.container, None, &Options::default())
         .unwrap()
         .builder
         .build();

@@ -83,15 +83,13 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     }
     for (node, (defaults, own)) in graph.nodes.iter().enumerate() {
         // Graphviz writes `label="\N"` to say that a node shows its name.
-        for (name, value) in
-            merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N"))
-        {
-            draft.attribute(ContainerId::at(node), &name, value)?;
-        }
+        let attributes = merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N"));
+        draft.attributes(ContainerId::at(node), attributes)?;
     }
-    graph.edges.iter().try_for_each(|(ends, defaults, own)| {
-        draft.edge(*ends, None, merged(defaults, own).collect())
-    })
+    for (ends, defaults, own) in &graph.edges {
+        draft.edge(*ends, None, merged(defaults, own).collect())?;
+    }
+    Ok(())
 }
 
 /// The attributes of a node or an edge: its own laid over the defaults.

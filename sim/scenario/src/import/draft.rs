@@ -7,6 +7,7 @@ use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{ContainerBuilder, ContainerId, Edge, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::position::{self, POSITION};
 use super::{Imported, Mistake};
 use crate::tree::MAX_NAME;
 
@@ -100,16 +101,37 @@ impl Draft {
         })
     }
 
-    /// Gives a node an attribute. Fails when there are too many values.
-    pub fn attribute(
+    /// Gives a node its attributes. A `pos` with coordinates as text is replaced by these. Fails
+    /// when there are too many values.
+    pub fn attributes(
         &mut self,
         node: ContainerId,
-        name: &str,
-        value: Value,
+        attributes: impl IntoIterator<Item = (String, Value)>,
     ) -> Result<(), Mistake> {
-        self.columns += usize::from(self.builder.column(name).is_none());
-        self.check_size()
-            .map(|()| self.builder.attribute(node, name, value))
+        let mut attributes: Vec<_> = attributes.into_iter().collect();
+        let find = |wanted: &str| attributes.iter().position(|(name, _)| name == wanted);
+        if let Some(index) = find(POSITION)
+            && let Some(coordinates) = attributes[index].1.as_text().and_then(position::parse)
+            && let Some(axes) = position::named(coordinates, |axis| find(axis).is_some())
+        {
+            attributes.splice(index..=index, axes);
+        }
+        for (name, value) in attributes {
+            self.columns += usize::from(self.builder.column(&name).is_none());
+            self.check_size()?;
+            self.builder.attribute(node, &name, value);
+        }
+        Ok(())
+    }
+
+    /// The value of an infinite number at a `node` or an `edge`. Nodes may have unlimited resources;
+    /// anything else is left out.
+    pub fn infinite(&mut self, owner: &str, attribute: &str, word: &str) -> Option<Value> {
+        if owner == "node" && !word.starts_with('-') {
+            return Some(self.text(Value::UNLIMITED));
+        }
+        self.leave_out(format!("an infinite value of `{attribute}`"));
+        None
     }
 
     /// Adds an edge. An attribute may say whether it is directed; `directed` is what else the file

@@ -15,6 +15,11 @@
 //! that begins with `bip` says that each side of a bipartite graph has its own numbers: the nodes
 //! are then called `left-1` and `right-1`. A node exists from its first mention; this form has no
 //! nodes without edges and no node attributes.
+//!
+//! Any rows of numbers look like edges, so two checks keep other formats from being misread: the
+//! first line must not hold counts that match the file, and all rows must have as many numbers.
+
+mod counts;
 
 use std::collections::BTreeMap;
 
@@ -35,6 +40,16 @@ const NUMBERS: [&str; 2] = ["weight", "time"];
 
 type Attributes = BTreeMap<String, Value>;
 
+/// A line with an edge.
+struct Row {
+    /// The byte offset of its first field.
+    at: usize,
+    ends: [ContainerId; 2],
+    attributes: Attributes,
+    /// The number of fields; `None` if the attributes are a dictionary.
+    width: Option<usize>,
+}
+
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     if text.starts_with("%%MatrixMarket") {
@@ -43,6 +58,13 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         return Err(
             Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint),
         );
+    }
+    if let Some(at) = counts::find(text) {
+        let message = "this line holds the numbers of nodes and edges, but an edge list has only \
+                       edges";
+        let hint = "remove it, and any lines that describe nodes; if it is an edge, add `{}` after \
+                    its two nodes or move it down";
+        return Err(Mistake::new(at, message).with_hint(hint));
     }
     // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
     let is_unread = |text| {
@@ -81,6 +103,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         .and_then(|rest| rest.split_whitespace().next())
         == Some("bip");
     let mut at = 0;
+    let mut first_width = None;
+    let mut is_ragged = false;
     for line in text.split_inclusive(['\n', '\r']) {
         match read_line(
             Scanner {
@@ -90,13 +114,31 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             (has_tabs, is_bipartite),
             draft,
         ) {
-            Ok(Some((ends, attributes))) => draft.edge(ends, None, attributes)?,
+            Ok(Some(row)) => {
+                first_width = first_width.or(row.width);
+                if let Some((expected, found)) = first_width.zip(row.width)
+                    && found != expected
+                    && !is_ragged
+                {
+                    // One report is enough: either kind of row may be the wrong one.
+                    is_ragged = true;
+                    draft.report(ragged(row.at, found, expected));
+                }
+                draft.edge(row.ends, None, row.attributes)?;
+            }
             Ok(None) => {}
             Err(mistake) => draft.report(mistake),
         }
         at += line.len();
     }
     Ok(())
+}
+
+fn ragged(at: usize, found: usize, expected: usize) -> Mistake {
+    let message = format!("this line has {found} fields, but earlier lines have {expected}");
+    let hint = "an edge list has only edges: remove counts and lines that describe nodes, and \
+                write `nan` for a missing number";
+    Mistake::new(at, message).with_hint(hint)
 }
 
 /// Whether a line is a comment, or empty.
@@ -130,7 +172,7 @@ fn read_line(
     mut line: Scanner,
     (has_tabs, is_bipartite): (bool, bool),
     draft: &mut Draft,
-) -> Result<Option<([ContainerId; 2], Attributes)>, Mistake> {
+) -> Result<Option<Row>, Mistake> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
         // The first line of KONECT (`% asym weighted`) or of SNAP (`# Directed graph: ...`).
         match &*comment
@@ -187,11 +229,14 @@ fn read_line(
         return Err(Mistake::new(at, message).with_hint(HINT));
     }
     let mut attributes = Attributes::new();
+    let mut width = Some(2);
     for (position, (at, word)) in words.enumerate() {
         if position == 0 && word.starts_with('{') {
             attributes = dictionary(Scanner { text, at }, draft)?;
+            width = None;
             break;
         }
+        width = Some(position + 3);
         match (NUMBERS.get(position), untyped::value(word, draft)) {
             (Some(name), number @ (None | Some(Value::Integer(_) | Value::Float(_)))) => {
                 attributes.extend(number.map(|number| ((*name).to_owned(), number)));
@@ -209,10 +254,12 @@ fn read_line(
             draft.node(name)
         }
     };
-    Ok(Some((
-        [("left", from), ("right", to)].map(node),
+    Ok(Some(Row {
+        at,
+        ends: [("left", from), ("right", to)].map(node),
         attributes,
-    )))
+        width,
+    }))
 }
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are

@@ -6,10 +6,25 @@ use std::borrow::Cow;
 use huddle_problem::model::{ContainerId, Value};
 use rustc_hash::FxHashMap;
 
+use super::position::{self, POSITION};
 use super::{Draft, Mistake, untyped};
 
 /// The keys that name the ends of an edge.
 pub(super) const ENDS: [&str; 2] = ["source", "target"];
+
+/// The keys that identify a node, and that refer to nodes at the ends of an edge.
+#[derive(Clone, Copy)]
+pub(super) struct IdKeys<'k> {
+    pub id: &'k str,
+    pub ends: [&'k str; 2],
+}
+
+impl IdKeys<'_> {
+    pub const STANDARD: Self = Self {
+        id: "id",
+        ends: ENDS,
+    };
+}
 
 /// A node or an edge.
 pub(super) struct Element<'t> {
@@ -35,6 +50,8 @@ pub(super) enum RawValue<'t> {
     /// A word that starts as a number does, or `nan`.
     Number(&'t str),
     Text(Cow<'t, str>),
+    /// A list of numbers.
+    Numbers(Vec<&'t str>),
     /// Something with values inside, and what that is.
     Nested(&'static str),
 }
@@ -48,6 +65,7 @@ impl RawValue<'_> {
             Self::Number(number) => Ok(number),
             Self::Null => Err("null"),
             Self::Boolean(_) => Err("a boolean"),
+            Self::Numbers(_) => Err("a list"),
             Self::Nested(what) => Err(what),
         }
     }
@@ -59,20 +77,26 @@ pub(super) fn add_all(
     draft: &mut Draft,
     nodes: &[Element],
     edges: &[Element],
+    keys: IdKeys,
     by_position: bool,
 ) -> Result<(), Mistake> {
     let added: Vec<_> = nodes
         .iter()
-        .filter_map(|node| Some((node.add_node(draft)?, node)))
+        .filter_map(|node| Some((node.add_node(draft, keys)?, node)))
         .collect();
     for (id, node) in added {
-        for (name, value) in node.attributes("node", &["id"], draft) {
-            draft.attribute(id, &name, value)?;
-        }
+        let attributes = match node.position() {
+            Some(coordinates) => {
+                let others = node.attributes("node", &[keys.id, POSITION], draft);
+                [others, coordinates].concat()
+            }
+            None => node.attributes("node", &[keys.id], draft),
+        };
+        draft.attributes(id, attributes)?;
     }
     for edge in edges {
-        let ends = edge.ends(draft, by_position);
-        let attributes = edge.attributes("edge", &ENDS, draft);
+        let ends = edge.ends(draft, keys, by_position);
+        let attributes = edge.attributes("edge", &keys.ends, draft);
         if let Some(ends) = ends {
             draft.edge(ends, None, attributes.into_iter().collect())?;
         }
@@ -90,22 +114,27 @@ impl Element<'_> {
     }
 
     /// Adds the node; an id that is missing or taken is reported.
-    pub fn add_node(&self, draft: &mut Draft) -> Option<ContainerId> {
-        let (name, at) = self.name("node", "id", draft)?;
+    pub fn add_node(&self, draft: &mut Draft, keys: IdKeys) -> Option<ContainerId> {
+        let (name, at) = self.name("node", keys.id, draft)?;
         if draft.find(name).is_none() {
             return Some(draft.node(name));
         }
         draft.refuse(
             at,
-            &self.path("id"),
+            &self.path(keys.id),
             format!("an earlier node has the id `{name}` already"),
         );
         None
     }
 
     /// The nodes at the ends of the edge; those that are missing or unknown are reported.
-    pub fn ends(&self, draft: &mut Draft, by_position: bool) -> Option<[ContainerId; 2]> {
-        let [from, to] = ENDS.map(|key| match self.name("edge", key, draft)? {
+    pub fn ends(
+        &self,
+        draft: &mut Draft,
+        keys: IdKeys,
+        by_position: bool,
+    ) -> Option<[ContainerId; 2]> {
+        let [from, to] = keys.ends.map(|key| match self.name("edge", key, draft)? {
             (name, _) if by_position => name.parse().ok().map(ContainerId::at),
             (name, at) => {
                 // In Python, 2.0 is the node 2, and rows of pandas turn whole numbers into such
@@ -121,6 +150,23 @@ impl Element<'_> {
             }
         });
         Some([from?, to?])
+    }
+
+    /// The attributes that `pos` stands for, if it is a list of coordinates. GML writes a list by
+    /// repeating its key.
+    fn position(&self) -> Option<Vec<(String, Value)>> {
+        let mut words = Vec::new();
+        for property in self.properties.iter().filter(|it| it.key == POSITION) {
+            match &property.value {
+                RawValue::Number(word) => words.push(*word),
+                RawValue::Numbers(list) => words.extend(list),
+                _ => return None,
+            }
+        }
+        let coordinates = words.into_iter().map(|word| untyped::number(word).ok());
+        position::named(coordinates.collect::<Option<_>>()?, |axis| {
+            self.get(axis).is_some()
+        })
     }
 
     /// The name of one of its keys in diagnostics.
@@ -186,12 +232,15 @@ impl Element<'_> {
                 RawValue::Text(text) => draft.text(text),
                 RawValue::Number(number) if untyped::is_nan(number) => return None,
                 RawValue::Number(number) if untyped::is_infinite(number) => {
-                    draft.leave_out(format!("an infinite value of `{key}`"));
-                    return None;
+                    draft.infinite(what, key, number)?
                 }
                 RawValue::Number(number) => untyped::number(number)
-                    .map_err(|why| draft.refuse(*value_at, &self.path(key), why))
+                    .map_err(|error| draft.refuse(*value_at, &self.path(key), error.to_string()))
                     .ok()?,
+                RawValue::Numbers(_) => {
+                    draft.leave_out(format!("the {what} attribute `{key}`, which is a list,"));
+                    return None;
+                }
                 RawValue::Nested(nested) => {
                     draft.leave_out(format!("the {what} attribute `{key}`, which is {nested},"));
                     return None;

@@ -22,7 +22,7 @@ mod entities;
 use huddle_problem::diagnostic::quoted;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::elements::{self, ENDS, Element, Property, RawValue};
+use super::elements::{self, ENDS, Element, IdKeys, Property, RawValue};
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::untyped::{is_nan, starts_number};
 use super::{Draft, Mistake};
@@ -60,7 +60,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         }
     }
     ungroup(&mut nodes, &edges);
-    elements::add_all(draft, &nodes, &edges, false)
+    elements::add_all(draft, &nodes, &edges, IdKeys::STANDARD, false)
 }
 
 /// Treats the groups of yEd as in GraphML: their members get `group` and `group_label`, and they

@@ -23,8 +23,9 @@ use indexmap::IndexMap;
 use roxmltree::{Document, Error, Node, ParsingOptions};
 use rustc_hash::FxHashSet;
 
-use super::elements::{ENDS, Element, Property, RawValue};
-use super::{Draft, Mistake, untyped};
+use super::elements::{ENDS, Element, IdKeys, Property, RawValue};
+use super::untyped::{self, ValueError};
+use super::{Draft, Mistake};
 use crate::source::xml_mistake;
 
 /// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some
@@ -75,9 +76,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             .and_then(|inner| inner.attribute("edgedefault"));
         let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
             .or(inner.map(|default| default == "directed"));
-        if let (Some(ends), attributes) =
-            (edge.ends(draft, false), keys.attributes(xml, &edge, draft))
-        {
+        if let (Some(ends), attributes) = (
+            edge.ends(draft, IdKeys::STANDARD, false),
+            keys.attributes(xml, &edge, draft),
+        ) {
             draft.edge(ends, directed, attributes)?;
         }
     }
@@ -119,7 +121,10 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
         let is_group = children(xml, "graph").next().is_some();
         if !is_group || xml.attribute("id").is_some_and(|id| ends.contains(id)) {
             let node = element(xml, position);
-            nodes.extend(node.add_node(draft).map(|id| (id, xml, node)));
+            nodes.extend(
+                node.add_node(draft, IdKeys::STANDARD)
+                    .map(|id| (id, xml, node)),
+            );
         }
     }
     for (id, xml, node) in nodes {
@@ -142,9 +147,7 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
                 }
             }
         }
-        attributes
-            .into_iter()
-            .try_for_each(|(name, value)| draft.attribute(id, &name, value))?;
+        draft.attributes(id, attributes)?;
     }
     Ok(())
 }
@@ -379,24 +382,24 @@ fn typed(
         "string" => Ok(draft.text(&text)),
         _ if word.is_empty() || untyped::is_nan(word) => return None,
         "float" | "double" if untyped::is_infinite(word) => {
-            draft.leave_out(format!("an infinite value of `{name}`"));
-            return None;
+            let is_of_node = xml.parent().is_some_and(|owner| {
+                owner.has_tag_name("node") || owner.attribute("for") == Some("node")
+            });
+            return draft.infinite(if is_of_node { "node" } else { "edge" }, name, word);
         }
         "int" | "integer" | "long" => word
             .parse()
             .map(Value::Integer)
-            .map_err(|_| format!("`{word}` is not an integer of 64 bits")),
+            .map_err(|_| ValueError::Integer(word.to_owned())),
         "float" | "double" => untyped::float(word),
         "boolean" => match &*word.to_ascii_lowercase() {
             "true" | "1" => Ok(Value::Boolean(true)),
             "false" | "0" => Ok(Value::Boolean(false)),
-            _ => Err(format!(
-                "`{word}` is not a boolean; it is `true` or `false`"
-            )),
+            _ => Err(ValueError::Boolean(word.to_owned())),
         },
         _ => return untyped::value(word, draft),
     };
     value
-        .map_err(|message| draft.refuse(start(xml), &field.join("."), message))
+        .map_err(|error| draft.refuse(start(xml), &field.join("."), error.to_string()))
         .ok()
 }

@@ -179,7 +179,7 @@ impl Parser<'_> {
         } else {
             word.to_owned()
         });
-        Ok((&number.map_err(|why| Mistake::new(at, why).with_hint(HINT))?).into())
+        Ok((&number.map_err(|why| Mistake::new(at, why.to_string()).with_hint(HINT))?).into())
     }
 
     fn constant(&mut self) -> Result<Content, Mistake> {

@@ -11,18 +11,21 @@
 //! Python, a list; a number is the same name as the string of its digits. Nodes without ids go by
 //! their position from 0, and so do the ends of edges where they are integers of which none is an
 //! id (networkx before 2.0, D3). `null` and `NaN` mean that an attribute is missing; a list or an
-//! object as an attribute is left out with a warning. Other keys are ignored.
+//! object as an attribute is left out with a warning. Other keys are ignored. Files that
+//! use other words for these keys, as those of YAFS and iFogSim do, are read with [`Keys`].
 //!
 //! Cytoscape holds both lists under `elements`, or one list of all, and each element's keys under
 //! `data`. Graphology calls the id of a node `key`, holds attributes under `attributes`, and says
 //! in `options.type` whether edges are directed.
 
+use huddle_problem::diagnostic::quoted;
+use itertools::Itertools;
 use jsonc_parser::ast::{Object, Value as Json};
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use rustc_hash::FxHashSet;
 
-use super::elements::{self, ENDS, Element, Property, RawValue};
+use super::elements::{self, Element, IdKeys, Property, RawValue};
 use super::{Draft, Mistake, untyped};
 
 /// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python
@@ -40,8 +43,51 @@ const STRICT: ParseOptions = ParseOptions {
     allow_extended_string_escapes: false,
 };
 
+/// The maximum number of keys that an error lists.
+const MAX_LISTED: usize = 12;
+
+const KEYS_HINT: &str = "name the keys of the file under `container`, as in `keys: {id: name, \
+                         target: destination}` for iFogSim, or `keys: {nodes: entity, edges: link, \
+                         source: s, target: d}` for YAFS";
+
+/// The keys under which a file has its nodes, its edges and their ids.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Keys {
+    /// The list of nodes.
+    pub nodes: String,
+    /// The list of edges; `None` for `links` or `edges`.
+    pub edges: Option<String>,
+    /// The id of a node.
+    pub id: String,
+    /// The node at which an edge starts.
+    pub source: String,
+    /// The node at which an edge ends.
+    pub target: String,
+}
+
+impl Default for Keys {
+    fn default() -> Self {
+        Self {
+            nodes: "nodes".to_owned(),
+            edges: None,
+            id: "id".to_owned(),
+            source: "source".to_owned(),
+            target: "target".to_owned(),
+        }
+    }
+}
+
+impl Keys {
+    fn ids(&self) -> IdKeys<'_> {
+        IdKeys {
+            id: &self.id,
+            ends: [&self.source, &self.target],
+        }
+    }
+}
+
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake> {
     let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT).map_err(|error| {
         let reason = error.kind().to_string().to_lowercase();
         Mistake::new(
@@ -73,27 +119,26 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         .or(of_graphology)
         .unwrap_or(draft.directed);
     flag(root, "multigraph", draft);
+    let ids = keys.ids();
     let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {
-        let is_edge =
-            |json: &&Json| unwrapped(json).is_some_and(|object| object.get("source").is_some());
+        let is_edge = |json: &&Json| {
+            unwrapped(json, ids).is_some_and(|object| object.get(&keys.source).is_some())
+        };
         let (edges, nodes) = all.elements.iter().partition(is_edge);
         (nodes, ("elements", edges))
     } else {
         let lists = root.get_object("elements").unwrap_or(root);
-        (list(lists, "nodes", draft), edge_list(lists, draft))
+        let edges_key = edges_key(lists, keys)?;
+        (
+            list(lists, &keys.nodes, draft),
+            (edges_key, list(lists, edges_key, draft)),
+        )
     };
     let count = nodes.len();
-    let mut nodes = read_elements(nodes, "nodes", "a node is an object with an `id`", draft);
-    let edges = read_elements(
-        edges,
-        key,
-        "an edge is an object with `source` and `target`",
-        draft,
-    );
-    if nodes
-        .iter()
-        .all(|node| node.get("id").or(node.get("key")).is_none())
-    {
+    let mut nodes = read_elements(nodes, &keys.nodes, ids, draft);
+    let edges = read_elements(edges, key, ids, draft);
+    check_keys(&nodes, &edges, ids)?;
+    if nodes.iter().all(|node| node.get(ids.id).is_none()) {
         let is_misleading = |(position, node): (usize, &Element)| {
             let number = node
                 .get("name")
@@ -102,29 +147,82 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
             let warning = "nodes have no `id`, so the ends of edges are read as positions in the \
-                          list of nodes; if they are names, rename `name` to `id`";
+                          list of nodes; if they are names, add `keys: {id: name}`";
             draft.warnings.push(warning.to_owned());
         }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
             let value = RawValue::Text(position.to_string().into());
             properties.push(Property {
-                key: "id",
+                key: ids.id,
                 at: *at,
                 value,
                 value_at: *at,
             });
         }
     }
-    let ids: FxHashSet<&str> = nodes
+    let names: FxHashSet<&str> = nodes
         .iter()
-        .filter_map(|node| node.get("id")?.name().ok())
+        .filter_map(|node| node.get(ids.id)?.name().ok())
         .collect();
-    let is_position =
-        |end: &str| end.parse().is_ok_and(|position: usize| position < count) && !ids.contains(end);
-    let mut ends = edges.iter().flat_map(|edge| ENDS.map(|key| edge.get(key)));
+    let is_position = |end: &str| {
+        end.parse().is_ok_and(|position: usize| position < count) && !names.contains(end)
+    };
+    let mut ends = edges
+        .iter()
+        .flat_map(|edge| ids.ends.map(|key| edge.get(key)));
     let by_position =
         ends.all(|end| matches!(end, Some(RawValue::Number(end)) if is_position(end)));
-    elements::add_all(draft, &nodes, &edges, by_position)
+    elements::add_all(draft, &nodes, &edges, ids, by_position)
+}
+
+/// Refuses a file that uses other keys for ids, with one error in place of one for each element.
+fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), Mistake> {
+    let lacks = |elements: &[Element], key| elements.iter().all(|it| it.get(key).is_none());
+    let keys_of = |element: &Element| {
+        element
+            .properties
+            .iter()
+            .take(MAX_LISTED)
+            .map(|it| quoted(it.key))
+            .join(", ")
+    };
+    // Nodes need no ids if edges refer to them by position.
+    let is_position = |end: &RawValue| {
+        let position = end
+            .name()
+            .ok()
+            .and_then(|name| name.strip_suffix(".0").unwrap_or(name).parse().ok());
+        position.is_some_and(|position: usize| position < nodes.len())
+    };
+    let mut ends = edges
+        .iter()
+        .flat_map(|edge| ids.ends.map(|key| edge.get(key)))
+        .flatten();
+    let needs_ids = ids.id != IdKeys::STANDARD.id || !ends.all(is_position);
+    let mut problems = Vec::new();
+    if let Some(node) = nodes.first()
+        && needs_ids
+        && lacks(nodes, ids.id)
+    {
+        problems.push((node, "nodes", quoted(ids.id)));
+    }
+    let missing = ids.ends.into_iter().filter(|key| lacks(edges, key));
+    let missing = missing.map(quoted).join(" or ");
+    if let Some(edge) = edges.first()
+        && !missing.is_empty()
+    {
+        problems.push((edge, "edges", missing));
+    }
+    let Some((first, ..)) = problems.first() else {
+        return Ok(());
+    };
+    let mut described = problems.iter().map(|(element, what, key)| {
+        if element.properties.is_empty() {
+            return format!("{what} have no key {key}");
+        }
+        format!("{what} have no key {key} (found {})", keys_of(element))
+    });
+    Err(Mistake::new(first.at, described.join(", and ")).with_hint(KEYS_HINT))
 }
 
 /// What kind of value this is, with its article.
@@ -161,49 +259,63 @@ fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>>
             key,
             format!("found {}, but it is a list", kind(other)),
         ),
-        None => draft.refuse(root.start(), "", format!("there is no list `{key}`")),
+        None => {}
     }
     Vec::new()
 }
 
-/// The key under which the edges are listed, and the edges.
-fn edge_list<'a>(root: &'a Object, draft: &mut Draft) -> (&'static str, Vec<&'a Json<'a>>) {
-    const BOTH: &str = "edges are also listed under `links`; only one of the two is allowed";
-    match (root.get("links"), root.get("edges")) {
-        (Some(_), None) => return ("links", list(root, "links", draft)),
-        (None, Some(_)) => return ("edges", list(root, "edges", draft)),
-        (Some(_), Some(edges)) => draft.refuse(edges.start(), "edges", BOTH),
-        (None, None) => draft.refuse(
-            root.start(),
-            "",
-            "there is neither a list `links` nor a list `edges`",
-        ),
+/// The key of the list of edges. Fails unless there is one such list, and one of nodes.
+fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, Mistake> {
+    let has = |key: &str| root.get(key).is_some();
+    let (found, expected) = match (&keys.edges, root.get("edges")) {
+        (Some(key), _) => (has(key).then_some(key.as_str()), quoted(key)),
+        (None, Some(edges)) if has("links") => {
+            let hint = "remove one, or choose with `keys: {edges: links}` under `container`";
+            let message = "edges are listed under both `links` and `edges`";
+            return Err(Mistake::new(edges.start(), message).with_hint(hint));
+        }
+        (None, _) => {
+            let found = ["links", "edges"].into_iter().find(|key| has(key));
+            (found, "`links` or `edges`".to_owned())
+        }
+    };
+    let missing = match (has(&keys.nodes), found) {
+        (true, Some(key)) => return Ok(key),
+        (true, None) => expected,
+        (false, Some(_)) => quoted(&keys.nodes),
+        (false, None) => format!("{}, and no {expected}", quoted(&keys.nodes)),
+    };
+    let mut message = format!("the graph has no {missing}");
+    if !root.properties.is_empty() {
+        let present = root.properties.iter().take(MAX_LISTED);
+        let present = present.map(|it| quoted(it.name.as_str())).join(", ");
+        message += &format!(" (found {present})");
     }
-    ("links", Vec::new())
+    Err(Mistake::new(root.start(), message).with_hint(KEYS_HINT))
 }
 
 /// The nodes or edges that are listed under a key. Items that are no objects are reported.
 fn read_elements<'a>(
     list: Vec<&'a Json>,
     key: &str,
-    expected: &str,
+    ids: IdKeys,
     draft: &mut Draft,
 ) -> Vec<Element<'a>> {
     let mut elements = Vec::new();
     for (position, json) in list.into_iter().enumerate() {
         let field = format!("{key}[{position}]");
-        match unwrapped(json) {
+        match unwrapped(json, ids) {
             Some(object) => {
                 elements.push(Element {
                     at: object.start(),
-                    properties: properties(object, None, &field, draft),
+                    properties: properties(object, None, &field, ids, draft),
                     field,
                 });
             }
             None => draft.refuse(
                 json.start(),
                 &field,
-                format!("found {}, but {expected}", kind(json)),
+                format!("found {}, expected an object", kind(json)),
             ),
         }
     }
@@ -216,6 +328,7 @@ fn properties<'a>(
     object: &'a Object,
     owner: Option<&Object>,
     field: &str,
+    ids: IdKeys,
     draft: &mut Draft,
 ) -> Vec<Property<'a>> {
     refuse_repeated_keys(object, field, draft);
@@ -228,6 +341,7 @@ fn properties<'a>(
                     inside,
                     Some(object),
                     &format!("{field}.attributes"),
+                    ids,
                     draft,
                 ));
                 continue;
@@ -242,16 +356,26 @@ fn properties<'a>(
                 draft.leave_out(format!("the key `{key}` under `attributes`"));
                 continue;
             }
-            ("id" | "source" | "target" | "key", json) if let Some(name) = tuple(json) => {
+            (_, json)
+                if (key == ids.id || key == "key" || ids.ends.contains(&key))
+                    && let Some(name) = tuple(json) =>
+            {
                 RawValue::Text(name.into())
             }
             (_, Json::StringLit(text)) => RawValue::Text(text.value.as_ref().into()),
             (_, Json::BooleanLit(flag)) => RawValue::Boolean(flag.value),
             (_, Json::NumberLit(number)) => RawValue::Number(number.value),
             (_, Json::NullKeyword(_)) => RawValue::Null,
+            (_, Json::Array(list)) if let Some(numbers) = numbers(&list.elements) => {
+                RawValue::Numbers(numbers)
+            }
             (_, nested) => RawValue::Nested(kind(nested)),
         };
-        let key = if key == "key" && owner.is_none() && !has_id_or_source(object) {
+        let key = if key == "key"
+            && ids.id == "id"
+            && owner.is_none()
+            && !has_id_or_source(object, ids)
+        {
             "id"
         } else {
             key
@@ -281,17 +405,23 @@ fn refuse_repeated_keys(object: &Object, field: &str, draft: &mut Draft) {
     }
 }
 
-fn has_id_or_source(object: &Object) -> bool {
-    object.get("id").or(object.get("source")).is_some()
+fn numbers<'a>(list: &[Json<'a>]) -> Option<Vec<&'a str>> {
+    list.iter()
+        .map(|item| Some(item.as_number_lit()?.value))
+        .collect()
+}
+
+fn has_id_or_source(object: &Object, ids: IdKeys) -> bool {
+    object.get(ids.id).or(object.get(ids.ends[0])).is_some()
 }
 
 /// A node or an edge itself: Cytoscape holds it under `data`.
-fn unwrapped<'a>(element: &'a Json) -> Option<&'a Object<'a>> {
+fn unwrapped<'a>(element: &'a Json, ids: IdKeys) -> Option<&'a Object<'a>> {
     let object = element.as_object()?;
     Some(
         object
             .get_object("data")
-            .filter(|_| !has_id_or_source(object))
+            .filter(|_| !has_id_or_source(object, ids))
             .unwrap_or(object),
     )
 }

@@ -10,12 +10,14 @@ mod dot;
 mod edges;
 mod gml;
 mod hostile;
+mod node_link;
+mod positions;
 mod round_trips;
 
 fn parsed(text: &str, format: Format) -> Result<Imported, Vec<Diagnostic>> {
     let text = source::decode(Path::new("graph"), text.as_bytes().to_vec())
         .map_err(|diagnostic| vec![diagnostic])?;
-    parse(Path::new("graph"), &text, format, false)
+    parse(Path::new("graph"), &text, format, &Options::default())
 }
 
 fn imported(text: &str, format: Format) -> Container {
@@ -35,7 +37,7 @@ fn reported(text: &str, format: Format) -> String {
 }
 
 fn message(path: &Path) -> String {
-    let diagnostics = read(path, None, false).expect_err("refused");
+    let diagnostics = read(path, None, &Options::default()).expect_err("refused");
     assert_eq!(diagnostics.len(), 1);
     diagnostics[0]
         .to_string()
@@ -60,8 +62,8 @@ fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
     for file in files {
         let path = file.unwrap().path();
         let text = std::fs::read_to_string(&path).unwrap();
-        let imported =
-            read(&path, None, false).unwrap_or_else(|diagnostics| panic!("{}", diagnostics[0]));
+        let imported = read(&path, None, &Options::default())
+            .unwrap_or_else(|diagnostics| panic!("{}", diagnostics[0]));
         assert_eq!(imported.warnings, Vec::<String>::new());
         let container = imported.builder.build();
         assert_eq!(
@@ -103,7 +105,10 @@ fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
 #[ignore = "needs HUDDLE_DATA"]
 fn a_topology_of_the_zoo_keeps_types_labels_and_link_data() {
     let path = real_data("topologies/Aarnet.graphml");
-    let container = read(&path, None, false).unwrap().builder.build();
+    let container = read(&path, None, &Options::default())
+        .unwrap()
+        .builder
+        .build();
     assert_eq!(attribute(&container, "0", "label"), Some(&"Sydney1".into()));
     assert_eq!(
         attribute(&container, "0", "Latitude"),
@@ -121,7 +126,10 @@ fn a_topology_of_the_zoo_keeps_types_labels_and_link_data() {
 fn the_container_of_the_original_stitcher_is_read() {
     let path = real_data("graph_stitcher/container.json");
     let text = std::fs::read_to_string(&path).unwrap();
-    let container = read(&path, None, false).unwrap().builder.build();
+    let container = read(&path, None, &Options::default())
+        .unwrap()
+        .builder
+        .build();
     assert_eq!(container.len(), text.matches("\"id\"").count());
     assert_eq!(container.edges().len(), text.matches("\"source\"").count());
     assert_eq!(names(&container), ["A", "C", "B", "E", "D", "F", "1", "2"]);
@@ -182,7 +190,7 @@ fn multigraphs_keep_parallel_edges_and_loops() {
 
 #[test]
 fn nested_attributes_are_left_out_with_a_warning() {
-    let text = r#"{"nodes": [{"id": "A", "pos": [1, 2]}, {"id": "B", "pos": [2, 3], "x": {"y": 1}}], "links": []}"#;
+    let text = r#"{"nodes": [{"id": "A", "ports": [1, 2]}, {"id": "B", "ports": [2, 3], "x": {"y": 1}}], "links": []}"#;
     let imported = parsed(text, Format::NodeLinkJson).unwrap();
     insta::assert_snapshot!(imported.warnings.join("\n"));
     assert_eq!(imported.builder.build().attributes().count(), 0);
@@ -621,7 +629,7 @@ fn formats_are_recognised_by_extension_and_by_name() {
     let path = folder.path().join("graph.txt");
     std::fs::write(&path, "\u{feff}{\"nodes\": [{\"id\": 1}], \"links\": []}").unwrap();
     assert_eq!(
-        read(&path, Some(Format::NodeLinkJson), false)
+        read(&path, Some(Format::NodeLinkJson), &Options::default())
             .unwrap()
             .builder
             .len(),
@@ -630,14 +638,14 @@ fn formats_are_recognised_by_extension_and_by_name() {
 }
 
 #[test]
-fn infinite_numbers_of_networkx_are_left_out_with_a_warning() {
+fn negative_infinite_numbers_are_left_out_with_a_warning() {
     let graphml = r#"<graphml><key id="d0" for="node" attr.name="room" attr.type="double"/><graph>
-        <node id="a"><data key="d0">inf</data></node></graph></graphml>"#;
+        <node id="a"><data key="d0">-inf</data></node></graph></graphml>"#;
     for (text, format) in [
         (graphml, Format::GraphMl),
-        ("graph [ node [ id \"a\" room +INF ] ]", Format::Gml),
+        ("graph [ node [ id \"a\" room -INF ] ]", Format::Gml),
         (
-            r#"{"nodes": [{"id": "a", "room": Infinity}], "links": []}"#,
+            r#"{"nodes": [{"id": "a", "room": -Infinity}], "links": []}"#,
             Format::NodeLinkJson,
         ),
     ] {

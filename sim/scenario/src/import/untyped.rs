@@ -49,28 +49,34 @@ pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
     }
 }
 
-/// A word that has to be a number: an integer if it has only digits, otherwise a float. The error
-/// says why it is neither.
-pub(super) fn number(word: &str) -> Result<Value, String> {
+/// A word that is not a value of the required type.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ValueError {
+    #[error("{} is not a signed 64-bit integer", quoted(.0))]
+    Integer(String),
+    #[error("{} is not a finite decimal number", quoted(.0))]
+    Float(String),
+    #[error("invalid boolean {}, expected `true` or `false`", quoted(.0))]
+    Boolean(String),
+}
+
+/// Parses a number: an integer if the word has only digits, otherwise a float.
+pub(super) fn number(word: &str) -> Result<Value, ValueError> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return float(word);
     }
-    let too_large = |_| {
-        format!(
-            "the integer {} does not fit 64 bits with a sign",
-            quoted(word)
-        )
-    };
-    word.parse().map(Value::Integer).map_err(too_large)
+    word.parse()
+        .map(Value::Integer)
+        .map_err(|_| ValueError::Integer(word.to_owned()))
 }
 
-/// A word that has to be a float. The error says that it is none.
-pub(super) fn float(word: &str) -> Result<Value, String> {
+/// Parses a finite float.
+pub(super) fn float(word: &str) -> Result<Value, ValueError> {
     let finite = word.parse().ok().filter(|number: &f64| number.is_finite());
     finite
         .map(Value::Float)
-        .ok_or_else(|| format!("{} is not a finite decimal number", quoted(word)))
+        .ok_or_else(|| ValueError::Float(word.to_owned()))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! generates.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use huddle_problem::model::{ContainerBuilder, Edge};
 
@@ -10,7 +11,8 @@ use super::prelude::*;
 use super::topology::{self, Generate};
 use crate::attributes::{self, Overlay};
 use crate::generate::Limits;
-use crate::import::{self, Format};
+use crate::import::position::{self, POSITION};
+use crate::import::{self, Format, Keys, Options};
 
 section! {
     /// The graph whose nodes bid: written here, read from a file, or generated.
@@ -27,6 +29,8 @@ section! {
         format: Option<Format> = Word(Format::NAMES) => |at| Format::from_name(at.word()?),
         /// whether edges are directed where the file does not say it
         directed: bool = Boolean.or("false"),
+        /// the keys of node-link JSON, if the file does not use those of networkx
+        keys: Keys = Keys::FORM.such_as(&["{nodes: entity, edges: link, source: s, target: d}"]),
         /// a generated graph
         "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
         /// so many nodes of each kind, with these attributes; `generate` then makes the links
@@ -44,6 +48,23 @@ section! {
     With("edges", &["nodes"]);
     With("format", &["file"]);
     With("directed", &["file"]);
+    With("keys", &["file"]);
+}
+
+section! {
+    /// The keys under which node-link JSON has its nodes, its edges and their ids.
+    Keys("container.keys") {
+        /// the list of nodes
+        nodes = Text.or("nodes"),
+        /// the list of edges; by default `links` or `edges`
+        edges = Text,
+        /// the id of a node
+        id = Text.or("id"),
+        /// the node at which an edge starts
+        source = Text.or("source"),
+        /// the node at which an edge ends
+        target = Text.or("target"),
+    }
 }
 
 const NODE: Form = declare! {
@@ -51,6 +72,8 @@ const NODE: Form = declare! {
     ("container.nodes", others: Value) {
         /// what the node is: the mapping says which request nodes it may take
         "type" = Value,
+        /// its position; two or three coordinates become the attributes `x`, `y` and `z`
+        "pos" = Any(&[Value, List(&f64::FORM, 2)]).such_as(&["[13.4, 52.5]"]),
     }
 };
 
@@ -167,7 +190,20 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<Built> {
 
 fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder> {
     if let Some(file) = &source.file {
-        return import_file(&at.get("file")?, file, source.format, source.directed);
+        let format = source
+            .format
+            .or_else(|| Format::from_extension(Path::new(file)));
+        if let Some(keys) = at.get("keys")
+            && format.is_some_and(|format| format != Format::NodeLinkJson)
+        {
+            keys.on_key()
+                .refuse("`keys` applies only to the format `node_link`", None);
+        }
+        let options = Options {
+            directed: source.directed,
+            keys: source.keys,
+        };
+        return import_file(&at.get("file")?, file, format, &options);
     }
     if let Some(mut builder) = source.nodes {
         let at = Cursor {
@@ -236,9 +272,9 @@ fn import_file(
     at: &Cursor,
     path: &str,
     format: Option<Format>,
-    directed: bool,
+    options: &Options,
 ) -> Option<ContainerBuilder> {
-    let imported = import::read(&at.context.file(path), format, directed);
+    let imported = import::read(&at.context.file(path), format, options);
     let imported = imported
         .map_err(|found| {
             for diagnostic in found {
@@ -257,12 +293,24 @@ fn read_nodes(at: &Cursor) -> Option<ContainerBuilder> {
     for entry in at.entries()? {
         let node = builder.node(entry.key());
         for attribute in entry.each_entry() {
-            if let Some(value) = attribute.value() {
+            if attribute.key() == POSITION && attribute.is_list() {
+                for (axis, coordinate) in read_position(&attribute).unwrap_or_default() {
+                    builder.attribute(node, &axis, coordinate);
+                }
+            } else if let Some(value) = attribute.value() {
                 builder.attribute(node, attribute.key(), value);
             }
         }
     }
     Some(builder)
+}
+
+fn read_position(at: &Cursor) -> Option<Vec<(String, Value)>> {
+    at.all::<f64>()?;
+    position::named(at.all()?, |axis| at.sibling(axis).is_some()).or_else(|| {
+        let message = "expected two or three coordinates, on a node without `x`, `y` and `z`";
+        at.fail(message, None)
+    })
 }
 
 fn read_edge(at: &Cursor) -> Option<Edge> {

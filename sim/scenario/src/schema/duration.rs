@@ -25,40 +25,46 @@ pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|
 /// The longest duration, in nanoseconds: 100 years, so that sums of a few stay far from overflow.
 const MAX_NANOS: f64 = 100.0 * 365.25 * 86_400.0 * 1e9;
 
+/// Why a text is not a valid duration.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum DurationError {
+    /// The text does not start with a number.
+    #[error("found the string {}, expected a duration: {FORM}", quoted(.0))]
+    Malformed(String),
+    /// The text is a bare number.
+    #[error("the duration {} has no unit, expected {FORM}", quoted(.0))]
+    MissingUnit(String),
+    /// The number is followed by this word.
+    #[error("unknown time unit {}, expected {FORM}", quoted(.0))]
+    UnknownUnit(String),
+    /// The duration is negative, rounds to zero, or exceeds 100 years.
+    #[error("the duration {} is out of range, expected 0 or 1 ns to 100 years", quoted(.0))]
+    OutOfRange(String),
+}
+
 /// Reads a duration, rounded to whole nanoseconds.
 ///
 /// # Errors
 /// When the text is not a number with a unit, or out of range.
-pub fn parse(text: &str) -> Result<Nanos, String> {
+pub fn parse(text: &str) -> Result<Nanos, DurationError> {
+    in_nanos(parse_unrounded(text)?).ok_or_else(|| DurationError::OutOfRange(text.to_owned()))
+}
+
+/// Reads a duration in nanoseconds, without rounding and without a check of its range.
+pub fn parse_unrounded(text: &str) -> Result<f64, DurationError> {
     let unit_start = text
         .find(|character: char| character.is_alphabetic())
         .unwrap_or(text.len());
     let number = text[..unit_start].trim();
     let unit = text[unit_start..].trim();
-    let number: f64 = number.parse().map_err(|_| {
-        format!(
-            "found the string {}, expected a duration: {FORM}",
-            quoted(text)
-        )
-    })?;
+    let number: f64 = number
+        .parse()
+        .map_err(|_| DurationError::Malformed(text.to_owned()))?;
     if unit.is_empty() {
-        return Err(format!(
-            "the duration {} lacks a unit, expected {FORM}",
-            quoted(text)
-        ));
+        return Err(DurationError::MissingUnit(text.to_owned()));
     }
-    let nanos = nanos_of(unit).ok_or_else(|| {
-        format!(
-            "unknown unit {} of a duration, expected {FORM}",
-            quoted(unit)
-        )
-    })?;
-    in_nanos(number * nanos).ok_or_else(|| {
-        format!(
-            "the duration {} is negative, too small or too large",
-            quoted(text)
-        )
-    })
+    let nanos = nanos_of(unit).ok_or_else(|| DurationError::UnknownUnit(unit.to_owned()))?;
+    Ok(number * nanos)
 }
 
 /// The duration that a value is, if it is one.
@@ -116,7 +122,7 @@ mod tests {
         ] {
             assert!(parse(text).is_err(), "{text}");
         }
-        assert!(parse("5").unwrap_err().contains("lacks a unit"));
+        assert_eq!(parse("5"), Err(DurationError::MissingUnit("5".into())));
     }
 
     #[test]

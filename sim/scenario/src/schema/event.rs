@@ -359,7 +359,7 @@ impl Events {
         }
         if let Some(listed) = listed {
             for node in &mut latest.request.nodes {
-                node.fits.clear();
+                node.withdraw();
             }
             for node in listed {
                 let position = at.requests?.names.get_index_of(&*node.name)?;

@@ -9,7 +9,7 @@ use huddle_problem::plan::Latency;
 use huddle_problem::random::sample_distribution;
 
 use super::distribution::{DRAWN, LEAST};
-use super::duration;
+use super::duration::{self, DurationError};
 use super::prelude::*;
 use super::workload::is_missing;
 
@@ -43,8 +43,9 @@ section! {
     /// takes the fastest that leads its way, or else the fastest that leads back.
     struct ByAttribute("network.latency.attribute") {
         attribute: String = ATTRIBUTE.required(),
-        /// of values that are numbers
-        unit: Option<&'static str> = Word(&duration::UNITS),
+        /// what the number 1 in the attribute stands for: a time unit, or a duration such as `5us`
+        /// for a length in kilometres
+        unit: Option<f64> = Any(&[Word(&duration::UNITS), Duration]) => read_unit,
         /// for edges without the attribute
         default: Option<Nanos> = Duration,
     }
@@ -78,6 +79,19 @@ pub fn read(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latency> {
         return from_distance(&at, shortcuts);
     }
     Distribution::read(at).map(Latency::Sampled)
+}
+
+/// Reads `unit`, in nanoseconds. It is not rounded, since it is multiplied: `3.3ns` per metre.
+fn read_unit(at: &Cursor) -> Option<f64> {
+    let text = at.text()?;
+    if text.starts_with(char::is_alphabetic) {
+        return duration::nanos_of(at.word()?);
+    }
+    match duration::parse_unrounded(text) {
+        Ok(nanos) if nanos > 0.0 && nanos.is_finite() => Some(nanos),
+        Ok(_) => at.unfit_for("a positive duration"),
+        Err(error) => at.fail(error, None),
+    }
 }
 
 fn from_attribute(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latency> {
@@ -116,7 +130,7 @@ fn from_attribute(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latenc
         let nanos = edge
             .attributes
             .get(&attribute)
-            .map(|value| as_duration(value, unit.and_then(duration::nanos_of)));
+            .map(|value| as_duration(value, unit));
         let nanos = nanos
             .transpose()
             .map_err(|why| unusable.push(("edge", [edge.from, edge.to], why)));
@@ -167,18 +181,27 @@ fn number(value: &Value) -> Option<f64> {
     })
 }
 
-fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
+/// Why an edge attribute is not a latency. The message follows the name of the edge.
+#[derive(Debug, thiserror::Error)]
+enum LatencyError {
+    #[error("has an invalid latency: {0}")]
+    Duration(#[from] DurationError),
+    #[error("has the latency {0}, which is out of range")]
+    OutOfRange(Value),
+    #[error("has the latency {0} without a unit: set `unit`")]
+    MissingUnit(Value),
+    #[error("has the latency {0}, which is not a duration")]
+    WrongType(Value),
+}
+
+fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, LatencyError> {
     match (value, number(value), unit) {
-        (Value::Text(text), None, _) => {
-            duration::parse(text).map_err(|error| format!("has no usable latency: {error}"))
+        (Value::Text(text), None, _) => Ok(duration::parse(text)?),
+        (_, Some(number), Some(unit)) => {
+            duration::in_nanos(number * unit).ok_or_else(|| LatencyError::OutOfRange(value.clone()))
         }
-        (_, Some(number), Some(unit)) => duration::in_nanos(number * unit).ok_or_else(|| {
-            format!("has the latency {value}, which is negative, too small or too large")
-        }),
-        (_, Some(_), None) => Err(format!(
-            "has the latency {value} without a unit: give `unit`"
-        )),
-        _ => Err(format!("has the latency {value}, which is not a duration")),
+        (_, Some(_), None) => Err(LatencyError::MissingUnit(value.clone())),
+        _ => Err(LatencyError::WrongType(value.clone())),
     }
 }
 

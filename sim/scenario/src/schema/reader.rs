@@ -439,13 +439,12 @@ impl<'a> Cursor<'a> {
             .alternatives()
             .find(|form| form.is_duration())
             .unwrap_or(Form::Duration);
-        let parsed = duration::parse(self.or_unfit(self.node.text(), form)?);
-        let is_too_short =
-            matches!(form, Form::DurationFrom(least) if parsed < duration::parse(least));
-        parsed.map_or_else(
-            |error| self.fail(error, None),
-            |nanos| self.or_unfit((!is_too_short).then_some(nanos), form),
-        )
+        let nanos = match duration::parse(self.or_unfit(self.node.text(), form)?) {
+            Ok(nanos) => nanos,
+            Err(error) => return self.fail(error, None),
+        };
+        let is_too_short = matches!(form, Form::DurationFrom(min) if duration::parse(min).is_ok_and(|min| nanos < min));
+        self.or_unfit((!is_too_short).then_some(nanos), form)
     }
 
     /// The entries of a list, at least as many as are declared. Nothing is an empty list where it

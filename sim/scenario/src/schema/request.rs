@@ -17,7 +17,16 @@ use crate::context::Spot;
 pub type Mapping = IndexMap<String, Vec<Value>>;
 
 /// The section `mapping`.
-pub const MAPPING: Form = Form::Map(&by("request types", Form::Any(&[Form::Value, VALUES]), 0));
+/// With an empty list, nodes of that type stay unstitched.
+pub const MAPPING: Form = Form::Map(&by(
+    "request types",
+    Form::Any(&[Form::Value, Form::List(&Form::Value, 0)]),
+    0,
+));
+
+/// The `mapping` of a job. A task without container types would run anywhere, so no list is empty.
+pub const TASK_MAPPING: Form =
+    Form::Map(&by("request types", Form::Any(&[Form::Value, VALUES]), 0));
 
 /// The section `request`.
 pub const REQUEST: Form = declare! {
@@ -317,7 +326,12 @@ pub fn read_nodes(
         let typed = |node| {
             entry
                 .field_by("type", read_type)
-                .map(|(kind, fits)| RequestNode { kind, fits, ..node })
+                .map(|(kind, fits): (Value, Vec<Value>)| RequestNode {
+                    kind,
+                    is_unmapped: fits.is_empty(),
+                    fits,
+                    ..node
+                })
         };
         let node = (reader.read)(&entry).and_then(typed).unwrap_or_default();
         let replicas = entry.optional("replicas", Cursor::integer);

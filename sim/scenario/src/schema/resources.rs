@@ -1,17 +1,20 @@
 //! What container nodes have room for: the section `resources`, the key `demand` of request nodes
 //! and jobs, and the key `capacity`.
 
+use std::sync::Arc;
+
 use huddle_problem::model::{Capacity, Demand, FreeCapacity, Resource, WHOLE};
 use huddle_problem::plan::faults::Faults;
 
 use super::prelude::*;
+use crate::writing;
 
 /// The section.
 pub const RESOURCES: Form = Form::Map(&by("attributes of container nodes", RESOURCE, 1));
 
 const RESOURCE: Form = declare! {
-    /// A resource. What a container node has of it is the attribute of that name; without the
-    /// attribute it has none.
+    /// A resource. A container node's capacity is its attribute of the same name: a number, or
+    /// `unlimited`. Without the attribute it is 0.
     ("resources") {
         /// whether it comes in units, as GPUs do: a demand is then a part of one unit, or a number
         /// of free units
@@ -56,20 +59,26 @@ pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
     at.read_entries(|entry| {
         let name = entry.key();
         let in_units = entry.declared_fields().and_then(|at| at.field("units")) == Some(true);
-        check_values(entry, name, &amounts(in_units));
+        let quantity = Quantity::of_resource(in_units);
+        check_values(entry, name, quantity);
         let values = at
             .container()
             .into_iter()
             .flat_map(|container| container.values(name));
-        let total: f64 = values.filter_map(|(_, value)| value.number()).sum();
+        // Invalid values have an error of their own.
+        let valid = values.filter(|(_, value)| quantity.admits(value));
+        let total: f64 = valid.filter_map(|(_, value)| value.number()).sum();
         if total > MOST {
             let message = format!(
                 "all nodes together have {total:e} of {}, more than {MOST:e}",
                 quoted(name)
             );
-            entry
-                .on_key()
-                .refuse(message, "use a larger unit, such as GiB for bytes");
+            entry.on_key().refuse(
+                message,
+                Some(format!(
+                    "{LARGER_UNIT}, or write `unlimited` for a node without a limit"
+                )),
+            );
         }
         Some(Resource {
             name: name.into(),
@@ -78,38 +87,74 @@ pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
     })
 }
 
-/// Which values fit, and the same in words.
-type Fitting = (fn(f64) -> bool, String);
+/// What an attribute is used as, which determines its valid values.
+#[derive(Clone, Copy)]
+pub(super) enum Quantity {
+    /// The amount of a divisible resource.
+    Amount,
+    /// The number of units of a resource, such as GPUs.
+    Units,
+    /// The number of request nodes that a node can hold.
+    Slots,
+    /// The rank of a node, for a validator.
+    Rank,
+}
 
-fn amounts(in_units: bool) -> Fitting {
-    const UNITS: f64 = FreeCapacity::MAX_UNITS as f64;
-    if in_units {
-        (
-            |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
-            format!("a whole number of units from 0 to {UNITS}"),
-        )
-    } else {
-        (
-            |number| (0.0..=MOST).contains(&number),
-            format!("a number from 0 to {MOST:e}"),
-        )
+impl Quantity {
+    fn of_resource(in_units: bool) -> Self {
+        if in_units { Self::Units } else { Self::Amount }
+    }
+
+    fn admits(self, value: &Value) -> bool {
+        let Some(number) = value.number() else {
+            return value.is_unlimited() && matches!(self, Self::Amount | Self::Slots);
+        };
+        let is_integer_up_to = |max: f64| (0.0..=max).contains(&number) && number.fract() == 0.0;
+        match self {
+            Self::Amount => (0.0..=MOST).contains(&number),
+            Self::Units => is_integer_up_to(FreeCapacity::MAX_UNITS as f64),
+            Self::Slots => is_integer_up_to(i64::MAX as f64),
+            Self::Rank => true,
+        }
+    }
+
+    fn expected(self) -> String {
+        match self {
+            Self::Amount => format!("a number from 0 to {MOST:e}, or `unlimited`"),
+            Self::Units => format!(
+                "an integer number of units from 0 to {}",
+                FreeCapacity::MAX_UNITS
+            ),
+            Self::Slots => "a non-negative integer, or `unlimited`".to_owned(),
+            Self::Rank => "a number".to_owned(),
+        }
+    }
+
+    /// What to do about an amount that is too large. `replacement` says where `unlimited` goes.
+    fn hint(self, value: &Value, replacement: &str) -> Option<String> {
+        let is_too_large = matches!(self, Self::Amount) && value.number()? > MOST;
+        is_too_large.then(|| format!("for no limit, write {replacement}; otherwise {LARGER_UNIT}"))
     }
 }
+
+const LARGER_UNIT: &str = "use a larger unit, such as GiB for bytes";
 
 /// Checks the capacities that nodes have, and the capacities and amounts that the events of a
 /// scenario give them.
 pub fn check(scenario: &Cursor, faults: &Faults) {
-    let check_changes = |at: &Cursor, name: &str, (fits, expected): &Fitting| {
+    let check_changes = |at: &Cursor, name: &str, quantity: Quantity| {
         if let Some(value) = faults
             .values_set(name)
-            .find(|value| !value.number().is_some_and(fits))
+            .find(|value| !quantity.admits(value))
         {
             let message = format!(
-                "an event changes {} to {}, expected {expected}",
+                "an event changes {} to {}, expected {}",
                 quoted(name),
-                described(value)
+                described(value),
+                quantity.expected()
             );
-            at.on_key().refuse(message, None);
+            at.on_key()
+                .refuse(message, quantity.hint(value, "`unlimited`"));
         }
     };
     let resources = scenario.get("resources");
@@ -120,20 +165,19 @@ pub fn check(scenario: &Cursor, faults: &Faults) {
         .iter()
         .zip(resources.iter().flat_map(Cursor::each_entry))
     {
-        check_changes(&entry, &resource.name, &amounts(resource.in_units));
+        check_changes(
+            &entry,
+            &resource.name,
+            Quantity::of_resource(resource.in_units),
+        );
     }
     if let Some(at) = capacity
         .as_ref()
         .and_then(|capacity| capacity.get("attribute"))
         && let Some(name) = at.node.text()
     {
-        let expected = "a whole number of request nodes, 0 or more".to_owned();
-        let capacities: Fitting = (
-            |number| (0.0..=i64::MAX as f64).contains(&number) && number.fract() == 0.0,
-            expected,
-        );
-        check_values(&at, name, &capacities);
-        check_changes(&at, name, &capacities);
+        check_values(&at, name, Quantity::Slots);
+        check_changes(&at, name, Quantity::Slots);
     }
 }
 
@@ -144,7 +188,8 @@ pub fn described(value: &Value) -> String {
 
 /// Refuses an attribute that no node has, and values of it that do not fit: where they are written,
 /// or at `at`.
-pub(super) fn check_values(at: &Cursor, name: &str, (fits, expected): &Fitting) -> Option<()> {
+pub(super) fn check_values(at: &Cursor, name: &str, quantity: Quantity) -> Option<()> {
+    let expected = quantity.expected();
     at.check_attribute(name);
     let container = at.container()?;
     let document = at.document();
@@ -152,7 +197,7 @@ pub(super) fn check_values(at: &Cursor, name: &str, (fits, expected): &Fitting) 
     let nodes = section.get("nodes");
     for (node, value) in container
         .values(name)
-        .filter(|(_, value)| !value.number().is_some_and(fits))
+        .filter(|(_, value)| !quantity.admits(value))
         .take(MAX_UNFIT)
     {
         let node = container.name(node);
@@ -160,15 +205,26 @@ pub(super) fn check_values(at: &Cursor, name: &str, (fits, expected): &Fitting) 
         let written = written.as_ref().and_then(|node| node.get(name));
         let Some(written) = written.filter(|at| at.node.content.value().as_ref() == Some(value))
         else {
-            let name = quoted(name);
-            let node = quoted(node);
-            let value = described(value);
-            return at.on_key().fail(
-                format!("{name} of the container node {node} is {value}, expected {expected}"),
-                None,
+            let message = format!(
+                "{} of the container node {} is {}, expected {expected}",
+                quoted(name),
+                quoted(node),
+                described(value)
             );
+            // The value is from a file or a pool, and an override is easier than an edit.
+            let replacement = format!(
+                "`attributes: {{{}: {{by_node: {{{}: unlimited}}}}}}` under `container`",
+                writing::name(name),
+                writing::name(node)
+            );
+            return at
+                .on_key()
+                .fail(message, quantity.hint(value, &replacement));
         };
-        written.unfit_for::<()>(expected);
+        written.refuse(
+            format!("found {}, expected {expected}", written.node.describe()),
+            quantity.hint(value, "`unlimited`"),
+        );
     }
     Some(())
 }
@@ -212,16 +268,22 @@ pub fn find_resource(at: &Cursor) -> Option<usize> {
     )
 }
 
-/// An amount in millionths, or why a task cannot need that.
-pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
+/// Why an amount is not a valid demand.
+#[derive(Debug, thiserror::Error)]
+pub enum DemandError {
+    #[error("a demand is a number from 0 to {MAX_NEEDED:e}")]
+    OutOfRange,
+    #[error("{} comes in units: a demand is a fraction of one unit, or an integer", quoted(.0))]
+    SplitsUnits(Arc<str>),
+}
+
+/// Converts a demand to millionths.
+pub fn demand(amount: f64, resource: &Resource) -> Result<u64, DemandError> {
     if !(0.0..=MAX_NEEDED).contains(&amount) {
-        return Err(format!("a demand is a number from 0 to {MAX_NEEDED:e}"));
+        return Err(DemandError::OutOfRange);
     }
     if resource.in_units && amount > 1.0 && amount.fract() != 0.0 {
-        let name = quoted(&resource.name);
-        return Err(format!(
-            "{name} comes in units: a task takes up to 1, or a whole number of units"
-        ));
+        return Err(DemandError::SplitsUnits(Arc::clone(&resource.name)));
     }
     // It is rounded down, so that six tasks that need a sixth each fit together. The hundredth
     // makes up for errors of floats.

@@ -3,7 +3,7 @@
 use huddle_problem::model::Validator;
 
 use super::prelude::*;
-use super::resources::check_values;
+use super::resources::{Quantity, check_values};
 
 /// The section.
 pub const VALIDATE: Form = declare! {
@@ -59,7 +59,7 @@ pub fn read(at: &Cursor) -> Option<Vec<Validator>> {
     for limits in VALIDATE.section().names().filter_map(|key| at.get(key)) {
         for entry in limits.each_entry() {
             let limit = if limits.key() == "max_incoming_rank" {
-                check_values(&entry, "rank", &(|_| true, "a number".to_owned()));
+                check_values(&entry, "rank", Quantity::Rank);
                 (BY_RANK.read)(&entry)
             } else if entry.is_mapping() {
                 (BY_EDGES.read)(&entry)

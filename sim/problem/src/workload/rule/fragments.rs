@@ -17,6 +17,7 @@ use smallvec::SmallVec;
 
 use super::{best_unit, units};
 use crate::model::ContainerId;
+use crate::model::UNLIMITED;
 use crate::workload::{Demand, FreeCapacity, WHOLE, Workload};
 
 /// The share of the workload whose kinds count.
@@ -72,7 +73,9 @@ impl Fragments {
             .map(|runs| Class::new(workload, resource, &popular, runs))
             .collect();
         let per_unit = (0..workload.resources.len()).map(|other| {
-            let with_units = amounts.iter().filter(|amount| amount[resource] > 0);
+            let with_units = amounts
+                .iter()
+                .filter(|amount| amount[resource] > 0 && amount[other] != UNLIMITED);
             let mut ratios: Vec<f64> = with_units
                 .map(|amount| amount[other] as f64 / amount[resource] as f64)
                 .collect();
@@ -91,6 +94,8 @@ impl Fragments {
     pub fn credits(&self, node: ContainerId, before: &FreeCapacity, after: f64) -> f64 {
         let worth = |(resource, per_unit): (usize, &f64)| match *per_unit {
             0.0 => 0.0,
+            // An unlimited resource is never stranded.
+            _ if before.amount(resource) > UNLIMITED / 2 => 0.0,
             per_unit => before.amount(resource) as f64 / per_unit,
         };
         let free: f64 = self.per_unit.iter().enumerate().map(worth).sum();

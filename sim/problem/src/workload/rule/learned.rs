@@ -19,6 +19,7 @@ use smallvec::SmallVec;
 use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
+use crate::model::free_share;
 use crate::workload::{Demand, Free, FreeCapacity, WHOLE, WhenFull, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
@@ -214,7 +215,7 @@ impl Valuer {
             .zip(&jobs)
             .map(|(worth, jobs)| worth * self.powers[*jobs as usize])
             .sum();
-        let share = |resource: usize| capacity.amount(resource) as f64 / self.largest[resource];
+        let share = |resource: usize| free_share(capacity.amount(resource), self.largest[resource]);
         let free: SmallVec<[f64; 4]> = (0..self.largest.len()).map(share).collect();
         let together = self.together.iter().zip(&free).map(|(others, share)| {
             share

@@ -74,7 +74,10 @@ fn tables_of_gephi_say_in_their_type_which_edges_are_directed() {
         Path::new("graph"),
         "from,to,directed\na,b,\na,b,FALSE\n",
         Format::Csv,
-        true,
+        &Options {
+            directed: true,
+            ..Options::default()
+        },
     )
     .unwrap();
     let told = told.builder.build();
@@ -133,8 +136,8 @@ fn edges_of_konect_and_snap_have_a_weight_a_time_and_a_direction() {
 
 #[test]
 fn everything_wrong_with_a_table_is_reported_at_once() {
-    let text = "source,target,weight,weight,,directed\nA,B,1,2,3,yes\n\n,B,1,2,3,\nA\nA,\"two\\
-                nlines\",1,2,3,4,5\nC,\"\",é,\"open\n1,2";
+    let text = "source,target,weight,weight,,directed\nA,B,1,2,3,yes\n\n,B,1,2,3,\nA\nA,\"two\n\
+                lines\",1,2,3,4,5\nC,\"\",é,\"open\n1,2";
     insta::assert_snapshot!(reported(text, Format::Csv));
     insta::assert_snapshot!(
         [
@@ -152,7 +155,7 @@ fn everything_wrong_with_a_table_is_reported_at_once() {
 #[test]
 fn lines_of_networkx_are_read_with_attributes_or_a_weight() {
     let text = "# networkx 3.4\n#\nA B {'delay': 5, 'label': 'a # b', 'fibre': True, 'note': \
-                None, 'pos': (1, 2)}\n\nB 3 2.5 # weighted\r\n  3\tA   {}\nA A\n";
+                None, 'pos': (1, 2)}\n\nB 3 2.5 # weighted\r\n  3\tA   {}\nA A nan\n";
     let read = parsed(text, Format::EdgeList).unwrap();
     assert_eq!(
         read.warnings,
@@ -197,7 +200,7 @@ fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
         "New York|St Louis|node 1|2"
     );
     assert_eq!(
-        read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\na b\t2\nc\td 2\n"),
+        read("1 2\t5\na\tb {'delay': 5}\nc d 1\t# a comment\na b\t2\nc\td 2\n"),
         "1|2|a|b|c|d"
     );
     assert!(reported("1\t2 NA\n", Format::EdgeList).contains("found `NA`"));
@@ -269,4 +272,47 @@ fn what_only_looks_like_a_list_of_edges_is_not_read_without_a_word() {
     ] {
         assert!(parsed(text, Format::EdgeList).is_err(), "{text}");
     }
+}
+
+#[test]
+fn a_first_line_with_the_counts_of_the_file_is_not_an_edge() {
+    for text in [
+        // Counts, nodes with positions, weighted edges.
+        "4 3\n0 10 20\n1 30 40\n2 50 60\n3 70 80\n0 1 5\n1 2 6\n2 3 7\n",
+        // Counts, nodes with a capacity, edges: all lines have two fields.
+        "3 2\n1 64\n2 32\n3 16\n1 2\n2 3\n",
+        "4 3\n0 1\n1 2\n2 3\n",
+        "3 4\n0 1\n1 2\n2 3\n",
+        "9 2\r\n1 2 0.5\r\n2 3 0.5\r\n",
+        "3 2\nred green\ngreen blue\n",
+        "5 5 2\n1 2 0.5\n4 5 0.5\n",
+    ] {
+        let errors = reported(&format!("# a graph\n{text}"), Format::EdgeList);
+        assert!(
+            errors.starts_with("graph:2:1: this line holds the numbers"),
+            "{text}: {errors}"
+        );
+        assert_eq!(errors.lines().count(), 1);
+    }
+}
+
+#[test]
+fn a_first_edge_is_kept_unless_it_matches_the_counts() {
+    for text in [
+        "1 2\n2 3\n3 1\n",
+        "1 2\n1 3\n1 4\n1 5\n",
+        "0 1\n1 2\n",
+        "4 3\n7 1\n1 2\n2 3\n9 7\n",
+        "4 3 {}\n0 1\n1 2\n2 3\n",
+    ] {
+        let container = imported(text, Format::EdgeList);
+        assert_eq!(container.edges().len(), text.lines().count(), "{text}");
+    }
+}
+
+#[test]
+fn lines_with_different_numbers_of_fields_are_one_error() {
+    let errors = reported("0 10 20 64\n1 30 40 64\n0 1 5\n1 0 5\n", Format::EdgeList);
+    assert!(errors.starts_with("graph:3:1: this line has 3 fields, but earlier lines have 4"));
+    assert_eq!(errors.lines().count(), 1);
 }

@@ -15,8 +15,8 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
     type "town"
     rank 3
     load 0.5
-    pos 1
-    pos 2
+    port 1
+    port 2
   ]
   node [
     id 1
@@ -29,7 +29,7 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
     let read = parsed(&text, Format::Gml).unwrap();
     assert_eq!(
         read.warnings,
-        ["the node attribute `pos`, which is a list, was left out once"]
+        ["the node attribute `port`, which is a list, was left out once"]
     );
     let container = read.builder.build();
     assert_eq!(names(&container), ["0", "1"]);

@@ -21,7 +21,7 @@ const DOT: &str = "strict digraph g { node [t=a]; /* é */ a [x=-1.5, y=\"q\\\"\
 const CSV: &str = "source,target,x;y,\"é\",directed\nA,B,\"1, \"\"2\"\"\",,true\n\nB,é,,0.5,\r\n";
 
 const EDGE_LIST: &str =
-    "# é\nA B {'w': [1, (2.5,)], 'é': '\\u00e9\\n' \"x\", \"n\": None}\nB é 2 # c\nC A\n";
+    "# é\nA B {'w': [1, (2.5,)], 'é': '\\u00e9\\n' \"x\", \"n\": None}\nB é 2 # c\nC A 3\n";
 
 /// Cuts, repeats and inserts at places of a text.
 fn mutated(text: &'static str) -> impl Strategy<Value = String> {

@@ -10,7 +10,7 @@ use indexmap::IndexSet;
 use crate::schema::condition::{self, CONDITIONS};
 use crate::schema::lookup::{NODE_LIST, SELECTOR, read_listed};
 use crate::schema::prelude::*;
-use crate::schema::request::{self, MAPPING, read_mapping};
+use crate::schema::request::{self, TASK_MAPPING, read_mapping};
 
 /// A kind without its tasks and conditions.
 pub const KIND: Reader<Kind> = reader! {
@@ -31,7 +31,7 @@ pub const KIND: Reader<Kind> = reader! {
         /// the tasks of a job
         "request" = TASKS,
         /// types of tasks, and the container types that fit each
-        "mapping" = MAPPING,
+        "mapping" = TASK_MAPPING,
         /// what the nodes of the tasks must meet
         "conditions" = CONDITIONS,
         /// how many jobs arrive at once each time that the kind is drawn
