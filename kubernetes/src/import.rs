@@ -36,7 +36,7 @@ use itertools::Itertools;
 use crate::directory::{Directory, Owner};
 use cluster::Cluster;
 use huddle_scenario::NO_ATTRIBUTE;
-use huddle_scenario::graph_stitcher::Adopted;
+use huddle_scenario::graph_stitcher::Converted;
 use huddle_scenario::{source, writing};
 pub(crate) use object::Selector;
 use objects::Objects;
@@ -107,7 +107,7 @@ pub fn adopt(
     sources: &[Source],
     name: &str,
     strategies: &[StrategySpec],
-) -> Result<Adopted, Diagnostics> {
+) -> Result<Converted, Diagnostics> {
     convert(sources, name, Interest::Waiting(""))?
         .0
         .checked(strategies)
@@ -124,7 +124,7 @@ pub fn read(
     interest: Interest,
     strategies: &[StrategySpec],
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (Adopted { text, warnings }, directory) = convert(sources, name, interest)?;
+    let (Converted { text, warnings }, directory) = convert(sources, name, interest)?;
     let mut plan = writing::read_back(&text, strategies)?;
     // The answer says which labels are missing.
     plan.warnings
@@ -142,7 +142,7 @@ fn convert(
     sources: &[Source],
     name: &str,
     interest: Interest,
-) -> Result<(Adopted, Directory), Diagnostics> {
+) -> Result<(Converted, Directory), Diagnostics> {
     let located = |found| {
         let with_source =
             |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
@@ -213,5 +213,5 @@ fn convert(
             },
         );
     }
-    Ok((Adopted { text, warnings }, directory))
+    Ok((Converted { text, warnings }, directory))
 }

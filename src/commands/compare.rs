@@ -14,7 +14,7 @@ use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::{
     CONTAINER_SEED, CONTENDER, Contender, Factor, Levels, Results, Runner, Study, StudySummary,
 };
-use huddle_sim::scenario::{Differing, DifferingField, Overrides};
+use huddle_sim::scenario::{FieldDiff, Overrides, ScenarioDiff};
 use huddle_sim::solver::Limits;
 use itertools::Itertools;
 
@@ -466,11 +466,11 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
         .zip(study.values(0).into_iter().zip(study.values(1)));
     let fields = values
         .filter(|(_, (one, other))| one != other)
-        .map(|(factor, (one, other))| DifferingField {
+        .map(|(factor, (one, other))| FieldDiff {
             field: factor.field.clone(),
             values: vec![Some(one), Some(other)],
         });
-    let differing = Differing {
+    let differing = ScenarioDiff {
         fields: fields.collect(),
         more: 0,
     };

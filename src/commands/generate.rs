@@ -1,7 +1,7 @@
 //! `huddle generate`: makes a random scenario.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
-use huddle_sim::scenario::drawn::{self, CompositionKind, Recipe, TestKind, draw};
+use huddle_sim::scenario::synthetic::{self, CompositionKind, Recipe, TestKind, generate_scenario};
 use itertools::Itertools;
 
 use crate::console::Console;
@@ -38,7 +38,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME", default_value = "barabasi-albert", value_parser = topologies())]
     topology: String,
     /// The number of request nodes
-    #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=i64::from(drawn::MAX_COUNT)))]
+    #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=i64::from(synthetic::MAX_COUNT)))]
     requests: u32,
     /// The number of container types, and of request types
     #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=26))]
@@ -47,14 +47,14 @@ pub struct Arguments {
     #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     groups: u32,
     /// The number of conditions on attributes
-    #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(..=i64::from(drawn::MAX_COUNT)))]
+    #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(..=i64::from(synthetic::MAX_COUNT)))]
     conditions: u32,
     /// The kinds of these conditions, each with an optional weight: gte=3,eq [default: all kinds,
     /// equally often]
     #[arg(long, value_name = "KIND[=WEIGHT],...", value_delimiter = ',', value_parser = kind)]
     kinds: Vec<(TestKind, u32)>,
-    /// The share of ordered comparisons that are soft (they change bids but rule nothing out), from
-    /// 0 to 1
+    /// The fraction of ordered comparisons that are soft (they change bids but exclude no node),
+    /// from 0 to 1
     #[arg(long, value_name = "SHARE", default_value_t = 0.5)]
     soft: f64,
     /// Composition conditions, one for each name: share,diff,diff
@@ -65,8 +65,8 @@ pub struct Arguments {
         ("nshare", "Different values of an attribute", CompositionKind::Nshare),
     ]))]
     compositions: Vec<CompositionKind>,
-    /// The most request nodes that a container node can take; each node draws its own limit from 1
-    /// to this
+    /// The maximum capacity of a container node, in request nodes; each node's capacity is sampled
+    /// from 1 to this
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     capacity: Option<u32>,
     /// Only generate conditions that allow a complete valid stitching, which the scenario shows
@@ -82,8 +82,8 @@ pub struct Arguments {
 /// The names of the topologies with hyphens, as is usual on a command line; those with underscores
 /// work too.
 fn topologies() -> PossibleValuesParser {
-    let names =
-        drawn::topology_names().map(|name| PossibleValue::new(name.replace('_', "-")).alias(name));
+    let names = synthetic::topology_names()
+        .map(|name| PossibleValue::new(name.replace('_', "-")).alias(name));
     PossibleValuesParser::new(names)
 }
 
@@ -99,7 +99,7 @@ fn kind(text: &str) -> Result<(TestKind, u32), String> {
         })?;
     let weight = weight
         .parse()
-        .map_err(|_| format!("`{weight}` is not a weight; expected a whole number"))?;
+        .map_err(|_| format!("invalid weight `{weight}`, expected an integer"))?;
     Ok((kind, weight))
 }
 
@@ -159,6 +159,7 @@ pub fn generate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
         capacity,
         feasible,
     };
-    let text = draw(&recipe, &name, &command, &registry().specs()).map_err(Failure::input)?;
+    let text =
+        generate_scenario(&recipe, &name, &command, &registry().specs()).map_err(Failure::input)?;
     output.write(&text, console)
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use huddle_kubernetes::import::{self as kubernetes, Source};
 use huddle_sim::diagnostic::Diagnostics;
-use huddle_sim::scenario::graph_stitcher::{self, Adopted, Files};
+use huddle_sim::scenario::graph_stitcher::{self, Converted, Files};
 
 use crate::console::{self, Console, STRONG, printable, styled};
 use crate::destination::ScenarioOutput;
@@ -25,7 +25,7 @@ Kubernetes:
   All files together are one cluster: what `kubectl get` prints with -o json or
   -o yaml, and manifests. There must be Node objects. Deployments, ReplicaSets,
   StatefulSets, DaemonSets, Jobs, CronJobs and single Pods are read; running
-  Pods keep their nodes. The network between nodes is made up.
+  Pods keep their nodes. The network between nodes is synthetic.
 
 graph_stitcher:
   The container and the request are node-link JSON as written by networkx, or
@@ -55,7 +55,7 @@ pub struct Arguments {
     output: ScenarioOutput,
 }
 
-/// Converts the files and writes the scenario; nothing is written if a file has mistakes.
+/// Converts the files and writes the scenario; nothing is written if a file has errors.
 pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments {
         files,
@@ -74,9 +74,9 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
     } else {
         "graph-stitcher"
     })?;
-    let Adopted { text, warnings } = match <[PathBuf; 3]>::try_from(files) {
+    let Converted { text, warnings } = match <[PathBuf; 3]>::try_from(files) {
         _ if is_cluster => kubernetes::adopt(&sources, &name, &strategies)?,
-        Ok([container, request, mapping]) => graph_stitcher::adopt(
+        Ok([container, request, mapping]) => graph_stitcher::convert(
             &Files {
                 container,
                 request,

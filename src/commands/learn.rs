@@ -161,7 +161,11 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         .map(|from| (from, learned::read(from, workload, container)))
     {
         Some((_, Ok((table, trained_on)))) => (("starting", table), trained_on.episodes),
-        Some((from, Err((message, hint)))) => bail!("{}: {message} ({hint})", from.display()),
+        Some((from, Err(error))) => bail!(
+            "{}: {error} ({})",
+            from.display(),
+            learned::TableError::HINT
+        ),
         None => (("untrained", untrained.clone()), 0),
     };
     let base = start.1.clone().completed_by(untrained);

@@ -17,9 +17,9 @@ Examples:
   huddle schema study > study.schema.json
       the same for the study files of huddle sweep
   huddle schema --format markdown > scenario.md
-      every key with its values and its default, as a page for people
+      every key with its values and its default, as a reference page
 
-huddle validate refuses everything that the schema refuses, and checks more,
+huddle validate rejects everything that the schema rejects, and checks more,
 such as whether names exist.";
 
 /// Arguments of `huddle schema`.
@@ -49,7 +49,7 @@ enum SchemaFormat {
     /// JSON Schema, for editors
     #[default]
     Json,
-    /// A reference page, for people
+    /// A reference page
     Markdown,
 }
 

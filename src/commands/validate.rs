@@ -1,4 +1,4 @@
-//! `huddle validate`: checks scenarios for mistakes without running them.
+//! `huddle validate`: checks scenarios for errors without running them.
 
 use std::path::{Path, PathBuf};
 
@@ -16,12 +16,12 @@ use crate::wording::{counted, only_if};
 pub const HELP: &str = "\
 Examples:
   huddle validate scenarios/*.yaml
-      one line per valid scenario; otherwise all mistakes, each with its file,
+      one line per valid scenario; otherwise all errors, each with its file,
       line, column, field, and the values that are allowed
   huddle validate --format json a.yaml | jq -r 'select(.ok | not) | .message'
-      one JSON object per valid file and per mistake
+      one JSON object per valid file and per error
 
-Mistakes are the result of this command, so they go to standard output.";
+Errors are the result of this command, so they go to standard output.";
 
 /// Arguments of `huddle validate`.
 #[derive(Debug, clap::Args)]

@@ -416,7 +416,7 @@ fn crashes_are_not_explored_for_a_request_that_all_nodes_must_answer() {
     let ended = Place::with(&[("pair.yaml", PAIR)])
         .run("check pair.yaml --strategy contract_net --crashes 1");
     assert!(
-        ended.code == Some(2) && ended.error.contains("all nodes must answer"),
+        ended.code == Some(2) && ended.error.contains("all nodes must respond"),
         "{ended:?}"
     );
 }

@@ -291,7 +291,7 @@ fn wrong_settings_are_refused_with_their_range_or_similar_names() {
             "evolutionary:populaton=50",
             [
                 "did you mean `population`?",
-                "these fit: `population`, `cutoff`",
+                "expected one of `population`, `cutoff`",
             ],
         ),
         (
@@ -445,7 +445,10 @@ fn a_comparison_refuses_a_strategy_that_cannot_run_the_events() {
     )]);
     let ended = place.run("compare --with coalition,contract_net two.yaml");
     assert!(
-        ended.code == Some(2) && ended.error.contains("a request has no `events`"),
+        ended.code == Some(2)
+            && ended
+                .error
+                .contains("does not support `events` with a request"),
         "{ended:?}"
     );
     assert_eq!(

@@ -170,7 +170,7 @@ fn a_selector_that_matches_nothing_is_refused_with_what_would_fit() {
         (
             "crash: {zone: d}",
             "no container node has this `zone`",
-            "these fit: `a`, `b`, `c`",
+            "expected one of `a`, `b`, `c`",
         ),
         (
             "drain: {zon: a}",
@@ -180,11 +180,11 @@ fn a_selector_that_matches_nothing_is_refused_with_what_would_fit() {
         (
             "leave: {zone: a, cpu: 4}",
             "no container node has this `cpu`",
-            "only `3` fits",
+            "expected `3`",
         ),
         (
             "upgrade: {nodes: {zone: a}}",
-            "the key `takes` is missing",
+            "missing key `takes`",
             "takes: ",
         ),
     ] {

@@ -339,7 +339,7 @@ fn ways_of_centuries_in_all_are_summed_up_and_rows_without_a_date_are_named() {
     assert!(
         summary["notices"]
             .to_string()
-            .contains("without a real date"),
+            .contains("with a placeholder date"),
         "{summary}"
     );
 }

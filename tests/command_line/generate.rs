@@ -81,12 +81,12 @@ fn wrong_options_are_refused_with_a_suggestion() {
     let place = Place::with(&[]);
     for (arguments, told) in [
         ("--topology barabasi", "barabasi-albert"),
-        ("--kinds gt=x", "expected a whole number"),
+        ("--kinds gt=x", "expected an integer"),
         ("--kinds some", "eq, neq, lt"),
         ("--compositions shared", "share"),
         ("--soft 1.5", "from 0 to 1"),
         ("--requests 0", "1..=1000"),
-        ("--nodes 2", "3 types are more than the 2 nodes"),
+        ("--nodes 2", "more types (3) than nodes (2)"),
         (
             "--nodes 1",
             "`barabasi_albert` needs at least 2 nodes, not 1; ask for more",

@@ -77,7 +77,7 @@ fn files_of_other_tools_are_not_read_as_another_graph() {
         "of-r.edges",
         "\"from\" \"to\"\n\"1\" 1 2\n",
         "",
-        "found a heading",
+        "found a header",
     );
     let igraph = "graph [ node [ id 0 name 1 ] node [ id 1 name 2 ] edge [ source 0 target 1 ] ]";
     says("of-igraph.gml", igraph, "", "not by their name");

@@ -100,7 +100,7 @@ fn mistakes_in_imported_files_are_located_and_nothing_is_written() {
         ),
         (
             "import stitch.json request.json stitch.json -o out.yaml",
-            "no list `nodes`",
+            "has no `nodes`",
         ),
         (
             "import container.json request.json -o out.yaml",

@@ -601,7 +601,6 @@ workload: {jobs: {large: {demand: {ram: 1000000}}}, until: {jobs: 50}}
         "--strategy central",
         "--strategy contract_net",
         "--set credits=spread",
-        "--set credits=fragmentation",
     ] {
         assert_eq!(summary(text, options)["jobs"]["running"], 50, "{options}");
     }
@@ -621,6 +620,7 @@ workload: {jobs: {small: {demand: {ram: 3}}}, until: {jobs: 1}}
     let place = Place::with(&[("s.yaml", text)]);
     let run = place.run("run s.yaml --strategy central --no-charts --output out");
     assert_eq!(run.code, Some(0), "{run:?}");
-    let jobs = fs::read_to_string(place.path("out/tightest/central-seed0/jobs.csv")).unwrap();
+    let jobs =
+        fs::read_to_string(place.path("out/tightest/seed0-central-virtual/jobs.csv")).unwrap();
     assert!(jobs.contains("tight"), "{jobs}");
 }

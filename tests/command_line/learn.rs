@@ -168,7 +168,7 @@ fn a_table_that_knows_one_of_two_tasks_knows_half_of_the_job() {
     let ended = place.run(&format!(
         "run slot.yaml --set credits.learned=learned.json {other}"
     ));
-    assert!(ended.error.contains("knows only 50%"), "{ended:?}");
+    assert!(ended.error.contains("covers only 50%"), "{ended:?}");
 }
 
 /// The reward of a rule in the table that `learn` prints, in percent.

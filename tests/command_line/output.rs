@@ -340,7 +340,7 @@ fn wrong_event_options_are_refused_before_anything_is_run() {
     };
     let unknown = refused("--events-of Q");
     assert!(
-        unknown.contains("two.yaml: unknown container node `Q`; these fit: "),
+        unknown.contains("two.yaml: unknown container node `Q`; expected one of "),
         "{unknown}"
     );
     assert!(refused("--events-of X --record metrics").contains("only work with --record events"));

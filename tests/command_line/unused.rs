@@ -22,7 +22,7 @@ fn a_field_without_effect_is_named() {
         (fast, "only counts in a formula with `base`"),
         (&format!("{fast} --set credits=speed"), "as part of `base`"),
         ("--set credits=least_allocated", "`cpu` and `memory`"),
-        ("--set workload.jobs.web.weight=9", "whatever its `weight`"),
+        ("--set workload.jobs.web.weight=9", "regardless of `weight`"),
         ("--strategy contract_net", "no message can travel"),
         (
             "--set workload.jobs.web.where.speed=fast",
@@ -209,6 +209,6 @@ fn weights_that_the_order_of_a_framework_overrides_are_named() {
     assert!(
         summary(text, "")["notices"]
             .to_string()
-            .contains("frameworks.f.workload.order: each kind")
+            .contains("frameworks.f.workload.order: all kinds")
     );
 }

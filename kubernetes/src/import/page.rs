@@ -10,7 +10,7 @@ use super::network::{self, WITHIN_ZONE};
 use super::quantity::{Amounts, Quantity};
 use super::rules::{self, Rules};
 use huddle_scenario::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
-use huddle_scenario::{MAX_NEEDED, MOST};
+use huddle_scenario::{MAX_DEMAND, MAX_TOTAL_AMOUNT};
 
 /// The most units of a resource that a node can have.
 const MAX_UNITS: i128 = 1_024_000;
@@ -161,10 +161,10 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
         let amount = amounts.get(resource).copied().unwrap_or_default();
         let is_shown = amount.0 != 0 || (is_supply && !cluster.has(resource));
         // Virtual nodes say that they have exabytes. A request that is cut down must still not fit.
-        let most_had = (MOST / cluster.nodes.len() as f64)
+        let most_had = (MAX_TOTAL_AMOUNT / cluster.nodes.len() as f64)
             .floor()
-            .min(MAX_NEEDED - 1.0);
-        let most = if is_supply { most_had } else { MAX_NEEDED };
+            .min(MAX_DEMAND - 1.0);
+        let most = if is_supply { most_had } else { MAX_DEMAND };
         let amount = amount
             .shown(cluster.in_bytes.contains(resource), is_supply)
             .min(most);
@@ -183,7 +183,7 @@ fn too_much(
     cluster: &Cluster,
 ) -> Option<String> {
     let is_beyond = |(resource, amount): &(&String, &Quantity)| {
-        amount.shown(cluster.in_bytes.contains(*resource), false) > MAX_NEEDED
+        amount.shown(cluster.in_bytes.contains(*resource), false) > MAX_DEMAND
     };
     let (resource, _) = requests.iter().find(is_beyond)?;
     Some(format!(

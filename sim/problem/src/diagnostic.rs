@@ -1,4 +1,4 @@
-//! Mistakes in a user's file: where they are, what is wrong, and what would fit.
+//! Errors in a user's file: where they are, what is wrong, and what was expected.
 //!
 //! ```
 //! use huddle_problem::diagnostic::{Diagnostics, Diagnostic, TextPosition};
@@ -7,11 +7,11 @@
 //!     file: "city.yaml".into(),
 //!     place: Some(TextPosition { line: 3, column: 7 }),
 //!     field: "run.seed".to_owned(),
-//!     message: "expected a whole number, found `x`".to_owned(),
+//!     message: "expected an integer, found `x`".to_owned(),
 //!     hint: None,
 //! };
 //! let found = Diagnostics::new(vec![diagnostic]);
-//! assert_eq!(found.to_string(), "city.yaml:3:7: run.seed: expected a whole number, found `x`");
+//! assert_eq!(found.to_string(), "city.yaml:3:7: run.seed: expected an integer, found `x`");
 //! ```
 //!
 //! [`Diagnostics::render`] also shows the line in the file. Texts from files may contain control
@@ -27,22 +27,22 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
 
-/// The most diagnostics to print; others are only counted.
+/// The maximum number of diagnostics to print; others are only counted.
 pub const MAX_PRINTED: usize = 50;
 
-/// The most characters of a quoted text.
+/// The maximum number of characters of a quoted text.
 const MAX_QUOTED: usize = 60;
 
 /// A place in a file; lines and columns count from 1, columns in characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct TextPosition {
-    /// The line.
+    /// The line, starting at 1.
     pub line: usize,
-    /// The column.
+    /// The column in characters, starting at 1.
     pub column: usize,
 }
 
-/// One mistake.
+/// One error in an input file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Diagnostic {
     /// The file, as the user named it.
@@ -53,7 +53,7 @@ pub struct Diagnostic {
     pub field: String,
     /// What is wrong.
     pub message: String,
-    /// What would fit, such as the nearest name or all names.
+    /// How to fix it, such as the nearest name or all names.
     pub hint: Option<String>,
 }
 
@@ -104,7 +104,7 @@ impl fmt::Display for Diagnostic {
     }
 }
 
-/// All mistakes that were found at once, ordered by file and place.
+/// All errors that were found at once, ordered by file and place.
 #[derive(Clone, Debug)]
 pub struct Diagnostics {
     diagnostics: Vec<Diagnostic>,
@@ -112,8 +112,8 @@ pub struct Diagnostics {
 }
 
 impl Diagnostics {
-    /// Orders diagnostics by file and place, and removes duplicates: a YAML alias repeats the mistakes
-    /// of its anchor.
+    /// Orders diagnostics by file and place, and removes duplicates: a YAML alias repeats the
+    /// errors of its anchor.
     pub fn new(mut diagnostics: Vec<Diagnostic>) -> Self {
         fn key(diagnostic: &Diagnostic) -> impl Ord {
             (&diagnostic.file, diagnostic.place, &diagnostic.message)
@@ -158,8 +158,8 @@ impl Diagnostics {
         &self.diagnostics
     }
 
-    /// Every diagnostic with its line in the file and a mark below the place, coloured for a terminal
-    /// or plain.
+    /// Every diagnostic with its line in the file and a mark below the place, coloured for a
+    /// terminal or plain.
     pub fn render(&self, coloured: bool) -> String {
         let renderer = if coloured {
             Renderer::styled()
@@ -364,9 +364,9 @@ mod tests {
 
     #[test]
     fn a_diagnostic_about_a_whole_file_names_it_in_its_title() {
-        let mut missing = diagnostic(1, "there is no such file");
+        let mut missing = diagnostic(1, "no such file");
         missing.place = None;
         let shown = Diagnostics::new(vec![missing]).render(false);
-        assert_eq!(shown, "error: a.yaml: there is no such file\n");
+        assert_eq!(shown, "error: a.yaml: no such file\n");
     }
 }

@@ -48,7 +48,7 @@ impl ParameterSpec {
 /// The values that a parameter accepts.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum ParameterKind {
-    /// A whole number between two bounds, both included.
+    /// An integer between two bounds, both included.
     Integer(i64, i64),
     /// Such a number, or a word.
     IntegerOr(i64, i64, &'static str),
@@ -77,8 +77,8 @@ pub struct StrategySpec {
     pub summary: String,
     /// Its parameters.
     pub parameters: Vec<ParameterSpec>,
-    /// Whether it promises that all nodes of a part agree, and have equal shared states, when a run
-    /// is quiescent.
+    /// Whether it guarantees that all nodes of a component agree, and have equal shared states,
+    /// when a run is quiescent.
     pub one_outcome: bool,
     /// What it can place.
     pub takes: WorkKinds,
@@ -101,7 +101,7 @@ impl StrategySpec {
         let is_refused = self.takes == WorkKinds::Both && !faults.is_empty();
         is_refused.then(|| {
             format!(
-                "under `{}`, a request has no `events`: all nodes must answer",
+                "`{}` does not support `events` with a request: all nodes must respond",
                 self.name
             )
         })
@@ -139,7 +139,7 @@ impl StrategySpec {
     }
 }
 
-/// The whole number that was given, or the default.
+/// The integer that was given, or the default.
 pub fn whole(parameters: &Parameters, name: &str, default: u64) -> u64 {
     match parameters.get(name) {
         Some(Value::Integer(number)) => u64::try_from(*number).unwrap_or(default),

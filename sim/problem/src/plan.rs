@@ -12,7 +12,7 @@
 //! assert!(plan.depends_on_seed());
 //! ```
 //!
-//! A plan says what can happen. What does happen is drawn from the seed of each run.
+//! A plan specifies distributions. Each run samples them from its seed.
 
 mod expect;
 pub mod faults;
@@ -170,8 +170,8 @@ pub enum Work {
     /// The request of the problem.
     #[default]
     Request,
-    /// The [role](Mobility::role) of a leader. Only the runtime makes such a plan, from one with
-    /// entities.
+    /// The [role](Mobility::role) of a cluster head. Only the runtime makes such a plan, from one
+    /// with entities.
     Election,
     /// Jobs that come and go.
     Jobs(Jobs),
@@ -185,7 +185,7 @@ pub struct Jobs {
     /// Frameworks that share the container. The kinds of the workload are then their hosts, in the
     /// same order, and it provides no job by itself.
     pub frameworks: Arc<[Framework]>,
-    /// Entities that move, and the clusters that they obey. The workload may then be empty.
+    /// Entities that move, and the clusters that they attach to. The workload may then be empty.
     pub mobility: Option<Arc<Mobility>>,
 }
 
@@ -244,7 +244,7 @@ pub enum Auction {
     /// Immediately.
     #[default]
     English,
-    /// When a falling clock reaches the bid.
+    /// When a descending clock reaches the bid.
     Dutch {
         /// The time in which the clock falls from the highest to the lowest bid.
         duration: Nanos,
@@ -269,7 +269,7 @@ impl Auction {
 pub enum Start {
     /// Every node, at a random time.
     All(Distribution),
-    /// These nodes, at time 0. In each connected part without one of them, the lowest node.
+    /// These nodes, at time 0. In each connected component without one of them, the lowest node.
     Nodes(Vec<ContainerId>),
 }
 
@@ -395,7 +395,7 @@ impl Network {
 /// The time that a message takes from a node to its neighbour.
 #[derive(Clone, Debug)]
 pub enum Latency {
-    /// Drawn for each message.
+    /// Sampled for each message.
     Sampled(Distribution),
     /// Fixed for each directed link, by [`LinkId`]: from an edge attribute, or from the distance on
     /// a map.
@@ -405,7 +405,7 @@ pub enum Latency {
         /// The latency of edges. If it is per link, its values for shortcuts are possible values of
         /// `shortcuts`.
         edges: Box<Latency>,
-        /// The latency of shortcuts, drawn for each message.
+        /// The latency of shortcuts, sampled for each message.
         shortcuts: Distribution,
         /// For each directed link, whether it is a shortcut.
         is_shortcut: Arc<[bool]>,
@@ -460,7 +460,7 @@ named! {
 /// Runtime, seeds and limits.
 #[derive(Clone, Debug)]
 pub struct RunSettings {
-    /// The runtime.
+    /// Simulated or wall-clock time.
     pub runtime: RuntimeKind,
     /// The seed of a run. Generated containers have a seed of their own.
     pub seed: u64,
@@ -487,9 +487,9 @@ impl Default for RunSettings {
 /// When to stop a run that does not become quiescent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// The longest time.
+    /// Simulated time, or wall-clock time in the live runtime.
     pub time: Nanos,
-    /// The most messages delivered.
+    /// The maximum number of delivered messages.
     pub messages: u64,
 }
 

@@ -71,8 +71,8 @@ pub enum Purpose {
     JobCredits,
     /// The entity that a job belongs to.
     Entity,
-    /// Where entities wander.
-    Way,
+    /// The random waypoints of entities.
+    Waypoints,
     /// The jobs of each framework.
     Framework,
     /// How long the hosts of a framework take to start.
@@ -81,8 +81,8 @@ pub enum Purpose {
     Learning,
     /// Which of equally good nodes gets a job.
     Ties,
-    /// The bids that count when many nodes have turned a job down.
-    Lot,
+    /// The sample of bids that count when many nodes have declined a job.
+    BidSample,
 }
 
 /// A hash of a seed, a purpose and two coordinates, uniform over 64 bits.

@@ -1,4 +1,4 @@
-//! Attributes for the nodes of a file or a generated graph: one value per node, drawn or listed.
+//! Attributes for the nodes of a file or a generated graph: one value per node, sampled or listed.
 //!
 //! The scenario lists them under `container.attributes`; they replace values that the graph already
 //! has. Each attribute has its own random stream, chosen by a hash of its name, and takes one draw
@@ -12,7 +12,7 @@ use rand_chacha::rand_core::Rng;
 /// How the values of one attribute are found. Lists are not empty, and numbers are finite.
 #[derive(Clone, Debug)]
 pub enum Overlay {
-    /// One of these, drawn by weight; weights are at least 0 and not all 0.
+    /// One of these, sampled by weight; weights are at least 0 and not all 0.
     Choice(Vec<(Value, f64)>),
     /// An integer uniform between two, both included.
     UniformInt(i64, i64),
@@ -49,12 +49,12 @@ pub fn lay(
     attribute: &str,
     overlay: &Overlay,
     seed: u64,
-) -> Result<(), String> {
+) -> Result<(), OverlayError> {
     check(overlay)?;
     let mut stream = random::stream(seed, Purpose::Attributes, name_hash(attribute));
     let nodes = builder.nodes();
     // The value of each node, from its position and 64 random bits.
-    let drawn = |value: &dyn Fn(usize, u64) -> Value| -> Vec<(ContainerId, Value)> {
+    let sample = |value: &dyn Fn(usize, u64) -> Value| -> Vec<(ContainerId, Value)> {
         nodes
             .map(|node| (node, value(node.index(), stream.next_u64())))
             .collect()
@@ -65,21 +65,23 @@ pub fn lay(
             for position in 1..thresholds.len() {
                 thresholds[position] += thresholds[position - 1];
             }
-            drawn(&|_, bits| choices[chosen(&thresholds, bits)].0.clone())
+            sample(&|_, bits| choices[chosen(&thresholds, bits)].0.clone())
         }
         Overlay::UniformInt(least, most) => {
-            drawn(&|_, bits| random::uniform_integer(least, most, bits).into())
+            sample(&|_, bits| random::uniform_integer(least, most, bits).into())
         }
-        Overlay::Uniform(least, most) => drawn(&|_, bits| {
+        Overlay::Uniform(least, most) => sample(&|_, bits| {
             let share = random::unit(bits);
             Value::Float((least * (1.0 - share) + most * share).clamp(least, most))
         }),
         Overlay::Normal { mean, deviation } => {
-            drawn(&|_, bits| finite(mean + deviation * random::standard_normal(bits)))
+            sample(&|_, bits| finite(mean + deviation * random::standard_normal(bits)))
         }
-        Overlay::Exponential { mean } => drawn(&|_, bits| finite(mean * random::exponential(bits))),
-        Overlay::Cycle(ref values) => drawn(&|node, _| values[node % values.len()].clone()),
-        Overlay::Constant(ref value) => drawn(&|_, _| value.clone()),
+        Overlay::Exponential { mean } => {
+            sample(&|_, bits| finite(mean * random::exponential(bits)))
+        }
+        Overlay::Cycle(ref values) => sample(&|node, _| values[node % values.len()].clone()),
+        Overlay::Constant(ref value) => sample(&|_, _| value.clone()),
         Overlay::ByNode(ref listed) => listed.clone(),
         Overlay::Copy(ref other) => builder
             .values(other)
@@ -115,29 +117,47 @@ fn name_hash(attribute: &str) -> u64 {
     })
 }
 
-/// Checks what concerns several numbers together, or a bound that is itself no value.
-fn check(overlay: &Overlay) -> Result<(), String> {
-    const ORDER: &str = "the lower end comes first";
-    Err(match overlay {
-        Overlay::Choice(choices) => match choices.iter().map(|(_, weight)| weight).sum::<f64>() {
-            0.0 => "all weights are 0; at least one must be above".to_owned(),
-            total if total.is_finite() => return Ok(()),
-            _ => "the sum of the weights is too large".to_owned(),
+/// Why an [`Overlay`] is not a valid distribution.
+#[derive(Clone, PartialEq, Debug, thiserror::Error)]
+pub enum OverlayError {
+    /// No value of a choice can be sampled.
+    #[error("all weights are 0; at least one must be positive")]
+    ZeroWeights,
+    /// The weights of a choice add up to infinity.
+    #[error("the sum of the weights is too large")]
+    WeightOverflow,
+    /// A uniform distribution has these bounds, of which the first is greater.
+    #[error("the lower bound {0} exceeds the upper bound {1}")]
+    EmptyRange(Value, Value),
+    /// A normal distribution has this standard deviation.
+    #[error("the standard deviation is {0}; it must be at least 0")]
+    NegativeDeviation(f64),
+    /// An exponential distribution has this mean.
+    #[error("the mean is {0}; it must be greater than 0")]
+    NonPositiveMean(f64),
+}
+
+/// Checks what the schema cannot express: relations between numbers, and exclusive bounds.
+fn check(overlay: &Overlay) -> Result<(), OverlayError> {
+    match *overlay {
+        Overlay::Choice(ref choices) => match choices.iter().map(|(_, weight)| weight).sum::<f64>()
+        {
+            0.0 => Err(OverlayError::ZeroWeights),
+            total if total.is_finite() => Ok(()),
+            _ => Err(OverlayError::WeightOverflow),
         },
-        Overlay::UniformInt(from, to) if from > to => {
-            format!("uniform_int goes from {from} down to {to}; {ORDER}")
+        Overlay::UniformInt(min, max) if min > max => {
+            Err(OverlayError::EmptyRange(min.into(), max.into()))
         }
-        Overlay::Uniform(from, to) if from > to => {
-            format!("uniform goes from {from} down to {to}; {ORDER}")
+        Overlay::Uniform(min, max) if min > max => {
+            Err(OverlayError::EmptyRange(min.into(), max.into()))
         }
-        Overlay::Normal { deviation, .. } if *deviation < 0.0 => {
-            format!("the deviation is {deviation}; it must be at least 0")
+        Overlay::Normal { deviation, .. } if deviation < 0.0 => {
+            Err(OverlayError::NegativeDeviation(deviation))
         }
-        Overlay::Exponential { mean } if *mean <= 0.0 => {
-            format!("the mean is {mean}; it must be above 0")
-        }
-        _ => return Ok(()),
-    })
+        Overlay::Exponential { mean } if mean <= 0.0 => Err(OverlayError::NonPositiveMean(mean)),
+        _ => Ok(()),
+    }
 }
 
 #[cfg(test)]
@@ -242,9 +262,9 @@ mod tests {
 
     #[test]
     fn an_attribute_changes_no_other_and_differs_from_another_of_the_same_overlay() {
-        let drawn = Overlay::UniformInt(0, 1_000_000);
-        let alone = overlaid(&[("cpu", &drawn)]);
-        let both = overlaid(&[("rank", &drawn), ("cpu", &drawn)]);
+        let sample = Overlay::UniformInt(0, 1_000_000);
+        let alone = overlaid(&[("cpu", &sample)]);
+        let both = overlaid(&[("rank", &sample), ("cpu", &sample)]);
         assert_eq!(alone.column("cpu"), both.column("cpu"));
         assert_ne!(both.column("rank"), both.column("cpu"));
     }
@@ -288,7 +308,9 @@ mod tests {
         ];
         let messages = refused.map(|overlay| {
             let mut builder = generate(&Topology::Path { nodes: 2 }, false, 0);
-            let message = lay(&mut builder, "x", &overlay, 1).expect_err("refused");
+            let message = lay(&mut builder, "x", &overlay, 1)
+                .expect_err("refused")
+                .to_string();
             assert_eq!(builder.build().attributes().count(), 0);
             message.to_string()
         });

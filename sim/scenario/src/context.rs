@@ -16,20 +16,20 @@ use super::tree::{self, Mark, Node};
 /// Names that a hint lists.
 const MAX_LISTED: usize = 24;
 
-/// The most names that all hints of one reading compare. With a million nodes and a thousand
-/// unknown names, hints would otherwise take minutes.
+/// The maximum number of names that all hints of one reading compare. With a million nodes and a
+/// thousand unknown names, hints would otherwise take minutes.
 const MAX_COMPARED: usize = 2_000_000;
 
-/// A place and the field at it.
+/// A position in a document, and the path of the field there.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Spot {
+pub struct FieldLocation {
     /// Where it stands.
     pub mark: Mark,
     /// The field path.
     pub field: String,
 }
 
-/// What was found so far.
+/// The state that all stages of reading one scenario share: diagnostics, files and limits.
 #[derive(Debug, Default)]
 pub struct Context<'t> {
     /// Names of what is read, and whether each is a file in which diagnostics have places.
@@ -48,8 +48,8 @@ pub struct Context<'t> {
 }
 
 impl<'t> Context<'t> {
-    /// No diagnostics yet. Those to come are in the scenario `file` with this text, or in `overrides`,
-    /// each named as the user wrote it.
+    /// No diagnostics yet. Those to come are in the scenario `file` with this text, or in
+    /// `overrides`, each named as the user wrote it.
     pub fn new(file: &Path, text: &'t str, overrides: impl IntoIterator<Item = String>) -> Self {
         let overrides = overrides
             .into_iter()
@@ -96,11 +96,16 @@ impl<'t> Context<'t> {
     }
 
     /// Adds a diagnostic at a spot.
-    pub fn refuse(&self, spot: &Spot, message: impl Into<String>, hint: Option<String>) {
-        let (file, is_file) = &self.origins[spot.mark.origin as usize];
-        let place = (*is_file && spot.mark.line > 0).then(|| spot.mark.place());
+    pub fn refuse(
+        &self,
+        location: &FieldLocation,
+        message: impl Into<String>,
+        hint: Option<String>,
+    ) {
+        let (file, is_file) = &self.origins[location.mark.origin as usize];
+        let place = (*is_file && location.mark.line > 0).then(|| location.mark.place());
         self.add(Diagnostic {
-            field: spot.field.clone(),
+            field: location.field.clone(),
             ..Diagnostic::new(file, place, message.into(), hint)
         });
     }
@@ -124,7 +129,7 @@ impl<'t> Context<'t> {
         self.list.borrow_mut().push(diagnostic);
     }
 
-    /// Adds a sentence that the user should read although nothing is wrong.
+    /// Adds a warning: something valid that is probably not intended.
     pub fn warn(&self, sentence: String) {
         self.warnings.borrow_mut().push(sentence);
     }
@@ -158,8 +163,8 @@ impl<'t> Context<'t> {
         )
     }
 
-    /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much
-    /// to list.
+    /// The hint for an unknown name: the nearest known one, and what is valid, unless that is too
+    /// much to list.
     pub fn hint<'n>(
         &self,
         name: &str,
@@ -170,8 +175,8 @@ impl<'t> Context<'t> {
             .map(|near| format!("did you mean {}?", quoted(near)));
         let listed: Vec<String> = known.take(MAX_LISTED + 1).map(quoted).dedup().collect();
         let fits = match listed.len() {
-            1 => Some(format!("only {} fits", listed[0])),
-            2..=MAX_LISTED => Some(format!("these fit: {}", listed.join(", "))),
+            1 => Some(format!("expected {}", listed[0])),
+            2..=MAX_LISTED => Some(format!("expected one of {}", listed.join(", "))),
             _ => None,
         };
         nearest
@@ -243,7 +248,7 @@ mod tests {
         let known = ["latency", "loss", "processing"];
         let hint = |name| context.hint(name, known.into_iter()).unwrap();
         assert!(hint("latnecy").starts_with("did you mean `latency`?"));
-        assert!(hint("bandwidth").starts_with("these fit:"));
+        assert!(hint("bandwidth").starts_with("expected one of"));
         assert_eq!(context.hint("x", std::iter::empty()), None);
     }
 }

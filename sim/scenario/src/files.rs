@@ -43,7 +43,7 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
         } else if !path.exists() && !is_yaml(path) {
             return Err(FindError::Missing(path.clone()));
         } else {
-            // A missing YAML file is reported when it is read, like any other mistake in a
+            // A missing YAML file is reported when it is read, like any other error in a
             // scenario.
             files.push(path.clone());
         }

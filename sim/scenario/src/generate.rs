@@ -15,7 +15,7 @@ use std::fmt;
 use huddle_problem::model::{ContainerBuilder, ContainerId};
 use huddle_problem::random::{Purpose, stream};
 
-pub use limits::Limits;
+pub use limits::{Limits, TopologyError};
 pub use shortcuts::{MAX_SHORTCUTS, shortcuts};
 
 /// Undirected edges by the numbers of their nodes, each pair at most once.
@@ -91,7 +91,7 @@ topologies! {
 }
 
 /// Makes a graph. With `connected`, the components of a random graph are joined by extra edges.
-/// These are drawn from a stream of their own, so that the other edges are the same either way.
+/// These are sampled from a stream of their own, so that the other edges are the same either way.
 ///
 /// # Panics
 /// When [`Topology::check`] does not pass.

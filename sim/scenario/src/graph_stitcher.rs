@@ -11,7 +11,7 @@
 //! The mapping is a dictionary from request types to container types. The conditions are the
 //! dictionary that is passed to `stitch()`, as Python or JSON, with or without a variable name
 //! before it. Nothing is evaluated: both become sections of a scenario, which are read as if they
-//! were written in one, but for the places of mistakes.
+//! were written in one, but for the places of errors.
 //!
 //! What a scenario cannot express becomes a warning and a comment at the top of the text.
 
@@ -27,10 +27,10 @@ use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition, escaped,
 use huddle_problem::model::{Condition, Container, Instance, Request, TYPE_ATTRIBUTE};
 use huddle_problem::parameter::StrategySpec;
 
-use super::context::{Context, Spot};
-use super::import::scanner::{Mistake, Scanner, locator};
+use super::context::{Context, FieldLocation};
+use super::import::scanner::{ParseError, Scanner, locator};
 use super::import::{self, Format, Options, literal};
-use super::schema::{Built, read_problem};
+use super::schema::{BuiltContainer, read_problem};
 use super::tree::{Content, Key, Mark, Node};
 use super::{located, recorded, source, writing};
 
@@ -49,14 +49,14 @@ pub struct Files {
 
 /// A scenario made of such files.
 #[derive(Clone, Debug)]
-pub struct Adopted {
+pub struct Converted {
     /// The scenario.
     pub text: String,
     /// What could not be carried over, and what means something else here; one sentence each.
     pub warnings: Vec<String>,
 }
 
-impl Adopted {
+impl Converted {
     /// Reads the text back as a scenario, and adds the warnings of that.
     pub fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
         self.warnings
@@ -69,11 +69,11 @@ impl Adopted {
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
-pub fn adopt(
+pub fn convert(
     files: &Files,
     name: &str,
     strategies: &[StrategySpec],
-) -> Result<Adopted, Diagnostics> {
+) -> Result<Converted, Diagnostics> {
     let mut found = Vec::new();
     let mut warnings = Vec::new();
     let [container, graph] = [&files.container, &files.request].map(|path| {
@@ -116,7 +116,7 @@ pub fn adopt(
         }
     }
     let conditions = conditions.and_then(|text| conditions::read(&text, 2, &context));
-    let built = container.map(Built::from);
+    let built = container.map(BuiltContainer::from);
     let problem = read_problem(
         &document(request, mapping.clone(), conditions),
         built.as_ref(),
@@ -142,7 +142,7 @@ pub fn adopt(
             .filter_map(|each| conditions::difference(each, &instance)),
     );
     let text = write(name, files, &instance, &mut warnings);
-    Adopted { text, warnings }.checked(strategies)
+    Converted { text, warnings }.checked(strategies)
 }
 
 /// The conditions that a text states in the tool's notation, on a request and a container; `file`
@@ -216,14 +216,14 @@ fn parse(text: &str, at: usize, origin: u16, context: &Context) -> Option<Node> 
             ..Mark::default()
         }
     };
-    let refuse = |Mistake {
+    let refuse = |ParseError {
                       at,
                       field,
                       message,
                       hint,
                   }| {
         context.refuse(
-            &Spot {
+            &FieldLocation {
                 mark: mark(at.unwrap_or(0)),
                 field,
             },
@@ -290,12 +290,12 @@ fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node)
         .map(quoted)
     {
         warnings.push(format!(
-            "{file}: the attribute {name} is left out: request nodes have a type and nothing else"
+            "{file}: the attribute {name} is left out: only the type of a request node is imported"
         ));
     }
     if graph.edges().iter().any(|edge| !edge.attributes.is_empty()) {
         warnings.push(format!(
-            "{file}: the attributes of edges are left out: those of a request have none"
+            "{file}: the attributes of request edges are left out"
         ));
     }
     let Content::Map(kinds) = &mapping.content else {
@@ -311,7 +311,7 @@ fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node)
         let file = files.mapping.display();
         let kind = quoted(&kind.text);
         warnings.push(format!(
-            "{file}: the type {kind} is left out: no request node is of it"
+            "{file}: the type {kind} is left out: no request node has this type"
         ));
     }
     warnings

@@ -38,7 +38,7 @@ use huddle_problem::model::ContainerBuilder;
 use super::source;
 use draft::{Draft, MAX_VALUES};
 pub use node_link::Keys;
-use scanner::Mistake;
+use scanner::ParseError;
 
 /// The largest graph file that is read, in bytes.
 pub const MAX_FILE_BYTES: u64 = 256 << 20;
@@ -72,7 +72,7 @@ pub enum Format {
     Gml,
     /// DOT, of Graphviz.
     Dot,
-    /// A table of edges with a heading.
+    /// A table of edges with a header.
     Csv,
     /// A line for each edge, as networkx writes it.
     EdgeList,
@@ -133,12 +133,13 @@ pub fn read(
     let text =
         source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|diagnostic| vec![diagnostic])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {
-        let hint = format!(
-            "name it with `format:`, one of {}",
-            Format::NAMES.join(", ")
-        );
-        let mistake = Mistake::new(None, "no graph format has this extension").with_hint(hint);
-        return Err(Mistake::locate([mistake], path, ""));
+        let hint = format!("set `format:` to one of {}", Format::NAMES.join(", "));
+        let error = ParseError::new(
+            None,
+            "cannot infer the graph format from the file extension",
+        )
+        .with_hint(hint);
+        return Err(ParseError::locate([error], path, ""));
     };
     parse(path, &text, format, options)
 }
@@ -154,15 +155,15 @@ pub fn parse(
     options: &Options,
 ) -> Result<Imported, Vec<Diagnostic>> {
     let mut draft = Draft::new(options.directed, MAX_VALUES);
-    if let Err(mistake) = fill(&mut draft, text, format, &options.keys) {
-        draft.report(mistake);
+    if let Err(error) = fill(&mut draft, text, format, &options.keys) {
+        draft.report(error);
     }
     draft
         .finish()
-        .map_err(|mistakes| Mistake::locate(mistakes, path, text))
+        .map_err(|errors| ParseError::locate(errors, path, text))
 }
 
-fn fill(draft: &mut Draft, text: &str, format: Format, keys: &Keys) -> Result<(), Mistake> {
+fn fill(draft: &mut Draft, text: &str, format: Format, keys: &Keys) -> Result<(), ParseError> {
     match format {
         Format::NodeLinkJson => node_link::read(text, keys, draft),
         Format::GraphMl => graphml::read(text, draft),

@@ -1,4 +1,4 @@
-//! Tables of what free room is worth, as files: written by `huddle learn`, named by
+//! Learned value functions of free capacity, as files: written by `huddle learn`, named by
 //! `credits: {learned: FILE}`.
 //!
 //! Rows name kinds of jobs and what these need, so that a table fits another scenario only if its
@@ -6,6 +6,7 @@
 
 use std::path::Path;
 
+use huddle_problem::diagnostic::Diagnostic;
 use huddle_problem::model::Container;
 use huddle_problem::workload::{Learned, Row, WHOLE, Workload};
 use indexmap::IndexMap;
@@ -21,7 +22,7 @@ const MAX_BYTES: u64 = 16 << 20;
 const VERSION: u32 = 1;
 
 /// The least share of a workload's jobs that a table must know.
-const KNOWN_LEAST: f64 = 0.9;
+const MIN_COVERAGE: f64 = 0.9;
 
 /// What a table was trained on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -134,30 +135,94 @@ fn needs(workload: &Workload, kind: usize, task: u16) -> IndexMap<String, f64> {
         .collect()
 }
 
+/// Why a file is not a learned table for a workload.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum TableError {
+    /// The file cannot be read as text.
+    #[error("{}", .0.message)]
+    Unreadable(Diagnostic),
+    /// The text is not JSON, or has other fields.
+    #[error("not a learned table: {0}")]
+    Malformed(#[from] serde_json::Error),
+    /// The table has this format version.
+    #[error("the table has version {0}, expected {VERSION}")]
+    Version(u32),
+    /// The table was trained on nodes of other sizes.
+    #[error("the table was trained on `{}`, where nodes have up to {}; here they have up to {}",
+        .trained_on.scenario, amounts(&.trained_on.nodes), amounts(.nodes))]
+    OtherNodes {
+        /// The origin of the table.
+        trained_on: Box<TrainedOn>,
+        /// The largest amount of each resource in this scenario.
+        nodes: IndexMap<String, f64>,
+    },
+    /// The table covers too few of the jobs.
+    #[error(
+        "the table was trained on `{scenario}` and covers only {:.0}% of {} here, but must cover \
+         {:.0}%",
+        (.coverage * 100.0).floor(),
+        if *.by_worth { "the worth of all jobs" } else { "the jobs" },
+        MIN_COVERAGE * 100.0
+    )]
+    LowCoverage {
+        /// The scenario on which it was trained.
+        scenario: String,
+        /// The fraction that it covers, from 0 to 1.
+        coverage: f64,
+        /// Whether jobs are weighted by their worth.
+        by_worth: bool,
+    },
+    /// The kind of this name has this negative worth.
+    #[error("the worth of `{0}` is {1}, expected a number of at least 0")]
+    NegativeWorth(String, f64),
+    /// `exponent` or `price` is out of range.
+    #[error("`exponent` must be from 0 to 2, and `price` above 0")]
+    Parameter,
+    /// `together` has an unknown or a repeated pair of resources.
+    #[error(
+        "`together` has `{}`; expected at most one entry for each of `{}`",
+        .found.join("`, `"),
+        .expected.join("`, `")
+    )]
+    ResourcePairs {
+        /// The pairs in the file.
+        found: Vec<String>,
+        /// The pairs of the workload.
+        expected: Vec<String>,
+    },
+}
+
+impl TableError {
+    /// What to do about any of these errors.
+    pub const HINT: &str = "`huddle learn` makes a table for this scenario";
+}
+
+fn amounts(by_resource: &IndexMap<String, f64>) -> String {
+    by_resource
+        .iter()
+        .map(|(name, amount)| format!("{amount} {name}"))
+        .join(", ")
+}
+
 /// Reads the table in a file for a workload.
 ///
 /// # Errors
-/// When there is no such table, or it does not fit: what is wrong, and what would help.
+/// If the file is not a table, or was trained on other nodes or jobs.
 pub fn read(
     path: &Path,
     workload: &Workload,
     container: &Container,
-) -> Result<(Learned, TrainedOn), (String, String)> {
-    let text = source::read_text_up_to(path, MAX_BYTES).map_err(|diagnostic| diagnostic.message);
-    let table = text.and_then(|text| parse(&text, workload, container));
-    table.map_err(|message| {
-        (
-            message,
-            "`huddle learn` makes a table for this scenario".to_owned(),
-        )
-    })
+) -> Result<(Learned, TrainedOn), TableError> {
+    let text = source::read_text_up_to(path, MAX_BYTES).map_err(TableError::Unreadable)?;
+    parse(&text, workload, container)
 }
 
 fn parse(
     text: &str,
     workload: &Workload,
     container: &Container,
-) -> Result<(Learned, TrainedOn), String> {
+) -> Result<(Learned, TrainedOn), TableError> {
     let File {
         version,
         trained_on,
@@ -166,30 +231,20 @@ fn parse(
         together: worths,
         kinds,
         ..
-    } = serde_json::from_str(text).map_err(|error| format!("this is no learned table: {error}"))?;
+    } = serde_json::from_str(text)?;
     if version != VERSION {
-        return Err(format!(
-            "the table has version {version}, expected {VERSION}"
-        ));
+        return Err(TableError::Version(version));
     }
-    let trained = format!("the table was trained on `{}`", trained_on.scenario);
     let nodes = largest(workload, container);
     if trained_on.nodes != nodes {
-        let [there, here] = [&trained_on.nodes, &nodes].map(|amounts| {
-            amounts
-                .iter()
-                .map(|(name, amount)| format!("{amount} {name}"))
-                .join(", ")
+        return Err(TableError::OtherNodes {
+            trained_on: Box::new(trained_on),
+            nodes,
         });
-        return Err(format!(
-            "{trained}, where nodes have up to {there}; here they have up to {here}"
-        ));
     }
     // JSON has no numbers that are not finite.
     if let Some(FileRow { kind, worth, .. }) = kinds.iter().find(|row| row.worth < 0.0) {
-        return Err(format!(
-            "the worth of `{kind}` is {worth}, expected a number from 0"
-        ));
+        return Err(TableError::NegativeWorth(kind.clone(), *worth));
     }
     let rows = kinds.iter().filter_map(|row| {
         let kind = workload
@@ -216,20 +271,15 @@ fn parse(
     let known = tasks.fold(0.0, |sum, (kind, _)| {
         sum + shares[kind] / workload.kinds[kind].demands.len() as f64
     });
-    if known < KNOWN_LEAST {
-        let known = (known * 100.0).floor();
-        let least = KNOWN_LEAST * 100.0;
-        let jobs = if workload.has_worth() {
-            "the worth of all jobs"
-        } else {
-            "the jobs"
-        };
-        return Err(format!(
-            "{trained} and knows only {known:.0}% of {jobs} here, but must know {least:.0}%"
-        ));
+    if known < MIN_COVERAGE {
+        return Err(TableError::LowCoverage {
+            scenario: trained_on.scenario,
+            coverage: known,
+            by_worth: workload.has_worth(),
+        });
     }
     if !(0.0..=2.0).contains(&exponent) || price.is_some_and(|price| price <= 0.0) {
-        return Err("`exponent` must be from 0 to 2, and `price` above 0".to_owned());
+        return Err(TableError::Parameter);
     }
     let mut together = Learned::untrained(workload).together;
     // The table may have the resources in another order.
@@ -239,19 +289,16 @@ fn parse(
             .or(worths.get(&format!("{other} {one}")))
     };
     if pairs(workload).filter_map(worth).count() < worths.len() {
-        let [found, pairs] = [
-            worths.keys().join("`, `"),
-            pairs(workload).map(|pair| pair.join(" ")).join("`, `"),
-        ];
-        return Err(format!(
-            "`together` has `{found}`; expected at most one entry for each of `{pairs}`"
-        ));
+        return Err(TableError::ResourcePairs {
+            found: worths.keys().cloned().collect(),
+            expected: pairs(workload).map(|pair| pair.join(" ")).collect(),
+        });
     }
     together
         .iter_mut()
         .flatten()
         .set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
-    // Without `worth`, no job is better than another, so there is nothing to keep room for.
+    // Without `worth`, no job is better than another, so there is nothing to reserve capacity for.
     let price = price.filter(|_| workload.has_worth());
     Ok((
         Learned {

@@ -5,14 +5,13 @@
 //!         (text)   (located)    (edits)     (sections)
 //! ```
 //!
-//! Every stage adds to the same diagnostics and goes on, so that one reading reports everything that
-//! is wrong. Only a text that is not YAML stops it.
+//! Every stage adds to the same diagnostics and goes on, so that one reading reports everything
+//! that is wrong. Only a text that is not YAML stops it.
 #![forbid(unsafe_code)]
 
 pub mod attributes;
 mod context;
-mod differing;
-pub mod drawn;
+mod diff;
 pub mod files;
 pub mod format;
 pub mod generate;
@@ -28,6 +27,7 @@ pub mod rewrite;
 mod schema;
 pub mod settings;
 pub mod source;
+pub mod synthetic;
 pub mod tree;
 pub mod writing;
 
@@ -41,15 +41,15 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
-pub use differing::{Differing, DifferingField, differing};
+pub use diff::{FieldDiff, ScenarioDiff, diff};
 pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use schema::SCENARIO;
 pub use schema::duration::{DurationError, parse as parse_duration};
 pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
-pub use schema::resources::{MAX_NEEDED, MOST};
+pub use schema::resources::{MAX_DEMAND, MAX_TOTAL_AMOUNT};
 
-use context::{Context, Spot};
+use context::{Context, FieldLocation};
 use tree::SyntaxError;
 
 /// For reading other YAML files, such as studies, with the same kind of diagnostics.
@@ -104,7 +104,7 @@ pub fn load_text(
     })
 }
 
-/// A mistake in a scenario that could be read. It points at a field such as `run.runtime`, in the
+/// An error in a scenario that could be read. It points at a field such as `run.runtime`, in the
 /// file or in the override that set it.
 pub fn refuse(
     file: &Path,
@@ -125,7 +125,7 @@ pub fn refuse(
         )
     });
     context.refuse(
-        &Spot {
+        &FieldLocation {
             mark: mark.unwrap_or_default(),
             field: field.to_owned(),
         },

@@ -4,8 +4,8 @@ use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{Credits, Instance};
 use itertools::Itertools;
 
-/// The most bids that are computed for it; of larger problems only the first container nodes are
-/// checked.
+/// The maximum number of bids that are computed for it; of larger problems only the first container
+/// nodes are checked.
 const MAX_BIDS: usize = 20_000_000;
 
 /// Request nodes that it names.
@@ -38,6 +38,6 @@ pub fn warning(instance: &Instance) -> Option<String> {
     let limit = Credits::LIMIT;
     let named = named.join(", ");
     Some(format!(
-        "credits that are not finite or beyond ±{limit} make no bid{some}: {named}{more}"
+        "bids with credits that are not finite or beyond ±{limit} are dropped{some}: {named}{more}"
     ))
 }

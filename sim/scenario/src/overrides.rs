@@ -6,7 +6,7 @@
 //! `bidding.NAME` with the name of a strategy's parameter means that parameter of the strategy that
 //! is run, unless it is a key of `bidding` itself.
 //!
-//! `--seed` varies the order of messages on the same problem: a random container is still drawn
+//! `--seed` varies the order of messages on the same problem: a random container is still sampled
 //! from the scenario's seed.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -16,10 +16,10 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, RunSettings};
 use itertools::Itertools;
 
-use super::context::{Context, Spot};
+use super::context::{Context, FieldLocation};
 use super::generate::Limits;
 use super::schema::{FORM, duration};
-use super::tree::{self, Content, Key, Mark, Node};
+use super::tree::{self, Content, Key, Mark, Node, SyntaxError};
 
 /// What the command line changes about a scenario.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -60,7 +60,7 @@ pub struct Edit {
 const MAX_VARIANT: usize = 80;
 
 /// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is
-/// not one of them: unlike `--seed`, it draws another container.
+/// not one of them: unlike `--seed`, it samples another container.
 const NO_VARIANT: [&str; 5] = [
     "name",
     "description",
@@ -177,7 +177,7 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], conte
             entries.map(|(key, _)| key.text.clone()).collect_vec()
         };
         let before = keys(root);
-        if let Some(warning) = makes_up(root, &edit.path) {
+        if let Some(warning) = typo_warning(root, &edit.path) {
             context.warn(warning);
         }
         let at = ["bidding", "strategy", &edit.value, "at"]
@@ -186,14 +186,14 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], conte
         if edit.option == "--strategy" && at.is_some() {
             context.warn(KEEPS_AT.to_owned());
         }
-        if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
+        if let Err(error) = apply_one(root, edit, strategies, mark) {
             context.refuse(
-                &Spot {
+                &FieldLocation {
                     mark,
                     field: edit.path.clone(),
                 },
-                message,
-                hint,
+                error.to_string(),
+                error.hint(),
             );
         }
         // It is easy to write a nested mapping, and to expect that it changes only the keys that it
@@ -215,7 +215,7 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], conte
 
 /// Says so if a path leads to an attribute of a node that does not exist, or to one that no node
 /// has. Any name is valid there, also a typo.
-fn makes_up(root: &Node, path: &str) -> Option<String> {
+fn typo_warning(root: &Node, path: &str) -> Option<String> {
     use Segment::Key;
     let segments = segments(path)?;
     let is_usual = |attribute| ["type", "rank"].contains(&attribute);
@@ -280,19 +280,47 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
     })
 }
 
-/// A message and a hint.
-type Refusal = (String, Option<String>);
+/// Why an override cannot be applied. `found` describes the value that is in the way.
+#[derive(Debug, thiserror::Error)]
+enum OverrideError {
+    #[error("{}", .0.message)]
+    Value(SyntaxError),
+    #[error("the path is malformed")]
+    MalformedPath,
+    #[error("index out of range: the list has {0} entries, numbered from 0")]
+    Index(usize),
+    #[error("found {found} on the path, expected a mapping with `{key}`")]
+    NotAMapping {
+        found: String,
+        key: String,
+        hint: Option<String>,
+    },
+    #[error("found {found} on the path, expected a list with entry {index}")]
+    NotAList { found: String, index: usize },
+    #[error("cannot add this to {found}")]
+    NotANumber { found: String },
+}
+
+impl OverrideError {
+    fn hint(&self) -> Option<String> {
+        match self {
+            Self::MalformedPath => {
+                Some("paths look like `run.until.time` or `conditions[0].gt.value`".to_owned())
+            }
+            Self::NotAMapping { hint, .. } => hint.clone(),
+            _ => None,
+        }
+    }
+}
 
 fn apply_one(
     root: &mut Node,
     edit: &Edit,
     strategies: &[StrategySpec],
     mark: Mark,
-) -> Result<(), Refusal> {
-    let value = tree::parse(&edit.value, mark.origin).map_err(|error| (error.message, None))?;
-    let hint = "paths look like `run.until.time` or `conditions[0].gt.value`";
-    let mut path =
-        segments(&edit.path).ok_or(("the path is malformed".into(), Some(hint.into())))?;
+) -> Result<(), OverrideError> {
+    let value = tree::parse(&edit.value, mark.origin).map_err(OverrideError::Value)?;
+    let mut path = segments(&edit.path).ok_or(OverrideError::MalformedPath)?;
     let given = root
         .get("bidding")
         .and_then(|bidding| bidding.get("strategy"));
@@ -321,9 +349,8 @@ fn apply_one(
         keep_container(root, mark);
     }
     let mut target = root;
-    for (position, segment) in path.iter().enumerate() {
-        target = descend(target, *segment, edit, mark)
-            .map_err(|message| (message, bracketed(&path, position)))?;
+    for position in 0..path.len() {
+        target = descend(target, &path, position, edit, mark)?;
     }
     // Parameters are set last, but what a later edit has set stays.
     if target.mark.origin > mark.origin {
@@ -342,7 +369,7 @@ fn apply_one(
 }
 
 /// A number or a duration with more added to it. Where none is written, its default counts.
-fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Refusal> {
+fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, OverrideError> {
     let default = default.and_then(|default| tree::parse(&default, 0).ok());
     let present = default
         .as_ref()
@@ -362,14 +389,8 @@ fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Refu
             .zip(more.number())
             .map(|(a, b)| Content::Float(a + b)),
     };
-    let refusal = || {
-        (
-            format!(
-                "found {}, to which this cannot be added",
-                present.describe()
-            ),
-            None,
-        )
+    let refusal = || OverrideError::NotANumber {
+        found: present.describe(),
     };
     Ok(Node {
         content: content.ok_or_else(refusal)?,
@@ -416,7 +437,7 @@ pub fn parameter_name(path: &str) -> Option<&str> {
         .filter(|name| !name.contains(['.', '[']) && FORM.under("bidding").key(name).is_none())
 }
 
-/// Writes the old seed into `container`, unless that has a seed or nothing is drawn from it.
+/// Writes the old seed into `container`, unless that has a seed or nothing is sampled from it.
 fn keep_container(root: &mut Node, mark: Mark) {
     let fallback = Content::Integer(RunSettings::default().seed.into());
     let seed = root.get("run").and_then(|run| run.get("seed")).cloned();
@@ -429,18 +450,18 @@ fn keep_container(root: &mut Node, mark: Mark) {
         .and_then(|network| network.get("overlay"));
     let entities = root.get("entities").map(Node::entries).unwrap_or_default();
     let walks = entities.iter().filter_map(|(_, entity)| entity.get("walk"));
-    let drawn_over = walks
+    let has_random_parts = walks
         .chain(overlay)
-        .any(|drawn| drawn.get("seed").is_none());
+        .any(|is_random| is_random.get("seed").is_none());
     let Some(container) = root.get_mut("container") else {
         return;
     };
-    let drawn = drawn_over
+    let is_random = has_random_parts
         || ["generate", "attributes"]
             .iter()
             .any(|key| container.get(key).is_some());
     if let (true, Content::Map(entries)) = (
-        drawn && container.get("seed").is_none(),
+        is_random && container.get("seed").is_none(),
         &mut container.content,
     ) {
         entries.push((
@@ -502,10 +523,12 @@ fn bracketed(path: &[Segment], position: usize) -> Option<String> {
 
 fn descend<'n>(
     node: &'n mut Node,
-    segment: Segment,
+    path: &[Segment],
+    position: usize,
     edit: &Edit,
     mark: Mark,
-) -> Result<&'n mut Node, String> {
+) -> Result<&'n mut Node, OverrideError> {
+    let segment = path[position];
     let found = node.describe();
     // A name alone, such as `strategy: classic`, means the same as an empty mapping under it.
     if matches!(segment, Segment::Key(key) if node.content == Content::Null || node.text() == Some(key))
@@ -542,15 +565,13 @@ fn descend<'n>(
         }
         (Segment::Index(index), Content::List(items)) => {
             let count = items.len();
-            items
-                .get_mut(index)
-                .ok_or_else(|| format!("the list has {count} entries, numbered from 0"))
+            items.get_mut(index).ok_or(OverrideError::Index(count))
         }
-        (Segment::Key(key), _) => Err(format!(
-            "found {found} on the way, expected a mapping with `{key}`"
-        )),
-        (Segment::Index(index), _) => Err(format!(
-            "found {found} on the way, expected a list with entry {index}"
-        )),
+        (Segment::Key(key), _) => Err(OverrideError::NotAMapping {
+            found,
+            key: key.to_owned(),
+            hint: bracketed(path, position),
+        }),
+        (Segment::Index(index), _) => Err(OverrideError::NotAList { found, index }),
     }
 }

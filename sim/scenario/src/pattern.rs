@@ -3,10 +3,9 @@
 
 use std::cell::Cell;
 
-use huddle_problem::diagnostic::quoted;
 use regex::{Regex, RegexBuilder};
 
-/// The most characters of a pattern.
+/// The maximum number of characters of a pattern.
 const MAX_LENGTH: usize = 1_000;
 
 /// How large a compiled pattern may be, in bytes. Tried in turn, since the crate takes a limit but
@@ -23,32 +22,38 @@ pub struct Patterns {
     spent: Cell<usize>,
 }
 
+/// Why a regular expression is rejected.
+#[derive(Debug, thiserror::Error)]
+pub enum PatternError {
+    #[error("it has {0} characters, the limit is {MAX_LENGTH}")]
+    TooLong(usize),
+    #[error("it takes more than {} MiB when compiled", SIZES[SIZES.len() - 1] >> 20)]
+    TooLarge,
+    #[error("with those before it, it takes more than {} MiB when compiled", MAX_TOTAL >> 20)]
+    BudgetExceeded,
+    #[error("{}", reason(.0))]
+    Syntax(regex::Error),
+}
+
+/// The last line of a syntax error. The lines above it repeat the pattern.
+fn reason(error: &regex::Error) -> String {
+    let message = error.to_string();
+    let last = message.lines().last().unwrap_or_default();
+    last.trim_start_matches("error: ").to_owned()
+}
+
 impl Patterns {
-    /// The compiled pattern.
-    ///
-    /// # Errors
-    /// Why it is refused, in one sentence.
-    pub fn compile(&self, pattern: &str) -> Result<Regex, String> {
-        let refused = |why: &str| {
-            Err(format!(
-                "the regular expression {} is refused: {why}",
-                quoted(pattern)
-            ))
-        };
+    /// Compiles a pattern, and charges its size to the budget of the scenario.
+    pub fn compile(&self, pattern: &str) -> Result<Regex, PatternError> {
         let length = pattern.chars().count();
         if length > MAX_LENGTH {
-            return refused(&format!(
-                "it has {length} characters, at most {MAX_LENGTH} fit"
-            ));
+            return Err(PatternError::TooLong(length));
         }
         let before = self.spent.get();
         for size in SIZES {
             if self.spent.get() + size > MAX_TOTAL {
                 self.spent.set(MAX_TOTAL);
-                let most = MAX_TOTAL >> 20;
-                return refused(&format!(
-                    "with those before it, it takes more than {most} MiB when compiled"
-                ));
+                return Err(PatternError::BudgetExceeded);
             }
             self.spent.set(self.spent.get() + size);
             match RegexBuilder::new(pattern)
@@ -57,27 +62,15 @@ impl Patterns {
                 .build()
             {
                 Ok(regex) => {
+                    // Failed attempts are charged only if the pattern never compiles.
                     self.spent.set(before + size);
                     return Ok(regex);
                 }
                 Err(regex::Error::CompiledTooBig(_)) => {}
-                // The lines above the last one show the pattern.
-                Err(error) => {
-                    return refused(
-                        error
-                            .to_string()
-                            .lines()
-                            .last()
-                            .unwrap_or_default()
-                            .trim_start_matches("error: "),
-                    );
-                }
+                Err(error) => return Err(PatternError::Syntax(error)),
             }
         }
-        refused(&format!(
-            "it takes more than {} MiB when compiled",
-            SIZES[SIZES.len() - 1] >> 20
-        ))
+        Err(PatternError::TooLarge)
     }
 }
 
@@ -89,6 +82,7 @@ mod tests {
         Patterns::default()
             .compile(pattern)
             .expect_err("it is refused")
+            .to_string()
     }
 
     #[test]
@@ -107,27 +101,20 @@ mod tests {
     fn a_pattern_that_is_too_long_or_too_large_is_refused_with_the_limit() {
         assert_eq!(
             refusal(&"a".repeat(1_001)),
-            format!(
-                "the regular expression `{}...` is refused: it has 1001 characters, at most 1000 \
-                 fit",
-                "a".repeat(60)
-            )
+            "it has 1001 characters, the limit is 1000"
         );
         assert_eq!(
             refusal(r"(\w{100}){100}"),
-            r"the regular expression `(\w{100}){100}` is refused: it takes more than 10 MiB when compiled"
+            "it takes more than 10 MiB when compiled"
         );
-        assert_eq!(
-            refusal("a("),
-            "the regular expression `a(` is refused: unclosed group"
-        );
+        assert_eq!(refusal("a("), "unclosed group");
     }
 
     #[test]
     fn many_large_patterns_are_refused_together() {
         let patterns = Patterns::default();
         let refused = (0..100).find_map(|_| patterns.compile(r"\w{60}").err());
-        let reported = refused.expect("64 MiB are spent");
+        let reported = refused.expect("64 MiB are spent").to_string();
         assert!(
             reported.ends_with("with those before it, it takes more than 64 MiB when compiled"),
             "{reported}"

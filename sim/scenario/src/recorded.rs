@@ -21,8 +21,8 @@ use super::writing;
 /// Nodes and edges that are written into the copy.
 const MAX_INLINED: usize = 100_000;
 
-/// The most attribute values that are written into the copy. With its key, each counts twice
-/// towards the limit of a document.
+/// The maximum number of attribute values that are written into the copy. With its key, each counts
+/// twice towards the limit of a document.
 const MAX_INLINED_VALUES: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.
@@ -123,7 +123,7 @@ fn replace_file(root: &mut Node, path: &Path, container: &Container) {
         return;
     };
     if fits_inline(container) {
-        // Shortcuts and walks are drawn from this seed, too.
+        // Shortcuts and walks are sampled from this seed, too.
         let seed = section.get("seed").map(|seed| ("seed", seed.clone()));
         section.content = Node::map(inlined(container).into_iter().chain(seed)).content;
     } else if let Some(file) = section.get_mut("file") {
@@ -154,7 +154,7 @@ pub(super) fn fits_inline(container: &Container) -> bool {
     let bytes = names.chain(values().map(|(name, value)| name.len() + value.to_string().len()));
     container.len() + container.edges().len() <= MAX_INLINED
         && values().count() <= MAX_INLINED_VALUES
-        // Quotes and indentation take room too.
+        // Quotes and indentation take space too.
         && bytes.sum::<usize>() as u64 <= crate::source::MAX_BYTES / 4
         && !of_edges().any(|(name, _)| ["from", "to", "directed"].contains(&name))
 }

@@ -76,10 +76,7 @@ pub enum RewriteError {
         why: &'static str,
     },
     /// The new text would mean something else, or lose a comment.
-    #[error(
-        "the section `expect` cannot be changed without changing more than that ({0}); change it \
-         by hand"
-    )]
+    #[error("the section `expect` cannot be updated without side effects ({0}); change it by hand")]
     SideEffect(&'static str),
 }
 

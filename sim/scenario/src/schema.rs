@@ -1,13 +1,14 @@
-//! The scenario format: which keys there are, what fits under each, and how it is read into a plan.
+//! The scenario format: which keys there are, what is valid under each, and how it is read into a
+//! plan.
 //!
 //! Every section has a module. It declares the keys once, as a [`Section`], and reads them straight
-//! into the types of the [`Plan`]. The reader takes what fits from the declaration; so do the JSON
-//! Schema and the reference page.
+//! into the types of the [`Plan`]. The reader takes what is valid from the declaration; so do the
+//! JSON Schema and the reference page.
 //!
 //! Sections are read in an order in which each can look up what it refers to: first the container,
-//! then the mapping and the request, then all others. Reading never stops at a diagnostic: what does
-//! not fit is left out, and what refers to it is not checked, so that one reading reports every
-//! mistake once.
+//! then the mapping and the request, then all others. Reading never stops at a diagnostic: what
+//! does not fit is left out, and what refers to it is not checked, so that one reading reports
+//! every error once.
 
 pub(super) mod bidding;
 mod calendar;
@@ -46,14 +47,14 @@ use huddle_problem::plan::{Bidding, Jobs, Limits, Plan, RunSettings, RuntimeKind
 use super::context::Context;
 use super::out_of_range;
 use expect::Subject;
-pub use lookup::Built;
+pub use lookup::BuiltContainer;
 use prelude::*;
 
 /// The version of the format that is read.
 const VERSION: i128 = 1;
 
 /// Most characters of a scenario's name.
-const MAX_OF_NAME: usize = 100;
+const MAX_NAME_LENGTH: usize = 100;
 
 const NAME_IN_WORDS: &str = "letters, digits, `.`, `_` and `-`, at most 100, not starting with `.`";
 
@@ -65,15 +66,15 @@ const NAME: Form = Form::Any(&[
 /// The whole scenario.
 pub static SCENARIO: Section = *FORM.section();
 
-/// What fits as a scenario.
+/// The valid values as a scenario.
 pub const FORM: Form = declare! {
     /// The container and the request, the conditions, how to run them, and the expected outcome.
     ("scenario") {
         /// the version of the format
-        "version" = Whole(VERSION, VERSION).required(),
+        "version" = Integer(VERSION, VERSION).required(),
         /// the scenario's name, which also names its output folder
         "name" = NAME.required().such_as(&["two-groups"]),
-        /// one line about what it shows
+        /// a one-line description
         "description" = Text.or("\"\""),
         /// the graph whose nodes bid
         "container" = container::Source::FORM.required(),
@@ -82,37 +83,37 @@ pub const FORM: Form = declare! {
         /// the compatible container types for each request type; with `[]`, nodes of that type stay
         /// unstitched
         "mapping" = request::MAPPING.such_as(&["{t1: a, t2: [b, c]}"]),
-        /// what container nodes have a limited amount of
+        /// the resources of container nodes, such as CPU and memory
         "resources" = resources::RESOURCES.such_as(&["{cpu: {}, gpu: {units: true}}"]),
-        /// jobs that come and go, in place of `request`
+        /// a stream of jobs, instead of `request`
         "workload" = workload::WORKLOAD.form,
-        /// what moves among container nodes
+        /// mobile entities, such as vehicles
         "entities" = entities::ENTITIES.such_as(&["{car: {way: [[0s, 0, 0], [60s, 500, 0]]}}"]),
-        /// the clusters of container nodes whose leaders entities obey
+        /// how container nodes form clusters, and how entities attach to cluster heads
         "clusters" = clusters::CLUSTERS.form,
         /// queues of jobs that share the container, each with hosts of its own
         "frameworks" = frameworks::FRAMEWORKS,
-        /// what a stitching must meet, and what bids are worth
+        /// hard and soft constraints on the stitching
         "conditions" = condition::CONDITIONS,
-        /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`,
+        /// a formula for the value of a bid, which replaces the sum `base`; for jobs also `random`,
         /// `best_fit` (the default), `spread`, `fragmentation`, `least_allocated` or
         /// `most_allocated`, or a learned table
         "credits" = Any(&[Text, workload::LEARNED]).such_as(&["base + 0.1 * cpu + 4 * or(gpu, 0)"]),
-        /// how many request nodes a container node takes; any number by default
+        /// the maximum number of request nodes per container node; unlimited by default
         "capacity" = Capacity::FORM.such_as(&["2", "{attribute: slots}"]),
-        /// how nodes bid
+        /// the strategy and its timing
         "bidding" = Bidding::FORM,
         /// parameters of the solvers that `huddle compare` compares with strategies
         "solvers" = Solvers.such_as(&["{evolutionary: {population: 50}}"]),
-        /// how messages travel
+        /// latency, loss and bandwidth of links
         "network" = network::NETWORK.form,
         /// faults and changes during the run
         "events" = event::EVENTS,
-        /// how it is run
+        /// runtime, seeds and limits
         "run" = RunSettings::FORM,
         /// validators, which judge the finished stitching
         "validate" = validate::VALIDATE,
-        /// what is expected of the outcome; keys that are left out are not checked
+        /// the expected outcome; omitted keys are not checked
         "expect" = Listed(expect::section),
     }
     Some(&["request", "workload", "entities", "frameworks"]);
@@ -140,23 +141,23 @@ section! {
         runtime = RuntimeKind::FORM.or("virtual"),
         /// the seed of message times and orders, and by default of the container
         seed = u64::FORM.or("0"),
-        /// this many runs, with the seeds `seed`, `seed` + 1, ... on the same container
-        repeat = Whole(1, 1_000_000).or("1"),
-        /// threads of a virtual run
-        threads = Whole(1, 1_024).or("1"),
-        /// when to give up on a run that does not end by itself
+        /// the number of runs, with the seeds `seed`, `seed` + 1, ... on the same container
+        repeat = Integer(1, 1_000_000).or("1"),
+        /// the number of threads of a virtual run
+        threads = Integer(1, 1_024).or("1"),
+        /// limits for a run that does not become quiescent
         until = Limits::FORM,
     }
 }
 
 section! {
-    /// When to give up.
+    /// Limits that stop a run.
     Limits("run.until") {
-        /// simulated time; in the live runtime wall-clock time. The default is for a request: other
-        /// work goes on until it is done
+        /// simulated time; in the live runtime wall-clock time. The default applies to requests;
+        /// jobs run until they are done
         time = Duration.or("60s"),
-        /// messages delivered
-        messages = Whole(1, u64::MAX as i128).or("100000000"),
+        /// the maximum number of delivered messages
+        messages = Integer(1, u64::MAX as i128).or("100000000"),
     }
 }
 
@@ -171,7 +172,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
     if root.get("vary").is_some() && root.get("container").is_none() {
         return at.fail(
             "this is a study, not a scenario",
-            "give it to `huddle sweep`",
+            "run it with `huddle sweep`",
         );
     }
     let at = at.fields(&SCENARIO)?;
@@ -181,7 +182,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
     let run: RunSettings = at.field("run").unwrap_or_default();
     let mapping = at.optional("mapping", request::read_mapping);
     let built = at.required("container", |at| container::read(at, run.seed));
-    let built = built.map(|built| network::lay_shortcuts(&at, built));
+    let built = built.map(|built| network::add_shortcuts(&at, built));
     let at = Cursor {
         mapping: mapping.as_ref(),
         ..at.among(built.as_ref())
@@ -263,7 +264,7 @@ fn read_request(at: &Cursor, plan: Plan) -> Option<Plan> {
         && let Some(spec) = at.strategies.iter().find(|spec| spec.name == *strategy)
         && let Some(message) = spec.unsupported_faults(&faults)
     {
-        events.on_key().refuse(message, "`coalition` can do this");
+        events.on_key().refuse(message, "use `coalition`");
     }
     let capacity = at.optional("capacity", Readable::read);
     resources::check(&at, &faults);
@@ -305,8 +306,8 @@ fn read_request(at: &Cursor, plan: Plan) -> Option<Plan> {
     })
 }
 
-/// Reads the request with all its conditions, and the names of its nodes. Where it has diagnostics, it
-/// is empty and has no names.
+/// Reads the request with all its conditions, and the names of its nodes. Where it has diagnostics,
+/// it is empty and has no names.
 fn read_conditioned(at: &Cursor) -> (RequestChange, Option<request::RequestNames>) {
     let (mut problem, names) = match at.optional("request", request::read) {
         Some((problem, names)) => (problem, Some(names)),
@@ -338,7 +339,7 @@ fn read_conditioned(at: &Cursor) -> (RequestChange, Option<request::RequestNames
 /// Reads the request of a document and its conditions, on a container that is given.
 pub fn read_problem(
     root: &Node,
-    built: Option<&Built>,
+    built: Option<&BuiltContainer>,
     context: &Context,
 ) -> Option<(Request, Vec<Condition>)> {
     let at = Cursor {
@@ -355,7 +356,7 @@ pub fn read_problem(
     names.map(|_| (problem.request, conditions))
 }
 
-/// Reads the sections about jobs and what moves into a plan.
+/// Reads the sections about jobs and entities into a plan.
 fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
     let limit = at
@@ -385,7 +386,7 @@ fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
         && !at.has("workload")
     {
         at.context
-            .warn("`clusters.jobs` changes nothing without a `workload`".to_owned());
+            .warn("`clusters.jobs` has no effect without a `workload`".to_owned());
     }
     let once = workload
         .iter()
@@ -397,7 +398,7 @@ fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
             .as_ref()
             .is_some_and(|mobility| mobility.jobs_follow)
     {
-        let why = "a job that follows its entity can run on two nodes at a hand-off";
+        let why = "a job that follows its entity can run on two nodes during a handover";
         jobs.refuse(
             format!("{why}, but {} is `at_most_once`", quoted(&kind.name)),
             "jobs: stay",
@@ -432,10 +433,9 @@ fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
         && let Some(detector) = network.get("detector")
     {
         let hint = "set `lease` of `contract_net`, or `not_ready_after` of `central`";
-        detector.on_key().refuse(
-            "strategies for jobs have their own way to notice that a node is gone",
-            hint,
-        );
+        detector
+            .on_key()
+            .refuse("strategies for jobs have their own failure detection", hint);
     }
     let expect = at
         .optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks)))
@@ -459,10 +459,9 @@ fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
 
 fn read_version(at: &Cursor) -> Option<i64> {
     match at.node.content {
-        Content::Integer(number) if number != VERSION => at.fail(
-            format!("version {number} of the format is not known"),
-            "version: 1",
-        ),
+        Content::Integer(number) if number != VERSION => {
+            at.fail(format!("unsupported format version {number}"), "version: 1")
+        }
         _ => at.integer(),
     }
 }
@@ -471,14 +470,14 @@ fn read_version(at: &Cursor) -> Option<i64> {
 fn read_name(at: &Cursor) -> Option<String> {
     let name = at.name()?;
     let is_safe = |character: char| character.is_ascii_alphanumeric() || "._-".contains(character);
-    if (1..=MAX_OF_NAME).contains(&name.len())
+    if (1..=MAX_NAME_LENGTH).contains(&name.len())
         && !name.starts_with('.')
         && name.chars().all(is_safe)
     {
         return Some(name.into_owned());
     }
     at.fail(
-        "the name cannot name an output folder",
-        Some(format!("it takes {NAME_IN_WORDS}")),
+        "invalid name: it is also used for the output folder",
+        Some(format!("use {NAME_IN_WORDS}")),
     )
 }

@@ -13,7 +13,7 @@ use huddle_problem::model::Container;
 use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::Bidding;
 
-use super::context::{Context, Spot};
+use super::context::{Context, FieldLocation};
 use super::schema::reader::Cursor;
 use super::schema::{FORM, bidding};
 use super::tree::{self, Content, Key, Mark, Node};
@@ -59,7 +59,7 @@ pub fn of_strategy(
             quoted(&spec.name),
             quoted(&field)
         );
-        context.refuse(&Spot { mark: MARK, field }, message, hint);
+        context.refuse(&FieldLocation { mark: MARK, field }, message, hint);
     }
     keys.push(entry("strategy", vec![entry(&spec.name, parameters)]));
     let (_, document) = entry("", vec![entry("bidding", keys)]);
@@ -157,12 +157,12 @@ fn entry(key: &str, entries: Vec<(Key, Node)>) -> (Key, Node) {
 /// Settings as entries of a mapping; their values are YAML.
 fn entries(settings: &[(String, String)], context: &Context) -> Vec<(Key, Node)> {
     let parsed = settings.iter().filter_map(|(name, value)| {
-        let spot = Spot {
+        let location = FieldLocation {
             mark: MARK,
             field: name.clone(),
         };
         let value = tree::parse(value, MARK.origin)
-            .map_err(|error| context.refuse(&spot, error.message, None));
+            .map_err(|error| context.refuse(&location, error.message, None));
         Some((
             Key {
                 mark: MARK,

@@ -1,6 +1,6 @@
 //! Reading a scenario, or a graph file that it names, from disk into text.
 //!
-//! Devices and pipes are refused before they are read, since they could block or never end, and so
+//! Devices and pipes are rejected before they are read, since they could block or never end, and so
 //! are files of no length: those of Linux's `/proc`, such as `kmsg`, can do the same. So are files
 //! beyond a limit ([`MAX_BYTES`] for scenarios), which would fill the memory.
 
@@ -22,33 +22,30 @@ pub fn read_text(path: &Path) -> Result<String, Diagnostic> {
     read_text_up_to(path, MAX_BYTES)
 }
 
-/// The text of a file of at most `most` bytes, in UTF-8 or, with a byte-order mark, in UTF-16. The
+/// The text of a file of at most `max` bytes, in UTF-8 or, with a byte-order mark, in UTF-16. The
 /// mark is left out.
 ///
 /// # Errors
 /// One diagnostic about the file as a whole: as for [`read_bytes`], or that it is no text.
-pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Diagnostic> {
-    decode(path, read_bytes(path, most)?)
+pub fn read_text_up_to(path: &Path, max: u64) -> Result<String, Diagnostic> {
+    decode(path, read_bytes(path, max)?)
 }
 
-/// The content of a file of at most `most` bytes. What gzip has compressed is unpacked, and its
+/// The content of a file of at most `max` bytes. What gzip has compressed is unpacked, and its
 /// size then counts.
 ///
 /// # Errors
-/// One diagnostic about the file as a whole: missing, not a regular file, too large, empty or damaged.
-pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Diagnostic> {
+/// One diagnostic about the file as a whole: missing, not a regular file, too large, empty or
+/// damaged.
+pub fn read_bytes(path: &Path, max: u64) -> Result<Vec<u8>, Diagnostic> {
     let unreadable = |error: io::Error| match error.kind() {
-        io::ErrorKind::NotFound if path.is_symlink() => {
-            refuse(path, "this link leads to no file", None)
-        }
-        io::ErrorKind::NotFound => refuse(path, "there is no such file", None),
-        io::ErrorKind::PermissionDenied => {
-            refuse(path, "there is no permission to read this file", None)
-        }
+        io::ErrorKind::NotFound if path.is_symlink() => refuse(path, "broken symbolic link", None),
+        io::ErrorKind::NotFound => refuse(path, "no such file", None),
+        io::ErrorKind::PermissionDenied => refuse(path, "permission denied", None),
         _ => refuse(path, &format!("the file cannot be read: {error}"), None),
     };
     let too_large = |length: u64| {
-        let hint = format!("at most {} MiB are read", most >> 20);
+        let hint = format!("the limit is {} MiB", max >> 20);
         refuse(
             path,
             &format!("the file is too large: {} MiB", length.div_ceil(1 << 20)),
@@ -59,7 +56,7 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Diagnostic> {
     let read = |source: &mut dyn Read| {
         let mut bytes = Vec::new();
         source
-            .take(most.saturating_add(1))
+            .take(max.saturating_add(1))
             .read_to_end(&mut bytes)
             .map(|_| bytes)
             .map_err(unreadable)
@@ -77,13 +74,13 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Diagnostic> {
             Some("only regular files are read"),
         )),
         0 => Err(refuse(path, "the file is empty", None)),
-        length if length > most => Err(too_large(length)),
+        length if length > max => Err(too_large(length)),
         _ => read(&mut File::open(path).map_err(unreadable)?),
     }?;
     if bytes.starts_with(&[0x1f, 0x8b]) {
         bytes = read(&mut MultiGzDecoder::new(&*bytes))?;
     }
-    if bytes.len() as u64 > most {
+    if bytes.len() as u64 > max {
         Err(too_large(bytes.len() as u64))
     } else {
         Ok(bytes)
@@ -92,13 +89,13 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Diagnostic> {
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its
 /// end.
-pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
+pub(super) fn xml_error(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
     if matches!(
         error,
         roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream
     ) {
         let last = text.lines().last().unwrap_or_default();
-        let reason = "the file ends before its last element does; it may have been cut off";
+        let reason = "unexpected end of file; it may be truncated";
         return (
             text.lines().count(),
             last.chars().count() + 1,
@@ -113,7 +110,7 @@ pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize
     (
         position.row as usize,
         position.col as usize,
-        format!("this is not valid XML: {reason}"),
+        format!("invalid XML: {reason}"),
     )
 }
 
@@ -160,7 +157,7 @@ fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Str
 }
 
 fn not_text(path: &Path, encoding: &str, offset: usize) -> Diagnostic {
-    let message = format!("this is not {encoding} text: byte {offset} is not part of a character");
+    let message = format!("invalid {encoding} at byte {offset}");
     refuse(path, &message, Some("save the file as UTF-8"))
 }
 
@@ -206,10 +203,7 @@ mod tests {
             (&b""[..], "the file is empty"),
             (&b" \n\n"[..], "the file is empty"),
             (&b"\x7fELF\0\0"[..], "this is a binary file"),
-            (
-                &b"name: caf\xe9\n"[..],
-                "this is not UTF-8 text: byte 9 is not part of a character",
-            ),
+            (&b"name: caf\xe9\n"[..], "invalid UTF-8 at byte 9"),
         ] {
             fs::write(&path, bytes).unwrap();
             assert_eq!(message(&path), expected);
@@ -220,16 +214,13 @@ mod tests {
     fn directories_devices_and_missing_files_are_refused() {
         let folder = tempfile::tempdir().unwrap();
         assert_eq!(message(folder.path()), "this is a directory");
-        assert_eq!(
-            message(&folder.path().join("none.yaml")),
-            "there is no such file"
-        );
+        assert_eq!(message(&folder.path().join("none.yaml")), "no such file");
         #[cfg(unix)]
         {
             std::os::unix::fs::symlink("none.yaml", folder.path().join("link.yaml")).unwrap();
             assert_eq!(
                 message(&folder.path().join("link.yaml")),
-                "this link leads to no file"
+                "broken symbolic link"
             );
             assert_eq!(
                 message(Path::new("/dev/zero")),
@@ -260,16 +251,10 @@ mod tests {
             assert_eq!(read_text(&path).unwrap(), "Ærø,𝄞\n");
             bytes.push(0x20);
             fs::write(&path, &bytes).unwrap();
-            assert_eq!(
-                message(&path),
-                "this is not UTF-16 text: byte 16 is not part of a character"
-            );
+            assert_eq!(message(&path), "invalid UTF-16 at byte 16");
             bytes.truncate(12);
             fs::write(&path, &bytes).unwrap();
-            assert_eq!(
-                message(&path),
-                "this is not UTF-16 text: byte 10 is not part of a character"
-            );
+            assert_eq!(message(&path), "invalid UTF-16 at byte 10");
         }
     }
 }

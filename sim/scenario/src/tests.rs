@@ -1,4 +1,4 @@
-//! Whole scenarios: what a full one becomes, and what each kind of mistake is reported as.
+//! Whole scenarios: what a full one becomes, and what each kind of error is reported as.
 
 mod diagnostics;
 mod plans;
@@ -100,5 +100,5 @@ fn more_request_nodes_than_bids_can_number_are_refused() {
         "version: 1\nname: many\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nrequest:\n  \
          nodes:\n{nodes}mapping: {{t: a}}\n"
     );
-    assert!(reported(&text).contains("found 65536 request nodes, at most 65535 fit"));
+    assert!(reported(&text).contains("too many request nodes: 65536, the limit is 65535"));
 }

@@ -15,14 +15,15 @@ use serde_yaml::options::DuplicateKeyPolicy;
 
 use super::writing;
 
-/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted
-/// each time.
+/// The maximum number of values (scalars, lists and mappings) of a document, with those behind
+/// aliases counted each time.
 const MAX_NODES: usize = 4_000_000;
 
-/// The most values behind all aliases of a document together.
+/// The maximum number of values behind all aliases of a document together.
 const MAX_ALIASED: usize = 500_000;
 
-/// The most bytes of all keys and scalars together, with those behind aliases counted each time.
+/// The maximum number of bytes of all keys and scalars together, with those behind aliases counted
+/// each time.
 const MAX_TEXT_BYTES: usize = 256 << 20;
 
 /// How the message about a document begins that is too large.
@@ -35,8 +36,8 @@ const MAX_DEPTH: usize = 48;
 /// takes much of it.
 const STACK_BYTES: usize = 32 << 20;
 
-/// The most characters of a key, or of a name in a graph file: some tables repeat names in every
-/// row.
+/// The maximum number of characters of a key, or of a name in a graph file: some tables repeat
+/// names in every row.
 pub const MAX_NAME: usize = 1_000;
 
 /// Where a value comes from.
@@ -227,30 +228,30 @@ fn syntax_error(error: &serde_yaml::Error, values: usize) -> SyntaxError {
     });
     SyntaxError {
         place,
-        message: own_words(error, values).unwrap_or_else(|| complaint(error)),
+        message: describe_limit(error, values).unwrap_or_else(|| describe_syntax(error)),
     }
 }
 
-fn complaint(error: &serde_yaml::Error) -> String {
+fn describe_syntax(error: &serde_yaml::Error) -> String {
     let formatter = serde_yaml::UserMessageFormatter;
     let message = serde_yaml::MessageFormatter::format_message(&formatter, error.without_snippet());
     match &*message {
-        "recursion limit exceeded" => "lists and mappings are nested too deep".to_owned(),
-        _ => format!("this is not valid YAML: {message}"),
+        "recursion limit exceeded" => "lists and mappings are nested too deeply".to_owned(),
+        _ => format!("invalid YAML: {message}"),
     }
 }
 
-fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
+fn describe_limit(error: &serde_yaml::Error, values: usize) -> Option<String> {
     use serde_yaml::Error::{
         AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag,
     };
     use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes, ScalarBytes};
     Some(match error.without_snippet() {
-        AliasError { error, .. } => return own_words(error, values),
+        AliasError { error, .. } => return describe_limit(error, values),
         AliasReplayLimitExceeded { .. } => {
-            format!("aliases stand for more than {MAX_ALIASED} values, as in an alias bomb")
+            format!("aliases expand to more than {MAX_ALIASED} values, as in an alias bomb")
         }
-        UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
+        UnknownAnchor { .. } => "undefined anchor".to_owned(),
         UnsupportedTag { tag, .. } => {
             format!(
                 "the tag {} is not supported; write the value itself",
@@ -310,16 +311,18 @@ impl Node {
     fn settle(&mut self, text: &str, origin: u16) -> Result<(), SyntaxError> {
         self.mark.origin = origin;
         match &mut self.content {
-            Content::List(items) => items
-                .iter_mut()
-                .try_for_each(|item| item.settle(text, origin))?,
+            Content::List(items) => {
+                for item in items {
+                    item.settle(text, origin)?;
+                }
+            }
             Content::Map(entries) => {
                 for (key, value) in entries {
                     let length = key.text.chars().count();
                     if length > MAX_NAME {
                         let name = quoted(&key.text);
                         let message = format!(
-                            "the name {name} has {length} characters, at most {MAX_NAME} fit"
+                            "the name {name} has {length} characters, the limit is {MAX_NAME}"
                         );
                         return Err(SyntaxError {
                             place: Some(key.mark.place()),
@@ -477,7 +480,7 @@ impl Content {
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        // Values behind an alias keep the place where they are written, so that their mistakes are
+        // Values behind an alias keep the place where they are written, so that their errors are
         // reported once.
         let Spanned::<Content> {
             value: content,

@@ -543,7 +543,7 @@ fn settings_for_jobs_that_cannot_work_are_refused() {
         ),
         (
             small("") + "\nnetwork: {detector: {interval: 100ms, lost_after: 1s}}",
-            "their own way",
+            "their own failure detection",
         ),
         (
             small("").replace("{cpu: 1}", "{cpu: 1}, running: [a, b]"),
@@ -551,7 +551,7 @@ fn settings_for_jobs_that_cannot_work_are_refused() {
         ),
         (
             linked + "\nnetwork: {latency: {exponential: {mean: 1ms}}}",
-            "no largest value",
+            "no upper bound",
         ),
     ] {
         let specs = huddle_sim::Registry::default().specs();

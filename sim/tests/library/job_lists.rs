@@ -205,7 +205,7 @@ fn no_line_of_a_log_is_dropped_or_changed_without_a_word() {
         ),
         (
             "2 1 0 5 1 -1 -1 1 9 -1 3",
-            "that only have lines for their pieces",
+            "that have only partial-execution records",
         ),
         (
             "2 1 0 5 70000 -1 -1 1 9 -1 1",
@@ -710,7 +710,7 @@ fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
     };
     assert_eq!(said("\"2\"|1|1.200").as_deref(), Ok(""));
     assert_eq!(said("2;1;1.25").as_deref(), Ok(""));
-    assert!(said("2;1;1.200").is_ok_and(|warnings| warnings.contains("separates thousands")));
+    assert!(said("2;1;1.200").is_ok_and(|warnings| warnings.contains("thousands separator")));
     for row in ["0|0|Unknown", "0|0|00:00:00", "None|1|"] {
         assert!(
             said(&format!("2|1|5\n{row}")).is_ok_and(|warnings| warnings.contains("left out")),
@@ -785,19 +785,19 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     for (table, mistake) in [
         (
             "n,name\n1,\"a\n1,b\n1,c\n",
-            "line 2 of the table: a quote is not closed",
+            "line 2 of the table: unclosed quote",
         ),
         (
             "n,name\n1,\"a\n1,\"b\"\n1,c\n",
-            "line 2 of the table: a quote is not closed",
+            "line 2 of the table: unclosed quote",
         ),
         (
             "n,name\n1,\"a\n1,5\" disk\n1,c\n",
-            "line 2 of the table: a quote is not closed",
+            "line 2 of the table: unclosed quote",
         ),
         (
             "n,\"name\n1,a\n1,\"b\"\n1,c\n",
-            "the heading of the table: a quote is not closed",
+            "unclosed quote in the header of the table",
         ),
         (
             "name,n\na,1\nb,2,3\n",

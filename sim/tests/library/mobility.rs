@@ -856,7 +856,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
             &*trace("stray.csv"),
             "stray.csv:2:7",
-            "has no closing quote",
+            "unterminated string",
         ),
         (
             "x: 0, y: 0}, east: {type: mast, x: 500, y: 0}",
@@ -868,7 +868,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "hysteresis: 3 dB",
             "hysteresis: 3 m",
             "test.yaml:11:15",
-            "does not go with a path loss",
+            "a path loss requires a hysteresis in `dB`",
         ),
         (
             "hysteresis: 3 dB",
@@ -880,7 +880,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "16.667s, 500",
             "0s, 500",
             "test.yaml:7:39",
-            "the times of a way must rise",
+            "the times of waypoints must be strictly increasing",
         ),
         (
             "16.667s, 500",
@@ -898,7 +898,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "x: 0, y: 0}, east: {type: mast, x: 500, y: 0}",
             "}, east: {}",
             "test.yaml:7:3",
-            "no container node has a place",
+            "no container node has a position",
         ),
         (
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
@@ -940,7 +940,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
             &trace("cut.xml"),
             "cut.xml:3:",
-            "may have been cut off",
+            "may be truncated",
         ),
     ];
     for (right, wrong, place, message) in cases {
@@ -1081,7 +1081,7 @@ fn a_vehicle_that_leaves_and_returns_gets_a_warning_unless_there_is_a_gap() {
             .warnings
             .join("\n")
     };
-    assert!(warnings(&["0", "1", "-2", "3"], "").contains("`b` is missing in some steps"));
+    assert!(warnings(&["0", "1", "-2", "3"], "").contains("`b` is missing from some time steps"));
     assert_eq!(warnings(&["0", "1", "-2", "3"], "gap: 1s"), "");
     assert_eq!(warnings(&["-0", "1", "2", "-3"], ""), "");
 }
@@ -1125,8 +1125,12 @@ fn a_trace_that_would_be_misread_is_refused() {
     );
     let without_x = SAME_IDS.replace("x='0' ", "");
     for (file, own, message) in [
-        (("a.xml", &*in_degrees), "", "the places are in degrees"),
-        (("a.xml", &with_metadata), "", "the places are in degrees"),
+        (("a.xml", &*in_degrees), "", "the positions are in degrees"),
+        (
+            ("a.xml", &with_metadata),
+            "",
+            "the positions are in degrees",
+        ),
         (("a.xml", &without_x), "", "<vehicle> has no `x`"),
         (
             ("a.xml", SAME_IDS),
@@ -1155,7 +1159,7 @@ fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_warning() {
     };
     assert_eq!(warnings(50_000, "gap: 60s"), "");
     assert!(warnings(5_000_000, "").contains("1 point far from all nodes, up to 5,000 km"));
-    assert!(warnings(500, "gap: 59s").contains("never there: 1 of 1"));
+    assert!(warnings(500, "gap: 59s").contains("never present: 1 of 1"));
 }
 
 #[test]
@@ -1190,7 +1194,7 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
         .warnings
         .join("\n");
     assert!(
-        warnings.contains("over before the first job arrives"),
+        warnings.contains("this is before the first job arrives"),
         "{warnings}"
     );
 }
@@ -1207,8 +1211,7 @@ fn a_run_names_settings_and_nodes_that_entities_cannot_use() {
             .contains("lack a number for one of `x` and `y`, such as east")
     );
     assert!(
-        warnings("time_to_trigger: 256ms", "relay: 50 m")
-            .contains("changes nothing without `range`")
+        warnings("time_to_trigger: 256ms", "relay: 50 m").contains("has no effect without `range`")
     );
 }
 

@@ -66,6 +66,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "rewired",
         "random",
         "filed",
+        "keyed",
         "walks",
     ]
     .map(|name| workspace().join(format!("sim/tests/library/schema/{name}.yaml")));
@@ -367,7 +368,7 @@ const KNOWN_TO_SCHEMA: &[&str] = &[
     "unknown topology",
     "unknown format",
     "does not take",
-    "without entries",
+    "with no entries",
 ];
 
 #[test]

@@ -1,6 +1,6 @@
 # A scenario to start from: a web service and its database on the hosts of a small data centre.
 #
-#   huddle validate NAME.yaml        check it for mistakes
+#   huddle validate NAME.yaml        check it for errors
 #   huddle run NAME.yaml             run it: a summary, with charts and tables under output/NAME/
 #   huddle test NAME.yaml            compare the result with the last section
 #   huddle test --bless NAME.yaml    after an intended change: expect the new result

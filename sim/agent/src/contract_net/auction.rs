@@ -392,7 +392,12 @@ impl Step<'_> {
             let container = self.net.container(self.node.problem);
             let affinities = self.net.scorer(self.node.problem).affinities();
             let sampling = (id.number & AuctionId::RANDOM_FLAGS != 0).then(|| Sampling {
-                seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
+                seed: draw(
+                    self.net.seed,
+                    Purpose::BidSample,
+                    id.job.into(),
+                    id.number.into(),
+                ),
                 is_for_ties: id.number & AuctionId::RANDOM_TIES != 0,
             });
             if affinities.is_plain(kind) {

@@ -18,12 +18,12 @@ impl Capacity {
     /// run.
     pub fn of(&self, container: &Container, node: ContainerId) -> Option<u32> {
         match self {
-            Self::Uniform(most) => Some(*most),
+            Self::Uniform(max) => Some(*max),
             Self::Attribute(name) => Self::read(container.attribute(node, name)?),
         }
     }
 
-    /// An attribute value as a capacity: a whole number from 0 (1.0 counts as 1), at most 2³² − 1;
+    /// An attribute value as a capacity: an integer from 0 (1.0 counts as 1), at most 2³² − 1;
     /// `None` for any other value.
     pub fn read(value: &Value) -> Option<u32> {
         let whole = value.whole()?;
@@ -32,9 +32,9 @@ impl Capacity {
 
     /// Whether any container node has a capacity below `requests`.
     pub fn binds(&self, container: &Container, requests: usize) -> bool {
-        let is_less = |most: u32| (most as usize) < requests;
+        let is_less = |max: u32| (max as usize) < requests;
         match self {
-            Self::Uniform(most) => is_less(*most),
+            Self::Uniform(max) => is_less(*max),
             Self::Attribute(name) => container
                 .values(name)
                 .filter_map(|(_, value)| Self::read(value))

@@ -70,11 +70,11 @@ pub enum Test {
 /// A condition on the container node of one request node.
 #[derive(Clone, Debug)]
 pub struct AttributeCondition {
-    /// The request node.
+    /// The request node that this is about.
     pub node: RequestId,
     /// The attribute of the container node.
     pub attribute: String,
-    /// The test.
+    /// What the attribute's value must satisfy.
     pub test: Test,
     /// Whether it must be met.
     pub enforce: Enforce,
@@ -210,17 +210,17 @@ pub enum Composition {
     /// At most `count` on container nodes with one value of the attribute or, without an attribute,
     /// on one container node.
     AtMost {
-        /// The attribute.
+        /// The attribute whose values are the domains; `None` makes each container node a domain.
         attribute: Option<String>,
-        /// The largest number.
+        /// The maximum number of request nodes per domain.
         count: u32,
     },
     /// No value of the attribute has many more of them than another one. Without an attribute, no
     /// container node has.
     Spread {
-        /// The attribute.
+        /// The attribute whose values are the domains; `None` makes each container node a domain.
         attribute: Option<String>,
-        /// The largest difference.
+        /// The maximum difference between two domains.
         skew: u32,
         /// The values that count. If empty, those of container nodes that the request nodes may be
         /// on.
@@ -309,7 +309,7 @@ impl Composition {
     }
 
     /// Whether request nodes that break it still do so when more are stitched. Only `spread` can be
-    /// mended that way.
+    /// fixed that way.
     pub fn stays_broken(&self) -> bool {
         !matches!(self, Self::Spread { .. })
     }
@@ -323,11 +323,11 @@ impl Composition {
     /// - latency: two request nodes that are too far from each other;
     /// - a request node on a container node without the attribute.
     pub fn breaches(&self, held: &[ContainerId], container: &Container) -> usize {
-        if let Self::Near(most) = self {
+        if let Self::Near(max) = self {
             let far = |left: ContainerId, right: &&ContainerId| {
                 container
                     .latency(left, **right)
-                    .is_none_or(|latency| latency > *most)
+                    .is_none_or(|latency| latency > *max)
             };
             let later = |position: usize, left| {
                 held[position + 1..]
@@ -350,10 +350,10 @@ impl Composition {
                 (Some(place), _) => *counts.entry(place).or_default() += 1,
             }
         }
-        let beyond = |most: usize| {
+        let beyond = |max: usize| {
             counts
                 .values()
-                .map(|count| count.saturating_sub(most))
+                .map(|count| count.saturating_sub(max))
                 .sum::<usize>()
         };
         lacking
@@ -362,38 +362,35 @@ impl Composition {
                 Self::Diff | Self::Nshare(_) => beyond(1),
                 Self::AtMost { count, .. } => beyond(*count as usize),
                 Self::Spread { skew, among, .. } => {
-                    let least = counts
+                    let min = counts
                         .values()
                         .copied()
                         .min()
                         .filter(|_| counts.len() == among.count);
-                    beyond(least.unwrap_or(0) + *skew as usize)
+                    beyond(min.unwrap_or(0) + *skew as usize)
                 }
                 Self::Together | Self::Near(_) => 0,
             }
     }
 
-    /// Whether request nodes that it relates may be on these container nodes, if it is hard.
-    ///
-    /// # Errors
-    /// Why not.
-    pub fn check(&self, held: &[ContainerId], container: &Container) -> Result<(), String> {
+    /// Describes why request nodes on these container nodes violate it; `None` if they do not.
+    fn violation(&self, held: &[ContainerId], container: &Container) -> Option<String> {
         if self.breaches(held, container) == 0 {
-            return Ok(());
+            return None;
         }
         let lacks = |attribute: &&str| {
             held.iter()
                 .any(|node| container.attribute(*node, attribute).is_none())
         };
         if let Some(attribute) = self.attribute().filter(lacks) {
-            return Err(format!("a container node lacks `{attribute}`"));
+            return Some(format!("a container node lacks `{attribute}`"));
         }
         let place = self
             .attribute()
             .map_or("container node".to_owned(), |name| {
                 format!("value of `{name}`")
             });
-        Err(match self {
+        Some(match self {
             Self::Same => "stitched to more than one container node".to_owned(),
             Self::Diff => "two are stitched to one container node".to_owned(),
             Self::Share(attribute) => format!("their values of `{attribute}` differ"),
@@ -402,7 +399,7 @@ impl Composition {
             Self::Spread { skew, .. } => {
                 format!("one {place} has over {skew} more of them than another")
             }
-            Self::Near(most) => format!("two are more than {} apart", in_words(*most)),
+            Self::Near(max) => format!("two are more than {} apart", in_words(*max)),
             Self::Together => unreachable!("it has no breaches"),
         })
     }
@@ -411,7 +408,7 @@ impl Composition {
 impl fmt::Display for Composition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Near(most) => return write!(formatter, "latency at most {}", in_words(*most)),
+            Self::Near(max) => return write!(formatter, "latency at most {}", in_words(*max)),
             Self::AtMost { count, .. } => write!(formatter, "{} {count}", self.key())?,
             _ => write!(formatter, "{}", self.key())?,
         }
@@ -450,7 +447,7 @@ impl CompositionCondition {
                 "{held} of {all} request nodes are stitched, all or none must be"
             ));
         }
-        self.composition.check(&held, container).err()
+        self.composition.violation(&held, container)
     }
 
     /// What a stitching loses by a soft condition: its weight for each breach. 0 for a hard one.
@@ -504,7 +501,7 @@ impl Condition {
 
     /// Finds where each `spread` counts: on container nodes with one of its values or, without a
     /// list of them, on those that one of its request nodes fits, by type and by the hard attribute
-    /// conditions on it, whatever room they have.
+    /// conditions on it, regardless of their capacity.
     pub fn find_places(
         conditions: &mut [Self],
         container: &Container,

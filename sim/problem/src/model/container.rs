@@ -100,7 +100,7 @@ pub struct Container {
 struct Latencies {
     /// Of each directed link; `None` if nothing but gossip takes it.
     links: Box<[Option<Nanos>]>,
-    /// From each node to all others, once someone asks; `Nanos::MAX` without a way.
+    /// From each node to all others, once someone asks; `Nanos::MAX` if there is no path.
     from: Box<[OnceLock<Box<[Nanos]>>]>,
 }
 
@@ -142,7 +142,7 @@ impl fmt::Debug for Container {
                 .iter()
                 .try_for_each(|attributes| attributes.fmt(formatter))?;
         }
-        let shortcuts = Vec::from_iter(self.shortcuts());
+        let shortcuts: Vec<_> = self.shortcuts().collect();
         let latencies = latencies.as_ref().map(|it| &it.links);
         write!(
             formatter,
@@ -261,7 +261,7 @@ impl Container {
         self.reverse[link as usize]
     }
 
-    /// The link from one node to another; `None` if they are no neighbours.
+    /// The link from one node to another; `None` if they are not neighbours.
     pub fn link(&self, from: ContainerId, to: ContainerId) -> Option<LinkId> {
         let slot = self.neighbours(from).binary_search(&to).ok()?;
         Some(self.links(from).start + slot as LinkId)
@@ -348,14 +348,14 @@ impl Container {
         self.components = Components::new(components, self.nodes());
     }
 
-    /// The same graph without what was lost for good: only these components are left, and nodes in
-    /// none of them take nothing.
+    /// The same graph without permanently failed nodes: only these components are left, and nodes
+    /// in none of them take nothing.
     pub fn reduced_to(self, components: Components) -> Self {
         Self { components, ..self }
     }
 
     /// Sets how long each directed link takes, for [`Container::latency`]; of the two directions,
-    /// the longer one counts. Shortcuts take part in no way.
+    /// the longer one counts. Paths never use shortcuts.
     pub fn set_latencies(&mut self, of_link: impl Fn(LinkId) -> Nanos) {
         let links = 0..self.directed_links() as LinkId;
         let longer = |link| of_link(link).max(of_link(self.reverse(link)));
@@ -371,7 +371,7 @@ impl Container {
         self.latencies.is_some()
     }
 
-    /// Lets ways for [`Container::latency`] take only the links that are left.
+    /// Restricts the paths of [`Container::latency`] to the remaining links.
     pub fn retain_latencies(&mut self, is_left: impl Fn(LinkId) -> bool) {
         let Some(all) = &self.latencies else { return };
         let links = all
@@ -384,8 +384,8 @@ impl Container {
         self.latencies = Some(Arc::new(Latencies { links, from }));
     }
 
-    /// The time that the fastest way along edges takes between two nodes; `None` if there is no
-    /// way, or if latencies were not set.
+    /// The latency of the shortest path between two nodes; `None` if there is no path, or if
+    /// latencies were not set.
     pub fn latency(&self, from: ContainerId, to: ContainerId) -> Option<Nanos> {
         if from == to {
             return Some(0);
@@ -398,24 +398,24 @@ impl Container {
 
     /// Dijkstra's algorithm.
     fn latencies_from(&self, from: ContainerId, links: &[Option<Nanos>]) -> Box<[Nanos]> {
-        let mut least = vec![Nanos::MAX; self.len()].into_boxed_slice();
-        least[from.index()] = 0;
+        let mut min = vec![Nanos::MAX; self.len()].into_boxed_slice();
+        min[from.index()] = 0;
         let mut next = BinaryHeap::from([Reverse((0, from))]);
         while let Some(Reverse((latency, node))) = next.pop() {
-            if latency > least[node.index()] {
+            if latency > min[node.index()] {
                 continue;
             }
             for link in self.links(node) {
                 let target = self.target(link);
                 let through = links[link as usize]
                     .map_or(Nanos::MAX, |of_link| latency.saturating_add(of_link));
-                if through < least[target.index()] {
-                    least[target.index()] = through;
+                if through < min[target.index()] {
+                    min[target.index()] = through;
                     next.push(Reverse((through, target)));
                 }
             }
         }
-        least
+        min
     }
 
     /// The connected components, each with its nodes in ascending order; components are ordered by

@@ -1,7 +1,7 @@
 //! The `credits` expression of a scenario: replaces the base credits of bids by a formula over the
 //! node's attributes.
 //!
-//! [`syntax`] turns the text into instructions and locates mistakes; [`operation`] has the
+//! [`syntax`] turns the text into instructions and locates errors; [`operation`] has the
 //! operators and functions.
 
 mod operation;
@@ -26,8 +26,8 @@ use super::{Container, ContainerId, Value};
 ///
 /// If an attribute is missing or not a number, so is the result, and the node does not bid.
 /// `or(x, y)` (or `coalesce`) gives a default. If a result is not finite, for example after a
-/// division by zero, the node does not bid either, and the user gets a warning. The branch that `if`
-/// does not choose may be infinite.
+/// division by zero, the node does not bid either, and the user gets a warning. The branch that
+/// `if` does not choose may be infinite.
 ///
 /// ```
 /// use huddle_problem::model::{ContainerBuilder, Expression};

@@ -42,11 +42,11 @@ pub enum NoBid {
     /// Its credits are not finite or exceed [`Credits::LIMIT`]. Users get a warning.
     OutOfRange,
     /// It has too little of the resource at this position of [`Instance::resources`].
-    TooLittle(usize),
+    Insufficient(usize),
     /// Its capacity is 0.
     NoCapacity,
-    /// A promoted validator leaves it no room.
-    NoRoom,
+    /// A promoted validator allows it no further stitches.
+    ValidatorLimit,
 }
 
 /// A rule that a stitching breaks.
@@ -128,13 +128,13 @@ impl Instance {
                 *wanted > 0 && *wanted > amount(&self.container, node, &resource.name)
             });
             if let Some(position) = lacks.position(|lacks| lacks) {
-                return Err(NoBid::TooLittle(position));
+                return Err(NoBid::Insufficient(position));
             }
             if self.capacity_of(node) == Some(0) {
                 return Err(NoBid::NoCapacity);
             }
-            if self.promoted_room(node) == Some(0) {
-                return Err(NoBid::NoRoom);
+            if self.promoted_slots(node) == Some(0) {
+                return Err(NoBid::ValidatorLimit);
             }
             let credits = self.credits.as_ref().map_or(Some(base), |formula| {
                 formula.evaluate(&self.container, node, base)
@@ -143,7 +143,7 @@ impl Instance {
         }
     }
 
-    /// What a container node has room for: its amount of each resource, and then as many request
+    /// The capacity of a container node: its amount of each resource, and then as many request
     /// nodes as its capacity and the promoted validators allow, like one more resource of which
     /// each request node takes 1.
     pub fn capacity(&self, node: ContainerId) -> FreeCapacity {
@@ -155,7 +155,7 @@ impl Instance {
         room
     }
 
-    /// What a request node takes of [`Instance::room`].
+    /// What a request node takes of [`Instance::capacity`].
     pub fn demand(&self, request: RequestId) -> Demand {
         let mut demand = self.request.nodes[request.index()].demand.clone();
         demand.resize(self.resources.len(), 0);
@@ -163,7 +163,7 @@ impl Instance {
         demand
     }
 
-    /// Whether a container node has room for all these request nodes together.
+    /// Whether a container node has the capacity for all these request nodes together.
     pub fn holds(&self, node: ContainerId, requests: impl IntoIterator<Item = RequestId>) -> bool {
         let demands: Vec<Demand> = requests
             .into_iter()
@@ -177,7 +177,7 @@ impl Instance {
     pub fn slots(&self, node: ContainerId) -> Option<u32> {
         self.capacity_of(node)
             .into_iter()
-            .chain(self.promoted_room(node))
+            .chain(self.promoted_slots(node))
             .min()
     }
 
@@ -185,7 +185,7 @@ impl Instance {
         self.capacity.as_ref()?.of(&self.container, node)
     }
 
-    fn promoted_room(&self, node: ContainerId) -> Option<u32> {
+    fn promoted_slots(&self, node: ContainerId) -> Option<u32> {
         let promoted = self.validators.iter().filter(|validator| validator.promote);
         promoted
             .filter_map(|validator| validator.slots(&self.container, node))
@@ -287,7 +287,7 @@ impl Instance {
                 format!("the credits of {name} are out of range"),
             ),
             // All that a node holds is judged together.
-            NoBid::TooLittle(_) | NoBid::NoCapacity | NoBid::NoRoom => return None,
+            NoBid::Insufficient(_) | NoBid::NoCapacity | NoBid::ValidatorLimit => return None,
         };
         Some(Violation {
             condition,
@@ -308,7 +308,7 @@ impl Instance {
         let lacking = room
             .lacking(demands.iter())
             .filter(|position| *position < self.resources.len());
-        let is_over = |most: &u32| requests.len() > *most as usize;
+        let is_over = |max: &u32| requests.len() > *max as usize;
         let violation = |rule: &str, message| {
             let nodes = requests.to_vec();
             Violation {
@@ -318,16 +318,16 @@ impl Instance {
                 message,
             }
         };
-        let capacity = self.capacity_of(node).filter(is_over).map(|most| {
+        let capacity = self.capacity_of(node).filter(is_over).map(|max| {
             violation(
                 CAPACITY,
                 format!(
-                    "{name} takes {} stitches, its capacity is {most}",
+                    "{name} takes {} stitches, its capacity is {max}",
                     requests.len()
                 ),
             )
         });
-        let promoted = self.promoted_room(node).filter(is_over).map(|_| {
+        let promoted = self.promoted_slots(node).filter(is_over).map(|_| {
             violation(
                 "promoted validator",
                 format!("{name} takes more stitches than its limit allows"),

@@ -1,5 +1,4 @@
-//! An order in which a search places request nodes, so that it seldom has to take back an early
-//! choice.
+//! A variable ordering for searches over request nodes, which keeps backtracking shallow.
 //!
 //! ```text
 //! listed    smf0 smf1 upf0 upf1     each smf near its upf, the upfs in different zones

@@ -7,7 +7,7 @@ use super::{ContainerId, Credits, Enforce, Instance, NoBid, RequestId, Test};
 /// The container nodes that do not bid on a request node because of [`NoBid::OutOfRange`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OutOfRange {
-    /// The request node.
+    /// The request node that this is about.
     pub request: RequestId,
     /// Their number.
     pub nodes: usize,
@@ -26,11 +26,11 @@ impl Instance {
             .nodes
             .iter()
             .map(|node| node.scores.values().map(|score| score.abs()));
-        let mut most: Vec<f64> = scores.map(|scores| scores.fold(1.0, f64::max)).collect();
+        let mut max: Vec<f64> = scores.map(|scores| scores.fold(1.0, f64::max)).collect();
         let mut magnitudes = HashMap::new();
         for (_, condition) in self.attribute_conditions() {
             if let Enforce::Soft(weight) = condition.enforce {
-                most[condition.node.index()] += weight.to_f64();
+                max[condition.node.index()] += weight.to_f64();
             }
             if let Test::Compare { threshold, .. } = condition.test {
                 let numbers = self
@@ -38,14 +38,14 @@ impl Instance {
                     .values(&condition.attribute)
                     .filter_map(|(_, value)| value.number());
                 let largest = || numbers.map(f64::abs).fold(0.0, f64::max);
-                most[condition.node.index()] += *magnitudes
+                max[condition.node.index()] += *magnitudes
                     .entry(&condition.attribute)
                     .or_insert_with(largest)
                     + threshold.abs();
             }
         }
         let can_be_out = |request: &RequestId| {
-            self.credits.is_some() || most[request.index()] > Credits::LIMIT.to_f64()
+            self.credits.is_some() || max[request.index()] > Credits::LIMIT.to_f64()
         };
         let of_request = |request: RequestId| {
             let is_out =

@@ -1,4 +1,4 @@
-//! Resources: what a container node has room for, and what it gave away.
+//! Resources: the free capacity of a container node, and its allocations.
 
 mod packing;
 
@@ -58,8 +58,8 @@ pub enum Free {
 #[derive(PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct FreeCapacity(SmallVec<[Free; 2]>);
 
-/// Backfilling copies all rooms for each event. Compared with the derived copy, this saves two
-/// fifths of its time on 3,000 nodes.
+/// Backfilling clones the free capacity of all nodes for each event. Compared with the derived
+/// copy, this saves two fifths of its time on 3,000 nodes.
 impl Clone for FreeCapacity {
     #[inline]
     fn clone(&self) -> Self {
@@ -88,7 +88,7 @@ pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -
 }
 
 impl FreeCapacity {
-    /// The most units of a resource on one node.
+    /// The maximum number of units of a resource on one node.
     pub const MAX_UNITS: u64 = 1_024;
 
     /// All that a node has.
@@ -117,7 +117,7 @@ impl FreeCapacity {
         }
     }
 
-    /// Whether there is room for a demand.
+    /// Whether the free capacity covers a demand.
     pub fn fits(&self, demand: &Demand) -> bool {
         self.0.iter().zip(demand).all(|(free, wanted)| match free {
             _ if *wanted == 0 => true,
@@ -184,7 +184,7 @@ impl FreeCapacity {
             .map(|(resource, _)| resource)
     }
 
-    /// Whether there is room for all these demands together.
+    /// Whether the free capacity covers all these demands together.
     pub fn holds<'a>(&'a self, demands: impl Iterator<Item = &'a Demand> + Clone + 'a) -> bool {
         self.lacking(demands).next().is_none()
     }
@@ -209,8 +209,8 @@ impl FreeCapacity {
         Some(held)
     }
 
-    /// Takes what a task needs; the room must fit it. A part of a unit comes from the fullest one
-    /// that fits, unless `preferred` names its resource and another unit.
+    /// Takes what a task needs; it must [fit](Self::fits). A part of a unit comes from the fullest
+    /// one that fits, unless `preferred` names its resource and another unit.
     pub fn take(&mut self, demand: &Demand, preferred: Option<(usize, u16)>) -> HeldUnits {
         let mut held = HeldUnits::new();
         for (resource, (free, wanted)) in self.0.iter_mut().zip(demand).enumerate() {
@@ -260,7 +260,10 @@ impl FreeCapacity {
                 }
                 Free::Amount(_) => false,
             };
-            let has_amount = |(free, wanted): (&Free, &u64)| !matches!(free, Free::Amount(amount) if amount < wanted);
+            let has_amount = |(free, wanted): (&Free, &u64)| match free {
+                Free::Amount(amount) => wanted <= amount,
+                Free::Units(_) => true,
+            };
             if !rest.0.iter().zip(demand).all(has_amount) || !held.iter().all(has_unit) {
                 return false;
             }
@@ -270,7 +273,7 @@ impl FreeCapacity {
         true
     }
 
-    /// Fills the empty room of a node that has changed with its jobs, each with its priority and
+    /// Re-admits the jobs of a node whose capacity has changed, each with its priority and
     /// its tasks, in the order of their arrival. Returns those for which it is too small: the jobs
     /// of the lowest priority, and of these the ones that arrived last.
     pub fn refill<'d, J, T>(&mut self, jobs: impl Iterator<Item = (J, i64, T)>) -> Vec<J>
@@ -297,7 +300,7 @@ impl FreeCapacity {
         }
     }
 
-    /// Takes back what a task held.
+    /// Releases a task's allocation.
     pub fn release(&mut self, demand: &Demand, held: &HeldUnits) {
         for (free, wanted) in self.0.iter_mut().zip(demand) {
             if let Free::Amount(amount) = free {

@@ -47,7 +47,7 @@ impl Validator {
     }
 
     /// The first container node over its limit, in a sentence; `None` if the stitching passes.
-    /// Nodes that are gone for good do not count.
+    /// Nodes that have failed permanently do not count.
     pub fn broken_by(&self, stitching: &Stitching, container: &Container) -> Option<String> {
         let mut incoming: Vec<u32> = container
             .nodes()
@@ -65,12 +65,12 @@ impl Validator {
             .find(is_over)?;
         let name = container.name(over);
         let count = incoming[over.index()];
-        let most = self.edges;
+        let max = self.edges;
         let rank = self.rank.map_or(String::new(), |rank| {
             format!(" while its rank is at least {rank}")
         });
         Some(format!(
-            "node {name} has {count} incoming edges, at most {most} are allowed{rank}"
+            "node {name} has {count} incoming edges, at most {max} are allowed{rank}"
         ))
     }
 }

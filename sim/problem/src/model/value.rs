@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// `1` equals `1.0`, but not `"1"`.
 #[derive(Clone, Debug)]
 pub enum Value {
-    /// A whole number.
+    /// An integer.
     Integer(i64),
     /// A floating-point number. Scenario checks refuse numbers that are not finite.
     Float(f64),
@@ -72,7 +72,7 @@ impl Value {
         }
     }
 
-    /// The whole number that the value equals, such as 1 for `1` and `1.0`; `None` if it equals
+    /// The integer that the value equals, such as 1 for `1` and `1.0`; `None` if it equals
     /// none.
     pub(super) fn whole(&self) -> Option<i64> {
         match self {

@@ -91,8 +91,8 @@ pub struct Range {
 impl Range {
     /// Whether a number is within the bounds.
     pub fn contains(&self, number: f64) -> bool {
-        self.at_least.is_none_or(|least| number >= least)
-            && self.at_most.is_none_or(|most| number <= most)
+        self.at_least.is_none_or(|min| number >= min)
+            && self.at_most.is_none_or(|max| number <= max)
     }
 }
 

@@ -1,7 +1,7 @@
 //! What can go wrong during a run: the `events` of a scenario, and the unreliable side of its
 //! `network`.
 //!
-//! The runtime draws times and targets from the seed of each run.
+//! The runtime samples times and targets from the seed of each run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -36,7 +36,7 @@ pub struct Reordering {
 /// The values of one directed link; absent ones are as on other links.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct LinkImpairment {
-    /// The latency.
+    /// Replaces `network.latency` on this link.
     pub latency: Option<Distribution>,
     /// The probability that a message is lost.
     pub loss: Option<f64>,
@@ -83,7 +83,7 @@ impl Impairment {
         !self.is_unreliable() && self.reordering_delay().is_none() && self.min_bandwidth().is_none()
     }
 
-    /// For how long messages are held back, if any are.
+    /// The extra delay of reordered messages, if there are any.
     pub fn reordering_delay(&self) -> Option<Distribution> {
         self.reordering
             .filter(|it| it.share > 0.0)
@@ -161,9 +161,9 @@ impl Faults {
 /// An event at a fixed time.
 #[derive(Clone, Debug)]
 pub struct FaultEvent {
-    /// The time.
+    /// Time since the start of the run.
     pub at: Nanos,
-    /// The event.
+    /// What happens at that time.
     pub fault: Fault,
     /// The time after which it is undone: a crashed node restarts without memory, a node that left
     /// joins, a drained one takes jobs again, a link or partition is repaired. Never if absent.
@@ -173,23 +173,23 @@ pub struct FaultEvent {
 /// An event that changes nodes, links or the problem.
 #[derive(Clone, Debug)]
 pub enum Fault {
-    /// A node stops without notice.
+    /// A node fails silently.
     Crash(ContainerId),
-    /// A node stops without notice, and still has its memory if it starts again by itself.
+    /// A node fails silently, and keeps its state if it recovers.
     Pause(ContainerId),
     /// A stopped node starts again.
     Restart {
-        /// The node.
+        /// The affected container node.
         node: ContainerId,
         /// Whether it still has its memory, as after a pause.
         memory: bool,
     },
-    /// A node says goodbye to its neighbours and stops.
+    /// A node notifies its neighbours and stops (a graceful leave).
     Leave(ContainerId),
     /// A stopped node starts again without memory. If this is its first event, the node is absent
     /// until then.
     Join(ContainerId),
-    /// A node gives nothing to jobs any more: those that run there are placed again. It stays up.
+    /// A node accepts no more jobs, and its jobs are evicted and rescheduled. It stays up.
     Drain(ContainerId),
     /// The link between two nodes fails in both directions.
     LinkDown(ContainerId, ContainerId),
@@ -201,7 +201,7 @@ pub enum Fault {
     Heal,
     /// Attributes of a node change, and the node is notified.
     Attributes {
-        /// The node.
+        /// The affected container node.
         node: ContainerId,
         /// The new values; `None` removes the attribute.
         values: BTreeMap<String, Option<Value>>,
@@ -261,12 +261,12 @@ pub enum ChurnKind {
     Attribute {
         /// Its name.
         name: String,
-        /// The values.
+        /// The values to sample from.
         values: Vec<Value>,
     },
 }
 
-/// How nodes detect that a neighbour is gone. Defaults follow from the network.
+/// The failure detector. Defaults follow from the network.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Detector {
     /// Time between two probes of a neighbour.

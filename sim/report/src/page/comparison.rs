@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_record::{ReadError, Recording};
 use huddle_results::RunWriter;
-use huddle_scenario::{Differing, differing, source};
+use huddle_scenario::{ScenarioDiff, diff, source};
 use itertools::Itertools;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -44,7 +44,7 @@ pub struct Compared {
 ///
 /// # Panics
 /// When there are no runs.
-pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
+pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
     assert!(!runs.is_empty(), "there is something to compare");
     let recordings = || runs.iter().map(|run| &run.recording);
     // Runs of jobs have no stitching.
@@ -70,7 +70,7 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
     });
     let mut conditions = side_by_side(conditions.collect(), &json!("absent"));
     conditions.retain(|row| !row.values.iter().all_equal());
-    let settings = settings.map(|Differing { fields, more }| {
+    let settings = settings.map(|ScenarioDiff { fields, more }| {
         let rows = fields
             .iter()
             .map(|field| json!({"name": field.field, "values": field.values}));
@@ -182,7 +182,7 @@ pub fn html_of_folders(folders: &[PathBuf], names: Vec<String>) -> Result<String
 }
 
 /// The settings that differ between the runs; `None` if a run has no scenario file.
-fn settings(folders: &[PathBuf]) -> Result<Option<Differing>, Diagnostics> {
+fn settings(folders: &[PathBuf]) -> Result<Option<ScenarioDiff>, Diagnostics> {
     let mut texts = Vec::new();
     for folder in folders {
         let file = folder.join(RunWriter::SCENARIO_FILE_NAME);
@@ -197,5 +197,5 @@ fn settings(folders: &[PathBuf]) -> Result<Option<Differing>, Diagnostics> {
         .iter()
         .map(|(file, text)| (file.as_path(), text.as_str()))
         .collect();
-    differing(&documents).map(Some)
+    diff(&documents).map(Some)
 }

@@ -32,7 +32,7 @@ const FILE: Form = declare! {
     /// Which fields of a scenario vary, and how often to run each combination of their values.
     ("study") {
         /// the version of the format
-        "version" = Whole(1, 1).required(),
+        "version" = Integer(1, 1).required(),
         /// the name of folders, tables and charts; by default the name of the file
         "name" = Name("the study").such_as(&["boosts"]),
         /// one line for readers
@@ -51,14 +51,14 @@ const FILE: Form = declare! {
         "design" = Any(&[Word(&["grid"]), DESIGN]).or("grid").such_as(&["{latin_hypercube: 200}"]),
         /// number of runs of each combination on each problem, with seeds from the scenario's
         /// `run.seed` on
-        "seeds" = Whole(1, MAX_RUNS as i128).or("1"),
+        "seeds" = Integer(1, MAX_RUNS as i128).or("1"),
         /// number of random problems that are drawn from the scenario; by default it is one problem
         /// for all runs
-        "problems" = Whole(1, MAX_RUNS as i128).such_as(&["50"]),
+        "problems" = Integer(1, MAX_RUNS as i128).such_as(&["50"]),
         /// the fields that have a new seed for each problem, besides `run.seed`
         "draw" = Any(&[Text, List(&Text, 0)]).or("[container.seed]").such_as(&["[entities.taxi.walk.seed]"]),
         /// the seed of random points, unrelated to the seeds of runs
-        "seed" = Whole(0, u64::MAX as i128).or("1"),
+        "seed" = Integer(0, u64::MAX as i128).or("1"),
     }
 };
 
@@ -68,9 +68,9 @@ const DESIGN: Form = declare! {
     /// Random points.
     ("design") {
         /// number of points; each value is drawn independently
-        "random" = Whole(1, MAX_POINTS as i128).such_as(&["200"]),
+        "random" = Integer(1, MAX_POINTS as i128).such_as(&["200"]),
         /// number of points; they are spread evenly over every range
-        "latin_hypercube" = Whole(1, MAX_POINTS as i128).such_as(&["200"]),
+        "latin_hypercube" = Integer(1, MAX_POINTS as i128).such_as(&["200"]),
     }
     Single;
 };
@@ -265,7 +265,7 @@ fn read_levels(at: &Cursor) -> Option<Levels> {
                 )
             }
         }
-        _ => return at.unfit(),
+        _ => return at.mismatch(),
     };
     levels
         .map_err(|error| at.refuse(error.to_string(), None))

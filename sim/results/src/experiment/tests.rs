@@ -116,7 +116,7 @@ fn mistakes_in_a_study_are_reported_with_their_place() {
         ("seeds: 3", "seeds: 0", "study.yaml:7:8"),
         ("seeds: 3", "sedes: 3", "did you mean `seeds`"),
         ("step: 2ms", "step: 2s", "the step must have the unit `ms`"),
-        ("[coalition, classic]", "[]", "a list without entries"),
+        ("[coalition, classic]", "[]", "a list with no entries"),
         ("[coalition, classic]", "[classic, classic]", "listed twice"),
         ("vary:", "varied:", "missing"),
         (

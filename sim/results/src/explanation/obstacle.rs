@@ -76,7 +76,7 @@ fn missing_value(
 fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: &NoBid) -> String {
     match reason {
         NoBid::Type if instance.request.nodes[request.index()].is_unmapped => {
-            "no container type is mapped to it".to_owned()
+            "wrong type (none is mapped)".to_owned()
         }
         NoBid::Type => {
             format!(
@@ -93,9 +93,11 @@ fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: 
         },
         NoBid::MissingInExpression => "lacks a number that `credits` needs".to_owned(),
         NoBid::OutOfRange => "credits out of range".to_owned(),
-        NoBid::TooLittle(position) => format!("too little {}", instance.resources[*position].name),
+        NoBid::Insufficient(position) => {
+            format!("too little {}", instance.resources[*position].name)
+        }
         NoBid::NoCapacity => "capacity 0".to_owned(),
-        NoBid::NoRoom => "no free slot under a promoted validator".to_owned(),
+        NoBid::ValidatorLimit => "no free slot under a promoted validator".to_owned(),
     }
 }
 

@@ -70,34 +70,61 @@ impl Renderer<'_> {
             Form::Nothing => json!({"type": "null"}),
             Form::Anything => json!({}),
             Form::Boolean => json!({"type": "boolean"}),
-            Form::Whole(least, most) if least == most => json!({"const": least}),
-            Form::Whole(least, most) => whole(least, most),
+            Form::Integer(least, most) if least == most => json!({"const": least}),
+            Form::Integer(least, most) => whole(least, most),
             Form::Number(least, most) => number(least, most),
             Form::Text => json!({"type": "string"}),
-            Form::Pattern(pattern, words) => json!({"type": "string", "pattern": pattern, "description": words}),
+            Form::Pattern(pattern, words) => json!({
+                "type": "string",
+                "pattern": pattern,
+                "description": words,
+            }),
             Form::Name(what) => json!({"type": NAME, "description": format!("the name of {what}")}),
             Form::Word(words) => json!({"type": "string", "enum": words}),
             Form::Duration | Form::DurationFrom(_) => self.defined("duration", |_| {
-                json!({"type": "string", "pattern": duration::PATTERN, "description": duration::FORM, "examples": ["5ms"]})
+                json!({
+                    "type": "string",
+                    "pattern": duration::PATTERN,
+                    "description": duration::FORM,
+                    "examples": ["5ms"],
+                })
             }),
             Form::Value => self.defined("value", |_| {
-                json!({"type": ["string", "number", "boolean"], "description": "an integer, float, string or boolean"})
+                json!({
+                    "type": ["string", "number", "boolean"],
+                    "description": "an integer, float, string or boolean",
+                })
             }),
             Form::List(entry, 0) => json!({"type": "array", "items": self.form(entry)}),
-            Form::List(entry, least) => json!({"type": "array", "items": self.form(entry), "minItems": least}),
-            Form::Pair(entry) => json!({"type": "array", "items": self.form(entry), "minItems": 2, "maxItems": 2}),
+            Form::List(entry, least) => {
+                json!({"type": "array", "items": self.form(entry), "minItems": least})
+            }
+            Form::Pair(entry) => {
+                json!({"type": "array", "items": self.form(entry), "minItems": 2, "maxItems": 2})
+            }
             Form::Map(map) => match (map.least, self.form(&map.to)) {
                 (0, each) => json!({"type": ["object", "null"], "additionalProperties": each}),
-                (least, each) => json!({"type": "object", "additionalProperties": each, "minProperties": least}),
+                (least, each) => {
+                    json!({"type": "object", "additionalProperties": each, "minProperties": least})
+                }
             },
-            Form::Section(section) => self.defined(section.name, |renderer| renderer.section(section)),
+            Form::Section(section) => {
+                self.defined(section.name, |renderer| renderer.section(section))
+            }
             Form::Listed(section) => self.form(&Form::Section(section())),
-            Form::Any(forms) => json!({"anyOf": Vec::from_iter(forms.iter().map(|form| self.form(form)))}),
+            Form::Any(forms) => {
+                let forms: Vec<Value> = forms.iter().map(|form| self.form(form)).collect();
+                json!({"anyOf": forms})
+            }
             Form::Strategy => {
-                let names = self.strategies.iter().map(|spec| json!({"const": spec.name, "description": spec.summary}));
+                let names = self
+                    .strategies
+                    .iter()
+                    .map(|spec| json!({"const": spec.name, "description": spec.summary}));
                 let mut one = with_parameters(self.strategies);
                 apply(&Rule::Single, &mut one);
-                json!({"anyOf": Vec::from_iter(names.chain([one]))})
+                let forms: Vec<Value> = names.chain([one]).collect();
+                json!({"anyOf": forms})
             }
             Form::Solvers => json!({"anyOf": [with_parameters(&solvers()), {"type": "null"}]}),
         }
@@ -139,7 +166,10 @@ fn apply(rule: &Rule, schema: &mut Value) {
     let required =
         |keys: &[&str]| -> Value { keys.iter().map(|key| json!({"required": [key]})).collect() };
     match *rule {
-        Rule::Single => (schema["minProperties"], schema["maxProperties"]) = (json!(1), json!(1)),
+        Rule::Single => {
+            schema["minProperties"] = json!(1);
+            schema["maxProperties"] = json!(1);
+        }
         Rule::One(keys) => push(&mut schema["allOf"], json!({"oneOf": required(keys)})),
         Rule::Some(keys) => push(&mut schema["allOf"], json!({"anyOf": required(keys)})),
         Rule::With(key, [other]) => push(&mut schema["dependentRequired"][key], json!(other)),
@@ -197,7 +227,8 @@ fn parameter(spec: &ParameterSpec) -> Value {
             json!({"anyOf": [whole(least.into(), most.into()), {"const": word}]})
         }
         ParameterKind::Seconds => {
-            json!({"anyOf": [whole(1, MAX_SECONDS.into()), {"type": "string", "pattern": "^[0-9.+]"}]})
+            let duration = json!({"type": "string", "pattern": "^[0-9.+]"});
+            json!({"anyOf": [whole(1, MAX_SECONDS.into()), duration]})
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),

@@ -29,12 +29,12 @@ fn head(name: &str) -> String {
     let initial = name[..1].to_uppercase();
     let rest = &name[1..];
     format!(
-        "<!-- Written by `huddle schema {name} --format markdown`; do not change it by hand. \
-         -->\n\n# {initial}{rest} reference\n\nEvery key of a {name}. [The {name} \
+        "<!-- Written by `huddle schema {name} --format markdown`; do not edit. -->\n\n# \
+         {initial}{rest} reference\n\nEvery key of a {name}. [The {name} \
          format](../{name}-format.md) explains the ideas. `huddle schema {name}` prints the \
          same\nas JSON Schema, for editors.\n\nA **duration** is a number with a unit: `ns`, \
          `us`, `ms`, `s`, `min`, `h` or `d`. A **value** is an integer, a float, a string or\na \
-         boolean. A **name** is text or a whole number. Keys in **bold** must be there.\n"
+         boolean. A **name** is a string or an integer. Keys in **bold** are required.\n"
     )
 }
 
@@ -66,8 +66,9 @@ fn section(
         rules,
     }: &Section,
 ) -> String {
-    let mut text =
-        format!("\n## {name}\n\n{about}\n\n| key | what fits | default | |\n|---|---|---|---|\n");
+    let mut text = format!(
+        "\n## {name}\n\n{about}\n\n| key | type | default | description |\n|---|---|---|---|\n"
+    );
     text.extend(keys.iter().map(key));
     text.extend(
         others.map(|others| format!("| any other | {} | | an attribute |\n", words::form(others))),
@@ -122,7 +123,7 @@ fn with_parameters(
     let head = if parameters.is_empty() {
         ""
     } else {
-        "\n| parameter | what fits | default | |\n|---|---|---|---|\n"
+        "\n| parameter | type | default | description |\n|---|---|---|---|\n"
     };
     format!("\n**`{name}`**: {summary}\n{head}{}", rows.join(""))
 }
@@ -138,12 +139,15 @@ fn row(cells: [&str; 4]) -> String {
 /// A rule in sentences, as entries of a list.
 fn rule(rule: &Rule) -> String {
     match rule {
-        Rule::Single => "- One of these keys alone.".to_owned(),
+        Rule::Single => "- Exactly one of these keys.".to_owned(),
         Rule::One(keys) => format!("- Exactly one of {}.", listed(keys, ", ")),
         Rule::Some(keys) => format!("- At least one of {}.", listed(keys, ", ")),
-        Rule::With(key, others) => format!("- `{key}` needs {}.", listed(others, " or ")),
+        Rule::With(key, others) => format!("- `{key}` requires {}.", listed(others, " or ")),
         Rule::Without(key, others) => {
-            format!("- `{key}` does not go with {}.", listed(others, ", "))
+            format!(
+                "- `{key}` cannot be combined with {}.",
+                listed(others, ", ")
+            )
         }
         Rule::ByWord(key, table, _) => table
             .iter()

@@ -1,7 +1,7 @@
 //! Declarations of what a document may contain: sections, their keys, and what fits under each key.
 //!
 //! ```text
-//! Key::new("loss", "the chance that a message is lost", Form::Number(0.0, 0.99)).or("0")
+//! Key::new("loss", "the probability that a message is lost", Form::Number(0.0, 0.99)).or("0")
 //! ```
 //!
 //! Every section is declared once, beside the code that reads it. The reader takes keys, bounds,
@@ -19,8 +19,8 @@ pub enum Form {
     Anything,
     /// `true` or `false`.
     Boolean,
-    /// A whole number between two bounds, both included.
-    Whole(i128, i128),
+    /// An integer between two bounds, both included.
+    Integer(i128, i128),
     /// A finite number between two bounds, both included; the least and the largest float are no
     /// bounds.
     Number(f64, f64),
@@ -28,7 +28,7 @@ pub enum Form {
     Text,
     /// Text of a form: as a regular expression without look-around, and in words.
     Pattern(&'static str, &'static str),
-    /// The name of something, which is given in words: text that is not empty, or a whole number.
+    /// The name of something, which is given in words: text that is not empty, or an integer.
     Name(&'static str),
     /// One of these words.
     Word(&'static [&'static str]),
@@ -285,7 +285,7 @@ impl Key {
             .unwrap_or_else(|| match self.form {
                 Form::Section(section) => section.example(),
                 Form::Boolean => "true".to_owned(),
-                Form::Whole(least, _) => least.max(1).to_string(),
+                Form::Integer(least, _) => least.max(1).to_string(),
                 Form::Number(..) => "2.5".to_owned(),
                 Form::Duration => "5ms".to_owned(),
                 Form::DurationFrom(least) => least.to_owned(),

@@ -36,17 +36,17 @@ fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
         Form::Nothing => "`null`".to_owned(),
         Form::Anything => "any value".to_owned(),
         Form::Boolean => "`true` or `false`".to_owned(),
-        Form::Whole(least, most) => whole(*least, *most),
-        Form::Number(least, most) => number(*least, *most),
-        Form::Text => "text".to_owned(),
+        Form::Integer(min, max) => whole(*min, *max),
+        Form::Number(min, max) => number(*min, *max),
+        Form::Text => "a string".to_owned(),
         Form::Pattern(_, words) => (*words).to_owned(),
         Form::Name(what) => format!("the name of {what}"),
         Form::Word(words) => listed(words, ", "),
         Form::Duration => "a duration".to_owned(),
-        Form::DurationFrom(least) => format!("a duration of at least `{least}`"),
+        Form::DurationFrom(min) => format!("a duration of at least `{min}`"),
         Form::Value => "a value".to_owned(),
         Form::List(entry, 0) => format!("a list, each {}", inner(entry)),
-        Form::List(entry, least) => format!("a list of at least {least}, each {}", inner(entry)),
+        Form::List(entry, min) => format!("a list of at least {min}, each {}", inner(entry)),
         Form::Pair(entry) => format!("a list of two, each {}", inner(entry)),
         Form::Map(map) => format!("a mapping from {} to {}", map.from, inner(&map.to)),
         Form::Section(inner) => section(inner),
@@ -70,18 +70,18 @@ pub fn listed(words: &[&str], between: &str) -> String {
 /// What fits a parameter, in words.
 pub fn parameter(kind: ParameterKind) -> String {
     match kind {
-        ParameterKind::Integer(least, most) => whole(least.into(), most.into()),
-        ParameterKind::IntegerOr(least, most, word) => {
-            whole(least.into(), most.into()) + &format!(", or `{word}`")
+        ParameterKind::Integer(min, max) => whole(min.into(), max.into()),
+        ParameterKind::IntegerOr(min, max, word) => {
+            whole(min.into(), max.into()) + &format!(", or `{word}`")
         }
         ParameterKind::Seconds => {
             "whole seconds from 1 up to a day, such as `10`, `10s` or `5min`".to_owned()
         }
-        ParameterKind::Number(least, most) => number(least, most),
+        ParameterKind::Number(min, max) => number(min, max),
         ParameterKind::Boolean => form(&Form::Boolean),
         ParameterKind::ContainerNode => "the name of a container node".to_owned(),
-        ParameterKind::ContainerNodes(most) => {
-            format!("the name of a container node, or a list of up to {most}")
+        ParameterKind::ContainerNodes(max) => {
+            format!("the name of a container node, or a list of up to {max}")
         }
     }
 }
@@ -96,21 +96,21 @@ fn link(section: &Section) -> String {
     )
 }
 
-fn whole(least: i128, most: i128) -> String {
+fn whole(min: i128, max: i128) -> String {
     let unbounded =
         |bound: i128| bound.unsigned_abs() >= u64::MAX.into() || bound == i64::MAX.into();
-    match (least, most) {
-        (least, most) if least == most => format!("`{least}`"),
-        (least, _) if least == i64::MIN.into() => "a whole number".to_owned(),
-        (least, most) if unbounded(most) => format!("a whole number of at least {least}"),
-        _ => format!("a whole number from {least} to {most}"),
+    match (min, max) {
+        (min, max) if min == max => format!("`{min}`"),
+        (min, _) if min == i64::MIN.into() => "an integer".to_owned(),
+        (min, max) if unbounded(max) => format!("an integer of at least {min}"),
+        _ => format!("an integer from {min} to {max}"),
     }
 }
 
-fn number(least: f64, most: f64) -> String {
-    match (least > f64::MIN, most < f64::MAX) {
-        (true, true) => format!("a number from {least} to {most}"),
-        (true, false) => format!("a number of at least {least}"),
+fn number(min: f64, max: f64) -> String {
+    match (min > f64::MIN, max < f64::MAX) {
+        (true, true) => format!("a number from {min} to {max}"),
+        (true, false) => format!("a number of at least {min}"),
         _ => "a number".to_owned(),
     }
 }

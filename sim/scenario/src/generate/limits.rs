@@ -6,9 +6,9 @@ use super::Topology;
 /// scenarios from strangers use less.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// The most nodes.
+    /// The maximum number of nodes.
     pub nodes: u64,
-    /// The most edges; for random graphs, the most that are expected.
+    /// The maximum number of edges; for random graphs, the most that are expected.
     pub edges: u64,
 }
 
@@ -26,74 +26,131 @@ impl Default for Limits {
     }
 }
 
+/// Why a topology cannot be generated.
+#[derive(Clone, PartialEq, Debug, thiserror::Error)]
+pub enum TopologyError {
+    /// A parameter is outside the range for which the topology is defined.
+    #[error("`{name}` is {value}; it must be {expected}")]
+    Parameter {
+        /// Its key in `container.generate`.
+        name: &'static str,
+        /// The value that was given.
+        value: f64,
+        /// Its valid range, in words.
+        expected: &'static str,
+    },
+    /// The graph exceeds [`Limits::nodes`].
+    #[error("too many nodes: {count}, the limit is {limit}")]
+    TooManyNodes {
+        /// The number of nodes that the graph would have.
+        count: u64,
+        /// The limit that applied.
+        limit: u64,
+    },
+    /// The graph exceeds [`Limits::edges`].
+    #[error("too many edges: about {count:.0}, the limit is {limit}")]
+    TooManyEdges {
+        /// The expected number of edges.
+        count: f64,
+        /// The limit that applied.
+        limit: u64,
+    },
+}
+
 impl Topology {
-    /// Checks sizes and parameters.
+    /// Checks the parameters, and the size against [`Limits::DEFAULT`].
     ///
     /// # Errors
-    /// When one does not fit.
-    pub fn check(&self) -> Result<(), String> {
+    /// The first invalid parameter, or the limit that is exceeded.
+    pub fn check(&self) -> Result<(), TopologyError> {
         self.check_within(Limits::DEFAULT)
     }
 
-    /// As [`Topology::check`], within other limits.
+    /// Like [`Topology::check`], with other limits.
     ///
     /// # Errors
     /// As for [`Topology::check`].
-    pub fn check_within(&self, limits: Limits) -> Result<(), String> {
-        let count = self.nodes();
-        let edges = self.edges();
-        let below = format!("less than the number of nodes, {count}");
-        Err(match *self {
-            Self::Ring { nodes: ..3 } => format!("a ring needs at least 3 nodes, not {count}"),
-            Self::Torus { rows, columns } if rows.min(columns) < 3 => {
-                format!("a torus needs at least 3 rows and 3 columns, not {rows} and {columns}")
+    pub fn check_within(&self, limits: Limits) -> Result<(), TopologyError> {
+        self.check_parameters()?;
+        if self.nodes() > limits.nodes {
+            return Err(TopologyError::TooManyNodes {
+                count: self.nodes(),
+                limit: limits.nodes,
+            });
+        }
+        if self.edges() > limits.edges as f64 {
+            return Err(TopologyError::TooManyEdges {
+                count: self.edges(),
+                limit: limits.edges,
+            });
+        }
+        Ok(())
+    }
+
+    fn check_parameters(&self) -> Result<(), TopologyError> {
+        let invalid = |name, value, expected| {
+            Err(TopologyError::Parameter {
+                name,
+                value,
+                expected,
+            })
+        };
+        match *self {
+            Self::Ring { nodes: nodes @ ..3 } => {
+                invalid("nodes", nodes.into(), "at least 3 in a ring")
             }
-            Self::Grid { rows, columns } if count == 0 => {
-                format!("a grid needs at least 1 row and 1 column, not {rows} and {columns}")
-            }
+            Self::Torus {
+                rows: rows @ ..3, ..
+            } => invalid("rows", rows.into(), "at least 3 in a torus"),
+            Self::Torus {
+                columns: columns @ ..3,
+                ..
+            } => invalid("columns", columns.into(), "at least 3 in a torus"),
+            Self::Grid { rows: 0, .. } => invalid("rows", 0.0, "at least 1"),
+            Self::Grid { columns: 0, .. } => invalid("columns", 0.0, "at least 1"),
             Self::ErdosRenyi { probability, .. } if !(0.0..=1.0).contains(&probability) => {
-                format!("probability is {probability}; it must be from 0 to 1")
+                invalid("probability", probability, "from 0 to 1")
             }
-            Self::BarabasiAlbert { nodes, m } if !(1..nodes).contains(&m) => {
-                format!("m is {m}; it must be at least 1 and {below}")
-            }
+            Self::BarabasiAlbert { nodes, m } if !(1..nodes).contains(&m) => invalid(
+                "m",
+                m.into(),
+                "at least 1, and less than the number of nodes",
+            ),
             Self::WattsStrogatz { nodes, k, .. } if !(2..nodes).contains(&k) || k % 2 == 1 => {
-                format!("k is {k}; it must be even, at least 2 and {below}")
+                invalid(
+                    "k",
+                    k.into(),
+                    "even, at least 2, and less than the number of nodes",
+                )
             }
             Self::WattsStrogatz { rewire, .. } if !(0.0..=1.0).contains(&rewire) => {
-                format!("rewire is {rewire}; it must be from 0 to 1")
+                invalid("rewire", rewire, "from 0 to 1")
             }
             Self::RandomGeometric { radius, .. } if !radius.is_finite() || radius <= 0.0 => {
-                format!(
-                    "radius is {radius}; it must be a number above 0, in sides of the unit square"
+                invalid(
+                    "radius",
+                    radius,
+                    "greater than 0, as a distance in the unit square",
                 )
             }
-            Self::FatTree { k } if k == 0 || k % 2 == 1 => {
-                format!("k is {k}; it must be even and at least 2: the ports of each switch")
-            }
-            Self::RandomRegular { nodes, degree }
-                if !(1..nodes).contains(&degree) || (nodes % 2 == 1 && degree % 2 == 1) =>
-            {
-                format!(
-                    "degree is {degree}; it must be at least 1 and {below}, and one of both must \
-                     be even"
-                )
-            }
-            _ if count == 0 => "a container needs at least 1 node".to_owned(),
-            _ if count > limits.nodes => {
-                format!(
-                    "{count} nodes are too many; at most {} are generated",
-                    limits.nodes
-                )
-            }
-            _ if edges > limits.edges as f64 => {
-                format!(
-                    "about {edges:.0} edges are too many; at most {} are generated",
-                    limits.edges
-                )
-            }
-            _ => return Ok(()),
-        })
+            Self::FatTree { k } if k == 0 || k % 2 == 1 => invalid(
+                "k",
+                k.into(),
+                "even and at least 2: the ports of each switch",
+            ),
+            Self::RandomRegular { nodes, degree } if !(1..nodes).contains(&degree) => invalid(
+                "degree",
+                degree.into(),
+                "at least 1, and less than the number of nodes",
+            ),
+            Self::RandomRegular { nodes, degree } if nodes % 2 == 1 && degree % 2 == 1 => invalid(
+                "degree",
+                degree.into(),
+                "even if the number of nodes is odd",
+            ),
+            _ if self.nodes() == 0 => invalid("nodes", 0.0, "at least 1"),
+            _ => Ok(()),
+        }
     }
 
     /// Number of nodes that it has.

@@ -113,8 +113,8 @@ mod tests {
     use huddle_problem::random::{Purpose, stream};
     use std::collections::BTreeMap;
 
-    /// How often each end is drawn for node 0 of a star whose leaves are 1, 2 and 70, in a graph of
-    /// this many nodes.
+    /// How often each end is sampled for node 0 of a star whose leaves are 1, 2 and 70, in a graph
+    /// of this many nodes.
     fn drawn(nodes: u32, edges: &[(u32, u32)]) -> BTreeMap<u32, u32> {
         let neighbours = Neighbours::of(nodes, edges);
         let mut stream = stream(3, Purpose::Sampling, 0);

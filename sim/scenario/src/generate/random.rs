@@ -24,9 +24,9 @@ fn draw_unit(stream: &mut impl Rng) -> f64 {
 
 /// Erdős–Rényi graphs: every pair of nodes is an edge with one probability.
 ///
-/// Instead of asking each pair, the number of pairs to the next edge is drawn, which is geometric;
-/// so the time grows with the edges, not with the pairs (Batagelj, Brandes: "Efficient generation
-/// of large random networks", Physical Review E 71, 036113, 2005, algorithm 1).
+/// Instead of asking each pair, the number of pairs to the next edge is sampled, which is
+/// geometric; so the time grows with the edges, not with the pairs (Batagelj, Brandes: "Efficient
+/// generation of large random networks", Physical Review E 71, 036113, 2005, algorithm 1).
 pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -> Edges {
     if probability <= 0.0 || probability >= 1.0 {
         return all_pairs(if probability > 0.0 { nodes } else { 0 }).collect();

@@ -14,7 +14,7 @@ use rand_chacha::rand_core::Rng;
 
 use super::random::draw_below;
 
-/// The most shortcuts per node that can be asked for.
+/// The maximum number of shortcuts per node that can be asked for.
 pub const MAX_SHORTCUTS: u32 = 100;
 
 /// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are
@@ -54,22 +54,22 @@ mod tests {
     use super::*;
     use crate::generate::{Topology, generate};
 
-    /// The most hops from a node to any other of its component.
+    /// The maximum number of hops from a node to any other of its component.
     fn eccentricity(container: &Container, from: ContainerId) -> u32 {
         let mut hops = vec![None; container.len()];
         hops[from.index()] = Some(0);
         let mut queue = VecDeque::from([from]);
-        let mut most = 0;
+        let mut max = 0;
         while let Some(node) = queue.pop_front() {
-            most = hops[node.index()].unwrap_or(0);
+            max = hops[node.index()].unwrap_or(0);
             for next in container.neighbours(node) {
                 if hops[next.index()].is_none() {
-                    hops[next.index()] = Some(most + 1);
+                    hops[next.index()] = Some(max + 1);
                     queue.push_back(*next);
                 }
             }
         }
-        most
+        max
     }
 
     fn overlaid(topology: Topology, degree: u32, seed: u64) -> (Container, Container) {
@@ -90,11 +90,11 @@ mod tests {
                 126,
             ),
         ] {
-            for (degree, most) in [(1, 24), (2, 16), (4, 10)] {
+            for (degree, max) in [(1, 24), (2, 16), (4, 10)] {
                 let (bare, container) = overlaid(topology, degree, 7);
                 assert_eq!(eccentricity(&bare, ContainerId(0)), bare_hops);
                 let hops = eccentricity(&container, ContainerId(0));
-                assert!(hops <= most, "{topology:?} with {degree}: {hops} hops");
+                assert!(hops <= max, "{topology:?} with {degree}: {hops} hops");
             }
         }
     }

@@ -14,7 +14,7 @@ use huddle_problem::model::{
 };
 use itertools::Itertools;
 
-use crate::context::{Context, Spot};
+use crate::context::{Context, FieldLocation};
 use crate::hint;
 use crate::import::literal::{self, is_of_name};
 use crate::import::scanner::Scanner;
@@ -79,7 +79,7 @@ pub(super) fn read(text: &str, origin: u16, context: &Context) -> Option<Node> {
                     literal::kind(other)
                 );
                 context.refuse(
-                    &Spot {
+                    &FieldLocation {
                         mark: value.mark,
                         field: name.clone(),
                     },
@@ -88,12 +88,9 @@ pub(super) fn read(text: &str, origin: u16, context: &Context) -> Option<Node> {
                 );
             }
             (None, _) => {
-                let message = format!(
-                    "{} is not the name of a section of conditions",
-                    quoted(name)
-                );
+                let message = format!("{} is not a section of conditions", quoted(name));
                 context.refuse(
-                    &Spot {
+                    &FieldLocation {
                         mark: *mark,
                         field: String::new(),
                     },
@@ -127,7 +124,7 @@ fn start(text: &str) -> usize {
 fn unexpected(found: &Content, mark: Mark, expected: &str, context: &Context) -> Option<Node> {
     let message = format!("found {}, expected {expected}", literal::kind(found));
     context.refuse(
-        &Spot {
+        &FieldLocation {
             mark,
             field: String::new(),
         },
@@ -191,13 +188,13 @@ fn pair<'n>(tuple: &'n Node, form: &str, context: &Context) -> Option<[&'n Node;
         Content::List(items) => format!("a tuple of {}", items.len()),
         other => literal::kind(other).to_owned(),
     };
-    let spot = Spot {
+    let location = FieldLocation {
         mark: tuple.mark,
         field: String::new(),
     };
     context.refuse(
-        &spot,
-        format!("found {found}, expected a tuple of two"),
+        &location,
+        format!("found {found}, expected a pair"),
         Some(form.to_owned()),
     );
     None
@@ -219,7 +216,7 @@ pub(super) fn difference(
         && nodes.len() > 2
     {
         return Some(format!(
-            "`nshare` here wants another {} for each of its {} nodes; the filter of \
+            "`nshare` here requires a distinct {} for each of its {} nodes; the filter of \
              graph_stitcher only compares the others with the first",
             quoted(attribute),
             nodes.len()

@@ -66,22 +66,22 @@ fn shown(text: &str, folder: &TempDir) -> String {
 
 fn reported(container: &str, request: &str, mapping: &str, conditions: &str) -> String {
     let (folder, files) = folder(container, request, mapping, Some(conditions));
-    let found = adopt(&files, "made", &strategies()).expect_err("refused");
+    let found = convert(&files, "made", &strategies()).expect_err("refused");
     shown(&found.to_string(), &folder)
 }
 
 #[test]
 fn four_files_become_one_commented_scenario() {
     let (folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
-    let adopted = adopt(&files, "made", &strategies()).unwrap();
-    insta::assert_snapshot!(shown(&adopted.text, &folder));
-    insta::assert_snapshot!(shown(&adopted.warnings.join("\n"), &folder));
+    let converted = convert(&files, "made", &strategies()).unwrap();
+    insta::assert_snapshot!(shown(&converted.text, &folder));
+    insta::assert_snapshot!(shown(&converted.warnings.join("\n"), &folder));
 }
 
 #[test]
 fn the_scenario_says_what_the_files_say() {
     let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
-    let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
+    let made = plan(&convert(&files, "made", &strategies()).unwrap().text);
     let original = import::read(&files.container, None, &Options::default())
         .unwrap()
         .builder
@@ -135,7 +135,7 @@ fn the_scenario_says_what_the_files_say() {
 #[test]
 fn conditions_alone_are_read_as_with_the_other_files() {
     let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
-    let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
+    let made = plan(&convert(&files, "made", &strategies()).unwrap().text);
     let read = |text| {
         parse_conditions(
             text,
@@ -167,9 +167,9 @@ fn conditions_may_be_json_or_absent_or_empty() {
         (None, 0),
     ] {
         let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, conditions);
-        let adopted = adopt(&files, "made", &strategies()).unwrap();
+        let converted = convert(&files, "made", &strategies()).unwrap();
         assert_eq!(
-            plan(&adopted.text).instance.conditions.len(),
+            plan(&converted.text).instance.conditions.len(),
             count,
             "{conditions:?}"
         );
@@ -219,7 +219,7 @@ fn names_and_values_of_every_kind_survive() {
         r#"{"1": "a"}"#,
         None,
     );
-    let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
+    let made = plan(&convert(&files, "made", &strategies()).unwrap().text);
     let original = import::read(&files.container, None, &Options::default())
         .unwrap()
         .builder
@@ -286,7 +286,7 @@ fn anything_but_a_literal_is_refused_and_never_evaluated() {
         ..missing.1
     };
     assert!(
-        adopt(&files, "made", &strategies())
+        convert(&files, "made", &strategies())
             .unwrap_err()
             .to_string()
             .contains("no such file")
@@ -304,7 +304,7 @@ fn the_files_of_the_original_tool_become_a_scenario_with_all_its_nodes() {
         mapping: file("stitch.json"),
         conditions: None,
     };
-    let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
+    let made = plan(&convert(&files, "made", &strategies()).unwrap().text);
     let text = fs::read_to_string(&files.container).unwrap();
     assert_eq!(
         made.instance.container.len(),

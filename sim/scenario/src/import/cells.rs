@@ -1,4 +1,4 @@
-//! The cells of CSV tables (RFC 4180): of edges, of jobs, and of recorded ways.
+//! The cells of CSV tables (RFC 4180): of edges, of jobs, and of recorded trajectories.
 //!
 //! The crate `csv` is not used here, since it says neither where cells start nor whether a quote is
 //! closed.
@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-use super::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
+use super::scanner::{NO_CLOSING_QUOTE, ParseError, Scanner};
 
 /// A whole cell in quotes, within one line of a table with `|`.
 static QUOTED_BETWEEN_BARS: LazyLock<Regex> = LazyLock::new(|| {
@@ -19,7 +19,7 @@ static QUOTED_BETWEEN_BARS: LazyLock<Regex> = LazyLock::new(|| {
 pub(crate) struct Cell<'t> {
     /// The byte at which it starts.
     pub at: usize,
-    /// Without quotes, and without blanks around it.
+    /// Without quotes, and without spaces around it.
     pub text: Cow<'t, str>,
     /// Whether it begins with a quote that nothing closes.
     is_open: bool,
@@ -40,7 +40,7 @@ pub(crate) fn separator(text: &str) -> &'static str {
     let columns = |separator: &&str| {
         rows_by(separator, text, 0)
             .next()
-            .map(|heading| heading.len())
+            .map(|header| header.len())
     };
     [";", "|", "\t", ","]
         .into_iter()
@@ -66,11 +66,13 @@ pub(crate) fn rows_by<'t>(
 }
 
 /// Refuses a row that has swallowed the lines after a stray quote.
-pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
+pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), ParseError> {
     cells
         .iter()
         .find(|cell| cell.is_open)
-        .map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
+        .map_or(Ok(()), |cell| {
+            Err(ParseError::new(cell.at, NO_CLOSING_QUOTE))
+        })
 }
 
 /// The next row that is not an empty line.

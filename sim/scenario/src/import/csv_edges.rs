@@ -1,4 +1,4 @@
-//! Edges as a table: CSV (RFC 4180) with a heading, as spreadsheets, pandas and Gephi write it.
+//! Edges as a table: CSV (RFC 4180) with a header, as spreadsheets, pandas and Gephi write it.
 //!
 //! ```text
 //! source,target,delay,directed
@@ -8,7 +8,7 @@
 //! The columns `source` and `target`, `from` and `to`, or `src` and `dst` (in any case), name the
 //! ends; a column `directed`, or Gephi's `Type`, says of each edge whether it is directed; every
 //! further column is an attribute of the edge. Columns are separated by commas, semicolons or tabs:
-//! whichever separates the columns of the ends in the heading. Blanks around a value are ignored. A
+//! whichever separates the columns of the ends in the header. Spaces around a value are ignored. A
 //! node exists from its first mention; this form has no nodes without edges and no node attributes.
 
 use std::collections::BTreeMap;
@@ -18,25 +18,25 @@ use rustc_hash::FxHashSet;
 
 use super::cells::{Cell, check_closed, has_values, rows_by};
 use super::draft::direction;
-use super::{Draft, Mistake, untyped};
+use super::{Draft, ParseError, untyped};
 
 /// The names of the columns in which edges start and end.
 pub(super) const END_COLUMNS: [[&str; 2]; 3] =
     [["source", "target"], ["from", "to"], ["src", "dst"]];
 
-const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` \
-                    are of the format `edge_list`";
+const HINT: &str = "expected a header such as `source,target` or `from;to`; for lines such as `a \
+                    b`, use the format `edge_list`";
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
     let start = text[..text.len() - text.trim_start().len()]
         .rfind('\n')
         .map_or(0, |at| at + 1);
     let table = [",", ";", "\t"].into_iter().find_map(|separator| {
         let mut rows = rows_by(separator, text, start);
-        let heading = rows.next()?;
+        let header = rows.next()?;
         let column = |wanted| {
-            heading
+            header
                 .iter()
                 .position(|name| name.text.eq_ignore_ascii_case(wanted))
         };
@@ -45,50 +45,48 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             .filter_map(|[from, to]| Some([column(from)?, column(to)?]));
         let ends = pairs.next()?;
         let others = pairs.next();
-        Some((heading, ends, others, rows))
+        Some((header, ends, others, rows))
     });
-    let Some((mut heading, ends, others, rows)) = table else {
+    let Some((mut header, ends, others, rows)) = table else {
         let line = quoted(text[start..].lines().next().unwrap_or_default().trim());
-        let message = format!("the first line, {line}, names no columns `source` and `target`");
-        return Err(Mistake::new(start, message).with_hint(HINT));
+        let message = format!("the first line, {line}, has no columns `source` and `target`");
+        return Err(ParseError::new(start, message).with_hint(HINT));
     };
-    check_closed(&heading)?;
+    check_closed(&header)?;
     if let Some(others) = others {
         let [[from, to], [one, other]] =
-            [ends, others].map(|pair| pair.map(|it| quoted(&heading[it].text)));
+            [ends, others].map(|pair| pair.map(|it| quoted(&header[it].text)));
         draft.warnings.push(format!(
             "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
         ));
     }
     // A spreadsheet also writes columns that were once in use.
-    let width = heading.len();
-    while heading.pop_if(|name| name.text.is_empty()).is_some() {}
+    let width = header.len();
+    while header.pop_if(|name| name.text.is_empty()).is_some() {}
     let mut seen = FxHashSet::default();
-    for (column, Cell { at, text: name, .. }) in (1..).zip(&heading) {
+    for (column, Cell { at, text: name, .. }) in (1..).zip(&header) {
         if name.is_empty() {
             let hint = "give it a name, or leave it out (pandas: to_csv(..., index=False))";
-            draft.report(Mistake::new(*at, format!("column {column} has no name")).with_hint(hint));
-        } else if !seen.insert(name) {
-            draft.refuse(
-                *at,
-                "",
-                format!("an earlier column is already called {}", quoted(name)),
+            draft.report(
+                ParseError::new(*at, format!("column {column} has no name")).with_hint(hint),
             );
+        } else if !seen.insert(name) {
+            draft.refuse(*at, "", format!("duplicate column {}", quoted(name)));
         }
     }
     for (number, cells) in (1..).zip(rows).filter(|(_, cells)| has_values(cells)) {
         let is_padded = cells.len() == width
-            && cells[heading.len()..]
+            && cells[header.len()..]
                 .iter()
                 .all(|cell| cell.text.is_empty());
         add_edge(
             number,
             if is_padded {
-                &cells[..heading.len()]
+                &cells[..header.len()]
             } else {
                 &cells
             },
-            &heading,
+            &header,
             ends,
             draft,
         )?;
@@ -102,12 +100,12 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
 fn add_edge(
     row: usize,
     cells: &[Cell],
-    heading: &[Cell],
+    header: &[Cell],
     ends: [usize; 2],
     draft: &mut Draft,
-) -> Result<(), Mistake> {
+) -> Result<(), ParseError> {
     let found = cells.len();
-    let columns = heading.len();
+    let columns = header.len();
     if found != columns {
         let values = if found == 1 { "value" } else { "values" };
         let message = format!("the row has {found} {values}, but there are {columns} columns");
@@ -120,7 +118,7 @@ fn add_edge(
     }
     let mut attributes = BTreeMap::new();
     for (column, (Cell { at, text, .. }, Cell { text: name, .. })) in
-        cells.iter().zip(heading).enumerate()
+        cells.iter().zip(header).enumerate()
     {
         if ends.contains(&column) && text.is_empty() {
             draft.refuse(

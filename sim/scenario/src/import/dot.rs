@@ -27,14 +27,15 @@ use indexmap::{IndexMap, IndexSet};
 use itertools::{Itertools, iproduct};
 use rustc_hash::FxHashMap;
 
-use super::{Draft, Mistake, untyped};
+use super::{Draft, ParseError, untyped};
 use tokens::{Token, Tokens};
 
 /// How deep subgraphs may be nested; each level takes a few frames of the stack.
 const MAX_DEPTH: usize = 100;
 
-/// The most edges between groups and shared attributes, each counted every time, beyond the bytes
-/// of the text: few statements can stand for very many. This many take some 200 MB.
+/// The maximum number of edges between groups and shared attributes, each counted every time,
+/// beyond the bytes of the text: few statements can stand for very many. This many take some 200
+/// MB.
 const MAX_EXPANDED: usize = 2_000_000;
 
 /// Attributes by name; `None` where an empty text takes an attribute away.
@@ -43,7 +44,7 @@ type Attributes = IndexMap<String, Option<Value>>;
 type Nodes = IndexSet<ContainerId>;
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
     let mut tokens = Tokens::new(text)?;
     let is_strict = tokens.take("strict")?;
     draft.directed = tokens.take("digraph")?;
@@ -70,13 +71,13 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         draft,
     } = parser;
     if tokens.is(&["strict", "graph", "digraph"]) {
-        return Err(Mistake::new(
+        return Err(ParseError::new(
             tokens.at,
             "there is more than one graph; only one can be read",
         ));
     }
     if tokens.next != Token::End {
-        return Err(Mistake::new(
+        return Err(ParseError::new(
             tokens.at,
             format!("found {} after the graph", tokens.found()),
         ));
@@ -134,15 +135,15 @@ struct Graph {
 impl Graph {
     /// Counts edges and attributes that the statement at `at` stands for. Fails when there are too
     /// many.
-    fn count(&mut self, more: usize, at: usize) -> Result<(), Mistake> {
+    fn count(&mut self, more: usize, at: usize) -> Result<(), ParseError> {
         self.expanded = self.expanded.saturating_add(more);
         if self.expanded <= self.expanded_max {
             return Ok(());
         }
         let amount = format!("more than {} edges and attributes", self.expanded_max);
-        Err(Mistake::new(
+        Err(ParseError::new(
             at,
-            format!("with this statement groups and defaults stand for {amount}"),
+            format!("subgraphs and defaults expand to {amount}"),
         ))
     }
 }
@@ -155,13 +156,13 @@ struct Parser<'t> {
 
 impl Parser<'_> {
     /// The statements between braces.
-    fn statements(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
+    fn statements(&mut self, scope: &mut Scope) -> Result<(), ParseError> {
         let open = self.tokens.at;
         if !self.tokens.take("{")? {
             return Err(self.tokens.unexpected("`{`"));
         }
         if scope.depth > MAX_DEPTH {
-            return Err(Mistake::new(
+            return Err(ParseError::new(
                 open,
                 format!("subgraphs are nested more than {MAX_DEPTH} deep"),
             ));
@@ -170,7 +171,7 @@ impl Parser<'_> {
             let at = self.tokens.at;
             match self.tokens.next {
                 Token::End => {
-                    return Err(Mistake::new(
+                    return Err(ParseError::new(
                         open,
                         "the graph that starts here is not closed by `}`",
                     ));
@@ -191,7 +192,7 @@ impl Parser<'_> {
 
     /// A statement that starts with a name: an attribute of the graph, a node, or edges from a
     /// node.
-    fn named_statement(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
+    fn named_statement(&mut self, scope: &mut Scope) -> Result<(), ParseError> {
         let at = self.tokens.at;
         let name = self
             .tokens
@@ -209,7 +210,7 @@ impl Parser<'_> {
     }
 
     /// A keyword with the attributes that it adds to these defaults.
-    fn defaults(&mut self, defaults: &mut Rc<Attributes>) -> Result<(), Mistake> {
+    fn defaults(&mut self, defaults: &mut Rc<Attributes>) -> Result<(), ParseError> {
         let at = self.tokens.at;
         self.tokens.advance()?;
         if !self.tokens.is(&["["]) {
@@ -223,7 +224,7 @@ impl Parser<'_> {
     }
 
     /// What follows the first end of an edge statement: the other ends, and attributes; or nothing.
-    fn edges(&mut self, at: usize, first: Nodes, scope: &mut Scope) -> Result<(), Mistake> {
+    fn edges(&mut self, at: usize, first: Nodes, scope: &mut Scope) -> Result<(), ParseError> {
         let (kind, sign) = if self.draft.directed {
             ("digraph", "->")
         } else {
@@ -234,7 +235,7 @@ impl Parser<'_> {
             ends.push(self.end(scope)?);
         }
         if self.tokens.is(&["--", "->"]) {
-            return Err(Mistake::new(
+            return Err(ParseError::new(
                 self.tokens.at,
                 format!("the edges of a `{kind}` are written `{sign}`"),
             ));
@@ -279,7 +280,7 @@ impl Parser<'_> {
     }
 
     /// A node, or the nodes of a subgraph with or without a name.
-    fn end(&mut self, scope: &mut Scope) -> Result<Nodes, Mistake> {
+    fn end(&mut self, scope: &mut Scope) -> Result<Nodes, ParseError> {
         if !self.tokens.is(&["subgraph", "{"]) {
             let name = self.tokens.id("a node or a subgraph")?;
             return Ok([self.node(&name, scope)?].into());
@@ -311,7 +312,7 @@ impl Parser<'_> {
 
     /// The node of a name that was just read, with the port behind it. A new node has the defaults
     /// that hold here.
-    fn node(&mut self, name: &str, scope: &mut Scope) -> Result<ContainerId, Mistake> {
+    fn node(&mut self, name: &str, scope: &mut Scope) -> Result<ContainerId, ParseError> {
         for _ in 0..2 {
             if self.tokens.take(":")? {
                 self.tokens.id("a port")?;
@@ -328,7 +329,7 @@ impl Parser<'_> {
     }
 
     /// Any number of lists of attributes, in brackets.
-    fn attributes(&mut self) -> Result<Attributes, Mistake> {
+    fn attributes(&mut self) -> Result<Attributes, ParseError> {
         let mut attributes = Attributes::new();
         while self.tokens.take("[")? {
             while !self.tokens.take("]")? {

@@ -1,4 +1,4 @@
-//! The graph that every format fills in while it is read, and the mistakes found on the way.
+//! The graph that every format fills in while it is read, and the errors found on the way.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,16 +8,16 @@ use huddle_problem::model::{ContainerBuilder, ContainerId, Edge, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{self, POSITION};
-use super::{Imported, Mistake};
+use super::{Imported, ParseError};
 use crate::tree::MAX_NAME;
 
-/// The most attribute values: nodes times attributes, plus those of edges. Otherwise a small file
-/// could fill the memory, for instance with a different attribute at every node or with defaults.
-/// This many take 1.2 GB at nodes.
+/// The maximum number of attribute values: nodes times attributes, plus those of edges. Otherwise a
+/// small file could fill the memory, for instance with a different attribute at every node or with
+/// defaults. This many take 1.2 GB at nodes.
 pub(super) const MAX_VALUES: usize = 50_000_000;
 
-/// The most mistakes that are reported in full; further ones are only counted.
-const MAX_MISTAKES: usize = 100;
+/// The maximum number of errors that are reported in full; further ones are only counted.
+const MAX_ERRORS: usize = 100;
 
 /// Hints are searched for among this many nodes.
 const MAX_COMPARED: usize = 5_000;
@@ -40,18 +40,18 @@ pub(super) struct Draft {
     /// How many different attributes nodes have.
     columns: usize,
     edge_values: usize,
-    values_max: usize,
-    mistakes: Vec<Mistake>,
-    /// How many mistakes there are beyond [`MAX_MISTAKES`].
-    more_mistakes: usize,
+    max_values: usize,
+    errors: Vec<ParseError>,
+    /// How many errors there are beyond [`MAX_ERRORS`].
+    more_errors: usize,
 }
 
 impl Draft {
     /// An empty draft that takes at most this many attribute values.
-    pub fn new(directed: bool, values_max: usize) -> Self {
+    pub fn new(directed: bool, max_values: usize) -> Self {
         Self {
             directed,
-            values_max,
+            max_values,
             ..Self::default()
         }
     }
@@ -83,15 +83,15 @@ impl Draft {
         field: impl FnOnce() -> String,
     ) -> Option<ContainerId> {
         self.find(name).or_else(|| {
-            let compared = if self.mistakes.len() < MAX_MISTAKES {
+            let compared = if self.errors.len() < MAX_ERRORS {
                 MAX_COMPARED
             } else {
                 0
             };
             let nodes = (0..self.builder.len().min(compared)).map(ContainerId::at);
             let hint = crate::hint(name, nodes.map(|node| self.builder.name(node)));
-            let message = format!("there is no node with the id `{name}`");
-            self.report(Mistake {
+            let message = format!("unknown node id `{name}`");
+            self.report(ParseError {
                 at: Some(at),
                 field: field(),
                 message,
@@ -107,7 +107,7 @@ impl Draft {
         &mut self,
         node: ContainerId,
         attributes: impl IntoIterator<Item = (String, Value)>,
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), ParseError> {
         let mut attributes: Vec<_> = attributes.into_iter().collect();
         let find = |wanted: &str| attributes.iter().position(|(name, _)| name == wanted);
         if let Some(index) = find(POSITION)
@@ -124,8 +124,8 @@ impl Draft {
         Ok(())
     }
 
-    /// The value of an infinite number at a `node` or an `edge`. Nodes may have unlimited resources;
-    /// anything else is left out.
+    /// The value of an infinite number at a `node` or an `edge`. Nodes may have unlimited
+    /// resources; anything else is left out.
     pub fn infinite(&mut self, owner: &str, attribute: &str, word: &str) -> Option<Value> {
         if owner == "node" && !word.starts_with('-') {
             return Some(self.text(Value::UNLIMITED));
@@ -141,7 +141,7 @@ impl Draft {
         [from, to]: [ContainerId; 2],
         directed: Option<bool>,
         mut attributes: BTreeMap<String, Value>,
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), ParseError> {
         let said = attributes
             .extract_if(.., |name, value| direction(name, value).is_some())
             .next();
@@ -157,17 +157,17 @@ impl Draft {
         self.check_size()
     }
 
-    fn check_size(&self) -> Result<(), Mistake> {
-        if self.columns * self.builder.len() + self.edge_values <= self.values_max {
+    fn check_size(&self) -> Result<(), ParseError> {
+        if self.columns * self.builder.len() + self.edge_values <= self.max_values {
             return Ok(());
         }
         let limit = format!(
             "nodes times attributes, plus those of edges, may be at most {}",
-            self.values_max
+            self.max_values
         );
-        Err(Mistake::new(
+        Err(ParseError::new(
             None,
-            format!("it has too many attribute values: {limit}"),
+            format!("too many attribute values: {limit}"),
         ))
     }
 
@@ -186,58 +186,59 @@ impl Draft {
         *self.left_out.entry(what).or_default() += 1;
     }
 
-    /// Adds a mistake.
-    pub fn report(&mut self, mistake: Mistake) {
-        match mistake.at {
-            Some(_) if self.mistakes.len() >= MAX_MISTAKES => self.more_mistakes += 1,
-            _ => self.mistakes.push(mistake),
+    /// Adds an error.
+    pub fn report(&mut self, error: ParseError) {
+        match error.at {
+            Some(_) if self.errors.len() >= MAX_ERRORS => self.more_errors += 1,
+            _ => self.errors.push(error),
         }
     }
 
-    /// Adds a mistake in a field.
+    /// Adds an error in a field.
     pub fn refuse(&mut self, at: usize, field: &str, message: impl Into<String>) {
-        self.report(Mistake {
+        self.report(ParseError {
             field: field.to_owned(),
-            ..Mistake::new(at, message)
+            ..ParseError::new(at, message)
         });
     }
 
-    /// The graph; or the mistakes in the order of the file, those about the whole file last.
-    pub fn finish(self) -> Result<Imported, Vec<Mistake>> {
+    /// The graph; or the errors in the order of the file, those about the whole file last.
+    pub fn finish(self) -> Result<Imported, Vec<ParseError>> {
         let Self {
             mut warnings,
             builder,
             nodes,
-            mut mistakes,
-            more_mistakes,
+            mut errors,
+            more_errors,
             left_out,
             ..
         } = self;
-        mistakes.sort_by_key(|mistake| (mistake.at.is_none(), mistake.at));
+        errors.sort_by_key(|error| (error.at.is_none(), error.at));
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
         if let Some(name) = names
             .chain(builder.attributes())
             .find(|name| name.chars().count() > MAX_NAME)
         {
-            let (name, length) = (quoted(name), name.chars().count());
+            let length = name.chars().count();
+            let name = quoted(name);
             let message =
-                format!("the name {name} has {length} characters, at most {MAX_NAME} fit");
-            mistakes.push(Mistake::new(None, message));
+                format!("the name {name} has {length} characters, the limit is {MAX_NAME}");
+            errors.push(ParseError::new(None, message));
         }
-        if more_mistakes > 0 {
-            mistakes.push(Mistake::new(
+        if more_errors > 0 {
+            errors.push(ParseError::new(
                 None,
-                format!("there are {more_mistakes} more findings like these"),
+                format!("there are {more_errors} more errors"),
             ));
         }
-        if builder.is_empty() && mistakes.is_empty() {
-            mistakes.push(Mistake::new(None, "it has no nodes"));
+        if builder.is_empty() && errors.is_empty() {
+            errors.push(ParseError::new(None, "the graph has no nodes"));
         }
         let left_out = left_out.into_iter().map(|(what, times)| match times {
             1 => format!("{what} was left out once"),
             _ => format!("{what} was left out {times} times"),
         });
-        // pandas writes a column of whole numbers like this once it has had a missing one.
+        // pandas writes a column of integers like this once it has had a missing one.
         let is_whole = |name: &&str| name.parse::<i64>().is_ok() && nodes.contains_key(*name);
         let twin = builder
             .names()
@@ -247,10 +248,10 @@ impl Draft {
             format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
         });
         warnings.extend(left_out.chain(twins));
-        if mistakes.is_empty() {
+        if errors.is_empty() {
             Ok(Imported { builder, warnings })
         } else {
-            Err(mistakes)
+            Err(errors)
         }
     }
 }

@@ -8,7 +8,7 @@
 //! Slagelse Nyborg 2.5 1217567877
 //! ```
 //!
-//! Blanks separate the two ends. If names have blanks, tabs must separate them. The ends may be
+//! Spaces separate the two ends. If names have spaces, tabs must separate them. The ends may be
 //! followed by the edge's attributes as a Python dictionary, or by one or two numbers: its `weight`
 //! and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`. A
 //! comment at the start that begins with `asym` or `Directed` says that all edges are directed. One
@@ -28,12 +28,12 @@ use huddle_problem::model::{ContainerId, Value};
 
 use super::csv_edges::END_COLUMNS;
 use super::scanner::Scanner;
-use super::{Draft, Mistake, literal, untyped};
+use super::{Draft, ParseError, literal, untyped};
 use crate::tree::{Content, Mark};
 
-const HINT: &str = "a line is two nodes, and their attributes, as in `a b`, `a b {'weight': 2}`, \
-                    `a b 2` or, with a time, `a b 2 1217567877`; a table with a heading is of the \
-                    format `csv`";
+const HINT: &str = "a line has two nodes and optional attributes, as in `a b`, `a b {'weight': \
+                    2}`, `a b 2` or, with a time, `a b 2 1217567877`; for a table with a header, \
+                    use the format `csv`";
 
 /// The attributes that numbers behind the ends are.
 const NUMBERS: [&str; 2] = ["weight", "time"];
@@ -51,22 +51,22 @@ struct Row {
 }
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
     if text.starts_with("%%MatrixMarket") {
-        let hint = "remove the comments and the line with its size, or write a list of edges with \
-                    networkx";
+        let hint =
+            "remove the comments and the line with its size, or write an edge list with networkx";
         return Err(
-            Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint),
+            ParseError::new(0, "this is a Matrix Market file, not an edge list").with_hint(hint),
         );
     }
     if let Some(at) = counts::find(text) {
-        let message = "this line holds the numbers of nodes and edges, but an edge list has only \
-                       edges";
-        let hint = "remove it, and any lines that describe nodes; if it is an edge, add `{}` after \
-                    its two nodes or move it down";
-        return Err(Mistake::new(at, message).with_hint(hint));
+        let message =
+            "this line holds the numbers of nodes and edges, but an edge list has only edges";
+        let hint = "remove it, and any lines that describe nodes; if it is an edge, add `{}` \
+                    after its two nodes or move it down";
+        return Err(ParseError::new(at, message).with_hint(hint));
     }
-    // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
+    // Some lists mix tabs and spaces. So names have spaces only if a line cannot be read otherwise.
     let is_unread = |text| {
         read_line(
             Scanner { text, at: 0 },
@@ -90,10 +90,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         && text.lines().all(has_tab)
         && let Some(name) = mixed.find_map(name_with_blank)
     {
-        let advice = "if names have blanks, use `format: csv`, with a heading that names `source` \
-                      and `target`, and no comments";
+        let advice = "if names contain spaces, use `format: csv`, with a header that names \
+                      `source` and `target`, and no comments";
         draft.warnings.push(format!(
-            "{} is read as several words, since blanks separate words, too; {advice}",
+            "{} is read as several fields, because spaces are separators too; {advice}",
             quoted(name)
         ));
     }
@@ -127,18 +127,18 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
                 draft.edge(row.ends, None, row.attributes)?;
             }
             Ok(None) => {}
-            Err(mistake) => draft.report(mistake),
+            Err(error) => draft.report(error),
         }
         at += line.len();
     }
     Ok(())
 }
 
-fn ragged(at: usize, found: usize, expected: usize) -> Mistake {
+fn ragged(at: usize, found: usize, expected: usize) -> ParseError {
     let message = format!("this line has {found} fields, but earlier lines have {expected}");
     let hint = "an edge list has only edges: remove counts and lines that describe nodes, and \
                 write `nan` for a missing number";
-    Mistake::new(at, message).with_hint(hint)
+    ParseError::new(at, message).with_hint(hint)
 }
 
 /// Whether a line is a comment, or empty.
@@ -172,7 +172,7 @@ fn read_line(
     mut line: Scanner,
     (has_tabs, is_bipartite): (bool, bool),
     draft: &mut Draft,
-) -> Result<Option<Row>, Mistake> {
+) -> Result<Option<Row>, ParseError> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
         // The first line of KONECT (`% asym weighted`) or of SNAP (`# Directed graph: ...`).
         match &*comment
@@ -198,9 +198,11 @@ fn read_line(
         return Ok(None);
     };
     let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
-        return Err(
-            Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT),
-        );
+        return Err(ParseError::new(
+            at,
+            format!("expected two nodes, found only {}", quoted(from)),
+        )
+        .with_hint(HINT));
     };
     if from.ends_with([',', ';'])
         || from.contains(",{")
@@ -208,25 +210,24 @@ fn read_line(
         || to.starts_with([',', ';'])
     {
         let message = format!(
-            "found {}, but only blanks or a tab separate two nodes",
+            "found {}, but nodes must be separated by spaces or tabs",
             quoted(&text[at..to_at + to.len()])
         );
-        return Err(Mistake::new(at, message).with_hint(HINT));
+        return Err(ParseError::new(at, message).with_hint(HINT));
     }
-    // R writes a heading in quotes.
-    let is_heading = |name: &str| {
+    // R writes a header in quotes.
+    let is_header = |name: &str| {
         END_COLUMNS
             .as_flattened()
             .iter()
             .any(|column| column.eq_ignore_ascii_case(name.trim_matches('"')))
     };
-    if draft.is_empty()
-        && (is_heading(from) && is_heading(to) || [from, to] == ["\"V1\"", "\"V2\""])
+    if draft.is_empty() && (is_header(from) && is_header(to) || [from, to] == ["\"V1\"", "\"V2\""])
     {
         let (last_at, last) = words.last().unwrap_or((to_at, to));
-        let heading = quoted(&text[at..last_at + last.len()]);
-        let message = format!("found a heading, {heading}, but lines of edges have none");
-        return Err(Mistake::new(at, message).with_hint(HINT));
+        let header = quoted(&text[at..last_at + last.len()]);
+        let message = format!("found a header, {header}, but an edge list has none");
+        return Err(ParseError::new(at, message).with_hint(HINT));
     }
     let mut attributes = Attributes::new();
     let mut width = Some(2);
@@ -243,7 +244,7 @@ fn read_line(
             }
             _ => {
                 let expected = "attributes in braces, or a weight and a time";
-                return Err(Mistake::unexpected(at, &quoted(word), expected).with_hint(HINT));
+                return Err(ParseError::unexpected(at, &quoted(word), expected).with_hint(HINT));
             }
         }
     }
@@ -264,7 +265,7 @@ fn read_line(
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are
 /// left out.
-fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake> {
+fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, ParseError> {
     let dictionary = literal::parse(scanner, &|at| Mark {
         byte: at as u32,
         ..Mark::default()
@@ -277,7 +278,7 @@ fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake
         let at = key.mark.byte as usize;
         let name = key.text;
         if let Some(found) = &key.scalar {
-            return Err(Mistake::unexpected(
+            return Err(ParseError::unexpected(
                 at,
                 literal::kind(found),
                 "the name of an attribute",
@@ -294,10 +295,7 @@ fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake
             other => other.value(),
         };
         if value.is_some_and(|value| attributes.insert(name.clone(), value).is_some()) {
-            return Err(Mistake::new(
-                at,
-                format!("the attribute `{name}` is given twice"),
-            ));
+            return Err(ParseError::new(at, format!("duplicate attribute `{name}`")));
         }
     }
     Ok(attributes)

@@ -7,7 +7,7 @@ use huddle_problem::model::{ContainerId, Value};
 use rustc_hash::FxHashMap;
 
 use super::position::{self, POSITION};
-use super::{Draft, Mistake, untyped};
+use super::{Draft, ParseError, untyped};
 
 /// The keys that name the ends of an edge.
 pub(super) const ENDS: [&str; 2] = ["source", "target"];
@@ -79,7 +79,7 @@ pub(super) fn add_all(
     edges: &[Element],
     keys: IdKeys,
     by_position: bool,
-) -> Result<(), Mistake> {
+) -> Result<(), ParseError> {
     let added: Vec<_> = nodes
         .iter()
         .filter_map(|node| Some((node.add_node(draft, keys)?, node)))
@@ -122,7 +122,7 @@ impl Element<'_> {
         draft.refuse(
             at,
             &self.path(keys.id),
-            format!("an earlier node has the id `{name}` already"),
+            format!("duplicate node id `{name}`"),
         );
         None
     }
@@ -137,7 +137,7 @@ impl Element<'_> {
         let [from, to] = keys.ends.map(|key| match self.name("edge", key, draft)? {
             (name, _) if by_position => name.parse().ok().map(ContainerId::at),
             (name, at) => {
-                // In Python, 2.0 is the node 2, and rows of pandas turn whole numbers into such
+                // In Python, 2.0 is the node 2, and rows of pandas turn integers into such
                 // ends.
                 let is_float = |_: &&str| {
                     matches!(self.get(key), Some(RawValue::Number(_))) && draft.find(name).is_none()
@@ -188,15 +188,11 @@ impl Element<'_> {
             return None;
         };
         for further in properties {
-            draft.refuse(
-                further.at,
-                &self.field,
-                format!("the key `{key}` is given twice"),
-            );
+            draft.refuse(further.at, &self.field, format!("duplicate key `{key}`"));
         }
         let name = value
             .name()
-            .map_err(|found| format!("found {found}, but an id is a number or a text"));
+            .map_err(|found| format!("found {found}, expected a number or a string"));
         Some((
             name.map_err(|message| draft.refuse(*value_at, &self.path(key), message))
                 .ok()?,

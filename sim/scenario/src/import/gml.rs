@@ -25,21 +25,21 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::elements::{self, ENDS, Element, IdKeys, Property, RawValue};
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::untyped::{is_nan, starts_number};
-use super::{Draft, Mistake};
+use super::{Draft, ParseError};
 
 const KEY_HINT: &str = "a key is a word of letters, digits and `_`, and a value follows it";
-const VALUE_HINT: &str = "a value is a number, a text in double quotes, or a list in `[` and `]`";
+const VALUE_HINT: &str = "a value is a number, a string in double quotes, or a list in `[` and `]`";
 const NOT_CLOSED: &str = "the list that starts here is not closed by `]`";
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
     let mut parser = Parser(Scanner { text, at: 0 });
     let mut graph = None;
     while let Some(property) = parser.property(None)? {
         match (property.key, &graph) {
             ("graph", None) => graph = Some(parser.graph(&property, draft)?),
             ("graph", _) => {
-                return Err(Mistake::new(
+                return Err(ParseError::new(
                     property.at,
                     "there is more than one graph; only one can be read",
                 ));
@@ -49,14 +49,14 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     }
     let hint = "GML begins as in `graph [ node [ id 0 ] ]`";
     let [mut nodes, edges] =
-        graph.ok_or_else(|| Mistake::new(0, "there is no graph in the text").with_hint(hint))?;
+        graph.ok_or_else(|| ParseError::new(0, "there is no graph in the text").with_hint(hint))?;
     for node in &nodes {
         for nested in node
             .properties
             .iter()
             .filter(|property| property.key == "graph")
         {
-            draft.refuse(nested.at, &node.field, "graphs inside nodes cannot be read");
+            draft.refuse(nested.at, &node.field, "nested graphs are not supported");
         }
     }
     ungroup(&mut nodes, &edges);
@@ -116,7 +116,7 @@ impl<'t> Parser<'t> {
         &mut self,
         graph: &Property,
         draft: &mut Draft,
-    ) -> Result<[Vec<Element<'t>>; 2], Mistake> {
+    ) -> Result<[Vec<Element<'t>>; 2], ParseError> {
         let open = list_start(graph, "nodes and edges")?;
         let mut nodes = Vec::new();
         let mut edges = Vec::new();
@@ -136,7 +136,7 @@ impl<'t> Parser<'t> {
     }
 
     /// The list of a key `node` or `edge`.
-    fn element(&mut self, element: &Property, position: usize) -> Result<Element<'t>, Mistake> {
+    fn element(&mut self, element: &Property, position: usize) -> Result<Element<'t>, ParseError> {
         let open = list_start(element, "attributes")?;
         let mut properties = Vec::new();
         while let Some(property) = self.property(Some(open))? {
@@ -152,22 +152,23 @@ impl<'t> Parser<'t> {
 
     /// The next key with its value; of a list only the opening bracket is read. `None` where the
     /// list that starts at `open` ends, or, outside of all lists, the text.
-    fn property(&mut self, open: Option<usize>) -> Result<Option<Property<'t>>, Mistake> {
+    fn property(&mut self, open: Option<usize>) -> Result<Option<Property<'t>>, ParseError> {
         let (at, key) = match (self.token()?, open) {
             ((_, ""), None) | ((_, "]"), Some(_)) => return Ok(None),
-            ((_, ""), Some(open)) => return Err(Mistake::new(open, NOT_CLOSED)),
+            ((_, ""), Some(open)) => return Err(ParseError::new(open, NOT_CLOSED)),
             ((at, key), _) if key.starts_with(starts_key) => (at, key),
             ((at, other), _) => {
                 let found = if other.starts_with('"') {
-                    "a text in quotes".to_owned()
+                    "a quoted string".to_owned()
                 } else {
                     quoted(other)
                 };
-                return Err(Mistake::unexpected(at, &found, "a key").with_hint(KEY_HINT));
+                return Err(ParseError::unexpected(at, &found, "a key").with_hint(KEY_HINT));
             }
         };
         let (value_at, token) = self.token()?;
-        let refuse = |message: String| Err(Mistake::new(value_at, message).with_hint(VALUE_HINT));
+        let refuse =
+            |message: String| Err(ParseError::new(value_at, message).with_hint(VALUE_HINT));
         let value = match token {
             "" => {
                 return refuse(format!(
@@ -209,13 +210,13 @@ impl<'t> Parser<'t> {
 
     /// Skips the rest of a value that is a list. It counts brackets, so that no depth of them uses
     /// up the stack.
-    fn skip(&mut self, property: &Property) -> Result<(), Mistake> {
+    fn skip(&mut self, property: &Property) -> Result<(), ParseError> {
         let mut depth = usize::from(matches!(property.value, RawValue::Nested(_)));
         while depth > 0 {
             match self.token()?.1 {
                 "[" => depth += 1,
                 "]" => depth -= 1,
-                "" => return Err(Mistake::new(property.value_at, NOT_CLOSED)),
+                "" => return Err(ParseError::new(property.value_at, NOT_CLOSED)),
                 _ => {}
             }
         }
@@ -224,15 +225,16 @@ impl<'t> Parser<'t> {
 
     /// Where the next word, number, bracket or text in quotes starts, and how it is written. It is
     /// empty at the end of the text.
-    fn token(&mut self) -> Result<(usize, &'t str), Mistake> {
+    fn token(&mut self) -> Result<(usize, &'t str), ParseError> {
         let Self(scanner) = self;
         scanner.skip_space();
         let at = scanner.at;
         match scanner.take_char() {
             None | Some('[' | ']') => {}
             Some('"') => {
-                let unclosed =
-                    || Mistake::new(at, NO_CLOSING_QUOTE).with_hint("a quote inside is `&quot;`");
+                let unclosed = || {
+                    ParseError::new(at, NO_CLOSING_QUOTE).with_hint("a quote inside is `&quot;`")
+                };
                 scanner.advance(scanner.rest().find('"').ok_or_else(unclosed)? + 1);
             }
             Some(first) if starts_key(first) => {
@@ -242,8 +244,10 @@ impl<'t> Parser<'t> {
                 _ = scanner.take_while(|next| starts_number(next) || next.is_ascii_alphabetic());
             }
             Some(other) => {
-                let message = format!("found `{other}`, which has no meaning here");
-                return Err(Mistake::new(at, message).with_hint("write texts in double quotes"));
+                let message = format!("unexpected character `{other}`");
+                return Err(
+                    ParseError::new(at, message).with_hint("write strings in double quotes")
+                );
             }
         }
         Ok((at, &scanner.text[at..scanner.at]))
@@ -263,10 +267,10 @@ fn list_start(
         ..
     }: &Property,
     content: &str,
-) -> Result<usize, Mistake> {
+) -> Result<usize, ParseError> {
     match value {
         RawValue::Nested(_) => Ok(*value_at),
-        _ => Err(Mistake::new(
+        _ => Err(ParseError::new(
             *value_at,
             format!("after `{key}`, its {content} are expected in `[` and `]`"),
         )),

@@ -25,15 +25,15 @@ use rustc_hash::FxHashSet;
 
 use super::elements::{ENDS, Element, IdKeys, Property, RawValue};
 use super::untyped::{self, ValueError};
-use super::{Draft, Mistake};
-use crate::source::xml_mistake;
+use super::{Draft, ParseError};
+use crate::source::xml_error;
 
-/// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some
-/// gigabytes.
+/// The maximum number of XML nodes (elements, texts, comments) of a document; bounds the memory to
+/// some gigabytes.
 const MAX_XML_NODES: u32 = 50_000_000;
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
     let options = ParsingOptions {
         nodes_limit: MAX_XML_NODES,
         allow_dtd: true,
@@ -44,14 +44,14 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let root = document.root_element();
     if !root.has_tag_name("graphml") {
         let message = format!("found <{}>, expected <graphml>", root.tag_name().name());
-        return Err(Mistake::new(start(root), message)
-            .with_hint("of the formats in XML, only GraphML can be read"));
+        return Err(ParseError::new(start(root), message)
+            .with_hint("GraphML is the only supported XML format"));
     }
     let keys = Keys::read(root, draft);
     let mut graphs = children(root, "graph");
     let graph = graphs
         .next()
-        .ok_or_else(|| Mistake::new(start(root), "there is no <graph> in the document"))?;
+        .ok_or_else(|| ParseError::new(start(root), "there is no <graph> in the document"))?;
     for further in graphs {
         draft.refuse(
             start(further),
@@ -84,22 +84,18 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         }
     }
     for hyperedge in in_all_graphs(graph, "hyperedge") {
-        draft.refuse(
-            start(hyperedge),
-            "",
-            "hyperedges cannot be read, only edges of two ends",
-        );
+        draft.refuse(start(hyperedge), "", "hyperedges are not supported");
     }
     Ok(())
 }
 
-fn syntax(error: &Error, text: &str) -> Mistake {
+fn syntax(error: &Error, text: &str) -> ParseError {
     if matches!(error, Error::NodesLimitReached) {
         let message =
             format!("it has more than {MAX_XML_NODES} XML elements and texts, which is too many");
-        return Mistake::new(None, message);
+        return ParseError::new(None, message);
     }
-    let (line, column, reason) = xml_mistake(text, error);
+    let (line, column, reason) = xml_error(text, error);
     let start: usize = text
         .split_inclusive('\n')
         .take(line.saturating_sub(1))
@@ -110,10 +106,10 @@ fn syntax(error: &Error, text: &str) -> Mistake {
         .take(column.saturating_sub(1))
         .map(char::len_utf8)
         .sum();
-    Mistake::new(start + before, reason)
+    ParseError::new(start + before, reason)
 }
 
-fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake> {
+fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), ParseError> {
     let ends = in_all_graphs(graph, "edge").flat_map(|edge| ENDS.map(|end| edge.attribute(end)));
     let ends: FxHashSet<&str> = ends.flatten().collect();
     let mut nodes = Vec::new();
@@ -225,7 +221,7 @@ fn flag(
         draft.refuse(
             at,
             &format!("{field}.{attribute}"),
-            format!("found `{word}`, but it is `{yes}` or `{no}`"),
+            format!("found `{word}`, expected `{yes}` or `{no}`"),
         );
         return None;
     }
@@ -257,7 +253,7 @@ fn label_in(data: Node) -> Option<String> {
 /// A declared attribute.
 struct Key<'a> {
     name: &'a str,
-    /// Its type, in small letters.
+    /// Its type, in lower case.
     kind: String,
     /// The elements that it is for: `node`, `edge`, both or none.
     domain: Vec<&'static str>,
@@ -305,11 +301,7 @@ impl<'a> Keys<'a> {
                     domain,
                     default,
                 }),
-                _ => draft.refuse(
-                    at,
-                    &field,
-                    format!("an earlier key has the id `{id}` already"),
-                ),
+                _ => draft.refuse(at, &field, format!("duplicate key id `{id}`")),
             }
         }
         Self(keys)
@@ -343,11 +335,7 @@ impl<'a> Keys<'a> {
             } else if let Some(value) = typed(data, (name, kind), [field, name], draft)
                 && attributes.insert(name.to_owned(), value).is_some()
             {
-                draft.refuse(
-                    start(data),
-                    field,
-                    format!("the attribute `{name}` is given twice"),
-                );
+                draft.refuse(start(data), field, format!("duplicate attribute `{name}`"));
             }
         }
         let label = drawn_label(xml).map(|label| ("label", draft.text(&label)));
@@ -369,7 +357,7 @@ impl<'a> Keys<'a> {
 }
 
 /// The text of an element as a value of an attribute with this name and type; `None` when it is
-/// missing. What does not fit is reported under the path `field`.
+/// missing. What is invalid is reported under the path `field`.
 fn typed(
     xml: Node,
     (name, kind): (&str, &str),

@@ -9,27 +9,27 @@
 use huddle_problem::diagnostic::quoted;
 
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
-use super::{Mistake, untyped};
+use super::{ParseError, untyped};
 use crate::tree::{Content, Key, Mark, Node};
 
 /// How deep values may be nested; each level takes a few frames of the stack.
 const MAX_DEPTH: usize = 64;
 
-const HINT: &str = "values are numbers, texts, True, False, None, lists, tuples and dictionaries; \
-                    nothing is evaluated";
+const HINT: &str = "values are numbers, strings, True, False, None, lists, tuples and \
+                    dictionaries; nothing is evaluated";
 
 /// Reads the one value in the rest of a text; comments may follow. `mark` gives the mark for a byte
 /// of the text. Tuples become lists.
 ///
 /// # Errors
 /// The first thing that is no such value.
-pub(crate) fn parse(scanner: Scanner, mark: &dyn Fn(usize) -> Mark) -> Result<Node, Mistake> {
+pub(crate) fn parse(scanner: Scanner, mark: &dyn Fn(usize) -> Mark) -> Result<Node, ParseError> {
     let mut parser = Parser { scanner, mark };
     let node = parser.value(0)?;
     if parser.is_at_end() {
         return Ok(node);
     }
-    Err(Mistake::new(
+    Err(ParseError::new(
         parser.scanner.at,
         format!("found {} after the value", parser.found()),
     )
@@ -42,7 +42,7 @@ pub(crate) fn kind(content: &Content) -> &'static str {
         Content::Null => "nothing (None)",
         Content::Boolean(_) => "a boolean",
         Content::Integer(_) | Content::Float(_) => "a number",
-        Content::Text(_) => "a text",
+        Content::Text(_) => "a string",
         Content::List(_) => "a list",
         Content::Map(_) => "a dictionary",
     }
@@ -59,7 +59,7 @@ struct Parser<'t> {
 }
 
 impl Parser<'_> {
-    /// Reads a sign, and the blanks before it, if it is there.
+    /// Reads a sign, and the spaces before it, if it is there.
     fn take(&mut self, sign: &str) -> bool {
         self.scanner.skip_space();
         self.scanner.take(sign)
@@ -75,22 +75,22 @@ impl Parser<'_> {
         let rest = self.scanner.rest();
         let end = rest.ceil_char_boundary(self.scanner.peek_while(is_of_name).len().max(1));
         if rest.is_empty() {
-            "the end of the text".to_owned()
+            "the end of the input".to_owned()
         } else {
             quoted(&rest[..end])
         }
     }
 
-    fn unexpected(&self, expected: &str) -> Mistake {
-        Mistake::unexpected(self.scanner.at, &self.found(), expected).with_hint(HINT)
+    fn unexpected(&self, expected: &str) -> ParseError {
+        ParseError::unexpected(self.scanner.at, &self.found(), expected).with_hint(HINT)
     }
 
-    fn value(&mut self, depth: usize) -> Result<Node, Mistake> {
+    fn value(&mut self, depth: usize) -> Result<Node, ParseError> {
         self.scanner.skip_space();
         let at = self.scanner.at;
         let content = match self.scanner.rest().chars().next() {
             _ if depth > MAX_DEPTH => {
-                return Err(Mistake::new(
+                return Err(ParseError::new(
                     at,
                     format!("values are nested more than {MAX_DEPTH} deep"),
                 ));
@@ -122,8 +122,8 @@ impl Parser<'_> {
     fn items<T>(
         &mut self,
         close: &str,
-        item: impl Fn(&mut Self) -> Result<T, Mistake>,
-    ) -> Result<(Vec<T>, bool), Mistake> {
+        item: impl Fn(&mut Self) -> Result<T, ParseError>,
+    ) -> Result<(Vec<T>, bool), ParseError> {
         let open = self.scanner.at;
         self.scanner.advance(1);
         let mut items = Vec::new();
@@ -139,16 +139,16 @@ impl Parser<'_> {
         Ok((items, commas > 0))
     }
 
-    fn check_closed(&mut self, open: usize) -> Result<(), Mistake> {
+    fn check_closed(&mut self, open: usize) -> Result<(), ParseError> {
         if self.is_at_end() {
-            Err(Mistake::new(open, "this bracket is not closed"))
+            Err(ParseError::new(open, "this bracket is not closed"))
         } else {
             Ok(())
         }
     }
 
     /// A key and its value in the dictionary that starts at `open`.
-    fn entry(&mut self, open: usize, depth: usize) -> Result<(Key, Node), Mistake> {
+    fn entry(&mut self, open: usize, depth: usize) -> Result<(Key, Node), ParseError> {
         let Node { content, mark } = self.value(depth)?;
         self.check_closed(open)?;
         if !self.take(":") {
@@ -161,7 +161,7 @@ impl Parser<'_> {
         Ok((Key { text, scalar, mark }, self.value(depth)?))
     }
 
-    fn number(&mut self) -> Result<Content, Mistake> {
+    fn number(&mut self) -> Result<Content, ParseError> {
         let at = self.scanner.at;
         let mut may_be_sign = true;
         let word = self.scanner.take_while(|character| {
@@ -179,10 +179,10 @@ impl Parser<'_> {
         } else {
             word.to_owned()
         });
-        Ok((&number.map_err(|why| Mistake::new(at, why.to_string()).with_hint(HINT))?).into())
+        Ok((&number.map_err(|why| ParseError::new(at, why.to_string()).with_hint(HINT))?).into())
     }
 
-    fn constant(&mut self) -> Result<Content, Mistake> {
+    fn constant(&mut self) -> Result<Content, ParseError> {
         let word = self.scanner.peek_while(is_of_name);
         let content = match word {
             "None" | "null" | "nan" | "NaN" | "NAN" => Content::Null,
@@ -195,7 +195,7 @@ impl Parser<'_> {
     }
 
     /// The string that starts here, if one does. Several side by side are one.
-    fn strings(&mut self) -> Result<Option<String>, Mistake> {
+    fn strings(&mut self) -> Result<Option<String>, ParseError> {
         let mut joined = None;
         loop {
             self.scanner.skip_space();
@@ -214,13 +214,10 @@ impl Parser<'_> {
                 match self
                     .scanner
                     .take_char()
-                    .ok_or_else(|| Mistake::new(open, NO_CLOSING_QUOTE))?
+                    .ok_or_else(|| ParseError::new(open, NO_CLOSING_QUOTE))?
                 {
                     '\n' if quotes.len() == 1 => {
-                        return Err(Mistake::new(
-                            open,
-                            format!("{NO_CLOSING_QUOTE} in its line"),
-                        ));
+                        return Err(ParseError::new(open, NO_CLOSING_QUOTE));
                     }
                     '\\' if rest.starts_with(['r', 'R']) => {
                         text.extend(['\\'].into_iter().chain(self.scanner.take_char()));
@@ -233,7 +230,7 @@ impl Parser<'_> {
     }
 
     /// Decodes what follows a backslash. A backslash that escapes nothing stays, as in Python.
-    fn escape(&mut self, text: &mut String) -> Result<(), Mistake> {
+    fn escape(&mut self, text: &mut String) -> Result<(), ParseError> {
         let at = self.scanner.at - 1;
         match self.scanner.take_char() {
             None | Some('\n') => {}
@@ -252,13 +249,13 @@ impl Parser<'_> {
     }
 
     /// The character that so many hexadecimal digits stand for, in the escape that starts at `at`.
-    fn code_point(&mut self, digits: usize, at: usize) -> Result<char, Mistake> {
+    fn code_point(&mut self, digits: usize, at: usize) -> Result<char, ParseError> {
         let hexadecimal = |scanner: &mut Scanner| {
             let code = (0..digits).try_fold(0, |code, _| {
                 Some(code * 16 + scanner.take_char()?.to_digit(16)?)
             });
             code.ok_or_else(|| {
-                Mistake::new(at, format!("this escape needs {digits} hexadecimal digits"))
+                ParseError::new(at, format!("this escape needs {digits} hexadecimal digits"))
             })
         };
         let code: u32 = hexadecimal(&mut self.scanner)?;
@@ -271,7 +268,7 @@ impl Parser<'_> {
             } else {
                 char::from_u32(code)
             };
-        character.ok_or_else(|| Mistake::new(at, "this escape is not a character"))
+        character.ok_or_else(|| ParseError::new(at, "this escape is not a valid Unicode character"))
     }
 }
 

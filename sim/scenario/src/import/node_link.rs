@@ -26,7 +26,7 @@ use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use rustc_hash::FxHashSet;
 
 use super::elements::{self, Element, IdKeys, Property, RawValue};
-use super::{Draft, Mistake, untyped};
+use super::{Draft, ParseError, untyped};
 
 /// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python
 /// writes.
@@ -47,8 +47,8 @@ const STRICT: ParseOptions = ParseOptions {
 const MAX_LISTED: usize = 12;
 
 const KEYS_HINT: &str = "name the keys of the file under `container`, as in `keys: {id: name, \
-                         target: destination}` for iFogSim, or `keys: {nodes: entity, edges: link, \
-                         source: s, target: d}` for YAFS";
+                         target: destination}` for iFogSim, or `keys: {nodes: entity, edges: \
+                         link, source: s, target: d}` for YAFS";
 
 /// The keys under which a file has its nodes, its edges and their ids.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -87,24 +87,20 @@ impl Keys {
 }
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake> {
+pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), ParseError> {
     let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT).map_err(|error| {
         let reason = error.kind().to_string().to_lowercase();
-        Mistake::new(
-            error.range().start,
-            format!("this is not valid JSON: {reason}"),
-        )
+        ParseError::new(error.range().start, format!("invalid JSON: {reason}"))
     })?;
     let json = parsed
         .value
-        .ok_or_else(|| Mistake::new(0, "there is no JSON value"))?;
+        .ok_or_else(|| ParseError::new(0, "there is no JSON value"))?;
     let Json::Object(root) = &json else {
         let message = format!(
-            "found {}, but a graph is an object with `nodes` and `links`",
+            "found {}, expected an object with `nodes` and `links`",
             kind(&json)
         );
-        return Err(Mistake::new(json.start(), message)
-            .with_hint("networkx.node_link_data makes such an object"));
+        return Err(ParseError::new(json.start(), message).with_hint("see networkx.node_link_data"));
     };
     refuse_repeated_keys(root, "", draft);
     // Other tools have `options`, too.
@@ -147,7 +143,7 @@ pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), Mis
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
             let warning = "nodes have no `id`, so the ends of edges are read as positions in the \
-                          list of nodes; if they are names, add `keys: {id: name}`";
+                           list of nodes; if they are names, add `keys: {id: name}`";
             draft.warnings.push(warning.to_owned());
         }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
@@ -176,7 +172,7 @@ pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), Mis
 }
 
 /// Refuses a file that uses other keys for ids, with one error in place of one for each element.
-fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), Mistake> {
+fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), ParseError> {
     let lacks = |elements: &[Element], key| elements.iter().all(|it| it.get(key).is_none());
     let keys_of = |element: &Element| {
         element
@@ -222,7 +218,7 @@ fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), M
         }
         format!("{what} have no key {key} (found {})", keys_of(element))
     });
-    Err(Mistake::new(first.at, described.join(", and ")).with_hint(KEYS_HINT))
+    Err(ParseError::new(first.at, described.join(", and ")).with_hint(KEYS_HINT))
 }
 
 /// What kind of value this is, with its article.
@@ -257,7 +253,7 @@ fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>>
         Some(other) => draft.refuse(
             other.start(),
             key,
-            format!("found {}, but it is a list", kind(other)),
+            format!("found {}, expected a list", kind(other)),
         ),
         None => {}
     }
@@ -265,14 +261,14 @@ fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>>
 }
 
 /// The key of the list of edges. Fails unless there is one such list, and one of nodes.
-fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, Mistake> {
+fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, ParseError> {
     let has = |key: &str| root.get(key).is_some();
     let (found, expected) = match (&keys.edges, root.get("edges")) {
         (Some(key), _) => (has(key).then_some(key.as_str()), quoted(key)),
         (None, Some(edges)) if has("links") => {
             let hint = "remove one, or choose with `keys: {edges: links}` under `container`";
             let message = "edges are listed under both `links` and `edges`";
-            return Err(Mistake::new(edges.start(), message).with_hint(hint));
+            return Err(ParseError::new(edges.start(), message).with_hint(hint));
         }
         (None, _) => {
             let found = ["links", "edges"].into_iter().find(|key| has(key));
@@ -291,7 +287,7 @@ fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, Mistake> {
         let present = present.map(|it| quoted(it.name.as_str())).join(", ");
         message += &format!(" (found {present})");
     }
-    Err(Mistake::new(root.start(), message).with_hint(KEYS_HINT))
+    Err(ParseError::new(root.start(), message).with_hint(KEYS_HINT))
 }
 
 /// The nodes or edges that are listed under a key. Items that are no objects are reported.
@@ -400,7 +396,7 @@ fn refuse_repeated_keys(object: &Object, field: &str, draft: &mut Draft) {
         draft.refuse(
             property.start(),
             field,
-            format!("the key `{}` is given twice", property.name.as_str()),
+            format!("duplicate key `{}`", property.name.as_str()),
         );
     }
 }

@@ -1,4 +1,4 @@
-//! What all readers of text share: a position that moves through the text, and mistakes at a
+//! What all readers of text share: a position that moves through the text, and errors at a
 //! position.
 
 use std::path::Path;
@@ -6,21 +6,21 @@ use std::path::Path;
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
 
 /// The message for a quote that nothing closes.
-pub(super) const NO_CLOSING_QUOTE: &str = "the text that starts here has no closing quote";
+pub(super) const NO_CLOSING_QUOTE: &str = "unterminated string";
 
-/// Something that is wrong in a text.
+/// An error at a byte offset of a text.
 #[derive(Debug)]
-pub(crate) struct Mistake {
+pub(crate) struct ParseError {
     /// The byte at which it starts; `None` if it is about the whole file.
     pub at: Option<usize>,
     /// The path of the field; may be empty.
     pub field: String,
     pub message: String,
-    /// What would fit, if there is more to say.
+    /// How to fix it, if there is more to say.
     pub hint: Option<String>,
 }
 
-impl Mistake {
+impl ParseError {
     pub fn new(at: impl Into<Option<usize>>, message: impl Into<String>) -> Self {
         Self {
             at: at.into(),
@@ -41,9 +41,9 @@ impl Mistake {
         }
     }
 
-    /// Turns mistakes in the text of a file into diagnostics with line and column.
+    /// Turns errors in the text of a file into diagnostics with line and column.
     pub fn locate(
-        mistakes: impl IntoIterator<Item = Self>,
+        errors: impl IntoIterator<Item = Self>,
         file: &Path,
         text: &str,
     ) -> Vec<Diagnostic> {
@@ -63,7 +63,7 @@ impl Mistake {
                 hint,
             }
         };
-        mistakes.into_iter().map(diagnostic).collect()
+        errors.into_iter().map(diagnostic).collect()
     }
 }
 
@@ -133,7 +133,7 @@ impl<'t> Scanner<'t> {
             .is_some()
     }
 
-    /// Skips blanks, and comments from `#` to the end of the line.
+    /// Skips spaces, and comments from `#` to the end of the line.
     pub fn skip_space(&mut self) {
         self.take_while(char::is_whitespace);
         while self.take("#") {

@@ -173,9 +173,7 @@ fn an_integer_id_and_its_spelling_as_a_string_are_one_name() {
     let text = r#"{"nodes": [{"id": 1}, {"id": "2"}], "links": [{"source": "1", "target": 2}]}"#;
     assert_eq!(imported(text, Format::NodeLinkJson).edges().len(), 1);
     let twice = r#"{"nodes": [{"id": 1}, {"id": "1"}], "links": []}"#;
-    assert!(
-        reported(twice, Format::NodeLinkJson).contains("an earlier node has the id `1` already")
-    );
+    assert!(reported(twice, Format::NodeLinkJson).contains("duplicate node id `1`"));
 }
 
 #[test]
@@ -247,9 +245,9 @@ fn edges_may_name_their_ends_by_position() {
         )),
         ["0 1", "2 1"]
     );
-    // Here 1 and 2 are ids, so that 0 is a mistake and no position.
+    // Here 1 and 2 are ids, so that 0 is an error and no position.
     let mistaken = format!(r#"{{"nodes": [{{"id": 1}}, {{"id": 2}}, {{"id": 3}}], {links}}}"#);
-    assert!(reported(&mistaken, Format::NodeLinkJson).contains("there is no node with the id `0`"));
+    assert!(reported(&mistaken, Format::NodeLinkJson).contains("unknown node id `0`"));
 }
 
 #[test]
@@ -345,10 +343,7 @@ fn diagnostics_beyond_a_hundred_are_only_counted() {
     let text = format!(r#"{{"nodes": [{{"id": "A"}}], "links": [{links}]}}"#);
     let diagnostics = parsed(&text, Format::NodeLinkJson).unwrap_err();
     assert_eq!(diagnostics.len(), 101);
-    assert_eq!(
-        diagnostics[100].message,
-        "there are 50 more findings like these"
-    );
+    assert_eq!(diagnostics[100].message, "there are 50 more errors");
 }
 
 #[test]
@@ -535,15 +530,15 @@ fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
         .collect();
     let edges = "<edge source='0' target='1'/>".repeat(5);
     let text = format!("<graphml>{keys}<graph>{nodes}{edges}</graph></graphml>");
-    let finish = |values_max| {
-        let mut draft = Draft::new(false, values_max);
-        graphml::read(&text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
+    let finish = |max_values| {
+        let mut draft = Draft::new(false, max_values);
+        graphml::read(&text, &mut draft).unwrap_or_else(|error| draft.report(error));
         draft.finish()
     };
     assert_eq!(finish(50 * 9 + 50 * 5).unwrap().builder.len(), 9);
-    for values_max in [50 * 9 + 50 * 5 - 1, 50 * 9 - 1, 0] {
+    for max_values in [50 * 9 + 50 * 5 - 1, 50 * 9 - 1, 0] {
         assert!(
-            finish(values_max).unwrap_err()[0]
+            finish(max_values).unwrap_err()[0]
                 .message
                 .contains("too many attribute values")
         );

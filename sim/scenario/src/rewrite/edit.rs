@@ -177,7 +177,7 @@ impl Editor<'_> {
                 }
             }
             (Style::Fixed, ..) => {
-                return Err(refusal("has a tag or an anchor, or is a block of text"));
+                return Err(refusal("has a tag or an anchor, or is a block scalar"));
             }
             (Style::Empty, _, Content::Map(after)) if !self.is_flow && key.name() == "expect" => {
                 self.add_lines(key.range.end, "  ", after.iter().map(entry));

@@ -284,8 +284,7 @@ fn names_that_mean_something_else_in_yaml_are_quoted() {
 fn what_cannot_be_changed_in_place_is_refused_with_its_line() {
     let refused =
         |before: &str, change: Change| rewrite(before, &[change]).unwrap_err().to_string();
-    let fixed =
-        "line 3: `verdict` has a tag or an anchor, or is a block of text; change it by hand";
+    let fixed = "line 3: `verdict` has a tag or an anchor, or is a block scalar; change it by hand";
     for verdict in ["|\n    converged\n", "&v converged\n", "!!str converged\n"] {
         let before = format!("name: x\nexpect:\n  verdict: {verdict}");
         assert_eq!(

@@ -21,12 +21,12 @@ pub enum Written {
 
 impl Written {
     /// One number, or bounds where they differ.
-    pub fn bounds(least: f64, most: f64) -> Self {
-        if least == most {
-            return Self::Number(least);
+    pub fn bounds(min: f64, max: f64) -> Self {
+        if min == max {
+            return Self::Number(min);
         }
         let bound = |key: &str, number| (key.to_owned(), Self::Number(number));
-        Self::Map(vec![bound("at_least", least), bound("at_most", most)])
+        Self::Map(vec![bound("at_least", min), bound("at_most", max)])
     }
 
     /// The same in the tree of a document.

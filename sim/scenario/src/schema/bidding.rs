@@ -16,25 +16,25 @@ use crate::format::words;
 section! {
     /// How nodes bid.
     Bidding("bidding") {
-        /// the bidding rule, alone or with its parameters
+        /// the strategy, optionally with parameters
         "strategy" = Strategy.or("coalition").such_as(&["{classic: {assigned_boost: 2}}"]),
-        /// `english`: bids are announced at once; `dutch`: when a falling clock reaches them
+        /// `english`: bids are announced immediately; `dutch`: when a descending clock reaches them
         auction = Auction::FORM.or("english").such_as(&["{dutch: {duration: 2s}}"]),
-        /// changes within this time leave as one message; `0ms`: each at once
+        /// changes within this interval are batched into one message; `0ms` disables batching
         gossip_interval = Duration.or("5ms"),
-        /// which nodes start by themselves: one, a list, or all at a time; the others wait for a
-        /// first message
-        start = Any(&[Duration, Section(distribution::DRAWN), ContainerId::FORM, NODE_LIST])
+        /// the initiators: one node, a list, or all nodes at a given time; the others start on
+        /// their first message
+        start = Any(&[Duration, Section(distribution::RANDOM), ContainerId::FORM, NODE_LIST])
             .or("0ms").such_as(&["A", "{uniform: [0ms, 200ms]}"]) => read_start,
         ..Bidding::default()
     }
 }
 
 choice! {
-    /// An auction with a falling clock.
+    /// A Dutch auction, with a descending clock.
     Auction("bidding.auction") or Form::Word(&["english"]) => |at| match at.text()? {
         "english" => Some(Auction::English),
-        "dutch" => at.fail("a dutch auction needs a duration", Some(Auction::FORM.section().example())),
+        "dutch" => at.fail("a Dutch auction requires a duration", Some(Auction::FORM.section().example())),
         name => at.unknown("unknown auction", name, ["english", "dutch"].into_iter()),
     };
     /// its clock
@@ -44,9 +44,9 @@ choice! {
 const DUTCH: Reader<Auction> = reader! {
     /// The clock of a Dutch auction.
     Auction::Dutch("bidding.auction.dutch") {
-        /// how long the clock takes to fall
+        /// the time the clock takes to descend
         duration = DurationFrom("1us").required().such_as(&["2s"]),
-        /// the credits at which the clock starts; computed when left out
+        /// the credits at which the clock starts; computed by default
         start = Number(-1e9, 1e9),
     }
 };
@@ -59,7 +59,7 @@ pub fn read(at: &Cursor, has_jobs: bool) -> Option<Bidding> {
         .filter(|entry| has_jobs && entry.key() != "strategy" && at.form.key(entry.key()).is_some())
     {
         other.on_key().refuse(
-            format!("`{}` does not go with `workload`", other.key()),
+            format!("`{}` cannot be combined with `workload`", other.key()),
             None,
         );
     }
@@ -79,7 +79,7 @@ pub fn read(at: &Cursor, has_jobs: bool) -> Option<Bidding> {
         let name = quoted(at.container()?.name(first));
         start.refuse(
             format!("`{strategy}` should begin at {name}, which is not among these nodes"),
-            "leave out one `start`",
+            "remove one `start`",
         );
     }
     Some(Bidding {
@@ -125,12 +125,12 @@ fn find_strategy<'a>(name: &str, at: &Cursor<'a>, takes_jobs: bool) -> Option<&'
         Some(spec) if spec.fits(takes_jobs) => return Some(spec),
         Some(_) if takes_jobs => {
             format!(
-                "the strategy {} stitches a request, and takes no jobs",
+                "the strategy {} stitches a request, and does not support jobs",
                 quoted(name)
             )
         }
         Some(_) => format!(
-            "the strategy {} takes the jobs of a `workload`, and no request",
+            "the strategy {} places the jobs of a `workload`, and does not support a request",
             quoted(name)
         ),
         None => format!("unknown strategy {}", quoted(name)),
@@ -216,7 +216,7 @@ fn read_parameter(at: &Cursor, spec: &ParameterSpec) -> Option<Value> {
             );
         }
         if let Some(twice) = names.iter().duplicates().next() {
-            at.refuse(format!("this lists {} twice", quoted(twice)), None);
+            at.refuse(format!("{} is listed twice", quoted(twice)), None);
         }
         return Some(Value::text(names.join(&NEXT_NAME.to_string())));
     }

@@ -32,7 +32,7 @@ pub fn seconds_since(first: f64, time: f64) -> f64 {
 /// time 0, or a day in 1980.
 pub fn lacks_date(span: Nanos) -> Option<&'static str> {
     (span / SECOND > 30 * 365 * 86_400)
-        .then_some("the times span decades; look for rows without a real date")
+        .then_some("the times span decades; check for rows with a placeholder date")
 }
 
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a
@@ -88,7 +88,7 @@ impl<'a> Dated<'a> {
 /// Lets files begin when their dates say. They keep their distance, so that one log can be divided
 /// among files. A file that begins more than a week after all earlier ones have ended is taken for
 /// another log, and begins with the run.
-pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, context: &Context) {
+pub fn align_clocks<'a>(files: impl Iterator<Item = Dated<'a>>, context: &Context) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
     let mut first = 0.0;
     let mut last = f64::NEG_INFINITY;

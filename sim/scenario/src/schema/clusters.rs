@@ -1,4 +1,4 @@
-//! The section `clusters`: who leads, and how entities choose whom they obey.
+//! The section `clusters`: cluster heads, and the handover policy of entities.
 
 use huddle_problem::mobility::{ClusterHeads, ElectionPolicy, HandoverPolicy, Mobility, Signal};
 use huddle_problem::workload::Workload;
@@ -17,47 +17,47 @@ const LENGTH_OR_LOSS: Form = Form::Pattern(
     "a length or a number of dB, such as `200 m` or `3 dB`",
 );
 
-/// The section, and what it says about how entities choose.
+/// The section, read as a handover policy.
 pub const CLUSTERS: Reader<HandoverPolicy> = reader! {
-    /// Nodes form clusters around leaders. An entity obeys the leader of one cluster.
+    /// Nodes form clusters around cluster heads. Each entity is attached to one cluster head.
     HandoverPolicy("clusters") {
-        /// the nodes that lead; each other node belongs to the nearest one. Without this, they are
-        /// elected
+        /// the cluster heads; every other node joins the nearest one. By default, they are elected
         "leaders" = Any(&[Word(&["all"]), NODE_LIST]).such_as(&["[west, east]"]),
-        /// how many hops from its leader a node can be, if leaders are elected
-        "hops" = Whole(1, 32).or("2"),
-        /// an attribute; nodes with more of it are elected first
+        /// the maximum distance of a node from an elected cluster head, in hops
+        "hops" = Integer(1, 32).or("2"),
+        /// an attribute; nodes with higher values are elected first
         "prefer" = Name("an attribute").such_as(&["cpu"]),
-        /// how entities compare nodes: by distance, or by the loss of a signal with this exponent
+        /// how entities compare nodes: by distance, or by path loss with this exponent
         signal = Signal::FORM.or("distance").such_as(&["{path_loss: 3.76}"]),
-        /// how far entities hear nodes; any distance by default
+        /// the radio range between entities and nodes; unlimited by default
         range = METRES.such_as(&["2 km"]) => quantity,
-        /// how far entities hear each other; one that hears no cluster obeys the leader of an
-        /// entity in that range
+        /// the radio range between entities; one that is out of range of all nodes attaches to the
+        /// cluster head of an entity within this range
         relay = METRES.such_as(&["200 m"]) => quantity,
-        /// by how much another cluster must be better: a length for `distance`, otherwise dB
+        /// the margin by which another cluster must be better for a handover: a length for
+        /// `distance`, otherwise dB
         hysteresis = LENGTH_OR_LOSS.or("0 m").such_as(&["3 dB"]) => quantity,
-        /// for how long it must be better
+        /// how long it must be better before the handover
         time_to_trigger = Duration.or("0ms").such_as(&["256ms"]),
-        /// for how long an entity keeps a new leader, unless it is lost
+        /// the minimum time between handovers, unless the cluster head is lost
         rest = Duration.or("0ms"),
-        /// what running jobs do when their entity obeys another leader
+        /// whether running jobs migrate at a handover
         "jobs" = Word(&["stay", "follow"]).or("stay"),
-        /// how many metres one unit of the attributes `x` and `y` is
+        /// metres per unit of the attributes `x` and `y`
         "scale" = Number(1e-3, 1e9).or("1"),
     }
     Without("leaders", &["hops", "prefer"]);
 };
 
 choice! {
-    /// The strength of a signal. All nodes send with the same power.
+    /// The signal model. All nodes transmit with the same power.
     Signal("clusters.signal") or Form::Word(&["distance"]) => |at| at.word().map(|_| Signal::Distance);
-    /// the exponent: 2 in free space, 3 to 4 in cities
+    /// the path loss exponent: 2 in free space, 3 to 4 in cities
     "path_loss" = Number(0.1, 20.0).required().such_as(&["3.76"]) => |at| at.number().map(Signal::PathLoss),
 }
 
-/// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end
-/// with the limit on the time of the run.
+/// Reads the section `entities`, and the clusters that they move among. Trajectories are cut at the
+/// limit on the time of the run.
 pub fn read(
     entities: &Cursor,
     limit: Option<Nanos>,
@@ -69,9 +69,7 @@ pub fn read(
         handover.range = f64::INFINITY;
         if at.has("relay") {
             at.context.warn(
-                "`clusters.relay` changes nothing without `range`: entities hear nodes at any \
-                 distance"
-                    .to_owned(),
+                "`clusters.relay` has no effect without `range`: all nodes are in range".to_owned(),
             );
         }
     }
@@ -88,7 +86,7 @@ pub fn read(
     {
         prefer.refuse(
             format!(
-                "a node has {} there, expected numbers",
+                "this attribute of a node is {}, expected a number",
                 super::resources::described(value)
             ),
             None,
@@ -127,12 +125,13 @@ fn check_hysteresis(at: &Cursor, handover: &HandoverPolicy) -> Option<()> {
         .filter(|_| handover.hysteresis != 0.0)?;
     match (handover.signal, unit(at.text()?)) {
         (Signal::Distance, "dB") => at.fail(
-            "this unit does not go with `signal: distance`",
+            "`signal: distance` requires a hysteresis in `m` or `km`",
             "hysteresis: 200 m",
         ),
-        (Signal::PathLoss(_), "m" | "km") => {
-            at.fail("this unit does not go with a path loss", "hysteresis: 3 dB")
-        }
+        (Signal::PathLoss(_), "m" | "km") => at.fail(
+            "a path loss requires a hysteresis in `dB`",
+            "hysteresis: 3 dB",
+        ),
         _ => Some(()),
     }
 }
@@ -159,6 +158,6 @@ fn quantity(at: &Cursor) -> Option<f64> {
         (Some(number), "km") => Some(number * 1e3),
         (Some(_), "m") => number,
         (Some(_), "dB") if at.key() == "hysteresis" => number,
-        _ => at.unfit(),
+        _ => at.mismatch(),
     }
 }

@@ -1,5 +1,5 @@
-//! Warnings about conditions that compare with a kind of value that no container node has, and about
-//! values that look like something else.
+//! Warnings about conditions that compare with a kind of value that no container node has, and
+//! about values that look like something else.
 //!
 //! A string never equals a number or a boolean, and only numbers have an order. Such a condition is
 //! valid, but its answer is the same for every node, which is hardly what its author meant.
@@ -19,7 +19,7 @@ const NO: [&str; 3] = ["no", "off", "n"];
 pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &Cursor) -> Option<()> {
     let container = &at
         .built
-        .filter(|built| !built.doubtful.contains(attribute))?
+        .filter(|built| !built.invalid_attributes.contains(attribute))?
         .container;
     let values = || container.values(attribute).map(|(_, value)| value);
     let (given, of_test): (&[Value], _) = match test {
@@ -54,8 +54,8 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &Cursor) -> Opt
     let name = quoted(attribute);
     let misread = misread.unwrap_or_default();
     at.context.warn(format!(
-        "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} \
-         there, so that {result}{misread}"
+        "{path}: `{key}` compares {name} with {wanted}, but nodes have only {found}, so \
+         {result}{misread}"
     ));
     Some(())
 }
@@ -80,7 +80,7 @@ pub fn warn_about_lookalikes(container: &Container, at: &Cursor) {
             let node = quoted(container.name(node));
             at.context.warn(format!(
                 "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have \
-                 numbers; conditions and `credits` do not take it for a number"
+                 numbers; conditions and `credits` do not treat it as a number"
             ));
         }
     }

@@ -23,7 +23,8 @@ pub const LIST: Form = Form::List(&keys::OF_REQUEST, 0);
 /// A list of conditions of a job.
 pub const OF_JOB: Form = Form::List(&keys::OF_JOB, 0);
 
-/// The most pairs of request nodes that hard conditions relate. Strategies keep a list of them.
+/// The maximum number of pairs of request nodes that hard conditions relate. Strategies keep a list
+/// of them.
 const MAX_PAIRS: usize = 50_000_000;
 
 /// Reads the section of a request.
@@ -48,7 +49,7 @@ pub fn read_of_request(at: &Cursor) -> Option<Vec<Condition>> {
     Some(conditions)
 }
 
-/// Reads the section; conditions that do not fit are left out.
+/// Reads the section; conditions that are invalid are skipped.
 pub fn read_all(at: &Cursor) -> Option<Vec<Condition>> {
     let mut conditions = Vec::new();
     let mut related = 0;
@@ -63,7 +64,7 @@ pub fn read_all(at: &Cursor) -> Option<Vec<Condition>> {
         }
         if related > MAX_RELATED {
             return item.fail(
-                format!("up to here, conditions are over more than {MAX_RELATED} request nodes"),
+                format!("the conditions refer to more than {MAX_RELATED} request nodes in total"),
                 None,
             );
         }
@@ -71,7 +72,7 @@ pub fn read_all(at: &Cursor) -> Option<Vec<Condition>> {
     Some(conditions)
 }
 
-/// Reads an entry. One on a request node with copies gives a condition for each of them.
+/// Reads an entry. One on a request node with replicas gives a condition for each of them.
 fn read(at: &Cursor) -> Option<Vec<Condition>> {
     let at = at.choice(keys::OF_REQUEST.section())?.1.declared_fields()?;
     if at.form.key("node").is_some() {
@@ -197,7 +198,7 @@ fn read_members(at: &Cursor) -> Option<Vec<RequestId>> {
         if named.iter().any(|node| nodes.contains(node)) {
             item.refuse(
                 format!("`{kind}` lists the request node {} twice", quoted(&name)),
-                "list different request nodes",
+                "list distinct request nodes",
             );
         }
         has_copies |= at
@@ -206,7 +207,7 @@ fn read_members(at: &Cursor) -> Option<Vec<RequestId>> {
         nodes.extend(named);
     }
     if at.node.items().len() < 2 && !has_copies {
-        at.refuse(format!("`{kind}` is over two or more request nodes"), None);
+        at.refuse(format!("`{kind}` requires two or more request nodes"), None);
     }
     Some(nodes)
 }
@@ -264,11 +265,14 @@ fn read_test(at: &Cursor) -> Option<Test> {
         })
     };
     let compile = |at: &Cursor| {
-        at.context
-            .patterns
-            .compile(at.text()?)
-            .map_err(|error| at.refuse(error, None))
-            .ok()
+        let pattern = at.text()?;
+        match at.context.patterns.compile(pattern) {
+            Ok(regex) => Some(regex),
+            Err(error) => at.fail(
+                format!("invalid regular expression {}: {error}", quoted(pattern)),
+                None,
+            ),
+        }
     };
     match at.key() {
         "exists" => Some(Test::Exists),

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use huddle_problem::model::{ContainerBuilder, Edge};
 
-use super::lookup::{Built, NO_ATTRIBUTE, VALUES};
+use super::lookup::{BuiltContainer, NO_ATTRIBUTE, VALUES};
 use super::prelude::*;
 use super::topology::{self, Generate};
 use crate::attributes::{self, Overlay};
@@ -20,23 +20,23 @@ section! {
         /// the nodes and their attributes
         nodes: Option<ContainerBuilder> = Map(&by("node names", NODE, 1))
             .such_as(&["{A: {type: a, rank: 2}}"]) => read_nodes,
-        /// the links on which gossip travels, both ways whatever their direction
+        /// the edges; gossip travels in both directions, even on directed edges
         "edges" = List(&Any(&[Pair(&ContainerId::FORM), LINK]), 0)
             .such_as(&["[[A, B], {from: B, to: C, delay: 3ms}]"]),
         /// a graph file, relative to the scenario
         file: Option<String> = Text.such_as(&["graphs/cities.json"]),
-        /// the format of the file, if its extension is not enough
+        /// the file format; by default inferred from the extension
         format: Option<Format> = Word(Format::NAMES) => |at| Format::from_name(at.word()?),
-        /// whether edges are directed where the file does not say it
+        /// whether edges are directed if the file does not specify it
         directed: bool = Boolean.or("false"),
         /// the keys of node-link JSON, if the file does not use those of networkx
         keys: Keys = Keys::FORM.such_as(&["{nodes: entity, edges: link, source: s, target: d}"]),
         /// a generated graph
         "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
-        /// so many nodes of each kind, with these attributes; `generate` then makes the links
+        /// groups of identical nodes, each with a count and attributes; `generate` adds the edges
         pools: Vec<Pool> = Map(&by("names of pools", POOL, 1))
             .such_as(&["{small: {count: 20, cpu: 8}, large: {count: 5, cpu: 64}}"]) => read_pools,
-        /// attributes for the nodes, drawn or listed
+        /// node attributes, sampled or listed
         "attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{type: {choice: [a, b]}, rank: {uniform_int: [0, 9]}}"]),
         /// the seed of generated graphs and attributes; by default `run.seed`
@@ -70,7 +70,7 @@ section! {
 const NODE: Form = declare! {
     /// The attributes of a container node.
     ("container.nodes", others: Value) {
-        /// what the node is: the mapping says which request nodes it may take
+        /// the node's type; `mapping` determines which request nodes it can host
         "type" = Value,
         /// its position; two or three coordinates become the attributes `x`, `y` and `z`
         "pos" = Any(&[Value, List(&f64::FORM, 2)]).such_as(&["[13.4, 52.5]"]),
@@ -80,9 +80,9 @@ const NODE: Form = declare! {
 const LINK: Form = declare! {
     /// An edge with attributes.
     ("container.edges", others: Value) {
-        /// where it starts
+        /// the source node
         "from" = ContainerId::FORM.required(),
-        /// where it ends
+        /// the target node
         "to" = ContainerId::FORM.required(),
         /// whether validators count it as incoming at its end only
         "directed" = Boolean.or("false"),
@@ -92,8 +92,8 @@ const LINK: Form = declare! {
 const POOL: Form = declare! {
     /// Nodes with the same attributes. Those of the pool `a` are called `a-0`, `a-1`, ...
     ("container.pools", others: Value) {
-        /// how many nodes
-        "count" = Whole(1, Limits::DEFAULT.nodes as i128).required().such_as(&["20"]),
+        /// the number of nodes
+        "count" = Integer(1, Limits::DEFAULT.nodes as i128).required().such_as(&["20"]),
     }
 };
 
@@ -103,39 +103,39 @@ type Pool = (String, u64, BTreeMap<String, Value>);
 choice! {
     /// One value of an attribute for each node; it replaces the value in the graph.
     Overlay("container.attributes");
-    /// one of these, equally likely, or by weight
+    /// one of these values, sampled uniformly or by weight
     "choice" = Any(&[VALUES, Map(&by("values", Number(0.0, f64::MAX), 1))])
         .such_as(&["[a, b]", "{a: 3, b: 1}"]) => read_choice,
-    /// a whole number between two, both included
+    /// a uniformly distributed integer; both bounds are inclusive
     "uniform_int" = Pair(&i64::FORM).such_as(&["[0, 9]"]) => |at| {
-        at.both(i64::read).map(|(least, most)| Overlay::UniformInt(least, most))
+        at.both(i64::read).map(|(min, max)| Overlay::UniformInt(min, max))
     },
-    /// a number between two
+    /// a uniformly distributed number
     "uniform" = Pair(&f64::FORM).such_as(&["[0.0, 1.0]"]) => |at| {
-        at.both(f64::read).map(|(least, most)| Overlay::Uniform(least, most))
+        at.both(f64::read).map(|(min, max)| Overlay::Uniform(min, max))
     },
-    /// a number of this mean and deviation
+    /// a normally distributed number with this mean and standard deviation
     "normal" = Pair(&f64::FORM).such_as(&["[100, 15]"]) => |at| {
         at.both(f64::read).map(|(mean, deviation)| Overlay::Normal { mean, deviation })
     },
-    /// a number of this mean
+    /// an exponentially distributed number with this mean
     "exponential" = Number(0.0, f64::MAX).such_as(&["3.5"]) => |at| Some(Overlay::Exponential { mean: at.number()? }),
-    /// these values in turn
+    /// these values, round-robin
     "cycle" = VALUES.such_as(&["[r1, r2, r3]"]) => |at| at.all().map(Overlay::Cycle),
     /// the same value for all nodes
     "constant" = Form::Value.such_as(&["berlin"]) => |at| at.value().map(Overlay::Constant),
-    /// a value for each of these nodes; the others keep what they have
+    /// a value for each of these nodes; other nodes keep their values
     "by_node" = Map(&by("container nodes", Value, 0)).such_as(&["{n3: 7, n9: 2}"]) => |at| {
         at.read_entries(|entry| entry.on_key().node_named(entry.key()).zip(entry.value())).map(Overlay::ByNode)
     },
-    /// the value of this other attribute; nodes without it keep what they have
+    /// the value of this other attribute; nodes without it keep their values
     "attribute" = Name("a container attribute").such_as(&["kind"]) => |at| Some(Overlay::Copy(at.name()?.into())),
 }
 
-/// Builds the graph; `None` when it cannot be built. Edges and values that do not fit are left out.
+/// Builds the graph; `None` when it cannot be built. Edges and values that are invalid are skipped.
 ///
 /// Generators and distributions draw from the section's seed or else the run's.
-pub fn read(at: &Cursor, run_seed: u64) -> Option<Built> {
+pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
     let mut builder = read_graph(at, source, seed).and_then(|builder| {
@@ -152,13 +152,14 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<Built> {
     let unfit = written
         .flat_map(|(_, node)| node.entries())
         .filter(|(_, value)| value.content.value().is_none());
-    let mut doubtful: BTreeSet<String> = unfit.map(|(name, _)| name.text.clone()).collect();
+    let mut invalid_attributes: BTreeSet<String> =
+        unfit.map(|(name, _)| name.text.clone()).collect();
     for attribute in at.get("attributes").iter().flat_map(Cursor::each_entry) {
         if attribute
             .strictly(|at| lay(at, builder.as_mut(), seed))
             .is_none()
         {
-            doubtful.insert(attribute.key().to_owned());
+            invalid_attributes.insert(attribute.key().to_owned());
         }
     }
     let container = builder?.build();
@@ -175,14 +176,14 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<Built> {
         .is_some_and(|network| network.has("latency"))
         && has_latencies()
     {
-        let how = "messages take that long only with `network: {latency: {attribute: latency}}`";
+        let how = "it is used only with `network: {latency: {attribute: latency}}`";
         at.context.warn(format!(
             "{}: edges have the attribute `latency`, but {how}",
             at.path()
         ));
     }
-    Some(Built {
-        doubtful,
+    Some(BuiltContainer {
+        invalid_attributes,
         seed,
         ..container.into()
     })
@@ -258,16 +259,15 @@ fn read_pools(at: &Cursor) -> Option<Vec<Pool>> {
         pools.iter().map(|(_, count, _)| count).sum::<u64>(),
         at.context.limits.nodes,
     ) {
-        (nodes, most) if nodes > most => at.fail(
-            format!("{nodes} nodes are too many; at most {most} are generated"),
-            None,
-        ),
+        (nodes, max) if nodes > max => {
+            at.fail(format!("too many nodes: {nodes}, the limit is {max}"), None)
+        }
         _ => Some(pools),
     }
 }
 
-/// Diagnostics without a place in the graph file are reported where the scenario names it; the others
-/// where they are.
+/// Diagnostics without a place in the graph file are reported where the scenario names it; the
+/// others where they are.
 fn import_file(
     at: &Cursor,
     path: &str,

@@ -3,33 +3,33 @@
 use super::prelude::*;
 
 choice! {
-    /// A random duration, drawn each time.
+    /// A distribution of durations, sampled on each use.
     Distribution("distribution") or Form::Duration => |at| at.duration().map(Distribution::Constant);
-    /// drawn between two durations, both included
+    /// uniform between two durations, inclusive
     "uniform" = Pair(&Duration).such_as(&["[1ms, 10ms]"]) => |at| match at.both(|end| end.duration())? {
-        (least, most) if least > most => at.fail("the least duration is above the most", None),
+        (least, most) if least > most => at.fail("the lower bound exceeds the upper bound", None),
         (least, most) => Some(Distribution::Uniform(least, most)),
     },
-    /// drawn from a normal distribution
+    /// normally distributed
     "normal" = NORMAL.form.such_as(&["{mean: 5ms, deviation: 1ms, least: 1ms}"]) => NORMAL.read,
-    /// drawn from a log-normal distribution
+    /// log-normally distributed
     "log_normal" = LOG_NORMAL.form.such_as(&["{median: 5ms, sigma: 0.5, least: 1ms}"]) => LOG_NORMAL.read,
-    /// `least` plus what is drawn from an exponential distribution
+    /// `least` plus an exponentially distributed duration
     "exponential" = EXPONENTIAL.form.such_as(&["{mean: 5ms, least: 1ms}"]) => EXPONENTIAL.read,
 }
 
 /// The distributions without the constant.
-pub const DRAWN: &Section = Distribution::FORM.section();
+pub const RANDOM: &Section = Distribution::FORM.section();
 
 const MEAN: Key = Form::Duration.required().such_as(&["5ms"]);
 
-/// The shortest duration that can be drawn.
+/// The lower bound of a distribution.
 pub const LEAST: Key = Form::Duration
     .or("0ms")
-    .named("least", "the shortest duration");
+    .named("least", "the minimum duration");
 
 const NORMAL: Reader<Distribution> = reader! {
-    /// A normal distribution; shorter draws count as `least`.
+    /// A normal distribution; samples are clamped to at least `least`.
     Distribution::Normal("distribution.normal") {
         /// the mean
         mean = MEAN,
@@ -40,7 +40,7 @@ const NORMAL: Reader<Distribution> = reader! {
 };
 
 const LOG_NORMAL: Reader<Distribution> = reader! {
-    /// A log-normal distribution; shorter draws count as `least`.
+    /// A log-normal distribution; samples are clamped to at least `least`.
     Distribution::LogNormal("distribution.log_normal") {
         /// the median
         median = MEAN,
@@ -51,7 +51,7 @@ const LOG_NORMAL: Reader<Distribution> = reader! {
 };
 
 const EXPONENTIAL: Reader<Distribution> = reader! {
-    /// An exponential distribution above a least value.
+    /// An exponential distribution, shifted by `least`.
     Distribution::Exponential("distribution.exponential") {
         /// the mean
         mean = MEAN,

@@ -88,8 +88,8 @@ pub const PERCENT: &str = r"^[0-9]{1,3}(\.[0-9]{1,4})?\s*%$";
 pub fn millionths(text: &str) -> Option<u64> {
     let digits = text.strip_suffix('%')?.trim_end();
     let (whole, decimals) = digits.split_once('.').unwrap_or((digits, "0"));
-    let fits = |digits: &str, most| {
-        (1..=most).contains(&digits.len()) && digits.bytes().all(|digit| digit.is_ascii_digit())
+    let fits = |digits: &str, max| {
+        (1..=max).contains(&digits.len()) && digits.bytes().all(|digit| digit.is_ascii_digit())
     };
     format!("{whole}{decimals:0<4}")
         .parse()

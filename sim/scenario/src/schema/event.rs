@@ -21,22 +21,22 @@ pub const EVENTS: Form = Form::Any(&[Form::List(&Event::FORM, 0), Form::Nothing]
 const LINK: Form = Form::Pair(&ContainerId::FORM);
 
 section! {
-    /// Something that happens at a time, or at a rate.
+    /// A fault or change, at a fixed time or as a Poisson process.
     struct Event("event") {
-        /// when it happens
+        /// the time of the event
         at: Option<Nanos> = Duration.such_as(&["2s"]),
-        /// events per second on average, above 0
+        /// the mean number of events per second, greater than 0
         rate: Option<f64> = Number(0.0, 1e6).such_as(&["0.5"]),
         /// when events at a rate begin
         from: Nanos = Duration.or("0s"),
         /// when events at a rate end
         until: Option<Nanos> = Duration.such_as(&["10s"]),
-        /// after how long it is undone, unless another outage of the same node or link lasts
-        /// longer; at a rate it may be drawn
+        /// the time until recovery, unless another outage of the same node or link lasts longer;
+        /// with `rate` it may be a distribution
         lasts: Option<Distribution> = Distribution::FORM.such_as(&["500ms"]),
-        /// whether a restarting node keeps what it knew
+        /// whether a restarted node keeps its state
         memory: bool = Boolean.or("false"),
-        /// nodes stop without notice; at a rate, one of these nodes, or of `any`
+        /// nodes fail silently; at a rate, one of these nodes, or of `any`
         "crash" = NODES.such_as(&["B", "{zone: a}", "any"]),
         /// nodes that are down start again; a reboot is a `crash` with `lasts`
         "restart" = NODES.such_as(&["B"]),
@@ -44,14 +44,14 @@ section! {
         "leave" = NODES.such_as(&["D"]),
         /// nodes join; if this is the first event of a node, it was absent before
         "join" = NODES.such_as(&["E"]),
-        /// nodes take no jobs any more, and those that run there are placed again
+        /// nodes accept no more jobs, and their jobs are evicted and rescheduled
         "drain" = NODES.such_as(&["B", "{zone: [a, b]}"]),
-        /// nodes are drained, go down and return, some at a time
+        /// a rolling upgrade: nodes are drained and restarted in batches
         "upgrade" = Upgrade::FORM.such_as(&["{nodes: {zone: a}, takes: 30s}"]),
-        /// the link between two nodes fails, both ways; at a rate also one of the links at a node,
-        /// at several, or at `any`
+        /// the link between two nodes fails in both directions; at a rate also one of the links at
+        /// a node, at several, or at `any`
         "link_down" = Any(&[LINK, ContainerId::FORM, NODE_LIST, SELECTOR]).such_as(&["[A, B]"]),
-        /// the link between two nodes works again, unless a partition cuts it
+        /// the link between two nodes recovers, unless a partition cuts it
         "link_up" = LINK.such_as(&["[A, B]"]),
         /// cuts these nodes off from the others; at a rate, the nodes around a random one
         "partition" = Any(&[ContainerId::FORM, NODE_LIST, SELECTOR, AROUND.form])
@@ -61,7 +61,7 @@ section! {
         /// attributes of a node change; at a rate, one attribute of some node
         "attributes" = Any(&[Attributes::FORM, AnyAttribute::FORM])
             .such_as(&["{node: A, values: {rank: 7, group: null}}"]),
-        /// the request from now on; keys that are left out stay unchanged
+        /// the request from now on; omitted keys stay unchanged
         "request" = REQUEST,
     }
     One(&["at", "rate"]);
@@ -76,14 +76,14 @@ section! {
 }
 
 section! {
-    /// Nodes that are replaced, so many at a time. Each takes no jobs any more, so that those that
-    /// run there move; then it is down for a while, and returns empty. Then the next ones follow.
+    /// A rolling upgrade. Each batch of nodes is drained, goes down, and returns empty; then the
+    /// next batch follows.
     struct Upgrade("event.upgrade") {
         /// the nodes
         nodes: Vec<ContainerId> = NODES.required().such_as(&["{zone: a}"]) => read_nodes,
-        /// how many at a time
-        at_once: u32 = Whole(1, u32::MAX as i128).or("1"),
-        /// how long a node takes no jobs before it goes down
+        /// the batch size
+        at_once: u32 = Integer(1, u32::MAX as i128).or("1"),
+        /// the grace period between draining a node and taking it down
         notice: Nanos = Duration.or("5s"),
         /// how long a node is down
         takes: Nanos = DurationFrom("1ms").required().such_as(&["30s"]),
@@ -93,7 +93,7 @@ section! {
 const AROUND: Reader<ChurnKind> = reader! {
     /// The nodes around a random one.
     ChurnKind::Partition("event.partition") {
-        /// how far it reaches
+        /// the radius, in hops
         hops = u32::FORM.required(),
     }
 };
@@ -112,7 +112,7 @@ section! {
 section! {
     /// An attribute of a random node that changes to a random value.
     struct AnyAttribute("event.attributes at a rate") {
-        /// one of these nodes; by default of all
+        /// the nodes to choose from; all by default
         nodes: Vec<ContainerId> = NODES => read_any,
         /// the attribute
         attribute: String = Name("an attribute").required().such_as(&["rank"]),
@@ -122,8 +122,8 @@ section! {
 }
 
 const REQUEST: Form = declare! {
-    /// The request from now on. Without `conditions`, the old ones hold whenever enough of their
-    /// nodes are requested.
+    /// The request from now on. Without `conditions`, the previous ones apply whenever enough of
+    /// their nodes are requested.
     ("event.request") {
         "nodes" = request::NODES,
         /// all conditions
@@ -136,16 +136,17 @@ const REQUEST: Form = declare! {
 /// whole.
 const MAX_CHANGES: usize = 1_000_000;
 
-/// Events that one entry with a rate may be expected to draw.
-const MAX_DRAWN: f64 = 100_000.0;
+/// Events that one entry with a rate may be expected to generate.
+const MAX_SAMPLED: f64 = 100_000.0;
 
 /// Reads events one after another.
 struct Events {
-    /// The names of request nodes after the events so far: the number of copies can change.
+    /// The names of request nodes after the events so far: the number of replicas can change.
     names: Option<RequestNames>,
-    /// The same when `conditions` were last given: only these copies are covered by them.
+    /// The same when `conditions` were last given: only these replicas are covered by them.
     covered: Option<RequestNames>,
-    /// The request after the events so far; `None` where it has diagnostics, or where there is none.
+    /// The request after the events so far; `None` where it has diagnostics, or where there is
+    /// none.
     latest: Option<RequestChange>,
     /// Request nodes and conditions of all changes so far.
     changed: usize,
@@ -153,7 +154,7 @@ struct Events {
     faults: Faults,
 }
 
-/// Reads the section; entries that do not fit are left out. `start` is the request at the start of
+/// Reads the section; entries that are invalid are skipped. `start` is the request at the start of
 /// the run.
 pub fn read(at: &Cursor, start: Option<RequestChange>) -> Option<Faults> {
     let names = at.requests.cloned();
@@ -189,7 +190,7 @@ pub(super) fn check_running(at: &Cursor, faults: &Faults, kinds: &[Kind]) {
             quoted(&kind.name)
         );
         at.on_key()
-            .refuse(message, "name only nodes that are there from the start");
+            .refuse(message, "list only nodes that are present from the start");
     }
 }
 
@@ -207,7 +208,7 @@ impl Events {
             .filter(|_| at.key() == "crash" && event.lasts.is_none())
         {
             memory.refuse(
-                "a crash without `lasts` is for ever, so that no memory is left",
+                "`memory` has no effect on a permanent crash; add `lasts`",
                 None,
             );
         }
@@ -219,7 +220,7 @@ impl Events {
             Some(_) => {
                 return entry
                     .get("lasts")?
-                    .unfit_for("a duration: only events at a `rate` draw theirs");
+                    .mismatch_with("a duration: a distribution requires `rate`");
             }
             None => None,
         };
@@ -236,7 +237,7 @@ impl Events {
             "join" => each(&Fault::Join)?,
             "drain" if has_request => at
                 .on_key()
-                .fail("there are no jobs that could move", "`leave` fits")?,
+                .fail("`drain` requires a workload", "use `leave`")?,
             "drain" => each(&Fault::Drain)?,
             "upgrade" => {
                 return Upgrade::read(&at)
@@ -247,7 +248,7 @@ impl Events {
             "link_up" => link().map(|(from, to)| vec![Fault::LinkUp(from, to)])?,
             "partition" => vec![Fault::Partition(read_nodes(&at)?)],
             "heal" if at.boolean()? => vec![Fault::Heal],
-            "heal" => at.fail("`heal: false` heals nothing", None)?,
+            "heal" => at.fail("`heal` must be `true`", None)?,
             "attributes" => {
                 let Attributes { node, values } = Attributes::read(&at)?;
                 node.into_iter()
@@ -260,7 +261,7 @@ impl Events {
             _ if has_request => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
             _ => at
                 .on_key()
-                .fail("there is no `request` that could change", None)?,
+                .fail("the scenario has no `request` to change", None)?,
         };
         self.warn_about_idle(&at, &faults);
         event.at.map(|at| {
@@ -391,9 +392,10 @@ impl Events {
                 .get_index_of(&format!("{name}-1"))
                 .is_some_and(is_named)
         }) {
-            let message =
-                format!("`{name}` gets more copies, but the conditions so far do not cover them");
-            entry.refuse(message, "give all `conditions` anew in this change");
+            let message = format!(
+                "`{name}` gets more replicas, but the current conditions do not cover them"
+            );
+            entry.refuse(message, "repeat all `conditions` in this event");
             self.covered.clone_from(&self.names);
         }
         Some(RequestChange {
@@ -437,7 +439,7 @@ fn read_churn(event: &Event, entry: &Cursor, at: &Cursor) -> Option<Churn> {
         "partition" if at.has("hops") => ((AROUND.read)(at)?, Vec::new()),
         "partition" => at.fail(
             "a partition at a rate is around a random node",
-            "say how far it reaches: `{hops: 1}`",
+            "give its radius: `{hops: 1}`",
         )?,
         "attributes" => {
             let AnyAttribute {
@@ -456,13 +458,12 @@ fn read_churn(event: &Event, entry: &Cursor, at: &Cursor) -> Option<Churn> {
     let rate = entry.get("rate")?;
     let expected = per_second * until.saturating_sub(from) as f64 / SECOND as f64;
     if per_second == 0.0 {
-        rate.refuse("a rate is above 0", None);
+        rate.refuse("the rate must be greater than 0", None);
     } else if from >= until {
-        rate.refuse("`from` is not before `until`", None);
-    } else if expected > MAX_DRAWN {
-        let message =
-            format!("about {expected:.0} events are too many; at most {MAX_DRAWN} are drawn");
-        rate.refuse(message, "a lower `rate` or an earlier `until` fits");
+        rate.refuse("`from` must be before `until`", None);
+    } else if expected > MAX_SAMPLED {
+        let message = format!("too many events: about {expected:.0}, the limit is {MAX_SAMPLED}");
+        rate.refuse(message, "use a lower `rate` or an earlier `until`");
     }
     Some(Churn {
         per_second,

@@ -30,15 +30,15 @@ pub fn section() -> &'static Section {
 }
 
 const WITHOUT_METRICS: Form = declare! {
-    /// What the outcome is checked against; keys that are left out are not checked. If one check
+    /// The expected outcome; omitted keys are not checked. If one check
     /// fails, the exit code is 1.
     ("expect") {
         /// how the run ends; a list allows any of its entries
         "verdict" = Any(&[Verdict::FORM, List(&Verdict::FORM, 1)]).such_as(&["converged", "[converged, oscillating]"]),
-        /// the container node of each request node, or `null`; request nodes that are left out are
-        /// not checked; a list allows any of its entries
+        /// the container node of each request node, or `null`; omitted request nodes are not
+        /// checked; a list allows any of its entries
         "stitching" = Any(&[STITCHING, List(&STITCHING, 1)]).such_as(&["{x: A, y: null}", "[{x: A, y: B}, {x: B, y: A}]"]),
-        /// `true`: all pass; `false`: some do not; or of each by name
+        /// `true`: all pass; `false`: at least one fails; or the result of each, by name
         "validators" = Any(&[Boolean, Map(&by("names of validators", Boolean, 1))])
             .such_as(&["true", "{max_incoming_edges.b: true}"]),
         /// with `run.repeat`: how many runs have to meet all of the above
@@ -149,7 +149,7 @@ const STITCHING: Form = Form::Map(&by(
 const NOT_NEGATIVE: Form = Form::Number(0.0, f64::MAX);
 
 const RANGE: Form = declare! {
-    /// Bounds, both included.
+    /// Inclusive bounds.
     ("expect.welfare") {
         /// the lower bound
         "at_least" = f64::FORM,
@@ -160,7 +160,7 @@ const RANGE: Form = declare! {
 };
 
 const COUNT_RANGE: Form = declare! {
-    /// Bounds of a number that is not negative, both included.
+    /// Inclusive bounds on a non-negative number.
     ("expect.messages") {
         /// the lower bound
         "at_least" = NOT_NEGATIVE,
@@ -173,8 +173,8 @@ const COUNT_RANGE: Form = declare! {
 const SHARE: Form = declare! {
     /// A share of the runs.
     ("expect.runs") {
-        /// this share of the runs
-        "at_least" = Pattern(PERCENT, "a share above 0% and up to 100%, with up to four decimals")
+        /// the minimum percentage of runs
+        "at_least" = Pattern(PERCENT, "a percentage above 0% and up to 100%, with up to four decimals")
             .required().such_as(&["95%"]),
     }
 };
@@ -188,7 +188,7 @@ pub enum Subject<'a> {
     Jobs(&'a [Framework]),
 }
 
-/// Reads the section; what does not fit is left out.
+/// Reads the section; what is invalid is left out.
 pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
     let at = at.fields(section())?;
     let mut expect = Expectations::default();
@@ -204,27 +204,29 @@ pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
         ) {
             ("jobs" | "refused_share" | "time_to_place_ms", Subject::Jobs([first, ..]), _) => {
                 let hint = format!(
-                    "expect something of their jobs under `frameworks.{}`",
+                    "put expectations on their jobs under `frameworks.{}`",
                     first.name
                 );
                 at.on_key().refuse(
-                    format!("with frameworks, `{key}` would be about their hosts"),
+                    format!("with frameworks, `{key}` would refer to their hosts"),
                     Some(hint),
                 );
             }
             ("verdict", ..) => expect.verdict = each(&at, |at| read_verdict(at, subject)),
             ("runs", ..) => expect.runs = read_quota(&at).unwrap_or_default(),
             (_, Subject::Request(_), Of::Jobs | Of::Frameworks | Of::Clusters) => {
-                at.on_key()
-                    .refuse(format!("`{key}` is about the jobs of a workload"), None);
+                at.on_key().refuse(
+                    format!("`{key}` applies only to the jobs of a workload"),
+                    None,
+                );
             }
-            (_, Subject::Jobs(_), Of::Request) => at
-                .on_key()
-                .refuse(format!("`{key}` is about a request, not jobs"), None),
-            (_, _, Of::Clusters) if !at.document().has("entities") => at.on_key().refuse(
-                format!("`{key}` is about `entities`, and there are none"),
+            (_, Subject::Jobs(_), Of::Request) => at.on_key().refuse(
+                format!("`{key}` applies only to a request, not to jobs"),
                 None,
             ),
+            (_, _, Of::Clusters) if !at.document().has("entities") => at
+                .on_key()
+                .refuse(format!("`{key}` requires `entities`"), None),
             ("stitching", ..) => expect.stitching = each(&at, read_stitching),
             ("validators", Subject::Request(known), _) => {
                 expect.validators = known.and_then(|known| read_validators(&at, known));
@@ -247,7 +249,7 @@ fn read_verdict(at: &Cursor, subject: Subject) -> Option<String> {
     };
     at.fail(
         format!("a run of {of} never has the verdict `{verdict}`"),
-        Some(format!("if all goes well, it is `{fits}`")),
+        Some(format!("a successful run is `{fits}`")),
     )
 }
 
@@ -323,13 +325,13 @@ fn read_metric(at: &Cursor, metric: &Metric) -> Option<Expected> {
         .find(|bound| *bound > metric.upper_bound())
     {
         return at.fail(
-            format!("found {bound}, but this is a share from 0 to 1"),
+            format!("found {bound}, expected a fraction from 0 to 1"),
             "5% is written as 0.05",
         );
     }
     match at_least.zip(at_most) {
-        Some((least, most)) if least > most => at.fail(
-            format!("nothing is at least {least} and at most {most}"),
+        Some((min, max)) if min > max => at.fail(
+            format!("empty range: the lower bound {min} exceeds the upper bound {max}"),
             None,
         ),
         _ => Some(Expected::Within(Range { at_least, at_most })),
@@ -364,7 +366,7 @@ fn read_stitching(at: &Cursor) -> Option<ExpectedStitching> {
     if unknown > 1 {
         let hint = "if the graphs have changed, remove `expect.stitching`; `--set expect={}` does \
                     that for one command";
-        at.refuse("this stitching is of other nodes", hint);
+        at.refuse("this stitching refers to several unknown nodes", hint);
     }
     Some(stitches)
 }
@@ -388,7 +390,7 @@ fn read_validators(at: &Cursor, validators: &[Validator]) -> Option<ExpectedVali
         Content::Boolean(_) if names.is_empty() => at.fail(NONE, HINT),
         Content::Boolean(all) => Some(ExpectedValidators::All(all)),
         Content::Map(_) => at.read_entries(read).map(ExpectedValidators::Named),
-        _ => at.unfit(),
+        _ => at.mismatch(),
     }
 }
 
@@ -398,7 +400,7 @@ fn read_quota(at: &Cursor) -> Option<Quota> {
         return if at.node.text() == Some("all") {
             Some(Quota::All)
         } else {
-            at.unfit()
+            at.mismatch()
         };
     }
     at.declared_fields()?.required("at_least", |at| {
@@ -409,6 +411,6 @@ fn read_quota(at: &Cursor) -> Option<Quota> {
             .filter(|share| (1..=Quota::WHOLE.into()).contains(share));
         share
             .map(|share| Quota::Share(share as u32))
-            .or_else(|| at.unfit())
+            .or_else(|| at.mismatch())
     })
 }

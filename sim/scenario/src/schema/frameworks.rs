@@ -7,14 +7,14 @@ use huddle_problem::framework::*;
 use huddle_problem::model::Demand;
 use huddle_problem::workload::{FreeCapacity, Kind, Resource, Source, Until, Workload};
 
-use super::calendar::{Dated, put_on_one_clock};
+use super::calendar::{Dated, align_clocks};
 use super::prelude::*;
 use super::{unused, workload};
 
-/// The most hosts that a controller can ask for.
+/// The maximum number of hosts that a controller can ask for.
 const MAX_HOSTS: i128 = 10_000_000;
 
-/// The most steps of a controller.
+/// The maximum number of steps of a controller.
 const MAX_STEPS: Nanos = 1_000_000_000;
 
 words!(Ratio { ToPending, ToAll });
@@ -24,23 +24,24 @@ words!(AntiWindup { Outward, Always });
 pub const FRAMEWORKS: Form = Form::Map(&by("names of frameworks", Settings::FORM, 1));
 
 section! {
-    /// A queue of jobs that takes hosts from the container, and gives them back. Jobs run first
+    /// A job queue that acquires hosts from the container, and releases them. Jobs run first
     /// come, first served.
     struct Settings("frameworks") {
         /// its jobs; each needs as many hosts as its demand fills, and must end
         workload: Workload = workload::WORKLOAD.form.required().such_as(&[
             "{jobs: {web: {demand: {cpu: 2}, lifetime: 1min}}, arrivals: {rate: 1}, until: {jobs: 100}}",
         ]) => read_workload,
-        /// what it takes from an offer of a node
+        /// the resources of one host
         host: Demand = Demand::FORM.required().such_as(&["{cpu: 1}"]) => |at| at.strictly(Demand::read),
-        /// the node where its queue is; by default the first node for the first framework, and so
+        /// the node that holds its queue; by default the first node for the first framework, and so
         /// on
         entry: Option<ContainerId> = ContainerId::FORM,
-        /// a host that no job needs is given back after this time
+        /// an idle host is released after this time
         idle: Nanos = Duration.or("60s"),
-        /// the time from taking a host until jobs can run on it
+        /// the time from acquiring a host until it can run jobs
         startup: Distribution = Distribution::FORM.or("0s").such_as(&["{uniform: [60s, 3min]}"]),
-        /// how many hosts it holds; `greedy`: every offer while jobs wait
+        /// the controller for the number of hosts; `greedy` accepts every offer while jobs are
+        /// pending
         control: AnyController = AnyController::FORM.or("greedy").such_as(&["{fixed: 40}"]),
     }
 }
@@ -48,41 +49,41 @@ section! {
 type AnyController = Arc<dyn Controller>;
 
 choice! {
-    /// What says how many hosts a framework holds.
+    /// The controller that determines how many hosts a framework holds.
     AnyController("frameworks.control") or Form::Word(&["greedy"]) => |at| at.word().map(|_| Arc::new(Greedy) as _);
     /// brings the ratio of running to pending jobs to a target
     "pid" = Pid::FORM => |at| Some(Arc::new(Pid::read(at)?)),
-    /// takes hosts for a share of what waiting jobs need
+    /// acquires hosts for a fraction of the pending demand
     "proportional" = Proportional::FORM => |at| Some(Arc::new(Proportional::read(at)?)),
-    /// takes hosts for all waiting jobs, up to a maximum
+    /// acquires hosts for all pending jobs, up to a maximum
     "backlog" = Backlog::FORM => |at| Some(Arc::new(Backlog::read(at)?)),
-    /// holds so many hosts until its last job has ended
-    "fixed" = Whole(0, MAX_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
+    /// holds this many hosts until its last job has ended
+    "fixed" = Integer(0, MAX_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
 }
 
 section! {
     /// A proportional-integral-derivative controller. Its error is `target` minus the ratio, or 0
     /// if nothing is pending.
     Pid("frameworks.control.pid") {
-        /// the ratio to reach
+        /// the setpoint
         target = Number(0.0, 1e9).or("0.3"),
         /// how running jobs are compared with pending ones
         ratio = Ratio::FORM.or("running/pending"),
-        /// the time between two steps
+        /// the control interval
         interval = DurationFrom("1ms").or("1s").such_as(&["10s"]),
-        /// the factors of the error, of its sum, and of its last change
+        /// the proportional, integral and derivative gains
         gains = List(&Number(-1e9, 1e9), 3).or("[1.0, 0.2, 0.01]") => read_gains,
-        /// the most hosts that it holds
-        maximum = Whole(1, MAX_HOSTS).or("100"),
-        /// when the sum of errors stops: while it would take the output further `outward` beyond 0
-        /// or `maximum`, or `always` while there are no or `maximum` hosts, which can stop it for
-        /// ever
+        /// the maximum number of hosts
+        maximum = Integer(1, MAX_HOSTS).or("100"),
+        /// anti-windup: integration pauses while it would push the output further `outward` beyond
+        /// 0 or `maximum`, or `always` while the output is saturated, which can freeze the
+        /// controller
         windup = AntiWindup::FORM.or("outward"),
     }
 }
 
 section! {
-    /// Takes hosts for a share of what waiting jobs need, and at least for the first of them.
+    /// Acquires hosts for a fraction of the pending demand, and at least for the first pending job.
     Proportional("frameworks.control.proportional") {
         /// the share
         gain = Number(0.0, 1e6).or("0.5"),
@@ -90,17 +91,17 @@ section! {
 }
 
 section! {
-    /// Takes as many hosts as waiting jobs need, but at most `maximum` without those that are busy,
-    /// as KEDA does.
+    /// Acquires as many hosts as pending jobs need, but at most `maximum` minus the busy hosts, as
+    /// KEDA does.
     Backlog("frameworks.control.backlog") {
-        /// the most hosts that it holds
-        maximum = Whole(1, MAX_HOSTS).or("100"),
+        /// the maximum number of hosts
+        maximum = Integer(1, MAX_HOSTS).or("100"),
     }
 }
 
 fn read_gains(at: &Cursor) -> Option<[f64; 3]> {
     let gains = at.list()?.filter_map(|gain| gain.number()).collect_array();
-    gains.or_else(|| at.fail("there are three gains", "gains: [1.0, 0.2, 0.01]"))
+    gains.or_else(|| at.fail("expected three gains", "gains: [1.0, 0.2, 0.01]"))
 }
 
 /// Reads all frameworks, for a run with this limit on its time.
@@ -123,9 +124,11 @@ pub fn read_all(at: &Cursor, limit: Option<Nanos>) -> Option<Vec<Framework>> {
             .zip(controller.interval())
             .map_or(0, |(time, step)| time / step.max(1));
         if steps > MAX_STEPS {
-            let message = format!("it would take {steps} steps; at most {MAX_STEPS} fit");
-            at.get("control")?
-                .refuse(message, "a longer `interval`, or an earlier end of the run");
+            let message = format!("too many control steps: {steps}, the limit is {MAX_STEPS}");
+            at.get("control")?.refuse(
+                message,
+                "use a longer `interval`, or an earlier end of the run",
+            );
         }
         let name = at.key().into();
         let entry = entry.unwrap_or(ContainerId::at(number % container.len()));
@@ -146,7 +149,7 @@ pub fn read_all(at: &Cursor, limit: Option<Nanos>) -> Option<Vec<Framework>> {
         .filter_map(|Framework { name, workload, .. }| {
             Dated::jobs(format!("frameworks.{name}"), Arc::make_mut(workload))
         });
-    put_on_one_clock(dated, at.context);
+    align_clocks(dated, at.context);
     Some(frameworks)
 }
 
@@ -161,7 +164,7 @@ fn read_workload(at: &Cursor) -> Option<Workload> {
     let ends = listed || workload.kinds.iter().all(|kind| kind.lifetime.is_some());
     if !ends && workload.lifetime.is_none() {
         at.refuse(
-            "nothing says how long jobs run",
+            "the jobs of a framework need a `lifetime`",
             "lifetime: {exponential: {mean: 10min}}",
         );
     }
@@ -172,10 +175,8 @@ fn read_workload(at: &Cursor) -> Option<Workload> {
     }
     let refuse_idle = |at: &Cursor, keys: &[&str]| {
         for idle in keys.iter().filter_map(|key| at.get(key)) {
-            idle.on_key().refuse(
-                "this has no effect on the jobs of a framework",
-                "leave it out",
-            );
+            idle.on_key()
+                .refuse("this has no effect on the jobs of a framework", "remove it");
         }
     };
     refuse_idle(at, &["guards"]);
@@ -210,32 +211,32 @@ fn read_workload(at: &Cursor) -> Option<Workload> {
         !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty()
     };
     if workload.kinds.iter().any(is_bound) {
-        let message = "jobs of a framework run on any of its hosts: nothing can say more about \
-                       nodes than `host`";
+        let message = "jobs of a framework run on any of its hosts: placement constraints other \
+                       than `host` are not supported";
         at.refuse(message, None);
     }
     Some(workload)
 }
 
-/// Refuses a host for which no node has room, or which has nothing of a resource that jobs need.
+/// Refuses a host that fits on no node, or which has nothing of a resource that jobs need.
 fn check_host(at: &Cursor, host: &Demand, workload: &Workload, container: &Container) {
     if host.iter().all(|amount| *amount == 0) {
-        return at.refuse("a host needs some of a resource", "host: {cpu: 1}");
+        return at.refuse(
+            "a host must have a non-zero amount of some resource",
+            "host: {cpu: 1}",
+        );
     }
     if !container
         .nodes()
         .any(|node| FreeCapacity::of(&workload.resources, container, node).fits(host))
     {
-        return at.refuse("no node has room for such a host", None);
+        return at.refuse("no node has the capacity for such a host", None);
     }
     for resource in host.iter().positions(|amount| *amount == 0) {
         if let Some(kind) = workload.kinds.iter().find(|kind| kind.total(resource) > 0) {
             let name = &workload.resources[resource].name;
             at.refuse(
-                format!(
-                    "`{}` needs `{name}`, of which a host has nothing",
-                    kind.name
-                ),
+                format!("`{}` needs `{name}`, but a host has none", kind.name),
                 None,
             );
         }

@@ -1,5 +1,5 @@
-//! The key `network.latency`: drawn for each message, or fixed per link by an edge attribute or by
-//! the distance of its ends. Shortcuts may have their own latency.
+//! The key `network.latency`: sampled for each message, or fixed per link by an edge attribute or
+//! by the distance of its ends. Shortcuts may have their own latency.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -8,7 +8,7 @@ use huddle_problem::model::LinkId;
 use huddle_problem::plan::Latency;
 use huddle_problem::random::sample_distribution;
 
-use super::distribution::{DRAWN, LEAST};
+use super::distribution::{LEAST, RANDOM};
 use super::duration::{self, DurationError};
 use super::prelude::*;
 use super::workload::is_missing;
@@ -16,7 +16,7 @@ use super::workload::is_missing;
 /// The mean radius of the earth in kilometres (IUGG: (2a + b) / 3 of the GRS 80 ellipsoid).
 const EARTH_RADIUS_KM: f64 = 6_371.008_8;
 
-/// What fits under the key.
+/// The valid values under the key.
 pub const LATENCIES: Form = Form::Any(&[Form::Duration, LATENCY, ByAttribute::FORM]);
 
 const ATTRIBUTE: Key = Form::Name("an edge attribute").named(
@@ -25,12 +25,12 @@ const ATTRIBUTE: Key = Form::Name("an edge attribute").named(
 );
 
 const LATENCY: Form = declare! {
-    /// A latency that is drawn for every message, or that depends on the edge.
+    /// A latency that is sampled for every message, or that depends on the edge.
     ("network.latency") {
-        "uniform" = DRAWN.keys[0],
-        "normal" = DRAWN.keys[1],
-        "log_normal" = DRAWN.keys[2],
-        "exponential" = DRAWN.keys[3],
+        "uniform" = RANDOM.keys[0],
+        "normal" = RANDOM.keys[1],
+        "log_normal" = RANDOM.keys[2],
+        "exponential" = RANDOM.keys[3],
         "attribute" = ATTRIBUTE,
         /// for each edge from the great-circle distance of its ends
         "geographic" = Geographic::FORM.such_as(&["{latitude: Latitude, longitude: Longitude, per_km: 5us}"]),
@@ -39,8 +39,8 @@ const LATENCY: Form = declare! {
 };
 
 section! {
-    /// A latency from an attribute of each edge. Of several edges between two nodes, a message
-    /// takes the fastest that leads its way, or else the fastest that leads back.
+    /// A latency from an attribute of each edge. Of several edges between two nodes, a message uses
+    /// the fastest one in its direction, or else the fastest in the opposite direction.
     struct ByAttribute("network.latency.attribute") {
         attribute: String = ATTRIBUTE.required(),
         /// what the number 1 in the attribute stands for: a time unit, or a duration such as `5us`
@@ -52,13 +52,13 @@ section! {
 }
 
 section! {
-    /// A latency by distance on the globe.
+    /// A latency proportional to the great-circle distance.
     struct Geographic("network.latency.geographic") {
         /// the attribute of nodes with their latitude in degrees
         latitude: String = NODE_ATTRIBUTE => |at| at.known_attribute(),
         /// the attribute of nodes with their longitude in degrees
         longitude: String = NODE_ATTRIBUTE => |at| at.known_attribute(),
-        /// the time that a message takes per kilometre
+        /// the latency per kilometre
         per_km: Nanos = Duration.required().such_as(&["5us"]),
         least: Nanos = LEAST,
         /// for links with an end that has no position
@@ -89,7 +89,7 @@ fn read_unit(at: &Cursor) -> Option<f64> {
     }
     match duration::parse_unrounded(text) {
         Ok(nanos) if nanos > 0.0 && nanos.is_finite() => Some(nanos),
-        Ok(_) => at.unfit_for("a positive duration"),
+        Ok(_) => at.mismatch_with("a positive duration"),
         Err(error) => at.fail(error, None),
     }
 }
@@ -148,7 +148,7 @@ fn from_attribute(at: &Cursor, shortcuts: Option<Distribution>) -> Option<Latenc
         }
     }
     refuse_unusable(&at, &unusable)?;
-    let lacking = format!("lacks {name}, and there is no `default`");
+    let lacking = format!("has no {name}, and there is no `default`");
     per_link(&at, shortcuts, &lacking, |link| {
         fastest[link as usize].map(|(_, nanos)| nanos).or(default)
     })

@@ -19,23 +19,23 @@ pub const VALUES: Form = Form::List(&Form::Value, 1);
 pub const SELECTOR: Form = Form::Map(&by("attributes", Form::Any(&[Form::Value, VALUES]), 1));
 
 /// A container, and what is not known of it.
-pub struct Built {
+pub struct BuiltContainer {
     /// The graph.
     pub container: Container,
     /// The types of its nodes.
     pub types: Types,
     /// Attributes with a value that has a diagnostic; checks leave them out.
-    pub doubtful: BTreeSet<String>,
-    /// What generated parts are drawn from.
+    pub invalid_attributes: BTreeSet<String>,
+    /// What generated parts are sampled from.
     pub seed: u64,
 }
 
-impl From<Container> for Built {
+impl From<Container> for BuiltContainer {
     fn from(container: Container) -> Self {
         Self {
             types: Types::of(&container),
             container,
-            doubtful: BTreeSet::new(),
+            invalid_attributes: BTreeSet::new(),
             seed: 0,
         }
     }
@@ -43,7 +43,7 @@ impl From<Container> for Built {
 
 impl<'a> Cursor<'a> {
     /// The same value, where all inside it can refer to this container.
-    pub(super) fn among(self, built: Option<&'a Built>) -> Self {
+    pub(super) fn among(self, built: Option<&'a BuiltContainer>) -> Self {
         Self {
             built,
             nodes: built.map(|built| built.container.names()),
@@ -59,7 +59,7 @@ impl<'a> Cursor<'a> {
     /// The types of container nodes, unless some have diagnostics.
     pub(super) fn types(&self) -> Option<&'a Types> {
         self.built
-            .filter(|built| !built.doubtful.contains("type"))
+            .filter(|built| !built.invalid_attributes.contains("type"))
             .map(|built| &built.types)
     }
 
@@ -101,7 +101,7 @@ impl<'a> Cursor<'a> {
     fn lacks(&self, attribute: &str) -> bool {
         self.built.is_some_and(|built| {
             built.container.values(attribute).next().is_none()
-                && !built.doubtful.contains(attribute)
+                && !built.invalid_attributes.contains(attribute)
         })
     }
 
@@ -114,8 +114,8 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Adds a warning if no container node has an attribute, for a `user` to which its absence is an
-    /// answer.
+    /// Adds a warning if no container node has an attribute, for a `user` to which its absence is
+    /// an answer.
     pub(super) fn warn_about_attribute(&self, name: &str, user: &str) {
         if self.lacks(name) {
             self.context.warn(format!(
@@ -157,8 +157,8 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Adds a warning if the formula for credits cannot read an attribute: no container node has it,
-    /// or it is text.
+    /// Adds a warning if the formula for credits cannot read an attribute: no container node has
+    /// it, or it is text.
     pub(super) fn warn_about_input(&self, name: &str) {
         self.warn_about_attribute(name, "credits");
         let Some(container) = self.container() else {
@@ -170,7 +170,7 @@ impl<'a> Cursor<'a> {
         {
             let [name, node, text] = [name, container.name(node), text].map(quoted);
             self.context.warn(format!(
-                "{}: {name} of the node {node} is the text {text}, which counts as missing",
+                "{}: {name} of the node {node} is the string {text}, which counts as missing",
                 self.path()
             ));
         }
@@ -215,7 +215,10 @@ pub fn read_nodes(at: &Cursor) -> Option<Vec<ContainerId>> {
             [name] => name,
             [one, other, ..] => {
                 entry.refuse(
-                    format!("{} can be {one} or {other}", quoted(entry.key())),
+                    format!(
+                        "{} is ambiguous: it matches {one} and {other}",
+                        quoted(entry.key())
+                    ),
                     None,
                 );
                 continue;
@@ -233,7 +236,9 @@ pub fn read_nodes(at: &Cursor) -> Option<Vec<ContainerId>> {
                 .collect();
             let wanted = values.first().map_or(String::new(), Value::to_string);
             let hint = if known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..]) {
-                Some(format!("its values are text; write \"{wanted}\" in quotes"))
+                Some(format!(
+                    "its values are strings; write \"{wanted}\" in quotes"
+                ))
             } else {
                 at.context.hint(&wanted, known.iter().map(String::as_str))
             };

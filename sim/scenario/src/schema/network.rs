@@ -8,7 +8,7 @@ use huddle_problem::plan::faults::{Detector, Impairment, LinkImpairment, Reorder
 use huddle_problem::plan::{Latency, Network};
 
 use super::latency::{self, LATENCIES};
-use super::lookup::{Built, NODES, read_nodes};
+use super::lookup::{BuiltContainer, NODES, read_nodes};
 use super::prelude::*;
 use crate::generate::{self, MAX_SHORTCUTS};
 
@@ -16,26 +16,25 @@ use crate::generate::{self, MAX_SHORTCUTS};
 pub const NETWORK: Reader<Impairment> = reader! {
     /// How messages travel.
     Impairment("network") {
-        /// how long a message takes; the live runtime delays messages only where it is given
+        /// the one-way latency; the live runtime adds it only if it is set explicitly
         "latency" = LATENCIES.or("1ms")
             .such_as(&["{uniform: [1ms, 10ms]}", "{attribute: delay, unit: ms, default: 5ms}"]),
-        /// shortcuts beside the edges
+        /// an overlay network of additional gossip links
         "overlay" = Shortcuts::FORM.such_as(&["{topology: random_regular, degree: 2}"]),
-        /// how long a node takes for a message
+        /// the processing time per message
         "processing" = Distribution::FORM.or("0ms"),
-        /// the chance that a message is lost
+        /// the probability that a message is lost
         loss = LOSS.or("0"),
-        /// the chance that a message arrives twice
+        /// the probability that a message is duplicated
         duplication = SHARE.or("0"),
-        /// messages that are held back
+        /// random extra delays, which reorder messages
         reordering = Reordering::FORM,
-        /// the bytes per second of every directed link, for which messages queue; unlimited by
+        /// the bandwidth of every directed link, for which messages queue; unlimited by
         /// default
         bandwidth = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
-        /// links with settings of their own; where several entries are about one, the last one
-        /// counts
+        /// per-link overrides; if several entries match a link, the last one wins
         links = List(&LINKS.form, 0) => read_links,
-        /// how nodes detect that a neighbour is gone
+        /// the failure detector
         "detector" = Detector::FORM,
     }
 };
@@ -44,10 +43,10 @@ pub const NETWORK: Reader<Impairment> = reader! {
 /// `kB/s`.
 const BANDWIDTHS: [(&str, f64); 4] = [("GB/s", 1e9), ("MB/s", 1e6), ("kB/s", 1e3), ("B/s", 1.0)];
 
-/// A chance of loss; some messages must get through.
+/// A loss probability; some messages must get through.
 const LOSS: Form = Form::Number(0.0, 0.99);
 
-/// A share or a chance.
+/// A fraction or a probability.
 const SHARE: Form = Form::Number(0.0, 1.0);
 
 /// Bytes per second.
@@ -57,63 +56,61 @@ const BANDWIDTH: Form = Form::Pattern(
 );
 
 const LINKS: Reader<LinkImpairment> = reader! {
-    /// Links with settings of their own: all from some nodes to some others, in this direction.
+    /// Overrides for all directed links from one set of nodes to another.
     LinkImpairment("network.links") {
-        /// where they start
+        /// the source nodes
         "from" = NODES.required().such_as(&["{site: factory}"]),
-        /// where they end
+        /// the target nodes
         "to" = NODES.required().such_as(&["{site: cloud}"]),
-        /// how long a message takes on them
+        /// their latency
         latency = Distribution::FORM,
-        /// the chance that a message on them is lost
+        /// their loss probability
         loss = LOSS,
-        /// the bytes per second of each
+        /// the bandwidth of each
         bandwidth = BANDWIDTH => read_bandwidth,
     }
 };
 
 section! {
-    /// Messages that are held back, so that later ones overtake them.
+    /// Extra delays that let later messages overtake earlier ones.
     Reordering("network.reordering") {
-        /// the share of messages that are held back
+        /// the fraction of messages that are delayed
         share = SHARE.required().such_as(&["0.1"]),
-        /// how long they are held back
+        /// the extra delay
         delay = Distribution::FORM.required().such_as(&["{uniform: [0ms, 20ms]}"]),
     }
 }
 
 section! {
-    /// How nodes detect that a neighbour is gone, while events are still to come; computed from the
-    /// network by default.
+    /// The failure detector, which runs while events are pending. Defaults are derived from the
+    /// network.
     Detector("network.detector") {
         /// the time between two probes of a neighbour
         interval = DurationFrom("1ms").such_as(&["100ms"]),
-        /// the silence after which a neighbour counts as lost; at least two intervals
+        /// the timeout after which a neighbour is considered down; at least two intervals
         lost_after = DurationFrom("2ms").such_as(&["500ms"]),
     }
 }
 
 section! {
-    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its
-    /// components, so that news needs few hops on graphs of large diameter. They are no edges:
-    /// validators do not count them.
+    /// An overlay of random links (shortcuts) that carry gossip within each connected component, to
+    /// reduce its diameter. They are not edges: validators do not count them.
     struct Shortcuts("network.overlay") {
-        /// the kind of graph that they form
+        /// the topology of the overlay
         topology: &'static str = Word(&["random_regular"]).or("random_regular"),
-        /// how many shortcuts each node has; those that coincide with an edge or with each other
-        /// are one link
-        degree: u32 = Whole(0, MAX_SHORTCUTS as i128).required().such_as(&["2"]),
+        /// the number of shortcuts per node; those that coincide with an edge or with each other
+        /// are merged
+        degree: u32 = Integer(0, MAX_SHORTCUTS as i128).required().such_as(&["2"]),
         /// their seed; by default `container.seed`, or else `run.seed`
         seed: Option<u64> = u64::FORM,
-        /// how long a message takes on a shortcut; by default as `network.latency` says, where that
-        /// needs no edge
+        /// the latency of shortcuts; by default `network.latency`, unless that is an edge attribute
         latency: Option<Distribution> = Distribution::FORM,
     }
 }
 
-/// Adds the shortcuts of a scenario to its container, drawn from their own seed or else from the
+/// Adds the shortcuts of a scenario to its container, sampled from their own seed or else from the
 /// container's.
-pub fn lay_shortcuts(scenario: &Cursor, built: Built) -> Built {
+pub fn add_shortcuts(scenario: &Cursor, built: BuiltContainer) -> BuiltContainer {
     let pairs = scenario.optional("network", |network| {
         let at = network.get("overlay")?;
         let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
@@ -121,7 +118,7 @@ pub fn lay_shortcuts(scenario: &Cursor, built: Built) -> Built {
         let most = at.context.limits.edges;
         if count > most {
             return at.fail(
-                format!("{count} shortcuts are too many; at most {most} are drawn"),
+                format!("too many shortcuts: {count}, the limit is {most}"),
                 None,
             );
         }
@@ -132,7 +129,7 @@ pub fn lay_shortcuts(scenario: &Cursor, built: Built) -> Built {
         ))
     });
     let Some(pairs) = pairs else { return built };
-    Built {
+    BuiltContainer {
         container: built.container.with_shortcuts(pairs),
         ..built
     }
@@ -179,7 +176,9 @@ fn links(container: &Container) -> std::ops::Range<LinkId> {
 
 /// Whether a condition limits the latency between container nodes.
 pub fn is_near(condition: &Condition) -> bool {
-    matches!(condition, Condition::Composition(condition) if matches!(condition.composition, Composition::Near(_)))
+    condition
+        .as_composition()
+        .is_some_and(|condition| matches!(condition.composition, Composition::Near(_)))
 }
 
 /// Refuses latencies without a largest value, if a condition needs one.
@@ -187,8 +186,11 @@ pub fn check_latencies(at: &Cursor, network: &Network, conditions: &[Condition])
     let container = at.container().filter(|_| conditions.iter().any(is_near))?;
     links(container)
         .find(|link| !container.is_shortcut(*link) && network.max_latency(*link).is_none())?;
-    let message = "an edge of the request limits the latency, but here it has no largest value";
-    at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
+    let message = "an edge of the request limits the latency, but this latency has no upper bound";
+    at.fail(
+        message,
+        "use a bounded one, such as `5ms` or `{uniform: [1ms, 10ms]}`",
+    )
 }
 
 /// The bytes per second of a text such as `100kB/s`; `None` if it is no bandwidth.
@@ -203,7 +205,7 @@ fn read_bandwidth(at: &Cursor) -> Option<u64> {
     bytes
         .filter(|bytes| (1.0..1e18).contains(bytes))
         .map(|bytes| bytes as u64)
-        .or_else(|| at.unfit())
+        .or_else(|| at.mismatch())
 }
 
 /// Directed links that differ, by the position of the link.
@@ -227,7 +229,7 @@ fn read_links(at: &Cursor) -> Option<BTreeMap<LinkId, LinkImpairment>> {
             .collect_vec();
         if found.is_empty() && !from.is_empty() && !to.is_empty() {
             entry.refuse(
-                "there is no link from any of these nodes to any of those",
+                "no link leads from a node in `from` to a node in `to`",
                 None,
             );
         }
@@ -243,8 +245,8 @@ fn read_detector(at: &Cursor) -> Option<Detector> {
         .is_some_and(|interval| detector.lost_after < Some(2 * interval))
         && at.has("lost_after")
     {
-        let message = "`lost_after` is below two times `interval`: neighbours would be lost \
-                       between two probes";
+        let message = "`lost_after` must be at least twice `interval`, or neighbours would time \
+                       out between two probes";
         return at.get("lost_after")?.fail(message, None);
     }
     Some(detector)

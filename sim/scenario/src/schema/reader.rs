@@ -1,8 +1,8 @@
 //! Typed reading of the document tree by its declaration.
 //!
-//! [`Cursor`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from
-//! the declaration; a value that does not fit becomes a diagnostic in the declaration's words, and the
-//! caller goes on without it:
+//! [`Cursor`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds
+//! from the declaration; a value that does not fit becomes a diagnostic in the declaration's words,
+//! and the caller goes on without it:
 //!
 //! ```text
 //! network.loss: found the integer `2`, expected a number from 0 to 0.99
@@ -18,15 +18,15 @@ use huddle_problem::parameter::StrategySpec;
 
 use super::prelude::*;
 use super::request::{Mapping, RequestNames};
-use super::{Built, duration};
-use crate::context::{Context, Spot};
+use super::{BuiltContainer, duration};
+use crate::context::{Context, FieldLocation};
 use crate::format::words;
 use crate::tree::{self, Mark};
 
 /// A value of the document with its path, and what it can refer to.
 ///
-/// What has diagnostics of its own is `None`. References to it are not checked, so that one mistake is
-/// reported once.
+/// What has diagnostics of its own is `None`. References to it are not checked, so that one error
+/// is reported once.
 #[derive(Clone, Copy)]
 pub struct Cursor<'a> {
     /// The value.
@@ -40,7 +40,7 @@ pub struct Cursor<'a> {
     pub(crate) form: Form,
     /// A declared value that fits here, as YAML.
     pub(crate) example: Option<&'static str>,
-    pub(crate) built: Option<&'a Built>,
+    pub(crate) built: Option<&'a BuiltContainer>,
     /// The container nodes; they have names before the container is built.
     pub(crate) nodes: Option<&'a NodeNames>,
     pub(crate) requests: Option<&'a RequestNames>,
@@ -58,7 +58,7 @@ pub(crate) enum Position<'a> {
     Index(usize),
 }
 
-/// What would fit in place of a mistake: a text, or perhaps none.
+/// An optional suggestion that accompanies an error.
 pub trait Hint {
     /// The text, if there is one.
     fn text(self) -> Option<String>;
@@ -190,7 +190,7 @@ impl<'a> Cursor<'a> {
     /// Adds a diagnostic about this value.
     pub fn refuse(&self, message: impl ToString, hint: impl Hint) {
         self.context.refuse(
-            &Spot {
+            &FieldLocation {
                 mark: self.mark,
                 field: self.path(),
             },
@@ -205,7 +205,8 @@ impl<'a> Cursor<'a> {
         None
     }
 
-    /// Adds a diagnostic about the file that this value names: where it is in that file, or else here.
+    /// Adds a diagnostic about the file that this value names: where it is in that file, or else
+    /// here.
     pub fn report(&self, diagnostic: Diagnostic) {
         match diagnostic.place {
             Some(_) => self.context.add(diagnostic),
@@ -216,8 +217,8 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Adds the diagnostic that there is no such name: `message` and the name, with the known names as
-    /// a hint.
+    /// Adds the diagnostic that there is no such name: `message` and the name, with the known names
+    /// as a hint.
     pub fn unknown<'n, T>(
         &self,
         message: &str,
@@ -250,12 +251,12 @@ impl<'a> Cursor<'a> {
     }
 
     /// Adds the diagnostic that this value is not what is declared here.
-    pub fn unfit<T>(&self) -> Option<T> {
-        self.unfit_for(&self.expected(self.form))
+    pub fn mismatch<T>(&self) -> Option<T> {
+        self.mismatch_with(&self.expected(self.form))
     }
 
     /// Adds the diagnostic that this value is not what is expected here.
-    pub fn unfit_for<T>(&self, expected: &str) -> Option<T> {
+    pub fn mismatch_with<T>(&self, expected: &str) -> Option<T> {
         self.fail(
             format!("found {}, expected {expected}", self.node.describe()),
             None,
@@ -263,10 +264,10 @@ impl<'a> Cursor<'a> {
     }
 
     /// Adds the diagnostic that a list or mapping has too few or too many entries.
-    fn unfit_count<T>(&self, count: usize, form: Form) -> Option<T> {
+    fn wrong_length<T>(&self, count: usize, form: Form) -> Option<T> {
         let count = match count {
             0 if self.is_null() => String::new(),
-            0 => " without entries".to_owned(),
+            0 => " with no entries".to_owned(),
             _ => format!(" of {count}"),
         };
         self.fail(
@@ -279,7 +280,7 @@ impl<'a> Cursor<'a> {
         )
     }
 
-    /// What fits here, in words and with an example.
+    /// The valid values here, in words and with an example.
     fn expected(&self, form: Form) -> String {
         let words = words::expected(&form);
         let example = self.example.filter(|_| !words.contains("such as"));
@@ -296,8 +297,8 @@ impl<'a> Cursor<'a> {
     }
 
     /// The value, or the diagnostic that what stands here is not of this form.
-    fn or_unfit<T>(&self, value: Option<T>, form: Form) -> Option<T> {
-        value.or_else(|| self.unfit_for(&self.expected(form)))
+    fn or_mismatch<T>(&self, value: Option<T>, form: Form) -> Option<T> {
+        value.or_else(|| self.mismatch_with(&self.expected(form)))
     }
 
     /// Whether this is `null` or empty.
@@ -322,7 +323,7 @@ impl<'a> Cursor<'a> {
             .form
             .alternatives()
             .find(|form| matches!(form, Pattern(..) | Word(_) | Name(_) | Strategy));
-        self.or_unfit(self.node.text(), form.unwrap_or(Form::Text))
+        self.or_mismatch(self.node.text(), form.unwrap_or(Form::Text))
     }
 
     /// The value as a formula. Diagnostics point into it, if it is written on one line without
@@ -389,11 +390,9 @@ impl<'a> Cursor<'a> {
             .content
             .value()
             .or_else(|| match self.node.content {
-                Content::Integer(_) => {
-                    self.unfit_for("an integer of 64 bits with sign, or a float")
-                }
-                Content::Float(_) => self.unfit_for("a finite number"),
-                _ => self.unfit_for(&words::expected(&Form::Value)),
+                Content::Integer(_) => self.mismatch_with("a signed 64-bit integer, or a float"),
+                Content::Float(_) => self.mismatch_with("a finite number"),
+                _ => self.mismatch_with(&words::expected(&Form::Value)),
             })
     }
 
@@ -402,7 +401,7 @@ impl<'a> Cursor<'a> {
         let form @ Form::Number(least, most) = self.declared_like(f64::FORM) else {
             return None;
         };
-        self.or_unfit(
+        self.or_mismatch(
             self.node
                 .content
                 .number()
@@ -411,15 +410,15 @@ impl<'a> Cursor<'a> {
         )
     }
 
-    /// The value as a whole number within the bounds that are declared.
+    /// The value as an integer within the bounds that are declared.
     pub fn integer<T: TryFrom<i128>>(&self) -> Option<T> {
         match (&self.node.content, self.declared_like(i64::FORM)) {
-            (&Content::Integer(number), Form::Whole(least, most))
+            (&Content::Integer(number), Form::Integer(least, most))
                 if (least..=most).contains(&number) =>
             {
                 number.try_into().ok()
             }
-            (_, form) => self.or_unfit(None, form),
+            (_, form) => self.or_mismatch(None, form),
         }
     }
 
@@ -428,7 +427,7 @@ impl<'a> Cursor<'a> {
         if let Content::Boolean(flag) = self.node.content {
             Some(flag)
         } else {
-            self.or_unfit(None, Form::Boolean)
+            self.or_mismatch(None, Form::Boolean)
         }
     }
 
@@ -439,12 +438,15 @@ impl<'a> Cursor<'a> {
             .alternatives()
             .find(|form| form.is_duration())
             .unwrap_or(Form::Duration);
-        let nanos = match duration::parse(self.or_unfit(self.node.text(), form)?) {
+        let nanos = match duration::parse(self.or_mismatch(self.node.text(), form)?) {
             Ok(nanos) => nanos,
             Err(error) => return self.fail(error, None),
         };
-        let is_too_short = matches!(form, Form::DurationFrom(min) if duration::parse(min).is_ok_and(|min| nanos < min));
-        self.or_unfit((!is_too_short).then_some(nanos), form)
+        let is_too_short = match form {
+            Form::DurationFrom(min) => duration::parse(min).is_ok_and(|min| nanos < min),
+            _ => false,
+        };
+        self.or_mismatch((!is_too_short).then_some(nanos), form)
     }
 
     /// The entries of a list, at least as many as are declared. Nothing is an empty list where it
@@ -457,8 +459,8 @@ impl<'a> Cursor<'a> {
                 .any(|form| matches!(form, Form::Nothing));
         let count = self.node.items().len();
         match self.declared_like(Form::List(&Form::Anything, 0)) {
-            _ if !self.is_list() && !is_empty => self.unfit(),
-            form @ Form::List(_, least) if count < least => self.unfit_count(count, form),
+            _ if !self.is_list() && !is_empty => self.mismatch(),
+            form @ Form::List(_, least) if count < least => self.wrong_length(count, form),
             _ => Some((0..count).map(|index| self.item(index))),
         }
     }
@@ -477,7 +479,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// An attribute value, or a list of them; those that do not fit are left out.
+    /// An attribute value, or a list of them; those that are invalid are skipped.
     pub fn one_or_more_values(&self) -> Vec<Value> {
         self.one_or_more()
             .iter()
@@ -499,9 +501,9 @@ impl<'a> Cursor<'a> {
         match self.node.items().len() {
             2 => Some([self.item(0), self.item(1)]),
             count if self.is_list() => {
-                self.unfit_count(count, self.declared_like(Form::Pair(&Form::Anything)))
+                self.wrong_length(count, self.declared_like(Form::Pair(&Form::Anything)))
             }
-            _ => self.unfit(),
+            _ => self.mismatch(),
         }
     }
 

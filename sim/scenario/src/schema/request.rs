@@ -11,7 +11,7 @@ use indexmap::{IndexMap, IndexSet};
 use super::event::time_of;
 use super::lookup::VALUES;
 use super::prelude::*;
-use crate::context::Spot;
+use crate::context::FieldLocation;
 
 /// The container types that fit each request type, which is found by its text.
 pub type Mapping = IndexMap<String, Vec<Value>>;
@@ -34,7 +34,7 @@ pub const REQUEST: Form = declare! {
     ("request") {
         "nodes" = NODES.required(),
         "edges" = EDGES,
-        /// whether either all nodes are stitched or none
+        /// all or nothing: whether a partial stitching is invalid
         "together" = Boolean.or("false"),
     }
 };
@@ -45,9 +45,9 @@ shared_keys! {
     /// shown in charts; only a `latency` constrains anything
     pub EDGES: "edges" = Form::List(&Form::Any(&[Form::Pair(&NODE_NAME), RequestEdge::FORM]), 0)
         .such_as(&["[[x, y], {from: y, to: z, latency: {at_most: 10ms}}]"]),
-    /// so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands
-    /// for all of them elsewhere
-    pub REPLICAS: "replicas" = Form::Whole(1, MAX_REQUEST_NODES as i128).such_as(&["3"]),
+    /// the number of replicas: `web` becomes `web-1`, `web-2` and so on, and refers to all of them
+    /// elsewhere
+    pub REPLICAS: "replicas" = Form::Integer(1, MAX_REQUEST_NODES as i128).such_as(&["3"]),
 }
 
 /// A request node without its name and type.
@@ -57,9 +57,9 @@ pub const NODE: Reader<RequestNode> = reader! {
         /// a key of the mapping
         "type" = Value.required(),
         // The largest score is `Credits::LIMIT`.
-        /// what it is worth to single container nodes, in credits; 1 to all others that fit
+        /// its value to individual container nodes, in credits; 1 for all other compatible nodes
         scores = Map(&by("container nodes", Number(-1e9, 1e9), 0)).such_as(&["{A: 5, B: 2.5}"]) => read_scores,
-        /// what it needs of each of the `resources`
+        /// its demand for each of the `resources`
         demand = Demand::FORM.such_as(&["{cpu: 2, gpu: 0.5}"]) => Demand::read,
         "replicas" = REPLICAS,
         ..RequestNode::default()
@@ -73,8 +73,8 @@ section! {
         from: Vec<RequestId> = NODE_NAME.required() => read_named,
         /// the other
         to: Vec<RequestId> = NODE_NAME.required() => read_named,
-        /// the limit on the fastest way through the network between their container nodes; of a
-        /// latency that is drawn, the largest value counts
+        /// the limit on the latency of the shortest path between their container nodes; a random
+        /// latency counts with its upper bound
         latency: Option<Nanos> = LIMIT => |at| at.declared_fields()?.field::<Nanos>("at_most"),
     }
 }
@@ -82,7 +82,7 @@ section! {
 const LIMIT: Form = declare! {
     /// A limit on a latency.
     ("request.edges.latency") {
-        /// the largest latency
+        /// the maximum latency
         "at_most" = Duration.required().such_as(&["10ms"]),
     }
 };
@@ -90,15 +90,15 @@ const LIMIT: Form = declare! {
 /// A name of a request node.
 pub const NODE_NAME: Form = Form::Name("a request node");
 
-/// The most request nodes of a scenario: bids number them in 16 bits.
+/// The maximum number of request nodes of a scenario: bids number them in 16 bits.
 pub const MAX_REQUEST_NODES: usize = u16::MAX as usize;
 
-/// The most container types that fit request nodes, summed over all nodes: each node has its own
-/// list.
-const MAX_FITS: usize = 5_000_000;
+/// The maximum number of container types that fit request nodes, summed over all nodes: each node
+/// has its own list.
+const MAX_MAPPED_TYPES: usize = 5_000_000;
 
-/// The most edges of a request, and the most request nodes in all conditions together. Copies can
-/// make many from few words.
+/// The maximum number of edges of a request, and the most request nodes in all conditions together.
+/// Copies can make many from few words.
 pub const MAX_RELATED: usize = 5_000_000;
 
 /// The names of request nodes.
@@ -106,13 +106,13 @@ pub const MAX_RELATED: usize = 5_000_000;
 pub struct RequestNames {
     /// By position.
     pub names: IndexSet<String>,
-    /// Names that stand for several copies, with their number.
+    /// Names that stand for several replicas, with their number.
     pub copies: BTreeMap<String, u32>,
 }
 
 impl RequestNames {
-    /// The same with the numbers of copies that the last change of the request leaves. A node that
-    /// is gone by then keeps its first number.
+    /// The same with the numbers of replicas that the last change of the request leaves. A node
+    /// that is gone by then keeps its first number.
     pub fn at_the_end(&self, faults: &Faults) -> Self {
         let mut names = self.clone();
         let last = faults.requests().last().map(|change| &change.request);
@@ -121,7 +121,10 @@ impl RequestNames {
                 .is_some_and(|(last, node)| last.nodes[node].is_requested())
         };
         for (name, count) in &mut names.copies {
-            if let left @ 1.. = copies_of(name, Some(u32::MAX)).take_while(is_there).count() {
+            if let left @ 1.. = replica_names(name, Some(u32::MAX))
+                .take_while(is_there)
+                .count()
+            {
                 *count = left as u32;
             }
         }
@@ -142,7 +145,7 @@ pub fn resolve(name: &str, at: &Cursor) -> Vec<RequestId> {
     let position = |name: &str| names.get_index_of(name).map(RequestId::at);
     let of_copies = || {
         Some(
-            copies_of(name, Some(*copies.get(name)?))
+            replica_names(name, Some(*copies.get(name)?))
                 .filter_map(|copy| position(&copy))
                 .collect(),
         )
@@ -161,8 +164,8 @@ pub fn resolve(name: &str, at: &Cursor) -> Vec<RequestId> {
         .unwrap_or_default()
 }
 
-/// The names of the copies of a node; its own if there is no number.
-fn copies_of(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> {
+/// The names of the replicas of a node; its own if there is no number.
+fn replica_names(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> {
     (1..=replicas.unwrap_or(1))
         .map(move |copy| replicas.map_or(name.to_owned(), |_| format!("{name}-{copy}")))
 }
@@ -200,18 +203,18 @@ pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
                     "{} has `replicas` in one request, but not in another",
                     quoted(&key.text)
                 );
-                let spot = Spot {
+                let location = FieldLocation {
                     mark: key.mark,
                     field: "events".to_owned(),
                 };
                 at.context.refuse(
-                    &spot,
+                    &location,
                     message,
-                    Some("write `replicas: 1` for a single copy".to_owned()),
+                    Some("write `replicas: 1` for a single replica".to_owned()),
                 );
                 return None;
             }
-            for name in copies_of(&key.text, replicas).take(left - list.len()) {
+            for name in replica_names(&key.text, replicas).take(left - list.len()) {
                 if !names.contains(&name) {
                     let kind = node
                         .get("type")
@@ -226,10 +229,9 @@ pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
                 list.push(names.insert_full(name).0);
             }
             if names.len() > MAX_REQUEST_NODES {
-                let message =
-                    format!("with this one there are more than {MAX_REQUEST_NODES} request nodes");
+                let message = format!("there are more than {MAX_REQUEST_NODES} request nodes");
                 at.context.refuse(
-                    &Spot {
+                    &FieldLocation {
                         mark: key.mark,
                         field: "events".to_owned(),
                     },
@@ -251,7 +253,7 @@ pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
         names: order.iter().map(|node| names[*node].clone()).collect(),
         copies,
     };
-    // Edges are also those of copies that events add.
+    // Edges are also those of replicas that events add.
     let mut all = names.clone();
     for (name, count) in &mut all.copies {
         while all.names.contains(&format!("{name}-{}", *count + 1)) {
@@ -312,7 +314,7 @@ pub fn read_nodes(
     if entries.len() > MAX_REQUEST_NODES {
         return at.fail(
             format!(
-                "found {} request nodes, at most {MAX_REQUEST_NODES} fit",
+                "too many request nodes: {}, the limit is {MAX_REQUEST_NODES}",
                 entries.len()
             ),
             None,
@@ -337,19 +339,24 @@ pub fn read_nodes(
         let replicas = entry.optional("replicas", Cursor::integer);
         let key = entry.on_key();
         total += node.fits.len();
-        if total > MAX_FITS {
+        if total > MAX_MAPPED_TYPES {
             return key.fail(
-                format!("up to here more than {MAX_FITS} container types fit request nodes"),
+                format!(
+                    "the mapping expands to more than {MAX_MAPPED_TYPES} pairs of request node \
+                     and container type"
+                ),
                 None,
             );
         }
         if nodes.len() + replicas.unwrap_or(1) as usize > MAX_REQUEST_NODES {
             return key.fail(
-                format!("with its copies there are more than {MAX_REQUEST_NODES} request nodes"),
+                format!(
+                    "including replicas, there are more than {MAX_REQUEST_NODES} request nodes"
+                ),
                 None,
             );
         }
-        for name in copies_of(entry.key(), replicas) {
+        for name in replica_names(entry.key(), replicas) {
             match is_copy.insert(name.clone(), replicas.is_some()) {
                 None => nodes.push(RequestNode {
                     name: name.as_str().into(),
@@ -360,7 +367,7 @@ pub fn read_nodes(
                 Some(_) => {
                     return key.fail(
                         format!(
-                            "the request node {} is there twice, once as a copy",
+                            "the name of the request node {} collides with that of a replica",
                             quoted(&name)
                         ),
                         None,
@@ -389,7 +396,7 @@ fn read_type(at: &Cursor) -> Option<(Value, Vec<Value>)> {
         mapping
             .get(&text)
             .cloned()
-            .or_else(|| at.unknown("the mapping lacks the request type", &text, known))
+            .or_else(|| at.unknown("no mapping for the request type", &text, known))
     });
     Some((kind, fits.unwrap_or_default()))
 }
@@ -420,7 +427,7 @@ pub fn read_edges(at: &Cursor, request: &mut Request, names: &RequestNames) -> V
         };
         if request.edges.len() + from.len() * to.len() > MAX_RELATED {
             item.refuse(
-                format!("with its copies there are more than {MAX_RELATED} edges"),
+                format!("including replicas, there are more than {MAX_RELATED} edges"),
                 None,
             );
             break;

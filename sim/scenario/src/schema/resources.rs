@@ -1,4 +1,4 @@
-//! What container nodes have room for: the section `resources`, the key `demand` of request nodes
+//! The capacity of container nodes: the section `resources`, the key `demand` of request nodes
 //! and jobs, and the key `capacity`.
 
 use std::sync::Arc;
@@ -16,14 +16,14 @@ const RESOURCE: Form = declare! {
     /// A resource. A container node's capacity is its attribute of the same name: a number, or
     /// `unlimited`. Without the attribute it is 0.
     ("resources") {
-        /// whether it comes in units, as GPUs do: a demand is then a part of one unit, or a number
-        /// of free units
+        /// whether it comes in discrete units, as GPUs do: a demand is then a fraction of one unit,
+        /// or a number of whole units
         "units" = Boolean.or("false"),
     }
 };
 
 const BY_ATTRIBUTE: Form = declare! {
-    /// Each container node takes as many request nodes as an attribute of its own says.
+    /// The maximum number of request nodes is an attribute of each container node.
     ("capacity") {
         /// the attribute that holds each node's capacity
         "attribute" = Text.required(),
@@ -34,19 +34,19 @@ readable! {
     Capacity: Form::Any(&[u32::FORM, BY_ATTRIBUTE]) => |at| match at.node.content {
         Content::Map(_) => at.declared_fields()?.field("attribute").map(Capacity::Attribute),
         Content::Integer(_) => at.integer().map(Capacity::Uniform),
-        _ => at.unfit(),
+        _ => at.mismatch(),
     },
-    Demand: Form::Map(&by("resources", Form::Number(0.0, MAX_NEEDED), 1)) => read_demand,
+    Demand: Form::Map(&by("resources", Form::Number(0.0, MAX_DEMAND), 1)) => read_demand,
 }
 
 /// The most that one request node or task may need of a resource.
-pub const MAX_NEEDED: f64 = 1e9;
+pub const MAX_DEMAND: f64 = 1e9;
 
 /// The most that all nodes may have of a resource, so that sums in millionths fit into 64 bits.
-pub const MOST: f64 = 1e12;
+pub const MAX_TOTAL_AMOUNT: f64 = 1e12;
 
 /// Values that are no capacities or amounts are reported up to this number.
-const MAX_UNFIT: usize = 50;
+const MAX_INVALID: usize = 50;
 
 /// Reads the section, and checks what nodes have.
 pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
@@ -54,7 +54,7 @@ pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
     if let Some(extra) = at.each_entry().nth(usize::from(u8::MAX) + 1) {
         return extra
             .on_key()
-            .fail("with this one there are more than 256 resources", None);
+            .fail("there are more than 256 resources", None);
     }
     at.read_entries(|entry| {
         let name = entry.key();
@@ -68,9 +68,9 @@ pub fn read(at: &Cursor) -> Option<Vec<Resource>> {
         // Invalid values have an error of their own.
         let valid = values.filter(|(_, value)| quantity.admits(value));
         let total: f64 = valid.filter_map(|(_, value)| value.number()).sum();
-        if total > MOST {
+        if total > MAX_TOTAL_AMOUNT {
             let message = format!(
-                "all nodes together have {total:e} of {}, more than {MOST:e}",
+                "all nodes together have {total:e} of {}, more than {MAX_TOTAL_AMOUNT:e}",
                 quoted(name)
             );
             entry.on_key().refuse(
@@ -111,7 +111,7 @@ impl Quantity {
         };
         let is_integer_up_to = |max: f64| (0.0..=max).contains(&number) && number.fract() == 0.0;
         match self {
-            Self::Amount => (0.0..=MOST).contains(&number),
+            Self::Amount => (0.0..=MAX_TOTAL_AMOUNT).contains(&number),
             Self::Units => is_integer_up_to(FreeCapacity::MAX_UNITS as f64),
             Self::Slots => is_integer_up_to(i64::MAX as f64),
             Self::Rank => true,
@@ -120,7 +120,7 @@ impl Quantity {
 
     fn expected(self) -> String {
         match self {
-            Self::Amount => format!("a number from 0 to {MOST:e}, or `unlimited`"),
+            Self::Amount => format!("a number from 0 to {MAX_TOTAL_AMOUNT:e}, or `unlimited`"),
             Self::Units => format!(
                 "an integer number of units from 0 to {}",
                 FreeCapacity::MAX_UNITS
@@ -132,7 +132,7 @@ impl Quantity {
 
     /// What to do about an amount that is too large. `replacement` says where `unlimited` goes.
     fn hint(self, value: &Value, replacement: &str) -> Option<String> {
-        let is_too_large = matches!(self, Self::Amount) && value.number()? > MOST;
+        let is_too_large = matches!(self, Self::Amount) && value.number()? > MAX_TOTAL_AMOUNT;
         is_too_large.then(|| format!("for no limit, write {replacement}; otherwise {LARGER_UNIT}"))
     }
 }
@@ -198,7 +198,7 @@ pub(super) fn check_values(at: &Cursor, name: &str, quantity: Quantity) -> Optio
     for (node, value) in container
         .values(name)
         .filter(|(_, value)| !quantity.admits(value))
-        .take(MAX_UNFIT)
+        .take(MAX_INVALID)
     {
         let node = container.name(node);
         let written = nodes.as_ref().and_then(|nodes| nodes.get(node));
@@ -271,7 +271,7 @@ pub fn find_resource(at: &Cursor) -> Option<usize> {
 /// Why an amount is not a valid demand.
 #[derive(Debug, thiserror::Error)]
 pub enum DemandError {
-    #[error("a demand is a number from 0 to {MAX_NEEDED:e}")]
+    #[error("a demand is a number from 0 to {MAX_DEMAND:e}")]
     OutOfRange,
     #[error("{} comes in units: a demand is a fraction of one unit, or an integer", quoted(.0))]
     SplitsUnits(Arc<str>),
@@ -279,7 +279,7 @@ pub enum DemandError {
 
 /// Converts a demand to millionths.
 pub fn demand(amount: f64, resource: &Resource) -> Result<u64, DemandError> {
-    if !(0.0..=MAX_NEEDED).contains(&amount) {
+    if !(0.0..=MAX_DEMAND).contains(&amount) {
         return Err(DemandError::OutOfRange);
     }
     if resource.in_units && amount > 1.0 && amount.fract() != 0.0 {

@@ -1,14 +1,14 @@
-//! Sections that are declared as structs: each key stands once, with its description, what fits,
-//! its default and examples.
+//! Sections that are declared as structs: each key stands once, with its description, what is
+//! valid, its default and examples.
 //!
 //! ```text
 //! section! {
-//!     /// When to give up.
+//!     /// Limits that stop a run.
 //!     Limits("run.until") {
 //!         /// simulated time; in the live runtime wall-clock time
 //!         time = Duration.or("60s"),
-//!         /// messages delivered
-//!         messages = Whole(1, u64::MAX as i128).or("100000000"),
+//!         /// the maximum number of delivered messages
+//!         messages = Integer(1, u64::MAX as i128).or("100000000"),
 //!     }
 //! }
 //! ```
@@ -26,7 +26,7 @@ use super::prelude::*;
 
 /// What can be read at a place of a document.
 pub trait Readable: Sized {
-    /// What fits, unless the key says something else.
+    /// The valid values, unless the key says something else.
     const FORM: Form;
 
     /// The value, or a diagnostic.
@@ -50,7 +50,7 @@ pub struct Reader<T> {
     pub read: fn(&Cursor) -> Option<T>,
 }
 
-/// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under
+/// The [`Form`] of a section, for keys that are all read by hand. `others` says what is valid under
 /// keys of the user's own.
 #[macro_export]
 #[doc(hidden)]
@@ -164,7 +164,7 @@ macro_rules! words {
     };
 }
 
-/// Makes types [`Readable`], each with what fits and a function that reads it.
+/// Makes types [`Readable`], each with what is valid and a function that reads it.
 macro_rules! readable {
     ($($type:ty: $form:expr => $read:expr,)+) => {$(
         impl Readable for $type {
@@ -183,10 +183,10 @@ pub(crate) use {choice, declare, field, readable, reader, section, shared_keys, 
 readable! {
     bool: Form::Boolean => Cursor::boolean,
     f64: Form::Number(f64::MIN, f64::MAX) => Cursor::number,
-    u32: Form::Whole(0, u32::MAX as i128) => Cursor::integer,
-    i64: Form::Whole(i64::MIN as i128, i64::MAX as i128) => Cursor::integer,
-    // A whole number, or a duration in nanoseconds.
-    u64: Form::Whole(0, u64::MAX as i128) => |at| if at.form.is_duration() { at.duration() } else { at.integer() },
+    u32: Form::Integer(0, u32::MAX as i128) => Cursor::integer,
+    i64: Form::Integer(i64::MIN as i128, i64::MAX as i128) => Cursor::integer,
+    // An integer, or a duration in nanoseconds.
+    u64: Form::Integer(0, u64::MAX as i128) => |at| if at.form.is_duration() { at.duration() } else { at.integer() },
     String: Form::Text => |at| match at.form {
         Form::Name(_) => at.name().map(String::from),
         _ => at.text().map(String::from),

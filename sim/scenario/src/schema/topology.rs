@@ -5,36 +5,37 @@ use huddle_problem::model::ContainerBuilder;
 use super::prelude::*;
 use crate::generate::{self, Limits, Topology};
 
-/// The most nodes, rows, columns or neighbours that can be asked for.
-const COUNT: Form = Form::Whole(0, Limits::DEFAULT.nodes as i128);
+/// The maximum number of nodes, rows, columns or neighbours that can be asked for.
+const COUNT: Form = Form::Integer(0, Limits::DEFAULT.nodes as i128);
 
 const NUMBER: Form = Form::Number(0.0, f64::MAX);
 
 section! {
-    /// A generated graph; random ones depend on the seed. Nodes are called `n0`, `n1`, ...; those
-    /// of a fat tree by their place: `core3`, `agg0_1`, `edge0_1`, `host0_1_2`.
+    /// A generated graph; random ones depend on the seed. Nodes are named `n0`, `n1`, ...; those of
+    /// a fat tree by their position: `core3`, `agg0_1`, `edge0_1`, `host0_1_2`.
     pub struct Generate("container.generate") {
         /// the kind of graph
         topology: &'static str = Word(&NAMES).required(),
-        /// whether the parts of a random graph are joined by extra edges
+        /// whether to connect the components of a random graph with extra edges
         connected: bool = Boolean.or("false"),
-        /// how many nodes, unless `container.pools` says so
+        /// the number of nodes, unless `container.pools` determines it
         nodes: Option<u32> = COUNT.such_as(&["100"]),
-        /// how many rows
+        /// the number of rows
         rows: Option<u32> = COUNT.such_as(&["10"]),
-        /// how many columns
+        /// the number of columns
         columns: Option<u32> = COUNT.such_as(&["10"]),
-        /// the probability that two nodes are joined
+        /// the probability of each edge
         probability: Option<f64> = NUMBER.such_as(&["0.1"]),
-        /// how many earlier nodes each new one joins
+        /// the number of existing nodes that each new node attaches to
         m: Option<u32> = COUNT.such_as(&["2"]),
-        /// near neighbours of each node; of a fat tree, ports of each switch; an even number
+        /// an even number: the ring neighbours of each node, or the ports of each switch in a fat
+        /// tree
         k: Option<u32> = COUNT.such_as(&["4"]),
-        /// how many neighbours each node has
+        /// the degree of every node
         degree: Option<u32> = COUNT.such_as(&["4"]),
         /// the probability that an edge is rewired
         rewire: Option<f64> = NUMBER.such_as(&["0.1"]),
-        /// the distance up to which points of the unit square are joined
+        /// the connection radius in the unit square
         radius: Option<f64> = NUMBER.such_as(&["0.2"]),
     }
     ByWord("topology", Topology::ALL, &["nodes"]);
@@ -69,7 +70,10 @@ pub fn generate(at: &Cursor, names: Vec<String>, seed: u64) -> Option<ContainerB
         .iter()
         .any(|(name, keys)| *name == topology && keys.contains(&"nodes"));
     if let Some(nodes) = at.get("nodes").filter(|_| given > 0) {
-        return nodes.fail("`container.pools` says how many nodes there are", None);
+        return nodes.fail(
+            "the number of nodes is already determined by `container.pools`",
+            None,
+        );
     }
     // All numbers that the topology needs are there, except perhaps for the nodes.
     let number = |key: &str| {
@@ -88,7 +92,7 @@ pub fn generate(at: &Cursor, names: Vec<String>, seed: u64) -> Option<ContainerB
         );
     }
     if given == 0 && nodes.is_none() && takes_nodes {
-        return at.fail("nothing says how many nodes there are", "nodes: 100");
+        return at.fail("the number of nodes is missing", "nodes: 100");
     }
     topology
         .check_within(at.context.limits)

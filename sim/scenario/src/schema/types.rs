@@ -107,7 +107,7 @@ impl Types {
                         .map(|(_, value)| self.described(value))
                         .join(" or ");
                     let message = format!(
-                        "no container node can take the request type {kind}: none has the type \
+                        "no container node can host the request type {kind}: none has the type \
                          {names}"
                     );
                     at.refuse(message, self.hint(&fit, at));
@@ -127,10 +127,12 @@ impl Types {
         let text = value.to_string();
         let kind = value.kind();
         let article = if kind == "integer" { "an" } else { "a" };
-        let note = self
-            .0
-            .get(&text)
-            .map(|others| format!(" as {article} {kind}, which is no {}", others[0].kind()));
+        let note = self.0.get(&text).map(|others| {
+            format!(
+                " as {article} {kind}, which differs from the {}",
+                others[0].kind()
+            )
+        });
         quoted(&text) + &note.unwrap_or_default()
     }
 }
@@ -149,8 +151,8 @@ fn set_by_events(scenario: &Cursor) -> Vec<Value> {
         let named = change
             .get("attribute")
             .and_then(|at| at.node.content.value());
-        let is_drawn = named.is_some_and(|name| name.to_string() == TYPE_ATTRIBUTE);
-        let set = if is_drawn {
+        let is_sampled = named.is_some_and(|name| name.to_string() == TYPE_ATTRIBUTE);
+        let set = if is_sampled {
             Some(values)
         } else {
             values.get(TYPE_ATTRIBUTE)

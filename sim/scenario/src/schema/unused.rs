@@ -37,12 +37,12 @@ pub fn warning(at: &Cursor, workload: &Workload) {
     {
         let name = quoted(&kind.name);
         at.context.warn(format!(
-            "priority: {name} has several tasks, so it takes the room of no other job"
+            "priority: {name} has several tasks, so it cannot preempt other jobs"
         ));
     }
     if let Some((kind, what)) = kinds
         .iter()
-        .find_map(|kind| Some((kind, ignored_wish(kind, rule)?)))
+        .find_map(|kind| Some((kind, ignored_preference(kind, rule)?)))
     {
         at.context
             .warn(format!("credits: {} has {what}", quoted(&kind.name)));
@@ -60,7 +60,7 @@ pub fn warn_about_arrivals(at: &Cursor, workload: &Workload) {
         .filter(|weight| *weight > 0.0);
     if at.has("jobs") && !matches!(source, Source::Kinds) && !weights.all_equal() {
         at.context.warn(format!(
-            "{field}.order: each kind comes as often as any other, whatever its `weight`"
+            "{field}.order: all kinds arrive equally often, regardless of `weight`"
         ));
     }
     if let (Source::Listed(jobs), Some(limit), None) =
@@ -68,7 +68,7 @@ pub fn warn_about_arrivals(at: &Cursor, workload: &Workload) {
         && jobs.first().is_some_and(|first| first.arrives > limit)
     {
         at.context.warn(format!(
-            "{field}.until.time: it is over before the first job arrives"
+            "{field}.until.time: this is before the first job arrives"
         ));
     }
 }
@@ -80,12 +80,12 @@ pub fn warn_about_base(
     request: &Request,
     conditions: &[Condition],
 ) {
-    let has_wish = conditions
+    let has_preference = conditions
         .iter()
         .filter_map(Condition::as_attribute)
         .any(|it| it.enforce != Enforce::Hard);
     if !formula.uses_base()
-        && (has_wish || request.nodes.iter().any(|node| !node.scores.is_empty()))
+        && (has_preference || request.nodes.iter().any(|node| !node.scores.is_empty()))
     {
         let why =
             "a formula only counts `scores` and soft conditions on one node as part of `base`";
@@ -94,7 +94,7 @@ pub fn warn_about_base(
 }
 
 /// A soft condition of a kind that does not count under a rule, in words.
-fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
+fn ignored_preference(kind: &Kind, rule: &Rule) -> Option<&'static str> {
     let on_nodes = || kind.conditions.iter().filter_map(Condition::as_attribute);
     let mut soft = on_nodes()
         .filter(|it| it.enforce != Enforce::Hard)
@@ -105,7 +105,10 @@ fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
     let mut weights = on_nodes()
         .map(|it| it.enforce)
         .chain(kind.relations.iter().map(|it| it.enforce));
-    let is_tiny = |enforce| matches!(enforce, Enforce::Soft(weight) if weight > Credits::ZERO && weight.to_f64() < 0.5);
+    let is_tiny = |enforce| match enforce {
+        Enforce::Soft(weight) => weight > Credits::ZERO && weight.to_f64() < 0.5,
+        Enforce::Hard => false,
+    };
     match rule {
         Rule::Formula(formula) if formula.uses_base() => None,
         Rule::Formula(_) => soft
@@ -118,6 +121,6 @@ fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
             Some("a soft `weight` below 0.5, which the scores of Kubernetes round to 0")
         }
         _ => (rule.is_kubernetes() && kind.relations.iter().any(is_limit))
-            .then_some("a soft `at_most`, which the scores of Kubernetes do not know"),
+            .then_some("a soft `at_most`, which the scores of Kubernetes ignore"),
     }
 }

@@ -10,9 +10,9 @@ pub const VALIDATE: Form = declare! {
     /// Validators: limits on the incoming edges of container nodes, by their type. Incoming edges
     /// of a node are its stitches, the edges directed at it and its undirected edges.
     ("validate") {
-        /// the most incoming edges, by container type
+        /// the maximum number of incoming edges, by container type
         "max_incoming_edges" = Map(&by("container types", Any(&[u32::FORM, BY_EDGES.form]), 0)).such_as(&["{b: 5}"]),
-        /// the same for nodes from a `rank` on, by container type
+        /// the same for nodes with at least a given `rank`, by container type
         "max_incoming_rank" = Map(&by("container types", BY_RANK.form, 0)).such_as(&["{b: {edges: 1, rank: 7}}"]),
     }
 };
@@ -25,7 +25,7 @@ const PROMOTE: Key = Form::Boolean.or("false").named(
 const BY_EDGES: Reader<Validator> = reader! {
     /// A limit on incoming edges.
     Validator("validate.max_incoming_edges") {
-        /// the most incoming edges
+        /// the maximum number of incoming edges
         edges = u32::FORM.required(),
         promote = PROMOTE,
         ..ANY
@@ -35,9 +35,9 @@ const BY_EDGES: Reader<Validator> = reader! {
 const BY_RANK: Reader<Validator> = reader! {
     /// A limit on incoming edges of nodes with a high `rank`.
     Validator("validate.max_incoming_rank") {
-        /// the most incoming edges
+        /// the maximum number of incoming edges
         edges = u32::FORM.required(),
-        /// the least value of the attribute `rank` that is limited
+        /// the minimum `rank` of the nodes to which it applies
         rank = f64::FORM.required(),
         promote = PROMOTE,
         ..ANY
@@ -52,7 +52,7 @@ const ANY: Validator = Validator {
     promote: false,
 };
 
-/// Reads the section; entries that do not fit are left out.
+/// Reads the section; entries that are invalid are skipped.
 pub fn read(at: &Cursor) -> Option<Vec<Validator>> {
     let at = at.declared_fields()?;
     let mut validators = Vec::new();

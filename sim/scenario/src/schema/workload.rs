@@ -1,4 +1,4 @@
-//! The section `workload`: jobs that come and go, in place of one request.
+//! The section `workload`: a stream of jobs, instead of a single request.
 
 mod kind;
 mod table;
@@ -23,36 +23,37 @@ words!(WhenFull {
 
 /// The section, and the fields of a workload that it gives as they are.
 pub const WORKLOAD: Reader<Workload> = reader! {
-    /// Jobs that come and go. All of them are drawn before any is placed, so that every strategy
+    /// A stream of jobs. All are generated before any is placed, so that every strategy
     /// gets the same jobs in the same order.
     Workload("workload") {
-        /// kinds of jobs, drawn by weight
+        /// kinds of jobs, sampled by weight
         "jobs" = Map(&by("names of kinds", kind::KIND.form, 1))
             .such_as(&["{web: {weight: 3, demand: {cpu: 2}}, batch: {demand: {cpu: 8}}}"]),
         /// a list of jobs, relative to the scenario: a log in the Standard Workload Format (`.swf`,
         /// `.swf.gz`) or a CSV table
         "file" = Text.such_as(&["jobs.csv"]),
-        /// what the columns of a CSV table mean
+        /// the meaning of the columns of a CSV table
         "columns" = table::Columns::FORM,
-        /// the order of a list, or of `jobs`: each kind once. `shuffled` begins again when all have
-        /// been drawn. By default, a list comes as it is, and kinds are drawn by weight
+        /// the order of a list, or of `jobs` with each kind once. `shuffled` samples without
+        /// replacement, and repeats. By default, a list keeps its order, and kinds are sampled by
+        /// weight
         "order" = Word(&["listed", "shuffled"]),
-        /// when jobs arrive; by default, when the list says
+        /// the arrival process; by default the times in the list
         arrivals = ARRIVALS.such_as(&["{rate: 100}"]) => read_arrivals,
-        /// how long jobs run, if nothing else says so; by default for ever
+        /// the default run time of jobs; unlimited by default
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
-        /// when the last job has arrived; the first limit counts
+        /// when arrivals end; the first limit reached applies
         "until" = Until::FORM.such_as(&["{requested: {cpu: 130%}}"]),
-        /// what happens to a job for which there is no room; `wait`: a scheduler serves by priority
-        /// and then first come, first served, and without one each job is tried again and again;
-        /// `backfill`: jobs overtake others as long as the first that waits starts no later
+        /// what happens to a job if free capacity is insufficient; `wait`: a scheduler serves by
+        /// priority and then first come, first served, and without a scheduler each job is retried;
+        /// `backfill`: jobs may overtake unless that delays the head of the queue
         when_full = WhenFull::FORM.or("refuse"),
         /// whether jobs that fit start before earlier ones that wait; without a scheduler they
         /// always do
         overtaking = Boolean.or("false"),
-        /// which other nodes look after a job if its own is lost
+        /// which nodes recover a job if its own node fails
         "guards" = GUARDS,
-        /// what jobs are drawn from; by default the seed of the run
+        /// the seed of the jobs; by default that of the run
         seed = u64::FORM,
         ..Workload::default()
     }
@@ -62,10 +63,10 @@ pub const WORKLOAD: Reader<Workload> = reader! {
 };
 
 const GUARDS: Form = declare! {
-    /// The neighbours of a node know its jobs, and look after them if it is lost. One of them, or
-    /// one behind them, is in another zone, so that no job is lost with its whole zone.
+    /// The neighbours of a node track its jobs, and recover them if it fails. One of these guards,
+    /// possibly further away, is in another zone, so that jobs survive a zone outage.
     ("workload.guards") {
-        /// the attribute that tells zones apart; by default the first over which jobs `spread`, or
+        /// the attribute that identifies zones; by default the first over which jobs `spread`, or
         /// else `zone`
         "over" = Name("an attribute").required().such_as(&["rack"]),
     }
@@ -74,23 +75,23 @@ const GUARDS: Form = declare! {
 const ARRIVALS: Form = declare! {
     /// When jobs arrive. The first one arrives at 0.
     ("workload.arrivals") {
-        /// jobs per second on average, independent of each other
+        /// the rate of a Poisson process, in jobs per second
         "rate" = Number(1e-6, 1e9).such_as(&["100"]),
-        /// the time between two jobs
+        /// the inter-arrival time
         "interval" = Distribution::FORM.such_as(&["10ms"]),
     }
     Single;
 };
 
 section! {
-    /// When the last job has arrived.
+    /// When arrivals end.
     Until("workload.until") {
-        /// the demands of all jobs so far, compared with what all nodes have of a resource; the job
+        /// the cumulative demand for a resource, relative to the total capacity; the job
         /// that would exceed the limit does not arrive
         requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130%`"), 1))
             .such_as(&["{gpu: 130%}"]) => read_requested,
         /// a number of jobs
-        jobs = Whole(1, Workload::MAX_JOBS as i128).such_as(&["10000"]),
+        jobs = Integer(1, Workload::MAX_JOBS as i128).such_as(&["10000"]),
         /// no job arrives later
         time = Duration.such_as(&["10min"]),
     }
@@ -99,7 +100,8 @@ section! {
 
 /// A learned table in place of a formula for credits.
 pub const LEARNED: Form = declare! {
-    /// A table of what free room is worth; credits for a job are the drop in it. Only for jobs.
+    /// A learned value function of free capacity; a job's credits follow from the drop in that
+    /// value. Only for jobs.
     ("credits") {
         /// the file, relative to the scenario; `huddle learn` writes it
         "learned" = Text.required().such_as(&["room.json"]),
@@ -115,7 +117,7 @@ pub fn read(at: &Cursor) -> Option<Workload> {
         check_time(&until, &workload);
     } else if !matches!(workload.source, Source::Listed(_)) {
         at.refuse(
-            "nothing says when the last job has arrived",
+            "the workload has no end: `until` is missing",
             "until: {jobs: 10000}",
         );
     }
@@ -147,8 +149,8 @@ fn read_jobs(at: &Cursor) -> Option<Workload> {
         has_times = list.has_times;
         if list.is_weighted && order.is_some() {
             at.get("order")?.refuse(
-                "rows with a `weight` are drawn by it, in no order",
-                "leave out `order`",
+                "rows with a `weight` are sampled, so they have no order",
+                "remove `order`",
             );
         }
         workload.source = if list.is_weighted {
@@ -171,14 +173,14 @@ fn read_jobs(at: &Cursor) -> Option<Workload> {
     }
     if workload.overtaking && workload.when_full == WhenFull::Backfill {
         at.get("overtaking")?.refuse(
-            "`backfill` already says which jobs may overtake",
-            "leave out `overtaking`",
+            "`backfill` already determines which jobs may overtake",
+            "remove `overtaking`",
         );
     }
     // A list is shuffled again and again, so its own times say nothing.
     let has_times = has_times && matches!(workload.source, Source::Listed(_));
     if !has_times && workload.arrivals.is_none() && !matches!(workload.source, Source::Kinds) {
-        at.refuse("nothing says when jobs arrive", "arrivals: {rate: 100}");
+        at.refuse("the jobs have no arrival times", "arrivals: {rate: 100}");
     }
     Some(workload)
 }
@@ -197,11 +199,11 @@ fn read_arrivals(at: &Cursor) -> Option<Distribution> {
 /// A resource, and a share of what all nodes have of it.
 fn read_requested(at: &Cursor) -> Option<(usize, u64)> {
     let Ok(entry) = at.entries()?.exactly_one() else {
-        return at.fail("the limit is on one resource", None);
+        return at.fail("expected exactly one resource", None);
     };
     Some((
         find_resource(&entry)?,
-        millionths(entry.text()?).or_else(|| entry.unfit())?,
+        millionths(entry.text()?).or_else(|| entry.mismatch())?,
     ))
 }
 
@@ -239,13 +241,13 @@ fn check_time(until: &Cursor, workload: &Workload) -> Option<()> {
         return None;
     };
     let endless = "no time passes between two arrivals, so the limit on the time is never reached";
-    let is_drawn = matches!(workload.source, Source::Kinds)
+    let is_sampled = matches!(workload.source, Source::Kinds)
         && workload.kinds.iter().any(|kind| kind.weight > 0.0);
     match workload.arrivals.map(|interval| interval.mean()) {
-        None if is_drawn => until.fail(endless, "arrivals: {rate: 100}"),
+        None if is_sampled => until.fail(endless, "arrivals: {rate: 100}"),
         None => None,
         Some(0.0) => until.sibling("arrivals")?.fail(endless, None),
-        Some(_) if !is_drawn && !matches!(workload.source, Source::Shuffled(_)) => None,
+        Some(_) if !is_sampled && !matches!(workload.source, Source::Shuffled(_)) => None,
         Some(interval) => {
             // All copies of a job arrive together.
             let shares = workload
@@ -268,7 +270,7 @@ fn check_count(at: &Cursor, jobs: f64) -> Option<()> {
     let most = Workload::MAX_JOBS;
     (jobs > most as f64).then(|| {
         at.refuse(
-            format!("this takes about {jobs:.0} jobs; at most {most} are drawn"),
+            format!("too many jobs: about {jobs:.0}, the limit is {most}"),
             None,
         );
     })
@@ -279,21 +281,21 @@ pub fn warn_about_overfull_nodes(at: &Cursor, workload: &Workload) {
     let Some(container) = at.container() else {
         return;
     };
-    let mut rooms = HashMap::new();
+    let mut capacities = HashMap::new();
     for kind in &workload.kinds {
         for node in &kind.running {
-            let room = rooms
+            let capacity = capacities
                 .entry(node)
                 .or_insert_with(|| workload.capacity(container, *node));
-            if !room.fits(&kind.demands[0]) {
+            if !capacity.fits(&kind.demands[0]) {
                 let node = container.name(*node);
                 let kind = quoted(&kind.name);
                 return at.context.warn(format!(
-                    "the node {node} has no room for all jobs that are `running` there, taken in \
-                     the order of the list; a job of {kind} looks for another node"
+                    "the node {node} has insufficient capacity for the jobs that are `running` \
+                     there, in listed order; a job of {kind} is placed elsewhere"
                 ));
             }
-            room.take(&kind.demands[0], None);
+            capacity.take(&kind.demands[0], None);
         }
     }
 }
@@ -306,9 +308,10 @@ pub fn read_rule(at: &Cursor, workload: &Workload) -> Option<Rule> {
             .file(at.declared_fields()?.required("learned", Cursor::text)?);
         return match learned::read(&path, workload, at.container()?) {
             Ok((table, _)) => Some(Rule::Learned(Arc::new(table))),
-            Err((message, hint)) => at
-                .get("learned")?
-                .fail(format!("{}: {message}", path.display()), Some(hint)),
+            Err(error) => at.get("learned")?.fail(
+                format!("{}: {error}", path.display()),
+                learned::TableError::HINT,
+            ),
         };
     }
     let resources = &workload.resources;

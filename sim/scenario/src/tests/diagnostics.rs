@@ -1,4 +1,4 @@
-//! What each kind of mistake is reported as; the snapshots are read, not only kept.
+//! What each kind of error is reported as; the snapshots are read, not only kept.
 
 use super::*;
 
@@ -333,7 +333,7 @@ fn a_parameter_takes_one_node_or_a_list_of_different_ones() {
         ))
     };
     for (nodes, diagnostic) in [
-        ("[A, A]", "this lists `A` twice"),
+        ("[A, A]", "`A` is listed twice"),
         ("[]", "found 0 container nodes, expected 1 to 2"),
         ("[A, C]", "unknown container node `C`"),
     ] {
@@ -366,7 +366,7 @@ fn what_would_never_end_is_refused_at_its_place() {
     assert!(endless.contains("workload.arrivals: "), "{endless}");
     let crowded = with_jobs("arrivals: {rate: 1000000}, until: {time: 1min}");
     assert!(
-        crowded.ends_with("this takes about 60000000 jobs; at most 50000000 are drawn"),
+        crowded.ends_with("too many jobs: about 60000000, the limit is 50000000"),
         "{crowded}"
     );
     let framework = "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, \
@@ -385,14 +385,14 @@ fn what_would_never_end_is_refused_at_its_place() {
     let text = text.replace("interval: 0s", "interval: 1ms") + "\nrun: {until: {time: 365d}}";
     let steps = reported(&without_request(&text));
     assert!(
-        steps.contains("frameworks.f.control: it would take 31536000000 steps"),
+        steps.contains("frameworks.f.control: too many control steps: 31536000000"),
         "{steps}"
     );
 }
 
 #[test]
 fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
-    for (host, mistake) in [
+    for (host, error) in [
         ("cpu: 2e9", "cpu: found the float"),
         ("cpus: 1", "cpus: unknown resource"),
     ] {
@@ -404,7 +404,7 @@ fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
         );
         let found = reported(&text);
         assert!(
-            found.contains(mistake) && found.matches("frameworks.f").count() == 1,
+            found.contains(error) && found.matches("frameworks.f").count() == 1,
             "{found}"
         );
     }

@@ -162,7 +162,7 @@ network: {latency: {geographic: {latitude: lat, longitude: lon, per_km: 5us, lea
 /// The latency of shortcuts and of edges in a ring of six nodes whose edges take 3 ms.
 #[test]
 fn a_message_takes_the_fastest_edge_that_leads_its_way() {
-    let ways = |edges: &str, default: &str| {
+    let trajectories = |edges: &str, default: &str| {
         let plan = load(&with(&format!(
             "container: {{nodes: {{A: {{type: a}}, B: {{type: b}}}}, edges: [{edges}]}}
 network: {{latency: {{attribute: delay{default}}}}}"
@@ -179,16 +179,16 @@ network: {{latency: {{attribute: delay{default}}}}}"
     let back = "{from: B, to: A, delay: 1ms, directed: true}";
     let both = "{from: B, to: A, delay: 3ms}";
     for order in [[there, back, "[A, B]"], ["[A, B]", back, there]].map(|edges| edges.join(", ")) {
-        assert_eq!(ways(&order, ""), [9, 1]);
+        assert_eq!(trajectories(&order, ""), [9, 1]);
         assert_eq!(
-            ways(&order, ", default: 2ms"),
+            trajectories(&order, ", default: 2ms"),
             [2, 1],
             "an edge without the attribute has the default"
         );
     }
-    assert_eq!(ways(there, ""), [9, 9]);
-    assert_eq!(ways(&format!("{there}, {both}"), ""), [3, 3]);
-    assert_eq!(ways(&format!("{back}, {both}"), ""), [3, 1]);
+    assert_eq!(trajectories(there, ""), [9, 9]);
+    assert_eq!(trajectories(&format!("{there}, {both}"), ""), [3, 3]);
+    assert_eq!(trajectories(&format!("{back}, {both}"), ""), [3, 1]);
 }
 
 fn overlaid(network: &str) -> (Plan, Vec<Distribution>, Vec<Distribution>) {
@@ -379,7 +379,7 @@ fn a_recorded_scenario_with_overrides_reads_as_the_same_plan() {
     );
 }
 
-const DRAWN: &str = "container:
+const RANDOM: &str = "container:
   generate: {topology: erdos_renyi, nodes: 30, probability: 0.2}
   attributes: {type: {choice: [a, b]}, load: {uniform: [0.0, 1.0]}}
 ";
@@ -402,7 +402,7 @@ fn problem(plan: &Plan) -> String {
 #[test]
 fn another_seed_by_option_leaves_the_drawn_container_as_it_is() {
     for run in ["", "run: {seed: 42}", "run: {repeat: 3}"] {
-        let text = with(&format!("{DRAWN}{run}"));
+        let text = with(&format!("{RANDOM}{run}"));
         let plain = load(&text).unwrap();
         let other = seeded(&text, 43);
         assert_eq!(other.run.seed, 43);
@@ -412,13 +412,13 @@ fn another_seed_by_option_leaves_the_drawn_container_as_it_is() {
 
 #[test]
 fn the_seed_of_the_container_draws_it_whatever_the_seed_of_the_run() {
-    let of = |seeds: &str| load(&with(&format!("{DRAWN}{seeds}"))).unwrap();
+    let of = |seeds: &str| load(&with(&format!("{RANDOM}{seeds}"))).unwrap();
     let drawn = of("  seed: 42\nrun: {seed: 7}");
     assert_eq!(problem(&drawn), problem(&of("run: {seed: 42}")));
     assert_ne!(problem(&drawn), problem(&of("run: {seed: 7}")));
     assert_eq!(
         problem(&drawn),
-        problem(&seeded(&with(&format!("{DRAWN}  seed: 42")), 9))
+        problem(&seeded(&with(&format!("{RANDOM}  seed: 42")), 9))
     );
     let set = vec![("container.seed".to_owned(), "5".to_owned())];
     let overrides = Overrides {
@@ -426,7 +426,7 @@ fn the_seed_of_the_container_draws_it_whatever_the_seed_of_the_run() {
         seed: Some(6),
         ..Overrides::default()
     };
-    let plan = overridden(&with(&format!("{DRAWN}run: {{seed: 42}}")), &overrides).unwrap();
+    let plan = overridden(&with(&format!("{RANDOM}run: {{seed: 42}}")), &overrides).unwrap();
     assert_eq!(
         (problem(&plan), plan.run.seed),
         (problem(&of("run: {seed: 5}")), 6)
@@ -435,7 +435,7 @@ fn the_seed_of_the_container_draws_it_whatever_the_seed_of_the_run() {
 
 #[test]
 fn a_recorded_scenario_with_another_seed_reads_as_the_same_plan() {
-    let plan = seeded(&with(&format!("{DRAWN}run: {{seed: 42}}")), 43);
+    let plan = seeded(&with(&format!("{RANDOM}run: {{seed: 42}}")), 43);
     assert!(
         plan.source.starts_with("# changed by --seed 43\n"),
         "{}",
@@ -454,13 +454,13 @@ fn a_container_of_which_nothing_is_drawn_gets_no_seed() {
 
 #[test]
 fn an_invalid_seed_of_a_random_container_is_reported_at_its_place() {
-    insta::assert_snapshot!(reported(&with(&format!("{DRAWN}  seed: many"))), @"scenario.yaml:8:9: container.seed: found the string `many`, expected a whole number of at least 0");
+    insta::assert_snapshot!(reported(&with(&format!("{RANDOM}  seed: many"))), @"scenario.yaml:8:9: container.seed: found the string `many`, expected an integer of at least 0");
     let overrides = Overrides {
         seed: Some(1),
         ..Overrides::default()
     };
-    let found = overridden(&with(&format!("{DRAWN}run: {{seed: -1}}")), &overrides).unwrap_err();
-    insta::assert_snapshot!(found, @"scenario.yaml:8:13: container.seed: found the integer `-1`, expected a whole number of at least 0");
+    let found = overridden(&with(&format!("{RANDOM}run: {{seed: -1}}")), &overrides).unwrap_err();
+    insta::assert_snapshot!(found, @"scenario.yaml:8:13: container.seed: found the integer `-1`, expected an integer of at least 0");
 }
 
 #[test]
@@ -497,7 +497,7 @@ fn a_parameter_under_bidding_is_that_of_the_strategy_that_is_run_whatever_comes_
     let boost = ("bidding.assigned_boost", "1.75");
     let classic = ("bidding.strategy", "classic");
     let text = with("");
-    let ways = [
+    let trajectories = [
         setting(&text, &[boost], Some("classic")),
         setting(&text, &[boost, classic], None),
         setting(&text, &[classic, boost], None),
@@ -513,7 +513,7 @@ fn a_parameter_under_bidding_is_that_of_the_strategy_that_is_run_whatever_comes_
             Some("classic"),
         ),
     ];
-    for (way, plan) in ways.into_iter().enumerate() {
+    for (way, plan) in trajectories.into_iter().enumerate() {
         let plan = plan.unwrap_or_else(|diagnostics| panic!("way {way}: {diagnostics}"));
         assert_eq!(plan.bidding.strategy, "classic", "way {way}");
         assert_eq!(
@@ -560,7 +560,7 @@ fn a_plus_before_a_value_adds_to_what_is_written_or_to_the_default() {
         .to_string();
     assert_eq!(
         refused,
-        "--set description=+1: description: found the string `x`, to which this cannot be added"
+        "--set description=+1: description: cannot add this to the string `x`"
     );
 }
 
@@ -852,7 +852,7 @@ fn credits_out_of_range_are_reported_once() {
         .warnings
     };
     let gte = "conditions: [gte: {node: x, attribute: cores, value: 1}]";
-    let beyond = "credits that are not finite or beyond ±1000000000 make no bid: ";
+    let beyond = "bids with credits that are not finite or beyond ±1000000000 are dropped: ";
     for cores in [
         "99999999999999999999999",
         "1e308",
@@ -899,7 +899,7 @@ fn the_warning_on_bids_out_of_range_names_few_of_many_request_nodes() {
     let [warning] = plan
         .warnings
         .iter()
-        .filter(|warning| warning.contains("no bid"))
+        .filter(|warning| warning.contains("are dropped"))
         .collect::<Vec<_>>()[..]
     else {
         panic!("{:?}", plan.warnings)
@@ -1015,9 +1015,7 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
 #[test]
 fn an_invalid_version_is_reported_with_the_valid_one() {
     assert!(reported(&with("version: \"1\"")).contains("found the string `1`, expected `1`"));
-    assert!(
-        reported(&with("version: 2")).contains("version 2 of the format is not known (version: 1)")
-    );
+    assert!(reported(&with("version: 2")).contains("unsupported format version 2 (version: 1)"));
 }
 
 #[test]

@@ -27,7 +27,7 @@ fn an_alias_bomb_is_one_located_diagnostic() {
         let aliases = vec![format!("*a{}", level - 1); 9].join(", ");
         bomb += &format!("a{level}: &a{level} [{aliases}]\n");
     }
-    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:6:35: aliases stand for more than 500000 values, as in an alias bomb");
+    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:6:35: aliases expand to more than 500000 values, as in an alias bomb");
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn deep_nesting_is_one_located_diagnostic() {
         .map(|depth| format!("{}a:\n", " ".repeat(depth)))
         .collect();
     insta::assert_snapshot!(reported_soon(&deep), @"scenario.yaml:49:49: lists and mappings are nested more than 48 deep");
-    insta::assert_snapshot!(reported_soon(&"[".repeat(100_000)), @"scenario.yaml:1:256: lists and mappings are nested too deep");
+    insta::assert_snapshot!(reported_soon(&"[".repeat(100_000)), @"scenario.yaml:1:256: lists and mappings are nested too deeply");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn a_name_that_is_too_long_is_one_located_diagnostic() {
         "mapping: {{t: a, u: b}}\nevents:\n  - {{{long}: 1}}"
     )));
     let shown = format!(
-        "the name `{}...` has 1001 characters, at most 1000 fit",
+        "the name `{}...` has 1001 characters, the limit is 1000",
         "n".repeat(60)
     );
     assert_eq!(found, format!("scenario.yaml:7:6: {shown}"));
@@ -72,12 +72,12 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
     let generated = |graph: &str| with(&format!("container: {{generate: {{{graph}}}}}"));
     let beyond = reported_soon(&generated("topology: path, nodes: 20000001"));
     assert!(
-        beyond.contains("found the integer `20000001`, expected a whole number from 0 to 20000000"),
+        beyond.contains("found the integer `20000001`, expected an integer from 0 to 20000000"),
         "{beyond}"
     );
     let too_many = reported_soon(&generated("topology: grid, rows: 5000, columns: 5000"));
     assert!(
-        too_many.contains("25000000 nodes are too many; at most 20000000 are generated"),
+        too_many.contains("too many nodes: 25000000, the limit is 20000000"),
         "{too_many}"
     );
     let too_dense = reported_soon(&generated("topology: complete, nodes: 20000"));
@@ -90,7 +90,7 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
     );
     assert!(load(&text).is_ok());
     for (nodes, edges, expected) in [
-        (10, 100, "11 nodes are too many; at most 10 are generated"),
+        (10, 100, "too many nodes: 11, the limit is 10"),
         (
             100,
             10,
@@ -118,7 +118,7 @@ fn request_nodes_that_come_later_count_among_all() {
     ));
     let found = reported(&text);
     assert!(
-        found.contains("events: with this one there are more than 65535 request nodes"),
+        found.contains("events: there are more than 65535 request nodes"),
         "{found}"
     );
 }
@@ -133,7 +133,9 @@ fn types_that_fit_are_limited_over_all_request_nodes() {
         "request: {{nodes: {{{nodes}}}}}\nmapping: {{t: [{types}]}}"
     )));
     assert!(
-        found.contains("up to here more than 5000000 container types fit request nodes"),
+        found.contains(
+            "the mapping expands to more than 5000000 pairs of request node and container type"
+        ),
         "{found}"
     );
 }
@@ -158,8 +160,8 @@ fn more_events_at_a_rate_than_are_drawn_are_refused_with_what_fits() {
         "events: [{rate: 1000, until: 101s, crash: any, lasts: 1s}]",
     ));
     assert!(
-        found.contains("about 101000 events are too many; at most 100000 are drawn")
-            && found.contains("a lower `rate` or an earlier `until` fits"),
+        found.contains("too many events: about 101000, the limit is 100000")
+            && found.contains("use a lower `rate` or an earlier `until`"),
         "{found}"
     );
 }

@@ -117,7 +117,7 @@ fn a_promoted_validator_limits_the_stitches_of_a_node() {
     let none = instance(limit(2, None, true));
     let x = none.request.find("x").unwrap();
     let b = none.container.find("B").unwrap();
-    assert_eq!(none.base_credits(b, x), Err(NoBid::NoRoom));
+    assert_eq!(none.base_credits(b, x), Err(NoBid::ValidatorLimit));
     assert!(!none.is_valid(&stitching(&none, &[("x", "B")])));
 }
 

@@ -2,7 +2,7 @@
 version: 1
 name: plain
 container:
-  nodes: {A: {type: a, rank: 1}, B: {type: b, rank: 2}}
+  nodes: {A: {type: a, rank: 1, pos: [0, 1]}, B: {type: b, rank: 2}}
   edges: [[A, B], {from: A, to: B}]
 request: {nodes: {x: {type: t}, y: {type: u}}}
 mapping: {t: a, u: b}

@@ -3,6 +3,7 @@ version: 1
 name: walks
 container:
   file: ../../../../scenarios/graphs/european-cities.json
+  keys: {nodes: nodes, edges: links, id: id, source: source, target: target}
   format: node_link
   attributes: {type: {constant: a}}
 request: {nodes: {x: {type: t1}, y: {type: t1}}}

@@ -43,10 +43,10 @@ pub(super) const FUNCTIONS: &[(&str, Operation)] = &[
     ("sqrt", One(f64::sqrt)),
 ];
 
-/// The priority of comparisons, which is the lowest. They cannot be chained.
+/// The precedence of comparisons, which is the lowest. They cannot be chained.
 pub(super) const COMPARISON: u8 = 1;
 
-/// All operators with their priorities; higher ones are applied first. `<=` must come before `<`,
+/// All operators with their precedences; higher ones bind more tightly. `<=` must come before `<`,
 /// and so on.
 pub(super) const OPERATORS: &[(&str, u8, Operation)] = &[
     ("<=", COMPARISON, Two(|a, b| f64::from(a <= b))),

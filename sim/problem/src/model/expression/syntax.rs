@@ -14,17 +14,17 @@ pub(super) const MAX_DEPTH: usize = 64;
 
 type Parsed<T> = Result<T, ExpressionError>;
 
-/// Parses an expression, up to its first mistake.
+/// Parses an expression, up to its first error.
 pub(super) fn parse(source: &str) -> Parsed<Expression> {
     let length = source.len();
     if length > MAX_LENGTH {
-        return mistake(
+        return error_at(
             0,
             format!("the expression is {length} bytes long, at most {MAX_LENGTH} are allowed"),
         );
     }
     if source.trim().is_empty() {
-        return mistake(
+        return error_at(
             length,
             "the expression is empty; without one, nodes bid `base`",
         );
@@ -42,14 +42,14 @@ pub(super) fn parse(source: &str) -> Parsed<Expression> {
     parser.operations(COMPARISON)?;
     match parser.token()? {
         "" => Ok(parser.parsed),
-        ")" => mistake(parser.offset(), "`)` closes nothing"),
-        _ => mistake(parser.offset(), STRAY_COMMA),
+        ")" => error_at(parser.offset(), "unmatched `)`"),
+        _ => error_at(parser.offset(), STRAY_COMMA),
     }
 }
 
 const STRAY_COMMA: &str = "`,` is outside a function call; decimals are written with a point";
 
-fn mistake<T>(offset: usize, message: impl Into<String>) -> Parsed<T> {
+fn error_at<T>(offset: usize, message: impl Into<String>) -> Parsed<T> {
     Err(ExpressionError {
         message: message.into(),
         offset: Some(offset),
@@ -74,7 +74,7 @@ impl<'s> Parser<'s> {
         let rest = self.rest;
         token_length(rest)
             .map(|length| &rest[..length])
-            .or_else(|message| mistake(self.offset(), message))
+            .or_else(|error| error_at(self.offset(), error.to_string()))
     }
 
     /// Skips a token if it is next.
@@ -85,9 +85,9 @@ impl<'s> Parser<'s> {
             .is_some()
     }
 
-    /// Operands with operators of at least this priority between them. A weaker operator, `,`, `)`
-    /// or the end follows.
-    fn operations(&mut self, least: u8) -> Parsed<()> {
+    /// Operands with operators of at least this precedence between them. A weaker operator, `,`,
+    /// `)` or the end follows.
+    fn operations(&mut self, min: u8) -> Parsed<()> {
         self.operand()?;
         let mut has_compared = false;
         loop {
@@ -95,12 +95,12 @@ impl<'s> Parser<'s> {
             let offset = self.offset();
             match OPERATORS.iter().find(|(symbol, ..)| *symbol == token) {
                 Some((_, COMPARISON, _)) if has_compared => {
-                    return mistake(
+                    return error_at(
                         offset,
                         "comparisons do not chain; put parentheses around the first",
                     );
                 }
-                Some(&(_, priority, operation)) if priority >= least => {
+                Some(&(_, priority, operation)) if priority >= min => {
                     has_compared = priority == COMPARISON;
                     self.skip(token);
                     self.operations(priority + 1)?;
@@ -114,7 +114,7 @@ impl<'s> Parser<'s> {
                     } else {
                         ""
                     };
-                    return mistake(
+                    return error_at(
                         offset,
                         format!("an operator is missing before `{token}`{hint}"),
                     );
@@ -126,7 +126,7 @@ impl<'s> Parser<'s> {
 
     /// A number, a name, a call, or an expression in parentheses, with the minus signs before it.
     fn operand(&mut self) -> Parsed<()> {
-        const NEEDED: &str = "where a number, an attribute or `(` is needed";
+        const NEEDED: &str = "where a number, an attribute or `(` is expected";
         let mut signs = 0;
         while self.skip("-") {
             signs += 1;
@@ -135,7 +135,7 @@ impl<'s> Parser<'s> {
         let offset = self.offset();
         self.skip(token);
         match token {
-            "" => return mistake(offset, format!("the expression ends {NEEDED}")),
+            "" => return error_at(offset, format!("the expression ends {NEEDED}")),
             "(" => self.enclosed(offset, None)?,
             _ if is_name(token) && self.rest.starts_with('(') => {
                 let operation = function(token, offset)?;
@@ -148,7 +148,7 @@ impl<'s> Parser<'s> {
             _ if token.starts_with('{') => self.attribute(&token[1..token.len() - 1]),
             _ => match token.parse() {
                 Ok(number) => self.parsed.instructions.push(Instruction::Number(number)),
-                Err(_) => return mistake(offset, format!("`{token}` was found {NEEDED}")),
+                Err(_) => return error_at(offset, format!("`{token}` was found {NEEDED}")),
             },
         }
         let negation = Instruction::Apply(Operation::One(|number| -number), 1);
@@ -177,7 +177,7 @@ impl<'s> Parser<'s> {
     /// What follows the parenthesis at `opening`: one expression, or the arguments of a function.
     fn enclosed(&mut self, opening: usize, function: Option<(&str, Operation)>) -> Parsed<()> {
         if self.depth == MAX_DEPTH {
-            return mistake(
+            return error_at(
                 opening,
                 format!("parentheses are nested deeper than {MAX_DEPTH}"),
             );
@@ -187,8 +187,8 @@ impl<'s> Parser<'s> {
         let mut count = 1;
         while !self.skip(")") {
             match self.token()? {
-                "" => return mistake(opening, "`(` is never closed"),
-                _ if function.is_none() => return mistake(self.offset(), STRAY_COMMA),
+                "" => return error_at(opening, "unclosed `(`"),
+                _ if function.is_none() => return error_at(self.offset(), STRAY_COMMA),
                 comma => self.skip(comma),
             };
             self.operations(COMPARISON)?;
@@ -203,7 +203,7 @@ impl<'s> Parser<'s> {
             .push(Instruction::Apply(operation, count));
         let wanted = operation.takes_other_than(count);
         wanted.map_or(Ok(()), |wanted| {
-            mistake(opening, format!("`{name}` takes {wanted}, found {count}"))
+            error_at(opening, format!("`{name}` takes {wanted}, found {count}"))
         })
     }
 }
@@ -212,28 +212,43 @@ fn is_name(token: &str) -> bool {
     token.starts_with(|first: char| first.is_alphabetic() || first == '_')
 }
 
-/// The length in bytes of the token at the start of a text, or why there is none.
-fn token_length(text: &str) -> Result<usize, String> {
+/// Why a text does not start with a token.
+#[derive(Debug, thiserror::Error)]
+enum TokenError {
+    #[error("`{{}}` names no attribute")]
+    EmptyName,
+    #[error("`{{` starts the name of an attribute, but `}}` is missing")]
+    UnclosedName,
+    #[error("`{0}` is too large")]
+    Overflow(String),
+    #[error("`{0}` is not a number")]
+    InvalidNumber(String),
+    #[error("unexpected `{0}`; {hint}", hint = hint_for(.0))]
+    Unexpected(String),
+}
+
+/// The length in bytes of the token at the start of a text.
+fn token_length(text: &str) -> Result<usize, TokenError> {
     let Some(first) = text.chars().next() else {
         return Ok(0);
     };
     match first {
         '(' | ')' | ',' => Ok(1),
         '{' => match text.find('}') {
-            Some(1) => Err("`{}` names no attribute".to_owned()),
+            Some(1) => Err(TokenError::EmptyName),
             Some(end) => Ok(end + 1),
-            None => Err("`{` starts the name of an attribute, but `}` is missing".to_owned()),
+            None => Err(TokenError::UnclosedName),
         },
         '0'..='9' | '.' => number_length(text),
         _ if is_name(text) => Ok(name_length(text)),
-        _ if text.starts_with("**") => Err(unexpected("**")),
+        _ if text.starts_with("**") => Err(TokenError::Unexpected("**".to_owned())),
         _ => {
             let operator = OPERATORS
                 .iter()
                 .find(|(symbol, ..)| text.starts_with(symbol));
             operator
                 .map(|(symbol, ..)| symbol.len())
-                .ok_or_else(|| unexpected(&first.to_string()))
+                .ok_or_else(|| TokenError::Unexpected(first.to_string()))
         }
     }
 }
@@ -249,7 +264,7 @@ fn name_length(text: &str) -> usize {
         .map_or(text.len(), |(at, _)| at)
 }
 
-fn number_length(text: &str) -> Result<usize, String> {
+fn number_length(text: &str) -> Result<usize, TokenError> {
     fn after_digits(text: &str) -> &str {
         text.trim_start_matches(|digit: char| digit.is_ascii_digit())
     }
@@ -264,13 +279,13 @@ fn number_length(text: &str) -> Result<usize, String> {
     let number = &text[..text.len() - rest.len()];
     match number.parse().map(f64::is_finite) {
         Ok(true) => Ok(number.len()),
-        Ok(false) => Err(format!("`{number}` is too large")),
-        Err(_) => Err(format!("`{number}` is not a number")),
+        Ok(false) => Err(TokenError::Overflow(number.to_owned())),
+        Err(_) => Err(TokenError::InvalidNumber(number.to_owned())),
     }
 }
 
-fn unexpected(found: &str) -> String {
-    let hint = match found {
+fn hint_for(unexpected: &str) -> &'static str {
+    match unexpected {
         "^" | "**" => "powers are written `pow(x, y)`",
         "=" => "equality is written `==`",
         "&" | "|" | "!" => "combine conditions with `min`, `max` and `if(condition, x, y)`",
@@ -278,8 +293,7 @@ fn unexpected(found: &str) -> String {
             "attributes are written without quotes, or as `{name with spaces}`"
         }
         _ => "operators are + - * / % < <= > >= == !=",
-    };
-    format!("`{found}` has no meaning here; {hint}")
+    }
 }
 
 fn function(name: &str, offset: usize) -> Parsed<Operation> {
@@ -299,10 +313,10 @@ fn function(name: &str, offset: usize) -> Parsed<Operation> {
     let hint = nearest.map_or(String::new(), |(_, known)| {
         format!("did you mean `{known}`? ")
     });
-    mistake(
+    error_at(
         offset,
         format!(
-            "there is no function `{name}`; {hint}functions are {}",
+            "unknown function `{name}`; {hint}functions are {}",
             names.join(", ")
         ),
     )

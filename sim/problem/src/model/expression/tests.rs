@@ -211,8 +211,8 @@ impl Tree {
     }
 
     fn print(&self) -> String {
-        let within = |tree: &Tree, least: u8| {
-            if tree.priority() < least {
+        let within = |tree: &Tree, min: u8| {
+            if tree.priority() < min {
                 format!("({})", tree.print())
             } else {
                 tree.print()

@@ -1,10 +1,10 @@
 //! Whether demands fit into units: a bin packing problem.
 //!
 //! Demands for whole units take free ones, which are all alike. Parts of a unit go, largest first,
-//! to the fullest unit that fits, or else to the emptiest one. If both fail, a search tries all
-//! other ways. It is long only where 20 or more parts of different sizes would fill their units
-//! almost completely. After [`MAX_TRIED`] dead ends, some tens of milliseconds, such parts count as
-//! too many.
+//! to the fullest unit that fits, or else to the emptiest one. If both fail, a backtracking search
+//! tries all other packings. It is long only where 20 or more parts of different sizes would fill
+//! their units almost completely. After [`MAX_TRIED`] dead ends, some tens of milliseconds, such
+//! parts count as too many.
 
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
@@ -106,11 +106,11 @@ struct PackingSearch {
 impl PackingSearch {
     /// Whether the parts from `first` on fit into these rests, given in descending order.
     fn place(&mut self, first: usize, mut rests: Sizes) -> bool {
-        let Some(least) = self.parts[first..].last() else {
+        let Some(min) = self.parts[first..].last() else {
             return true;
         };
         // What is too small for every part is lost.
-        rests.truncate(rests.partition_point(|rest| rest >= least));
+        rests.truncate(rests.partition_point(|rest| rest >= min));
         let part = self.parts[first];
         let fitting = rests.partition_point(|rest| *rest >= part);
         if fitting >= self.parts.len() - first {

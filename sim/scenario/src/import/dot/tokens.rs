@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use huddle_problem::diagnostic::quoted;
 
-use crate::import::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
+use crate::import::scanner::{NO_CLOSING_QUOTE, ParseError, Scanner};
 
 /// Words that have a meaning of their own without quotes, whatever their case.
 const KEYWORDS: [&str; 6] = ["strict", "graph", "digraph", "subgraph", "node", "edge"];
@@ -40,7 +40,7 @@ pub(super) struct Tokens<'t> {
 }
 
 impl<'t> Tokens<'t> {
-    pub fn new(text: &'t str) -> Result<Self, Mistake> {
+    pub fn new(text: &'t str) -> Result<Self, ParseError> {
         let mut tokens = Self {
             scanner: Scanner { text, at: 0 },
             next: Token::End,
@@ -55,7 +55,7 @@ impl<'t> Tokens<'t> {
     }
 
     /// Takes the next token if it is this symbol.
-    pub fn take(&mut self, symbol: &str) -> Result<bool, Mistake> {
+    pub fn take(&mut self, symbol: &str) -> Result<bool, ParseError> {
         if self.is(&[symbol]) {
             self.advance().map(|()| true)
         } else {
@@ -64,7 +64,7 @@ impl<'t> Tokens<'t> {
     }
 
     /// Takes the next token if it is a name or a value.
-    pub fn take_id(&mut self) -> Result<Option<Cow<'t, str>>, Mistake> {
+    pub fn take_id(&mut self) -> Result<Option<Cow<'t, str>>, ParseError> {
         let Token::Id(text) = &mut self.next else {
             return Ok(None);
         };
@@ -73,11 +73,11 @@ impl<'t> Tokens<'t> {
     }
 
     /// Takes the next token, which has to be a name or a value.
-    pub fn id(&mut self, expected: &str) -> Result<Cow<'t, str>, Mistake> {
+    pub fn id(&mut self, expected: &str) -> Result<Cow<'t, str>, ParseError> {
         self.take_id()?
             .ok_or_else(|| match self.unexpected(expected) {
-                mistake if self.is(&KEYWORDS) => mistake.with_hint("in quotes it is a name"),
-                mistake => mistake,
+                error if self.is(&KEYWORDS) => error.with_hint("in quotes it is a name"),
+                error => error,
             })
     }
 
@@ -87,16 +87,16 @@ impl<'t> Tokens<'t> {
             Token::Symbol(word) if self.is(&KEYWORDS) => format!("the keyword `{word}`"),
             Token::Symbol(sign) => quoted(sign),
             Token::Id(text) => quoted(text),
-            Token::End => "the end of the text".to_owned(),
+            Token::End => "the end of the input".to_owned(),
         }
     }
 
-    pub fn unexpected(&self, expected: &str) -> Mistake {
-        Mistake::unexpected(self.at, &self.found(), expected)
+    pub fn unexpected(&self, expected: &str) -> ParseError {
+        ParseError::unexpected(self.at, &self.found(), expected)
     }
 
     /// Takes the next token, whatever it is.
-    pub fn advance(&mut self) -> Result<(), Mistake> {
+    pub fn advance(&mut self) -> Result<(), ParseError> {
         self.skip_space()?;
         self.at = self.scanner.at;
         let rest = self.scanner.rest();
@@ -119,17 +119,16 @@ impl<'t> Tokens<'t> {
                 keyword.map_or(Token::Id(word.into()), Token::Symbol)
             }
             Some(other) => {
-                let hint = "write names with other characters than letters, digits and `_` in \
-                            double quotes";
-                let message = format!("found `{other}`, which has no meaning here");
-                return Err(Mistake::new(self.at, message).with_hint(hint));
+                let hint = "quote names that contain characters other than letters, digits and `_`";
+                let message = format!("unexpected character `{other}`");
+                return Err(ParseError::new(self.at, message).with_hint(hint));
             }
         };
         Ok(())
     }
 
     /// `-`, digits and at most one point.
-    fn numeral(&mut self) -> Result<&'t str, Mistake> {
+    fn numeral(&mut self) -> Result<&'t str, ParseError> {
         self.scanner.take("-");
         let digits = self
             .scanner
@@ -144,19 +143,16 @@ impl<'t> Tokens<'t> {
                 .peek_while(|character| is_of_word(character) || "-.".contains(character)),
         );
         let message = format!("found {found}, which is not a number");
-        Err(Mistake::new(self.at, message).with_hint("write such a name in double quotes"))
+        Err(ParseError::new(self.at, message).with_hint("write such a name in double quotes"))
     }
 
     /// A text in quotes, or several joined by `+`.
-    fn strings(&mut self) -> Result<Cow<'t, str>, Mistake> {
+    fn strings(&mut self) -> Result<Cow<'t, str>, ParseError> {
         let mut text = Cow::Borrowed("");
         loop {
             let open = self.scanner.at;
             if !self.scanner.take("\"") {
-                return Err(Mistake::new(
-                    open,
-                    "another text in quotes is expected after `+`",
-                ));
+                return Err(ParseError::new(open, "expected a quoted string after `+`"));
             }
             while !self.scanner.take("\"") {
                 text += match ESCAPES
@@ -165,7 +161,7 @@ impl<'t> Tokens<'t> {
                 {
                     Some((_, meant)) => meant,
                     None if self.scanner.rest().is_empty() => {
-                        return Err(Mistake::new(open, NO_CLOSING_QUOTE));
+                        return Err(ParseError::new(open, NO_CLOSING_QUOTE));
                     }
                     None => self
                         .scanner
@@ -181,20 +177,20 @@ impl<'t> Tokens<'t> {
     }
 
     /// A text of HTML between `<` and the `>` that belongs to it, both included.
-    fn html(&mut self) -> Result<&'t str, Mistake> {
+    fn html(&mut self) -> Result<&'t str, ParseError> {
         let mut depth = 0;
         let end = self.scanner.rest().find(|character| {
             depth += i32::from(character == '<') - i32::from(character == '>');
             depth == 0
         });
         let end = end.ok_or_else(|| {
-            Mistake::new(self.at, "the HTML that starts here is not closed by `>`")
+            ParseError::new(self.at, "the HTML that starts here is not closed by `>`")
         })?;
         Ok(self.scanner.advance(end + 1))
     }
 
-    /// Skips blanks, comments as in C++, and lines that begin with `#`.
-    fn skip_space(&mut self) -> Result<(), Mistake> {
+    /// Skips spaces, comments as in C++, and lines that begin with `#`.
+    fn skip_space(&mut self) -> Result<(), ParseError> {
         let scanner = &mut self.scanner;
         loop {
             scanner.take_while(char::is_whitespace);
@@ -205,7 +201,7 @@ impl<'t> Tokens<'t> {
                 scanner.take_while(|character| character != '\n');
             } else if scanner.take("/*") {
                 let unclosed =
-                    || Mistake::new(at, "the comment that starts here is not closed by `*/`");
+                    || ParseError::new(at, "the comment that starts here is not closed by `*/`");
                 scanner.advance(scanner.rest().find("*/").ok_or_else(unclosed)? + 2);
             } else {
                 return Ok(());

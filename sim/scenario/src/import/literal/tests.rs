@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn parsed(text: &str) -> Result<Node, Mistake> {
+fn parsed(text: &str) -> Result<Node, ParseError> {
     parse(Scanner { text, at: 0 }, &|at| Mark {
         byte: at as u32,
         ..Mark::default()
@@ -10,7 +10,7 @@ fn parsed(text: &str) -> Result<Node, Mistake> {
 }
 
 fn read(text: &str) -> Node {
-    parsed(text).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}"))
+    parsed(text).unwrap_or_else(|error| panic!("{text}: {error:?}"))
 }
 
 fn text(content: &str) -> Content {
@@ -87,8 +87,8 @@ fn expressions_are_refused_at_their_place() {
         "(1,2)(3)",
     ];
     let reported = refused.map(|text| {
-        let mistake = parsed(text).expect_err(text);
-        format!("{text:?}: {}: {}", mistake.at.unwrap(), mistake.message)
+        let error = parsed(text).expect_err(text);
+        format!("{text:?}: {}: {}", error.at.unwrap(), error.message)
     });
     insta::assert_snapshot!(reported.join("\n"));
 }

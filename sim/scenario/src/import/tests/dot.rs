@@ -186,9 +186,9 @@ fn few_statements_cannot_ask_for_very_many_edges_or_values() {
         format!("graph {{ {defaults} }}"),
         format!("graph {{ edge [{shared}] {lines} }}"),
     ] {
-        let most = 2_000_000 + text.len();
+        let max = 2_000_000 + text.len();
         let expected =
-            format!("groups and defaults stand for more than {most} edges and attributes");
+            format!("subgraphs and defaults expand to more than {max} edges and attributes");
         let found = reported(&text, Format::Dot);
         assert!(found.contains(&expected), "{found}");
     }

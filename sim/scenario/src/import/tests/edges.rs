@@ -1,4 +1,4 @@
-//! Lists of edges: tables with a heading, and lines as networkx writes them.
+//! Lists of edges: tables with a header, and lines as networkx writes them.
 
 use super::*;
 
@@ -185,10 +185,10 @@ fn everything_wrong_with_lines_is_reported_at_once() {
     let text = "A B\nA\nA B C\nA B 1 2\nA {'x': 1}\nA B {'x': 1\nA B {'x': f(1)}\nA B {'x'}\nA B \
                 {1: 2}\nA B {'x': 1, 'x': 2}\nA,B\nsource target\nÅ B {'é': 1e999}\nA B {} C\n";
     insta::assert_snapshot!(reported(text, Format::EdgeList));
-    let heading = "# people\nSource Target weight\nA B 1\n";
+    let header = "# people\nSource Target weight\nA B 1\n";
     assert!(
-        reported(heading, Format::EdgeList)
-            .starts_with("graph:2:1: found a heading, `Source Target weight`")
+        reported(header, Format::EdgeList)
+            .starts_with("graph:2:1: found a header, `Source Target weight`")
     );
 }
 
@@ -206,7 +206,7 @@ fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
     assert!(reported("1\t2 NA\n", Format::EdgeList).contains("found `NA`"));
     for line in ["1, 2", "1 ,2", "1 , 2", "1,2,{'delay': 2.5}"] {
         assert!(
-            reported(line, Format::EdgeList).contains("only blanks or a tab"),
+            reported(line, Format::EdgeList).contains("separated by spaces or tabs"),
             "{line}"
         );
     }
@@ -233,7 +233,7 @@ fn a_list_with_tabs_gets_a_warning_if_a_blank_may_be_part_of_a_name() {
     let warnings = |text| parsed(text, Format::EdgeList).unwrap().warnings.concat();
     assert!(
         warnings("# two racks\ncore\tRack 1\ncore\tRack 2\n")
-            .contains("`Rack 1` is read as several words")
+            .contains("`Rack 1` is read as several fields")
     );
     assert!(warnings("core\tRack #1\n").contains("`Rack #1`"));
     for plain in [

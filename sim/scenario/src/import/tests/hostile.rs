@@ -160,7 +160,7 @@ fn a_name_that_is_too_long_is_a_diagnostic_in_every_format() {
     ] {
         let found = reported(&text, format);
         assert!(
-            found.contains("...` has 1001 characters, at most 1000 fit"),
+            found.contains("...` has 1001 characters, the limit is 1000"),
             "{format:?}: {found}"
         );
     }

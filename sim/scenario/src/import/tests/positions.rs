@@ -9,8 +9,8 @@ fn json(attributes: &str) -> Imported {
 
 fn graphml(kind: &str, name: &str, value: &str) -> Imported {
     let text = format!(
-        "<graphml><key id='k' for='node' attr.name='{name}' attr.type='{kind}'/>\
-         <graph><node id='A'><data key='k'>{value}</data></node></graph></graphml>"
+        "<graphml><key id='k' for='node' attr.name='{name}' attr.type='{kind}'/><graph><node \
+         id='A'><data key='k'>{value}</data></node></graph></graphml>"
     );
     parsed(&text, Format::GraphMl).unwrap()
 }

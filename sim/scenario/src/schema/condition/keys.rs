@@ -6,8 +6,8 @@ use crate::schema::request::NODE_NAME;
 
 /// A condition of a request.
 pub const OF_REQUEST: Form = declare! {
-    /// Attribute conditions judge the container node that one request node is stitched to;
-    /// composition conditions judge two or more request nodes together.
+    /// Attribute conditions constrain the container node of one request node; composition
+    /// conditions constrain two or more request nodes jointly.
     ("condition") {
         /// the attribute equals the value
         "eq" = Section(&EQUAL).such_as(&["{node: x, attribute: zone, value: z1}"]),
@@ -23,29 +23,28 @@ pub const OF_REQUEST: Form = declare! {
         "lg" = Section(&COMPARISON).such_as(&["{node: x, attribute: rank, value: 2}"]),
         /// the attribute is a number of at least the value; adds attribute − value
         "gte" = Section(&COMPARISON).such_as(&["{node: x, attribute: cores, value: 4}"]),
-        /// the attribute is a string in which the pattern is found
+        /// the attribute is a string that contains a match of the pattern
         "regex" = Section(&MATCHING).such_as(&["{node: y, attribute: name, value: \"^edge-\"}"]),
         /// the attribute equals one of the values
         "in" = Section(&AMONG).such_as(&["{node: y, attribute: zone, value: [z1, z2]}"]),
         /// the attribute equals none of the values, or is missing
         "not_in" = Section(&AMONG).such_as(&["{node: y, attribute: zone, value: [z1, z2]}"]),
-        /// the attribute is there
+        /// the attribute is present
         "exists" = Section(&PRESENT).such_as(&["{node: y, attribute: gpu}"]),
         /// the attribute is missing
         "not_exists" = Section(&PRESENT).such_as(&["{node: y, attribute: gpu}"]),
-        /// one container node for all, or none is stitched
+        /// affinity: all on one container node, or none is stitched
         "same" = Section(&TOGETHER).such_as(&["{nodes: [x, y]}"]),
-        /// pairwise different container nodes, for those that are stitched
+        /// anti-affinity: those that are stitched are on distinct container nodes
         "diff" = Section(&TOGETHER).such_as(&["{nodes: [x, y]}"]),
-        /// all have the attribute, with one value, or none is stitched
+        /// affinity by attribute: all have the same value, or none is stitched
         "share" = Section(&TOGETHER_BY_ATTRIBUTE).such_as(&["{nodes: [x, y], attribute: rack}"]),
-        /// all that are stitched have the attribute, with pairwise different values
+        /// anti-affinity by attribute: those that are stitched have distinct values
         "nshare" = Section(&TOGETHER_BY_ATTRIBUTE).such_as(&["{nodes: [x, y], attribute: rack}"]),
-        /// no value of the attribute, or no container node, has more than `count` of those that are
-        /// stitched
+        /// at most `count` request nodes per value of the attribute, or per container node
         "at_most" = Section(&AT_MOST).such_as(&["{nodes: [x, y, z], attribute: rack, count: 2}"]),
-        /// no value of the attribute, or no container node, has over `skew` more of those that are
-        /// stitched than another
+        /// topology spread: the numbers of request nodes per value of the attribute, or per
+        /// container node, differ by at most `skew`
         "spread" = Section(&SPREAD).such_as(&["{nodes: [x, y, z], attribute: zone, skew: 1}"]),
     }
     Single;
@@ -53,7 +52,7 @@ pub const OF_REQUEST: Form = declare! {
 
 /// A condition of a job.
 pub const OF_JOB: Form = declare! {
-    /// A condition on the node that runs a job of one task, or on where other jobs run.
+    /// A constraint on the node of a single-task job, or on its placement relative to other jobs.
     ("workload.jobs.where") {
         /// the attribute equals the value
         "eq" = Section(&JOB_EQUAL).such_as(&["{attribute: zone, value: z1}"]),
@@ -67,47 +66,47 @@ pub const OF_JOB: Form = declare! {
         "gt" = Section(&JOB_COMPARISON).such_as(&["{attribute: rank, value: 2}"]),
         /// the attribute is a number of at least the value
         "gte" = Section(&JOB_COMPARISON).such_as(&["{attribute: cores, value: 4}"]),
-        /// the attribute is a string in which the pattern is found
+        /// the attribute is a string that contains a match of the pattern
         "regex" = Section(&JOB_MATCHING).such_as(&["{attribute: name, value: \"^edge-\"}"]),
         /// the attribute equals one of the values
         "in" = Section(&JOB_AMONG).such_as(&["{attribute: zone, value: [z1, z2]}"]),
         /// the attribute equals none of the values, or is missing
         "not_in" = Section(&JOB_AMONG).such_as(&["{attribute: zone, value: [z1, z2]}"]),
-        /// the attribute is there
+        /// the attribute is present
         "exists" = Section(&JOB_PRESENT).such_as(&["{attribute: gpu}"]),
         /// the attribute is missing
         "not_exists" = Section(&JOB_PRESENT).such_as(&["{attribute: gpu}"]),
-        /// on a node that runs one of the others
-        "same" = Section(&BESIDE).such_as(&["{jobs: [db]}"]),
-        /// on a node that runs none of the others
-        "diff" = Section(&BESIDE).such_as(&["{}"]),
-        /// where one of the others runs, by an attribute
-        "share" = Section(&BESIDE_BY_ATTRIBUTE).such_as(&["{jobs: [db], attribute: zone}"]),
-        /// where none of the others runs, by an attribute
-        "nshare" = Section(&BESIDE_BY_ATTRIBUTE).such_as(&["{attribute: rack}"]),
-        /// where at most `count` of the `jobs` run, with this one if it is among them
-        "at_most" = Section(&FEW).such_as(&["{attribute: rack, count: 2}"]),
-        /// where at most `skew` more of the `jobs` run than in the place with the fewest, with this
-        /// one if it is among them
-        "spread" = Section(&EVENLY).such_as(&["{attribute: zone, skew: 1}"]),
+        /// affinity: on a node that runs one of the `jobs`
+        "same" = Section(&AFFINITY).such_as(&["{jobs: [db]}"]),
+        /// anti-affinity: on a node that runs none of the `jobs`
+        "diff" = Section(&AFFINITY).such_as(&["{}"]),
+        /// affinity by attribute: in a domain, such as a zone, that runs one of the `jobs`
+        "share" = Section(&AFFINITY_BY_ATTRIBUTE).such_as(&["{jobs: [db], attribute: zone}"]),
+        /// anti-affinity by attribute: in a domain that runs none of the `jobs`
+        "nshare" = Section(&AFFINITY_BY_ATTRIBUTE).such_as(&["{attribute: rack}"]),
+        /// in a domain with at most `count` of the `jobs`, including this one if it is among them
+        "at_most" = Section(&JOB_AT_MOST).such_as(&["{attribute: rack, count: 2}"]),
+        /// topology spread: in a domain with at most `skew` more of the `jobs` than the emptiest
+        /// domain, including this one if it is among them
+        "spread" = Section(&JOB_SPREAD).such_as(&["{attribute: zone, skew: 1}"]),
     }
     Single;
 };
 
 const HARD_OR_SOFT: Key = Form::Word(&["hard", "soft"]).or("hard");
 const CONTAINER_ATTRIBUTE: Form = Form::Name("a container attribute");
-const POSITIVE: Form = Form::Whole(1, u32::MAX as i128);
+const POSITIVE: Form = Form::Integer(1, u32::MAX as i128);
 
 shared_keys! {
     /// the request node
     NODE: "node" = NODE_NAME.required(),
-    /// two or more different request nodes, or one with copies
+    /// two or more distinct request nodes, or one with replicas
     NODES: "nodes" = Form::List(&NODE_NAME, 1).required().such_as(&["[x, y]"]),
     /// the kinds of the other jobs; by default the kind itself
     JOBS: "jobs" = Form::List(&Form::Name("a kind of job"), 0),
     /// the attribute of container nodes
     ATTRIBUTE: "attribute" = CONTAINER_ATTRIBUTE.required(),
-    /// the attribute whose values count; without it, container nodes do
+    /// the attribute whose values are the domains; by default, each container node is one
     COUNTED: "attribute" = CONTAINER_ATTRIBUTE,
     /// the value to compare with
     WANTED: "value" = Form::Value.required(),
@@ -117,26 +116,26 @@ shared_keys! {
     THRESHOLD: "value" = f64::FORM.required(),
     /// the pattern; anchor it with `^` and `$`
     PATTERN: "value" = Form::Text.required().such_as(&["\"^edge-\""]),
-    /// the largest number
+    /// the maximum number per domain
     COUNT: "count" = POSITIVE.required().such_as(&["2"]),
-    /// the largest difference
+    /// the maximum difference between two domains
     SKEW: "skew" = POSITIVE.required().such_as(&["1"]),
-    /// the values that count; by default those of container nodes that one of the request nodes
-    /// fits by type and conditions
+    /// the domains; by default the values of the container nodes that are eligible by type and
+    /// conditions
     COUNTED_VALUES: "values" = VALUES.such_as(&["[z1, z2]"]),
-    /// an attribute; places are those of the nodes that have it, in place of those that may run the
-    /// job
+    /// an attribute; the domains are those of the nodes that have it, instead of those of eligible
+    /// nodes
     OVER: "over" = Form::Name("an attribute").such_as(&["has-disk"]),
-    /// with fewer places than this, the fewest jobs in a place are 0
+    /// with fewer domains than this, the global minimum counts as 0 (`minDomains` in Kubernetes)
     PLACES: "places" = POSITIVE.or("1"),
     /// whether a node without the attribute is as good as others, if the condition is soft
     ANYWHERE: "anywhere" = Form::Boolean.or("false"),
-    /// `soft` rules nothing out: to meet the condition is worth `weight`, or each breach costs it
+    /// `soft` excludes nothing: satisfying the condition earns `weight`, or each violation costs it
     ENFORCE: "enforce" = HARD_OR_SOFT,
-    /// `soft` never rules a node out: it only adds its term, which may be negative
+    /// `soft` excludes no node: it only adds its term, which may be negative
     ENFORCE_TERM: "enforce" = HARD_OR_SOFT,
     // The largest weight is `Credits::LIMIT`.
-    /// in credits, for soft conditions; 1 if left out
+    /// in credits, for soft conditions; 1 by default
     WEIGHT: "weight" = Form::Number(0.0, 1e9),
 }
 
@@ -167,32 +166,32 @@ const COMPARISON: Section = Section::new(
 );
 const MATCHING: Section = weighted(
     "condition.regex",
-    "A search for a pattern.",
+    "A regular expression search.",
     &[NODE, ATTRIBUTE, PATTERN, ENFORCE, WEIGHT],
 );
 const AMONG: Section = weighted(
     "condition.in",
-    "A comparison for equality with several values.",
+    "A test for membership in a list of values.",
     &[NODE, ATTRIBUTE, LISTED, ENFORCE, WEIGHT],
 );
 const PRESENT: Section = weighted(
     "condition.exists",
-    "Whether there is an attribute.",
+    "A test for the presence of an attribute.",
     &[NODE, ATTRIBUTE, ENFORCE, WEIGHT],
 );
 const TOGETHER: Section = weighted(
     "condition.same",
-    "Request nodes that are judged together.",
+    "Affinity or anti-affinity between request nodes.",
     &[NODES, ENFORCE, WEIGHT],
 );
 const TOGETHER_BY_ATTRIBUTE: Section = weighted(
     "condition.share",
-    "Request nodes that are judged together by an attribute of their container nodes.",
+    "Affinity or anti-affinity between request nodes, by an attribute of their container nodes.",
     &[NODES, ATTRIBUTE, ENFORCE, WEIGHT],
 );
 const AT_MOST: Section = weighted(
     "condition.at_most",
-    "A largest number of request nodes in one place.",
+    "A limit on the number of request nodes per domain.",
     &[NODES, COUNTED, COUNT, ENFORCE, WEIGHT],
 );
 const SPREAD: Section = Section::new(
@@ -210,22 +209,23 @@ const JOB_COMPARISON: Section = of_job("workload.jobs.where.gt", COMPARISON);
 const JOB_MATCHING: Section = of_job("workload.jobs.where.regex", MATCHING);
 const JOB_AMONG: Section = of_job("workload.jobs.where.in", AMONG);
 const JOB_PRESENT: Section = of_job("workload.jobs.where.exists", PRESENT);
-const BESIDE: Section = weighted(
+const AFFINITY: Section = weighted(
     "workload.jobs.where.same",
-    "Other jobs that run, by node. `diff` holds both ways.",
+    "Affinity or anti-affinity with running jobs, by node. `diff` is symmetric.",
     &[JOBS, ENFORCE, WEIGHT],
 );
-const BESIDE_BY_ATTRIBUTE: Section = weighted(
+const AFFINITY_BY_ATTRIBUTE: Section = weighted(
     "workload.jobs.where.share",
-    "Other jobs that run, by an attribute of their nodes. `nshare` holds both ways.",
+    "Affinity or anti-affinity with running jobs, by an attribute of their nodes. `nshare` is \
+     symmetric.",
     &[JOBS, ATTRIBUTE, ENFORCE, WEIGHT],
 );
-const FEW: Section = weighted(
+const JOB_AT_MOST: Section = weighted(
     "workload.jobs.where.at_most",
-    "A largest number of jobs in one place.",
+    "A limit on the number of jobs per domain.",
     &[JOBS, COUNTED, COUNT, ENFORCE, WEIGHT],
 );
-const EVENLY: Section = Section::new(
+const JOB_SPREAD: Section = Section::new(
     "workload.jobs.where.spread",
     "Jobs that are spread evenly, as by the topology spread constraints of Kubernetes.",
     &[

@@ -1,4 +1,4 @@
-//! Where container nodes stand: in metres, or by latitude and longitude.
+//! The positions of container nodes: in metres, or by latitude and longitude.
 
 use huddle_problem::mobility::Point;
 use huddle_problem::model::ContainerId;
@@ -11,7 +11,7 @@ const EARTH_RADIUS: f64 = 6_371_008.8;
 /// A map that stretches distances by a larger share gets a warning.
 const MAX_STRETCH: f64 = 0.02;
 
-/// How the attributes of nodes become places on a plane.
+/// How the attributes of nodes become positions on a plane.
 pub struct Plane {
     /// Where each node stands, in metres.
     pub places: Vec<Option<Point>>,
@@ -22,8 +22,8 @@ pub struct Plane {
 }
 
 impl Plane {
-    /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by
-    /// `latitude` and `longitude` in degrees. Adds a diagnostic to `at` if no node has a place.
+    /// The positions of all nodes, by their attributes `x` and `y` in units of `scale` metres, or
+    /// by `latitude` and `longitude` in degrees. Adds a diagnostic to `at` if no node has a place.
     pub fn of(scale: f64, at: &Cursor) -> Option<Self> {
         let container = at.container()?;
         let pairs = |[one, other]: [&str; 2]| {
@@ -59,7 +59,7 @@ impl Plane {
                     .get("scale")
                     .as_ref()
                     .unwrap_or(at)
-                    .fail(message, "leave it out");
+                    .fail(message, "remove it");
             }
             if let Some(node) = degrees
                 .iter()
@@ -95,15 +95,15 @@ impl Plane {
             if stretch(low, high) > MAX_STRETCH {
                 let percent = MAX_STRETCH * 100.0;
                 at.context.warn(format!(
-                    "the nodes are too far apart for the flat map on which entities move: some \
-                     distances are wrong by more than {percent}%"
+                    "the nodes span too large an area for a flat map projection: some distances \
+                     are wrong by more than {percent}%"
                 ));
             }
         } else {
             let hint =
-                "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
+                "give nodes `x` and `y` in metres, or `latitude` and `longitude` in lower case";
             return at.fail(
-                "no container node has a place, so that entities cannot hear any",
+                "no container node has a position, so entities cannot attach to any",
                 hint,
             );
         }
@@ -124,7 +124,7 @@ impl Plane {
             };
             let node = container.name(node);
             at.context.warn(format!(
-                "entities hear no nodes that lack a number for one of {names}, such as {node}"
+                "entities ignore nodes without numeric {names}, such as {node}"
             ));
         }
         let places = plane
@@ -150,7 +150,7 @@ impl Plane {
         })
     }
 
-    /// Whether places are given by latitude and longitude.
+    /// Whether positions are given by latitude and longitude.
     pub fn is_on_earth(&self) -> bool {
         self.middle.is_some()
     }
@@ -171,7 +171,7 @@ fn near(longitude: f64, other: f64) -> f64 {
     longitude - 360.0 * ((longitude - other) / 360.0).round()
 }
 
-/// The lowest and the highest coordinates of some places.
+/// The lowest and the highest coordinates of some positions.
 fn corners(places: impl Iterator<Item = [f64; 2]>) -> [[f64; 2]; 2] {
     places.fold(
         [[f64::MAX; 2], [f64::MIN; 2]],

@@ -1,4 +1,4 @@
-//! Recorded ways: CSV tables, and the FCD export of SUMO
+//! Recorded trajectories: CSV tables, and the FCD export of SUMO
 //! (<https://sumo.dlr.de/docs/Simulation/Output/FCDOutput.html>).
 //!
 //! Times count from the first one in the file. Files with dates keep their distance, and so do the
@@ -15,24 +15,24 @@ use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
 use regex::Regex;
 
-use super::{NamedWay, Plane};
+use super::{NamedTrajectory, Plane};
 use crate::import::cells::{check_closed, has_values, rows};
-use crate::import::scanner::Mistake;
+use crate::import::scanner::ParseError;
 use crate::schema::calendar::{CALENDAR, lacks_date, moment, seconds_since};
 use crate::schema::prelude::*;
 use crate::source;
 
 section! {
-    /// Recorded ways. A CSV table has a row for each point, in any order, with the columns `time`
-    /// (seconds or a date), `entity`, and `x` and `y` or `latitude` and `longitude`; without
-    /// `entity` it is the way of one.
+    /// Recorded trajectories. A CSV table has one row per point, in any order, with the columns
+    /// `time` (seconds or a date), `entity`, and `x` and `y` or `latitude` and `longitude`; without
+    /// `entity` it describes a single entity.
     pub struct Trace("entities.trace") {
         /// the file, relative to the scenario
         file: String = Text.required().such_as(&["taxis.csv"]),
-        /// the names of columns that are called otherwise
+        /// column names that differ from the defaults
         columns: Columns = Columns::FORM.such_as(&["{time: timestamp, entity: cab}"]),
-        /// if there is no point for longer than this, the entity is away; by default it goes
-        /// straight on
+        /// the entity is absent during longer gaps between points; by default all gaps are
+        /// interpolated
         gap: Option<Nanos> = Duration.such_as(&["10min"]),
     }
 }
@@ -40,9 +40,9 @@ section! {
 section! {
     /// The columns of a CSV table.
     pub struct Columns("entities.trace.columns") {
-        /// seconds since any moment, or a date with the time of day
+        /// seconds since an arbitrary origin, or a date and time
         time: String = Text.or("time"),
-        /// whose point this is
+        /// the id of the entity
         entity: String = Text.or("entity"),
         /// metres to the east
         x: String = Text.or("x"),
@@ -86,9 +86,13 @@ static IN_DEGREES: LazyLock<Regex> = LazyLock::new(|| {
 const NOWHERE: f64 = -1_073_741_824.0;
 
 impl Trace {
-    /// The way of each entity in the file; one without a name has an empty one. Also the date at
-    /// which they begin, if there is one.
-    pub fn ways(&self, at: &Cursor, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
+    /// The trajectory of each entity in the file; one without a name has an empty one. Also the
+    /// date at which they begin, if there is one.
+    pub fn trajectories(
+        &self,
+        at: &Cursor,
+        plane: &Plane,
+    ) -> Option<(Vec<NamedTrajectory>, Option<f64>)> {
         let path = at.context.file(&self.file);
         let file = at.get("file")?;
         let text = source::read_text_up_to(&path, MAX_BYTES)
@@ -101,12 +105,11 @@ impl Trace {
             .ends_with(".xml")
             || text.starts_with("<?xml");
         if let Some(columns) = at.get("columns").filter(|_| is_fcd) {
-            return columns.on_key().fail(
-                "the FCD export of SUMO has no columns",
-                "leave out `columns`",
-            );
+            return columns
+                .on_key()
+                .fail("the FCD export of SUMO has no columns", "remove `columns`");
         }
-        let mut stops = Stops {
+        let mut builder = TraceBuilder {
             path: &path,
             plane,
             first: None,
@@ -114,33 +117,33 @@ impl Trace {
             likely_column: None,
             returning: None,
         };
-        let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
+        let located = |diagnostic| ParseError::locate([diagnostic], &path, &text).remove(0);
         let read = if is_fcd {
-            stops.read_fcd(&text)
+            builder.read_fcd(&text)
         } else {
-            stops.read_table(&text, &self.columns).map_err(located)
+            builder.read_table(&text, &self.columns).map_err(located)
         };
         read.map_err(|diagnostic| file.report(diagnostic)).ok()?;
         drop(text);
-        let returning = stops
+        let returning = builder
             .returning
             .take()
             .filter(|_| self.gap.is_none())
             .map(|name| {
                 format!(
-                    "{} is missing in some steps, and goes straight on meanwhile; with `gap`, it \
-                     is away",
+                    "{} is missing from some time steps, and its position is interpolated; set \
+                     `gap` to treat it as absent",
                     quoted(&name)
                 )
             });
-        let start = stops.start();
-        let column = stops.likely_column.take();
-        let (ways, dropped) = stops.ways(start);
+        let start = builder.start();
+        let column = builder.likely_column.take();
+        let (trajectories, dropped) = builder.trajectories(start);
         let column = column.map(|column| {
             let name = quoted(&column);
             format!(
-                "all points are taken for the way of one entity; if {name} tells several apart, \
-                 write `columns: {{entity: {column}}}`"
+                "all points are read as the trajectory of one entity; if {name} identifies \
+                 entities, write `columns: {{entity: {column}}}`"
             )
         });
         let dropped = (dropped > 0).then(|| {
@@ -152,7 +155,7 @@ impl Trace {
                 "{points} left out, since the same entity is somewhere else at that time{advice}"
             )
         });
-        let last = ways
+        let last = trajectories
             .iter()
             .filter_map(|(_, way)| way.last())
             .map(|point| point.at)
@@ -164,8 +167,8 @@ impl Trace {
             dropped,
             returning,
             undated,
-            far_away(&ways, plane),
-            self.never_there(&ways),
+            outlier_warning(&trajectories, plane),
+            self.absent_warning(&trajectories),
         ]
         .into_iter()
         .flatten()
@@ -173,15 +176,15 @@ impl Trace {
             at.context.warn(format!("{}: {remark}", file.path()));
         }
         Some((
-            ways,
+            trajectories,
             Some(start).filter(|start| is_fcd || *start > CALENDAR),
         ))
     }
 
     /// Says so if entities never go from one point to the next.
-    fn never_there(&self, ways: &[NamedWay]) -> Option<String> {
+    fn absent_warning(&self, trajectories: &[NamedTrajectory]) -> Option<String> {
         let is_leg = |[from, to]: &[Waypoint; 2]| self.gap.is_none_or(|gap| to.at - from.at <= gap);
-        let absent = ways
+        let absent = trajectories
             .iter()
             .filter(|(_, way)| !way.array_windows().any(is_leg))
             .count();
@@ -192,8 +195,8 @@ impl Trace {
         };
         (absent > 0).then(|| {
             format!(
-                "entities with {why} are never there: {absent} of {}",
-                ways.len()
+                "entities with {why} are never present: {absent} of {}",
+                trajectories.len()
             )
         })
     }
@@ -201,8 +204,8 @@ impl Trace {
 
 /// Says so if points are so far from all nodes that they are probably wrong, such as the `0,0` of a
 /// receiver without a signal.
-fn far_away(
-    ways: &[NamedWay],
+fn outlier_warning(
+    trajectories: &[NamedTrajectory],
     Plane {
         corners: [low, high],
         ..
@@ -213,7 +216,7 @@ fn far_away(
         y: low.y.midpoint(high.y),
     };
     let most = FAR + low.distance(*high);
-    let distances = ways
+    let distances = trajectories
         .iter()
         .flat_map(|(_, way)| way)
         .map(|point| point.place.distance(middle));
@@ -221,8 +224,8 @@ fn far_away(
     let points = counted(far.len() as u64, "point");
     let farthest = far.into_iter().reduce(f64::max)? / 1e3;
     Some(format!(
-        "the ways have {points} far from all nodes, up to {} km; look for rows without a real \
-         position, and for swapped columns",
+        "the trajectories have {points} far from all nodes, up to {} km; check for placeholder \
+         positions, and for swapped columns",
         count(farthest.round() as u64)
     ))
 }
@@ -230,17 +233,28 @@ fn far_away(
 /// The lowest and the highest number that fits.
 type Range = (f64, f64);
 
-fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
+/// What a cell or an attribute should have been, in place of what was found.
+#[derive(Debug, thiserror::Error)]
+enum Expected {
+    #[error("expected a number from {0} to {1}")]
+    Number(f64, f64),
+    #[error("expected a number from {0} to {1}, since nodes are placed in degrees")]
+    Degrees(f64, f64),
+    #[error("expected a date, or seconds from {0} to {1}")]
+    Time(f64, f64),
+}
+
+fn parse(text: &str, (least, most): Range) -> Result<f64, Expected> {
     let number = text
         .parse::<f64>()
         .ok()
         .filter(|number| (least..=most).contains(number));
-    number.ok_or_else(|| format!("expected a number from {least} to {most}"))
+    number.ok_or(Expected::Number(least, most))
 }
 
 /// The seconds of a time as SUMO writes it with `--human-readable-time`: `07:30:00.50`, or
 /// `1:07:30:00` on the second day.
-fn by_the_clock(text: &str) -> Option<f64> {
+fn parse_clock_time(text: &str) -> Option<f64> {
     let parts = text.rsplit(':').collect_vec();
     let seconds = |(part, unit): (&&str, f64)| Some(parse(part, (0.0, 10_000.0)).ok()? * unit);
     let sum = parts
@@ -251,7 +265,8 @@ fn by_the_clock(text: &str) -> Option<f64> {
     sum.filter(|_| (3..=4).contains(&parts.len()))
 }
 
-/// The metres of all ways, if each point belongs to the `entity` of its position in the list.
+/// The metres of all trajectories, if each point belongs to the `entity` of its position in the
+/// list.
 fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
     let mut last = HashMap::new();
     let in_order = points
@@ -266,12 +281,12 @@ fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
 }
 
 /// The points of a file, while it is read.
-struct Stops<'a> {
+struct TraceBuilder<'a> {
     path: &'a Path,
     plane: &'a Plane,
     /// The first time in the file.
     first: Option<f64>,
-    /// Seconds and places.
+    /// Seconds and positions.
     by_entity: IndexMap<String, Vec<(f64, Point)>>,
     /// In a table without a column for entities, another one that looks as if it had their names.
     likely_column: Option<String>,
@@ -279,9 +294,9 @@ struct Stops<'a> {
     returning: Option<String>,
 }
 
-impl Stops<'_> {
+impl TraceBuilder<'_> {
     /// Reads a time, in seconds.
-    fn time(&self, text: &str) -> Result<f64, String> {
+    fn time(&self, text: &str) -> Result<f64, Expected> {
         let (least, most) = self
             .first
             .map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY));
@@ -290,7 +305,7 @@ impl Stops<'_> {
             .ok()
             .or_else(|| moment(text))
             .filter(|time| (least..=most).contains(time));
-        time.ok_or_else(|| format!("expected a date, or seconds from {least} to {most}"))
+        time.ok_or(Expected::Time(least, most))
     }
 
     /// The earliest time.
@@ -303,10 +318,10 @@ impl Stops<'_> {
     }
 
     /// Reads a coordinate: the first or the second one, in the order of the columns.
-    fn coordinate(&self, text: &str, axis: usize) -> Result<f64, String> {
+    fn coordinate(&self, text: &str, axis: usize) -> Result<f64, Expected> {
         if self.plane.is_on_earth() && text.parse() != Ok(NOWHERE) {
-            parse(text, DEGREES[axis])
-                .map_err(|expected| expected + ", since nodes are placed in degrees")
+            let (min, max) = DEGREES[axis];
+            parse(text, (min, max)).map_err(|_| Expected::Degrees(min, max))
         } else {
             parse(text, METRES)
         }
@@ -323,34 +338,31 @@ impl Stops<'_> {
         }
     }
 
-    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Mistake> {
+    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), ParseError> {
         let mut rows = rows(text).filter(|cells| has_values(cells));
-        let heading = rows.next().unwrap_or_default();
-        check_closed(&heading)?;
-        let heading = heading.iter().map(|cell| &*cell.text).collect_vec();
+        let header = rows.next().unwrap_or_default();
+        check_closed(&header)?;
+        let header = header.iter().map(|cell| &*cell.text).collect_vec();
         let find = |name: &String| {
-            let found = heading
-                .iter()
-                .positions(|known| known == name)
-                .collect_vec();
+            let found = header.iter().positions(|known| known == name).collect_vec();
             let (message, hint) = match found[..] {
                 [column] => return Ok(column),
                 [] => (
                     "no column".to_owned(),
-                    format!("it has {}", heading.iter().map(|it| quoted(it)).join(", ")),
+                    format!("it has {}", header.iter().map(|it| quoted(it)).join(", ")),
                 ),
                 _ => (
                     format!("{} columns named", found.len()),
-                    "rename all but the one that is meant".to_owned(),
+                    "give the columns distinct names".to_owned(),
                 ),
             };
             Err(
-                Mistake::new(0, format!("the table has {message} {}", quoted(name)))
+                ParseError::new(0, format!("the table has {message} {}", quoted(name)))
                     .with_hint(hint),
             )
         };
         let time = find(&columns.time)?;
-        let has_entities = columns.entity != "entity" || heading.contains(&"entity");
+        let has_entities = columns.entity != "entity" || header.contains(&"entity");
         let entity = has_entities.then(|| find(&columns.entity)).transpose()?;
         let [one, other] = if self.plane.is_on_earth() {
             [find(&columns.latitude)?, find(&columns.longitude)?]
@@ -359,25 +371,25 @@ impl Stops<'_> {
         };
         // The other columns that may have names. Each has its different names, and the position
         // among them for each point.
-        let others = (0..heading.len())
+        let others = (0..header.len())
             .filter(|column| !has_entities && ![time, one, other].contains(column));
         let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> = others
             .map(|column| (column, IndexSet::new(), Vec::new()))
             .collect();
         for row in rows {
             check_closed(&row)?;
-            if row.len() != heading.len() {
+            if row.len() != header.len() {
                 let cells = counted(row.len() as u64, "cell");
-                let columns = heading.len();
-                return Err(Mistake::new(
+                let columns = header.len();
+                return Err(ParseError::new(
                     row[0].at,
                     format!("the row has {cells}, but there are {columns} columns"),
                 ));
             }
-            let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, String>| {
+            let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, Expected>| {
                 parse(&row[column].text).map_err(|expected| {
-                    let [cell, name] = [&row[column].text, heading[column]].map(quoted);
-                    Mistake::new(
+                    let [cell, name] = [&row[column].text, header[column]].map(quoted);
+                    ParseError::new(
                         row[column].at,
                         format!("found {cell} in the column {name}, {expected}"),
                     )
@@ -400,9 +412,9 @@ impl Stops<'_> {
             if let Some(column) = entity.filter(|column| row[*column].text.is_empty()) {
                 let message = format!(
                     "the cell in the column {} is empty, expected a name",
-                    quoted(heading[column])
+                    quoted(header[column])
                 );
-                return Err(Mistake::new(row[column].at, message));
+                return Err(ParseError::new(row[column].at, message));
             }
             self.add(entity.map_or("", |entity| &row[entity].text), time, place);
             others.retain_mut(|(column, names, numbers)| {
@@ -412,10 +424,10 @@ impl Stops<'_> {
             });
         }
         if self.by_entity.is_empty() {
-            return Err(Mistake::new(0, "the table has no row with a position"));
+            return Err(ParseError::new(0, "the table has no row with a position"));
         }
-        // A way that jumps between entities is much longer than their ways together. A column with
-        // a value for each point shortens any way.
+        // A trajectory that jumps between entities is much longer than their trajectories together.
+        // A column with a value for each point shortens any trajectory.
         let points = &self.by_entity[0];
         let others = others
             .iter()
@@ -423,22 +435,22 @@ impl Stops<'_> {
         let whole = LazyCell::new(|| length(points, |_| 0));
         let shorter =
             others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
-        // A column of places does that too, but mostly has more values.
+        // A column of positions does that too, but mostly has more values.
         self.likely_column = shorter
             .min_by_key(|(_, names, _)| names.len())
-            .map(|(column, ..)| heading[*column].to_owned());
+            .map(|(column, ..)| header[*column].to_owned());
         Ok(())
     }
 
     fn read_fcd(&mut self, text: &str) -> Result<(), Diagnostic> {
         let path = self.path;
-        let mistake = |(line, column, message): (usize, usize, String)| {
+        let diagnostic = |(line, column, message): (usize, usize, String)| {
             Diagnostic::new(path, Some(TextPosition { line, column }), message, None)
         };
         let document = roxmltree::Document::parse(text)
-            .map_err(|error| mistake(source::xml_mistake(text, &error)))?;
+            .map_err(|error| diagnostic(source::xml_error(text, &error)))?;
         let number =
-            |node: roxmltree::Node, name: &str, parse: &dyn Fn(&str) -> Result<f64, String>| {
+            |node: roxmltree::Node, name: &str, parse: &dyn Fn(&str) -> Result<f64, Expected>| {
                 let value = node.attribute(name).unwrap_or_default();
                 parse(value).map_err(|expected| {
                 let place = document.text_pos_at(node.range().start);
@@ -450,7 +462,7 @@ impl Stops<'_> {
                         "<{tag}> has no `{name}`; `--fcd-output.attributes` must not leave it out"
                     )
                 };
-                mistake((place.row as usize, place.col as usize, message))
+                diagnostic((place.row as usize, place.col as usize, message))
             })
             };
         let steps = document
@@ -465,10 +477,10 @@ impl Stops<'_> {
             let hint = "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and \
                         `longitude`";
             let message =
-                "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
+                "the positions are in degrees, but the nodes have `x` and `y` in metres".to_owned();
             return Err(Diagnostic {
                 hint: Some(hint.to_owned()),
-                ..mistake((place.row as usize, place.col as usize, message))
+                ..diagnostic((place.row as usize, place.col as usize, message))
             });
         }
         // A vehicle and a person can have the same id.
@@ -476,7 +488,7 @@ impl Stops<'_> {
         let mut before = f64::MIN;
         for step in steps {
             let time = number(step, "time", &|value| {
-                by_the_clock(value).map_or_else(|| self.time(value), Ok)
+                parse_clock_time(value).map_or_else(|| self.time(value), Ok)
             })?;
             self.first.get_or_insert(time);
             for entity in step.children().filter(|node| node.is_element()) {
@@ -509,7 +521,7 @@ impl Stops<'_> {
             let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
             return Err(Diagnostic {
                 hint,
-                ..mistake((1, 1, "no <timestep> has a vehicle".to_owned()))
+                ..diagnostic((1, 1, "no <timestep> has a vehicle".to_owned()))
             });
         }
         Ok(())
@@ -517,15 +529,15 @@ impl Stops<'_> {
 
     /// Orders the stops of each entity, with times from `first` on. Of several at one time, the
     /// first in the file counts. Also returns how many points were left out that had another place.
-    fn ways(self, first: f64) -> (Vec<NamedWay>, u64) {
+    fn trajectories(self, first: f64) -> (Vec<NamedTrajectory>, u64) {
         let mut dropped = 0;
         // A time is at most two centuries after the first one.
         let point = |(time, place): (f64, Point)| Waypoint {
             at: (seconds_since(first, time) * SECOND as f64).round() as Nanos,
             place,
         };
-        let ways = self.by_entity.into_iter().map(|(name, stops)| {
-            let points = stops
+        let trajectories = self.by_entity.into_iter().map(|(name, builder)| {
+            let points = builder
                 .into_iter()
                 .sorted_by(|one, other| one.0.total_cmp(&other.0))
                 .map(point);
@@ -535,6 +547,6 @@ impl Stops<'_> {
             });
             (name, points.collect())
         });
-        (ways.collect(), dropped)
+        (trajectories.collect(), dropped)
     }
 }

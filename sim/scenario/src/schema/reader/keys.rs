@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::format::words::listed;
 use crate::schema::prelude::*;
 
-/// What parameters of strategies and solvers are; each says itself what fits.
+/// What parameters of strategies and solvers are; each says itself what is valid.
 const PARAMETERS: Form = Form::Map(&by("parameters", Form::Value, 0));
 
 impl<'a> Cursor<'a> {
@@ -25,9 +25,9 @@ impl<'a> Cursor<'a> {
             .find(is_mapping)
             .unwrap_or(PARAMETERS)
         {
-            form if !self.is_mapping() && !self.is_null() => self.or_unfit(None, form),
+            form if !self.is_mapping() && !self.is_null() => self.or_mismatch(None, form),
             form @ Form::Map(map) if entries.len() < map.least => {
-                self.unfit_count(entries.len(), form)
+                self.wrong_length(entries.len(), form)
             }
             _ => Some(entries.iter().map(|entry| self.entry(entry))),
         }
@@ -38,7 +38,7 @@ impl<'a> Cursor<'a> {
         self.entries().into_iter().flatten()
     }
 
-    /// What is read from each entry of such a mapping; those that do not fit are left out.
+    /// What is read from each entry of such a mapping; those that are invalid are skipped.
     pub fn read_entries<T, C: FromIterator<T>>(
         &self,
         mut read: impl FnMut(&Cursor) -> Option<T>,
@@ -46,7 +46,7 @@ impl<'a> Cursor<'a> {
         Some(self.entries()?.filter_map(|entry| read(&entry)).collect())
     }
 
-    /// The attributes under keys that are not declared; those that do not fit are left out.
+    /// The attributes under keys that are not declared; those that are invalid are skipped.
     pub fn attributes(&self) -> impl Iterator<Item = (String, Value)> {
         let others = self
             .each_entry()
@@ -86,7 +86,7 @@ impl<'a> Cursor<'a> {
     ) -> Option<T> {
         let hint = || match self.declared(key) {
             Key {
-                form: Form::Whole(least, most),
+                form: Form::Integer(least, most),
                 ..
             } if least == most => format!("{key}: {least}"),
             declared => format!("{key}: {}", declared.line()),
@@ -94,7 +94,7 @@ impl<'a> Cursor<'a> {
         read(
             &self
                 .get(key)
-                .or_else(|| self.fail(format!("the key `{key}` is missing"), Some(hint())))?,
+                .or_else(|| self.fail(format!("missing key `{key}`"), Some(hint())))?,
         )
     }
 
@@ -128,7 +128,7 @@ impl<'a> Cursor<'a> {
         if is_required {
             return self.required(key, read);
         }
-        // What does not fit has a diagnostic. Reading goes on with what would be there without it, so
+        // What is invalid has a diagnostic. Reading goes on with what would be there without it, so
         // that other diagnostics follow.
         self.optional(key, &read).or_else(|| match default {
             Some(default) => read(&Cursor {
@@ -154,7 +154,7 @@ impl<'a> Cursor<'a> {
     /// as an empty one.
     pub fn fields(&self, section: &'static Section) -> Option<Self> {
         if !self.is_mapping() && !self.is_null() {
-            return self.unfit_for(&match self.parent {
+            return self.mismatch_with(&match self.parent {
                 None => format!(
                     "a {}: a mapping that starts with `version: 1`",
                     section.name
@@ -187,7 +187,7 @@ impl<'a> Cursor<'a> {
     pub fn choice(&self, section: &'static Section) -> Option<(&'static str, Cursor<'_>)> {
         let entry = match self.node.entries() {
             [entry] => self.entry(entry),
-            _ if !self.is_mapping() => return self.unfit(),
+            _ if !self.is_mapping() => return self.mismatch(),
             entries => {
                 let hint = format!("one of {}", section.names().map(quoted).join(", "));
                 return self.fail(
@@ -228,13 +228,13 @@ impl<'a> Cursor<'a> {
         match *rule {
             Rule::One(keys) | Rule::Some(keys) if given(keys).is_empty() => {
                 self.refuse(
-                    format!("one of the keys {} is missing", listed(keys, ", ")),
+                    format!("missing key: expected one of {}", listed(keys, ", ")),
                     about(keys),
                 );
             }
             Rule::One(keys) if given(keys).len() > 1 => {
                 self.refuse(
-                    format!("{} do not go together", listed(&given(keys), " and ")),
+                    format!("{} are mutually exclusive", listed(&given(keys), " and ")),
                     None,
                 );
             }
@@ -244,14 +244,14 @@ impl<'a> Cursor<'a> {
                 } else {
                     ("", " or ")
                 };
-                let message = format!("`{key}` needs {one_of}{}", listed(others, or));
+                let message = format!("`{key}` requires {one_of}{}", listed(others, or));
                 self.get(key)?.on_key().refuse(message, about(others));
             }
             Rule::Without(key, others) if self.has(key) => {
                 for other in given(others) {
                     self.get(other)?
                         .on_key()
-                        .refuse(format!("`{other}` does not go with `{key}`"), None);
+                        .refuse(format!("`{other}` cannot be combined with `{key}`"), None);
                 }
             }
             Rule::ByWord(key, words, optional) => {

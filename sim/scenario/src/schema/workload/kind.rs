@@ -16,47 +16,46 @@ use crate::schema::request::{self, TASK_MAPPING, read_mapping};
 pub const KIND: Reader<Kind> = reader! {
     /// A kind of job: one task with a `demand`, or a `request` with several.
     Kind("workload.jobs") {
-        /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its
-        /// first jobs come
+        /// its sampling weight, relative to other kinds; with `running`, 0 means that no further
+        /// jobs arrive
         weight = Number(0.0, MAX_WEIGHT).or("1"),
-        /// what it is worth that a job runs, relative to other kinds; nodes that have learned to
-        /// can keep room for better jobs
+        /// the value of running a job, relative to other kinds; a learned table can reserve
+        /// capacity for more valuable jobs
         worth = Number(0.0, MAX_WORTH).or("1"),
-        /// what a job needs of each resource
+        /// a job's demand for each resource
         "demand" = Demand::FORM.such_as(&["{cpu: 4, gpu: 0.5}"]),
-        /// the nodes that may run a job: attributes, each with the values that fit, or a list of
-        /// conditions
+        /// the eligible nodes: attributes with their allowed values, or a list of conditions
         "where" = Any(&[SELECTOR, condition::OF_JOB])
             .such_as(&["{model: [V100, A10]}", "[{spread: {attribute: zone, skew: 1}}]"]),
         /// the tasks of a job
         "request" = TASKS,
-        /// types of tasks, and the container types that fit each
+        /// the compatible container types for each task type
         "mapping" = TASK_MAPPING,
-        /// what the nodes of the tasks must meet
+        /// constraints on the nodes of the tasks
         "conditions" = CONDITIONS,
-        /// how many jobs arrive at once each time that the kind is drawn
-        replicas = Whole(1, request::MAX_REQUEST_NODES as i128).or("1"),
-        /// whether the replicas are the tasks of one job: all start, or none
+        /// the number of jobs that arrive together each time the kind is sampled
+        replicas = Integer(1, request::MAX_REQUEST_NODES as i128).or("1"),
+        /// gang scheduling: the replicas are the tasks of one job, and all start or none
         "together" = Boolean.or("false"),
         /// nodes that run one of the replicas each when the run starts; the kind arrives then,
-        /// whatever `arrivals` says
+        /// regardless of `arrivals`
         running = NODE_LIST => |at| at.list().and_then(|_| read_listed(at)),
-        /// whether a job may never run twice at the same time; while the network is cut, it may
-        /// then stand still
+        /// whether a job must never run twice concurrently; it may then be unavailable during a
+        /// partition
         at_most_once = Boolean.or("false"),
         /// how long a job runs
         lifetime = Distribution::FORM,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
-        /// jobs of a higher priority take the room of others if there is none, unless they have
+        /// jobs preempt those of lower priority if free capacity is insufficient, unless they have
         /// several tasks; under `central` they are also placed first
-        priority = Whole(-MAX_PRIORITY, MAX_PRIORITY).or("0"),
-        /// whether its jobs may take the room of others
+        priority = Integer(-MAX_PRIORITY, MAX_PRIORITY).or("0"),
+        /// whether its jobs may preempt others
         preempts = Boolean.or("true"),
-        /// so many of its jobs should keep running if others need their room
-        available = Whole(0, request::MAX_REQUEST_NODES as i128).or("0"),
-        /// what a job counts as under `least_allocated` and `most_allocated`, if that is not its
-        /// demand
+        /// a disruption budget: how many of its jobs should survive preemption
+        available = Integer(0, request::MAX_REQUEST_NODES as i128).or("0"),
+        /// the demand used for scoring under `least_allocated` and `most_allocated`, if it differs
+        /// from `demand`
         counts_as = Demand::FORM.such_as(&["{cpu: 0.1, memory: 200}"]),
         ..Kind::single("", [])
     }
@@ -91,7 +90,7 @@ const TASK: Reader<RequestNode> = reader! {
     RequestNode("workload.jobs.request.nodes") {
         /// a key of the mapping; without a type, the task may run on nodes of any type
         "type" = Value,
-        /// what it needs of each resource
+        /// its demand for each resource
         demand = Demand::FORM => Demand::read,
         "replicas" = request::REPLICAS,
         ..RequestNode::default()
@@ -101,16 +100,21 @@ const TASK: Reader<RequestNode> = reader! {
 /// The largest weight of a kind.
 pub const MAX_WEIGHT: f64 = 1e9;
 
-/// The most tasks of all kinds together. Each takes more than a hundred bytes.
+/// The maximum number of tasks of all kinds together. Each takes more than a hundred bytes.
 const MAX_TASKS: usize = 5_000_000;
 
-/// Adds the tasks of a kind to those of the kinds before it. The error says that there are too
-/// many.
-pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
-    *all += more;
-    (*all <= MAX_TASKS)
-        .then_some(())
-        .ok_or_else(|| "all kinds of jobs together have more than 5,000,000 tasks".to_owned())
+/// The workload exceeds [`MAX_TASKS`].
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error("all kinds of jobs together have more than 5,000,000 tasks")]
+pub struct TooManyTasks;
+
+/// Adds the tasks of a kind to the running total.
+pub fn count_tasks(total: &mut usize, more: usize) -> Result<(), TooManyTasks> {
+    *total += more;
+    if *total > MAX_TASKS {
+        return Err(TooManyTasks);
+    }
+    Ok(())
 }
 
 /// Reads all kinds; those with diagnostics are left out.
@@ -135,16 +139,19 @@ pub fn read_all(at: &Cursor) -> Option<Vec<Kind>> {
                     "a job cannot depend on `{}`, which has several tasks",
                     other.name
                 );
-                at.refuse(message, "kinds with a `demand` and without `together` fit");
+                at.refuse(
+                    message,
+                    "refer only to kinds with a `demand` and without `together`",
+                );
             }
         }
-        hold_both_ways(&mut kinds);
+        make_anti_affinity_symmetric(&mut kinds);
     }
     Some(kinds)
 }
 
 /// A job that may not run beside others keeps those away, too.
-fn hold_both_ways(kinds: &mut [Kind]) {
+fn make_anti_affinity_symmetric(kinds: &mut [Kind]) {
     let own = kinds
         .iter()
         .map(|kind| kind.relations.clone())
@@ -236,7 +243,7 @@ fn join(at: &Cursor, position: u32, kind: &mut Kind) -> Option<()> {
         if kinds != [position] {
             return at.fail(
                 "the tasks of one job cannot depend on other jobs",
-                "leave out `together`",
+                "remove `together`",
             );
         }
         kind.conditions
@@ -285,11 +292,10 @@ fn read_single(at: &Cursor, demand: Demand, names: &IndexSet<&str>, kind: &mut K
     } = Kind::single(at.key(), demand);
     let Some(at) = at.get("where") else { return };
     if at.is_list() {
-        return {
-            for item in at.items() {
-                condition::read_of_job(&item, names, kind);
-            }
-        };
+        for item in at.items() {
+            condition::read_of_job(&item, names, kind);
+        }
+        return;
     }
     for entry in at.each_entry() {
         entry.check_attribute(entry.key());

@@ -13,7 +13,7 @@ use huddle_problem::model::{
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
-use super::kind::{self, MAX_WEIGHT, MAX_WORTH};
+use super::kind::{self, MAX_WEIGHT, MAX_WORTH, TooManyTasks};
 use crate::import::cells::{Cell, check_closed, has_values, rows, separator};
 use crate::import::scanner::locator;
 use crate::schema::calendar::{CALENDAR, in_micros, lacks_date, moment, seconds_since};
@@ -23,20 +23,20 @@ use crate::schema::resources::{demand, find_resource};
 use crate::source;
 
 section! {
-    /// What the columns of a table mean. Formulas use the names of columns. Cells are numbers, or
-    /// times and sizes as Slurm writes them, which count in seconds and bytes.
+    /// The meaning of the columns of a table. Formulas refer to columns by name. Cells are numbers,
+    /// or times and sizes as Slurm writes them, which are converted to seconds and bytes.
     pub struct Columns("workload.columns") {
-        /// what a job needs of each resource, each as a formula
+        /// a job's demand for each resource, as a formula
         demand: Vec<(usize, Expression)> = Map(&by("resources", Text, 1)).required()
             .such_as(&["{cpu: millicores / 1000}"]) => read_demands,
-        /// attributes that a node must have, each with the column of the values that fit, separated
+        /// attributes that a node must have, each with the column of allowed values, separated
         /// by `|`; an empty cell allows all nodes, and so does `NA` or `NULL` unless a node has
         /// that value
         r#where: Vec<(String, usize)> = Map(&by("attributes", Text, 0))
             .such_as(&["{model: gpu_spec}"]) => read_restrictions,
-        /// a formula: rows are kinds of jobs, drawn by this weight
+        /// a formula: rows are kinds of jobs, sampled by this weight
         weight: Option<Expression> = Text.such_as(&["count"]) => read_formula,
-        /// a formula: what it is worth that a job runs
+        /// a formula: the value of running a job
         worth: Option<Expression> = Text.such_as(&["priority"]) => read_formula,
         /// a formula: when a job arrives, in seconds; the run begins with the earliest job
         arrival: Option<Expression> = Text.such_as(&["start"]) => read_formula,
@@ -45,7 +45,7 @@ section! {
         /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill`
         /// plans with it
         estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
-        /// a formula: the number of equal tasks of a job, each with this demand
+        /// a formula: the number of identical tasks of a job, each with this demand
         parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
         /// whether each of these tasks needs a node of its own
         apart: bool = Boolean.or("false"),
@@ -69,7 +69,7 @@ pub struct JobList {
     pub jobs: Vec<Listed>,
     /// What the file calls each of them; empty if it has no column for that.
     pub ids: Vec<Box<str>>,
-    /// Whether the rows are kinds to be drawn by weight.
+    /// Whether the rows are kinds to be sampled by weight.
     pub is_weighted: bool,
     /// Whether the list says when jobs arrive.
     pub has_times: bool,
@@ -82,7 +82,7 @@ pub struct JobList {
 impl JobList {
     /// Adds a kind with so many tasks like its only one, and returns its position, or else what is
     /// wrong.
-    fn add(&mut self, mut kind: Kind, tasks: usize) -> Result<u32, String> {
+    fn add(&mut self, mut kind: Kind, tasks: usize) -> Result<u32, TooManyTasks> {
         kind::count_tasks(&mut self.tasks, tasks)?;
         kind::repeat(&mut kind, tasks, "");
         self.kinds.push(kind);
@@ -108,20 +108,20 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
     });
     let text = text.map_err(|diagnostic| at.report(diagnostic)).ok()?;
     if is_log {
-        columns.inspect(|columns| columns.refuse("`columns` goes with a CSV table", None));
+        columns.inspect(|columns| columns.refuse("`columns` applies only to CSV tables", None));
         return read_log(&at, &text, workload.get("arrivals").is_none());
     }
     let Some(columns) = columns else {
         return at.fail(
-            "`columns` must say what the columns of this table mean",
+            "a CSV table requires `columns`",
             Some(Columns::FORM.section().example()),
         );
     };
-    let heading = rows(&text).next()?;
-    if check_closed(&heading).is_err() {
-        return at.fail("the heading of the table: a quote is not closed", None);
+    let header = rows(&text).next()?;
+    if check_closed(&header).is_err() {
+        return at.fail("unclosed quote in the header of the table", None);
     }
-    let names = heading
+    let names = header
         .iter()
         .map(|cell| cell.text.to_string())
         .collect_vec();
@@ -195,7 +195,7 @@ fn read_log(at: &Cursor, text: &str, needs_times: bool) -> Option<JobList> {
                 .filter(|it| it.is_finite())
         };
         let [Some(submitted), Some(ran), Some(allocated)] = [1, 3, 4].map(field) else {
-            let message = format!("line {number} is no job of a log: {}", quoted(line));
+            let message = format!("line {number} is not a valid job record: {}", quoted(line));
             return at.fail(message, "lines have 18 numbers; comments start with `;`");
         };
         // A line that was cut off, or joined with the next, would give wrong numbers. Logs that are
@@ -241,7 +241,7 @@ fn read_log(at: &Cursor, text: &str, needs_times: bool) -> Option<JobList> {
         }
         if processors.fract() != 0.0 {
             let message = format!("line {number} of the log: the job has {processors} processors");
-            return at.fail(message, "expected a whole number");
+            return at.fail(message, "expected an integer");
         }
         let Some(runs) = seconds(ran) else {
             let message = format!("line {number} of the log: the job runs for more than 100 years");
@@ -273,7 +273,7 @@ fn read_log(at: &Cursor, text: &str, needs_times: bool) -> Option<JobList> {
         .into_iter()
         .unique()
         .filter(|job| !wholes.contains(job));
-    left_out.extend(alone.map(|job| ("that only have lines for their pieces", job.to_owned())));
+    left_out.extend(alone.map(|job| ("that have only partial-execution records", job.to_owned())));
     let first = jobs
         .iter()
         .map(|(_, at, _)| *at)
@@ -348,9 +348,9 @@ struct Table<'a> {
 }
 
 /// Why a row gives no job.
-enum Unfit {
-    /// It has this mistake.
-    Wrong(String),
+enum RowError {
+    /// It has this error.
+    Invalid(String),
     /// Nobody knows how long the job ran.
     Unknown,
     /// The job got nothing, for no time. Slurm lists jobs like this that were cancelled while they
@@ -456,9 +456,9 @@ impl Table<'_> {
                     .filter_map(|column| Some(&*row.get(*column)?.text))
             };
             let job = if check_closed(&row).is_err() {
-                Err(Unfit::Wrong("a quote is not closed".to_owned()))
+                Err(RowError::Invalid("unclosed quote".to_owned()))
             } else if is_long || row.len() < named {
-                Err(Unfit::Wrong(format!(
+                Err(RowError::Invalid(format!(
                     "the row has {}, but there are {} columns",
                     counted(row.len() as u64, "cell"),
                     self.names.len()
@@ -491,10 +491,12 @@ impl Table<'_> {
                         .or_else(|| time_cells().find(|time| is_short_time(time)).map(quoted));
                 }
                 Err(_) if !has_values(&row) => left_out.push(("without any value", name())),
-                Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
-                Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
-                Err(Unfit::Wrong(why)) => {
-                    wrong.extend((wrong.len() < MAX_REFUSED).then_some((line, why)));
+                Err(RowError::Unknown) => left_out.push((UNKNOWN_RUN, name())),
+                Err(RowError::Idle) => {
+                    left_out.push(("that need nothing and take no time", name()));
+                }
+                Err(RowError::Invalid(why)) => {
+                    wrong.extend((wrong.len() < MAX_REPORTED).then_some((line, why)));
                 }
             }
         }
@@ -523,19 +525,20 @@ impl Table<'_> {
             ));
         }
         if !is_of_slurm && let Some(time) = short_time {
-            let warning = "is read as minutes and seconds, as in Slurm; write hours and minutes as \
-                          `08:30:00`";
+            let warning = "is read as minutes and seconds, as in Slurm; write hours and minutes \
+                           as `08:30:00`";
             self.at
                 .context
                 .warn(format!("{}: {time} {warning}", self.at.path()));
         }
         if let Some(number) = thousands {
-            let warning = "is read with a decimal point; if that separates thousands, leave it out";
+            let warning =
+                "is read with a decimal point; if that is a thousands separator, remove it";
             self.at
                 .context
                 .warn(format!("{}: {number} {warning}", self.at.path()));
         }
-        // This is no mistake if the time is worked out from a size, as for a transfer.
+        // This is no error if the time is worked out from a size, as for a transfer.
         if let Some(size) = size {
             let warning = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
             self.at
@@ -560,8 +563,8 @@ impl Table<'_> {
         &self,
         row: &[Cell],
         list: &mut JobList,
-        known: &mut HashMap<KindKey, Result<u32, String>>,
-    ) -> Result<(Listed, f64), Unfit> {
+        known: &mut HashMap<KindKey, Result<u32, TooManyTasks>>,
+    ) -> Result<(Listed, f64), RowError> {
         let columns = &self.columns;
         let optional = |formula: &Option<Expression>| {
             formula
@@ -571,8 +574,8 @@ impl Table<'_> {
         };
         // A job that never ran may have no nodes, and so no demand for each.
         let (runs, tasks) = match (optional(&columns.lifetime), optional(&columns.parts)) {
-            (Err(Unfit::Unknown), _) => return Err(Unfit::Unknown),
-            (Ok(Some(0.0)), Ok(Some(0.0))) => return Err(Unfit::Idle),
+            (Err(RowError::Unknown), _) => return Err(RowError::Unknown),
+            (Ok(Some(0.0)), Ok(Some(0.0))) => return Err(RowError::Idle),
             both => both,
         };
         let mut needs = Demand::from_elem(0, self.resources.len());
@@ -589,7 +592,7 @@ impl Table<'_> {
                 } else {
                     ""
                 };
-                Unfit::Wrong(format!(
+                RowError::Invalid(format!(
                     "the job needs {amount} of {}, but {why}{advice}",
                     quoted(&resource.name)
                 ))
@@ -608,30 +611,30 @@ impl Table<'_> {
             });
         let worth = optional(&columns.worth)?;
         if let Some(worth) = worth.filter(|worth| !(0.0..=MAX_WORTH).contains(worth)) {
-            return Err(Unfit::Wrong(format!(
+            return Err(RowError::Invalid(format!(
                 "the job is worth {worth}, expected a number from 0 to {MAX_WORTH:e}"
             )));
         }
         let tasks = tasks?.unwrap_or(1.0);
         if !(1.0..=f64::from(u16::MAX)).contains(&tasks) || tasks.fract() != 0.0 {
-            return Err(Unfit::Wrong(format!(
-                "the job has {tasks} tasks, expected a whole number from 1 to {}",
+            return Err(RowError::Invalid(format!(
+                "the job has {tasks} tasks, expected an integer from 1 to {}",
                 u16::MAX
             )));
         }
         let weight = optional(&columns.weight)?.unwrap_or(0.0);
         if !(0.0..=MAX_WEIGHT).contains(&weight) {
-            return Err(Unfit::Wrong(format!(
+            return Err(RowError::Invalid(format!(
                 "the weight is {weight:?}, expected a number from 0 to {MAX_WEIGHT:e}"
             )));
         }
         let runs = runs?.map(|runs| time(runs, "runs")).transpose()?;
         if runs == Some(0) && needs.iter().all(|amount| *amount == 0) {
-            return Err(Unfit::Idle);
+            return Err(RowError::Idle);
         }
         // A job without a limit may run for ever.
         let estimate = match optional(&columns.estimate) {
-            Err(Unfit::Unknown) => Some(Nanos::MAX),
+            Err(RowError::Unknown) => Some(Nanos::MAX),
             estimate => estimate?
                 .map(|estimate| time(estimate, "should run"))
                 .transpose()?,
@@ -647,7 +650,7 @@ impl Table<'_> {
         let kind = known
             .entry(key)
             .or_insert_with_key(|key| list.add(self.kind(key), tasks as usize));
-        let kind = kind.clone().map_err(Unfit::Wrong)?;
+        let kind = kind.map_err(|error| RowError::Invalid(error.to_string()))?;
         list.kinds[kind as usize].weight += weight;
         Ok((
             Listed {
@@ -723,7 +726,7 @@ impl Table<'_> {
             .map_or("", |cell| &cell.text)
     }
 
-    fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, Unfit> {
+    fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, RowError> {
         let cell = |name: &str| self.cell(name, row);
         let names = formula.attributes();
         let numbers = names
@@ -754,30 +757,33 @@ impl Table<'_> {
             value
         };
         value.ok_or_else(|| match unread.or_else(|| without().next()) {
-            _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
+            _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => RowError::Unknown,
             Some(name) if cell(name).is_empty() => {
-                Unfit::Wrong(format!("{} is empty", quoted(name)))
+                RowError::Invalid(format!("{} is empty", quoted(name)))
             }
             Some(name) if cell(name).replace(',', "").parse::<f64>().is_ok() => {
-                Unfit::Wrong(format!(
+                RowError::Invalid(format!(
                     "{} is {}, expected a number with a decimal point and without commas",
                     quoted(name),
                     quoted(cell(name))
                 ))
             }
-            Some(name) => Unfit::Wrong(format!(
+            Some(name) => RowError::Invalid(format!(
                 "{} is {}, expected a number, a size, a duration or a valid date such as \
                  `2024-05-01`",
                 quoted(name),
                 quoted(cell(name))
             )),
-            None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
+            None => RowError::Invalid(format!(
+                "`{}` does not evaluate to a finite number",
+                formula.source()
+            )),
         })
     }
 }
 
 /// A time of a job in nanoseconds.
-fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
+fn time(seconds: f64, verb: &str) -> Result<Nanos, RowError> {
     let advice = "; if clocks were set back meanwhile, export the times in UTC";
     let advice = if (-3_600.0..0.0).contains(&seconds) {
         advice
@@ -785,7 +791,7 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
         ""
     };
     let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years{advice}");
-    in_nanos(seconds * SECOND as f64).ok_or_else(|| Unfit::Wrong(why()))
+    in_nanos(seconds * SECOND as f64).ok_or_else(|| RowError::Invalid(why()))
 }
 
 /// What Slurm writes for times that are not known yet, and for limits that do not exist.
@@ -804,7 +810,7 @@ pub fn is_missing(text: &str) -> bool {
 }
 
 /// The most wrong rows that are reported.
-const MAX_REFUSED: usize = 20;
+const MAX_REPORTED: usize = 20;
 
 /// The number that a cell stands for: itself, a time as `2024-05-01T12:00:00` or `1-02:30:00` in
 /// seconds, or a size as `16G` in bytes.
@@ -814,7 +820,7 @@ fn cell_number(text: &str) -> Option<f64> {
         .filter(|number: &f64| !number.is_nan())
         .or_else(|| cell_size(text))
         .or_else(|| moment(text))
-        .or_else(|| time_spent(text))
+        .or_else(|| parse_elapsed(text))
 }
 
 fn cell_size(text: &str) -> Option<f64> {
@@ -824,7 +830,7 @@ fn cell_size(text: &str) -> Option<f64> {
 
 /// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes,
 /// seconds. As in Slurm, `2:30` is minutes and seconds, but `1-2:30` is days, hours and minutes.
-fn time_spent(text: &str) -> Option<f64> {
+fn parse_elapsed(text: &str) -> Option<f64> {
     let in_words = text.split_once(" day").map(|(days, rest)| {
         match rest.trim_start_matches(['s', ',', ' ']) {
             "" => (days, "00:00"),
@@ -872,7 +878,7 @@ fn find_column(at: &Cursor, name: &str) -> Option<usize> {
     if let count @ 2.. = at.columns.iter().filter(|column| *column == name).count() {
         return at.fail(
             format!("the table has {count} columns named {}", quoted(name)),
-            "rename all but the one that is meant",
+            "give the columns distinct names",
         );
     }
     at.find(

@@ -9,7 +9,7 @@
 //! sizes can be changed by hand. Requests, types and names are those of
 //! [`huddle_solver::instances`]. The same recipe gives the same text on every machine.
 //!
-//! A *planted* stitching makes a scenario feasible: it is drawn first, and then only conditions
+//! A *planted* stitching makes a scenario feasible: it is sampled first, and then only conditions
 //! that hold for it.
 
 mod conditions;
@@ -17,6 +17,7 @@ mod container;
 #[cfg(test)]
 mod tests;
 
+use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::{
     Condition, Container, ContainerId, Request, RequestId, Stitching, Value,
 };
@@ -26,12 +27,14 @@ use huddle_solver::instances::{self, SLOTS};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::writing;
+use super::attributes::OverlayError;
+use super::generate::TopologyError;
+use super::{hint, writing};
 pub use crate::schema::topology::names as topology_names;
 pub use conditions::{CompositionKind, TestKind};
-use container::DrawnContainer;
+use container::SyntheticContainer;
 
-/// The most request nodes, conditions and compositions, and the most types.
+/// The maximum number of request nodes, conditions and compositions, and the most types.
 pub const MAX_COUNT: u32 = 1_000;
 
 /// How many requests are tried: two nodes of a request may have no container type in common, which
@@ -44,7 +47,7 @@ const MAX_PLANTS: u32 = 50;
 /// What a random scenario is made of.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Recipe {
-    /// What everything is drawn from; also the seed of the scenario.
+    /// What everything is sampled from; also the seed of the scenario.
     pub seed: u64,
     /// How many container nodes; topologies that come in certain sizes only take the nearest.
     pub nodes: u32,
@@ -59,17 +62,82 @@ pub struct Recipe {
     pub groups: u32,
     /// How many attribute conditions.
     pub conditions: u32,
-    /// How often each kind of attribute condition is drawn, relative to the others; at least one is
-    /// above 0.
+    /// How often each kind of attribute condition is sampled, relative to the others; at least one
+    /// is above 0.
     pub tests: Vec<(TestKind, u32)>,
     /// The share of ordered comparisons that are soft, from 0 to 1.
     pub soft: f64,
     /// The compositions, one of each kind as often as it is listed.
     pub compositions: Vec<CompositionKind>,
-    /// The most request nodes that a container node takes: each draws its own from 1 to this.
+    /// The maximum number of request nodes that a container node takes: each draws its own from 1
+    /// to this.
     pub capacity: Option<u32>,
     /// Whether a complete valid stitching has to exist.
     pub feasible: bool,
+}
+
+/// Why no scenario can be generated from a [`Recipe`].
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum RecipeError {
+    /// A number of the recipe is out of range.
+    #[error("{what}: found {found}, expected a number from {min} to {max}")]
+    OutOfRange {
+        /// The quantity, in words.
+        what: &'static str,
+        /// Its value in the recipe.
+        found: f64,
+        /// The inclusive lower bound.
+        min: u32,
+        /// The inclusive upper bound.
+        max: u32,
+    },
+    /// Compositions were asked for with a single request node.
+    #[error("a composition requires two or more request nodes, but there is only one")]
+    SingleRequestNode,
+    /// Attribute conditions were asked for, but no kind can be sampled.
+    #[error("no kind of attribute condition has a weight above 0")]
+    ZeroWeights,
+    /// There are so many types and, second, so few nodes.
+    #[error("there are more types ({0}) than nodes ({1})")]
+    TooManyTypes(u32, u64),
+    /// No topology has this name.
+    #[error("unknown topology `{0}`{hint}", hint = topology_hint(.0))]
+    UnknownTopology(String),
+    /// The topology has no valid parameters for so few nodes.
+    #[error(
+        "the topology `{topology}` needs at least {min} nodes, not {nodes}; ask for more, or for \
+         another topology such as `path`"
+    )]
+    TooFewNodes {
+        /// Its name in scenarios.
+        topology: String,
+        /// The smallest size in which it exists.
+        min: u32,
+        /// The size that was asked for.
+        nodes: u32,
+    },
+    /// The topology is too large, or otherwise invalid.
+    #[error(transparent)]
+    Topology(#[from] TopologyError),
+    /// An attribute cannot be sampled.
+    #[error(transparent)]
+    Attribute(#[from] OverlayError),
+    /// Rejection sampling found no feasible scenario.
+    #[error("none of {} sampled stitchings satisfies such conditions; try fewer conditions, other \
+             compositions, more groups, more nodes or a larger capacity",
+            MAX_REQUESTS * MAX_PLANTS)]
+    Infeasible,
+    /// The generated text is not a valid scenario.
+    #[error(transparent)]
+    Unreadable(#[from] Diagnostics),
+    /// The generated text does not describe the problem for which the stitching was planted.
+    #[error("the planted stitching is not valid for the generated scenario")]
+    InvalidPlant,
+}
+
+fn topology_hint(name: &str) -> String {
+    hint(name, topology_names()).map_or(String::new(), |hint| format!(" ({hint})"))
 }
 
 /// Makes the scenario of a recipe, called `name`; `origin` says in its head how it was made. Its
@@ -78,17 +146,17 @@ pub struct Recipe {
 ///
 /// # Errors
 /// When the recipe does not fit, or no feasible scenario of its kind was found.
-pub fn draw(
+pub fn generate_scenario(
     recipe: &Recipe,
     name: &str,
     origin: &str,
     strategies: &[StrategySpec],
-) -> Result<String, String> {
+) -> Result<String, RecipeError> {
     check(recipe)?;
-    let drawn = DrawnContainer::new(recipe)?;
+    let generated = SyntheticContainer::new(recipe)?;
     let mut source = stream(recipe.seed, Purpose::Sampling, 2);
     let problem = if recipe.feasible {
-        planted(&mut source, recipe, &drawn.container)?
+        planted(&mut source, recipe, &generated.container)?
     } else {
         Problem {
             request: instances::request(&mut source, recipe.requests, recipe.types),
@@ -97,25 +165,33 @@ pub fn draw(
             plant: None,
         }
     };
-    let text = write(name, origin, recipe, &drawn, &problem);
-    let plan = writing::read_back(&text, strategies).map_err(|context| context.to_string())?;
+    let text = write(name, origin, recipe, &generated, &problem);
+    let plan = writing::read_back(&text, strategies)?;
     let is_valid = problem
         .plant
         .is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));
     if is_valid {
         Ok(text)
     } else {
-        Err("the planted stitching is not valid for the scenario that was written".to_owned())
+        Err(RecipeError::InvalidPlant)
     }
 }
 
-fn check(recipe: &Recipe) -> Result<(), String> {
-    fn within(what: &str, found: impl Into<f64>, least: u32, most: u32) -> Result<(), String> {
+fn check(recipe: &Recipe) -> Result<(), RecipeError> {
+    fn within(
+        what: &'static str,
+        found: impl Into<f64>,
+        min: u32,
+        max: u32,
+    ) -> Result<(), RecipeError> {
         match found.into() {
-            found if (least.into()..=most.into()).contains(&found) => Ok(()),
-            found => Err(format!(
-                "{what}: found {found}, expected a number from {least} to {most}"
-            )),
+            found if (min.into()..=max.into()).contains(&found) => Ok(()),
+            found => Err(RecipeError::OutOfRange {
+                what,
+                found,
+                min,
+                max,
+            }),
         }
     }
     within("request nodes", recipe.requests, 1, MAX_COUNT)?;
@@ -130,12 +206,10 @@ fn check(recipe: &Recipe) -> Result<(), String> {
     )?;
     within("the share of soft comparisons", recipe.soft, 0, 1)?;
     if recipe.requests < 2 && !recipe.compositions.is_empty() {
-        return Err(
-            "a composition is over two or more request nodes, but there is only one".to_owned(),
-        );
+        return Err(RecipeError::SingleRequestNode);
     }
     if recipe.conditions > 0 && recipe.tests.iter().all(|(_, weight)| *weight == 0) {
-        return Err("no kind of attribute condition has a weight above 0".to_owned());
+        return Err(RecipeError::ZeroWeights);
     }
     Ok(())
 }
@@ -153,7 +227,7 @@ fn planted(
     source: &mut ChaCha8Rng,
     recipe: &Recipe,
     container: &Container,
-) -> Result<Problem, String> {
+) -> Result<Problem, RecipeError> {
     for _ in 0..MAX_REQUESTS {
         let request = instances::request(source, recipe.requests, recipe.types);
         let candidates = candidates(container, &request);
@@ -171,11 +245,7 @@ fn planted(
             }
         }
     }
-    Err(format!(
-        "none of {} stitchings that were tried meets such conditions; try fewer conditions, other \
-         compositions, more groups, more nodes or a larger capacity",
-        MAX_REQUESTS * MAX_PLANTS
-    ))
+    Err(RecipeError::Infeasible)
 }
 
 /// The container nodes of the largest component that fit each request node.
@@ -248,7 +318,7 @@ fn write(
     name: &str,
     origin: &str,
     recipe: &Recipe,
-    drawn: &DrawnContainer,
+    generated: &SyntheticContainer,
     problem: &Problem,
 ) -> String {
     let Problem {
@@ -256,27 +326,26 @@ fn write(
         conditions,
         plant,
     } = problem;
-    let DrawnContainer {
+    let SyntheticContainer {
         topology,
         attributes,
         container,
-    } = drawn;
+    } = generated;
     let name = writing::name(name);
     let seed = recipe.seed;
     let requests = recipe.requests;
     let nodes = container.len();
     let count = conditions.len();
     let promise = match plant {
-        None => "Nothing promises that it has a complete stitching.",
+        None => "It is not guaranteed to have a complete stitching.",
         Some(_) => "It has a complete valid stitching; one is at the end. Others may be better.",
     };
     let mut text = format!(
         "# A random scenario, made by `{origin}`.\n# {promise}\nversion: 1\nname: \
          {name}\ndescription: \"{requests} request nodes on {nodes} container nodes under {count} \
-         conditions\"\n\n# The nodes that bid: a graph made by rule, and an attribute for each \
-         node drawn from the seed. Another seed makes\n# another graph of the same \
-         kind.\ncontainer:\n  generate: {{{topology}, connected: true}}\n  \
-         attributes:\n{attributes}  seed: {seed}\n"
+         conditions\"\n\n# The nodes that bid: a generated graph, with node attributes sampled \
+         from the seed. Another seed gives\n# another graph of the same kind.\ncontainer:\n  \
+         generate: {{{topology}, connected: true}}\n  attributes:\n{attributes}  seed: {seed}\n"
     );
     text += &format!("\n# What is bid on.\n{}", writing::request(request));
     text += &format!(
@@ -292,7 +361,7 @@ fn write(
              {SLOTS}}}\n"
         );
     }
-    text += "\n# `huddle run --seed N` lets messages take other orders on the same container.\n";
+    text += "\n# `huddle run --seed N` varies the order of messages on the same container.\n";
     text += &format!("network: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{seed: {seed}}}\n");
     if let Some(plant) = plant {
         text += "\n# What is expected of every run; `huddle test --bless` adds the stitching that \

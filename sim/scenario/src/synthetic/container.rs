@@ -4,46 +4,42 @@
 use huddle_problem::model::{Container, TYPE_ATTRIBUTE, Value};
 use huddle_solver::instances::{GROUPINGS, RANK, SLOTS, type_name};
 
-use super::{Recipe, topology_names};
+use super::{Recipe, RecipeError};
 use crate::attributes::{self, Overlay};
 use crate::generate::{self, Topology};
-use crate::{hint, writing};
+use crate::writing;
 
 /// The highest rank of a node; the lowest is 0.
 pub(super) const MAX_RANK: u32 = 9;
 
 /// A container and how it was made.
-pub(super) struct DrawnContainer {
+pub(super) struct SyntheticContainer {
     pub topology: Topology,
     /// The lines of `container.attributes`.
     pub attributes: String,
     pub container: Container,
 }
 
-impl DrawnContainer {
+impl SyntheticContainer {
     /// Makes the container in the same way as reading the scenario will.
-    pub fn new(recipe: &Recipe) -> Result<Self, String> {
+    pub fn new(recipe: &Recipe) -> Result<Self, RecipeError> {
         let topology = topology(&recipe.topology.replace('-', "_"), recipe.nodes)?;
         topology.check()?;
         if topology.nodes() < u64::from(recipe.types) {
-            return Err(format!(
-                "{} types are more than the {} nodes",
-                recipe.types,
-                topology.nodes()
-            ));
+            return Err(RecipeError::TooManyTypes(recipe.types, topology.nodes()));
         }
         let types: Vec<Value> = (0..recipe.types).map(type_name).collect();
         let list = writing::brackets(types.iter().map(writing::value));
         let choice = Overlay::Choice(types.iter().map(|kind| (kind.clone(), 1.0)).collect());
-        let drawn = Self::with_types(recipe, topology, &choice, &format!("choice: {list}"))?;
+        let generated = Self::with_types(recipe, topology, &choice, &format!("choice: {list}"))?;
         // In a small container a type may be missing by chance. Types given in turn are complete.
         if types.iter().all(|kind| {
-            drawn
+            generated
                 .container
                 .nodes()
-                .any(|node| drawn.container.kind(node) == Some(kind))
+                .any(|node| generated.container.kind(node) == Some(kind))
         }) {
-            return Ok(drawn);
+            return Ok(generated);
         }
         Self::with_types(
             recipe,
@@ -60,7 +56,7 @@ impl DrawnContainer {
         topology: Topology,
         types: &Overlay,
         written: &str,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, RecipeError> {
         let mut builder = generate::generate(&topology, true, recipe.seed);
         attributes::lay(&mut builder, TYPE_ATTRIBUTE, types, recipe.seed)?;
         let mut attributes = format!("    {TYPE_ATTRIBUTE}: {{{written}}}\n");
@@ -84,7 +80,7 @@ impl DrawnContainer {
 }
 
 /// A topology of about this many nodes, with about four edges per node where that can be chosen.
-fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
+fn topology(name: &str, nodes: u32) -> Result<Topology, RecipeError> {
     // Smaller ones have no valid parameters.
     let least = match name {
         "barabasi_albert" => 2,
@@ -92,10 +88,11 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
         _ => 0,
     };
     if nodes < least {
-        let advice = "ask for more, or for another topology such as `path`";
-        return Err(format!(
-            "the topology `{name}` needs at least {least} nodes, not {nodes}; {advice}"
-        ));
+        return Err(RecipeError::TooFewNodes {
+            topology: name.to_owned(),
+            min: least,
+            nodes,
+        });
     }
     // Two digits are as good as more, and easier to read and to change.
     let rounded = |number: f64| format!("{number:.1e}").parse().unwrap_or(number);
@@ -113,12 +110,7 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
         "radius" => rounded((6.0 / (std::f64::consts::PI * f64::from(nodes.max(1)))).sqrt()),
         _ => nodes.into(),
     };
-    Topology::named(name, number).ok_or_else(|| {
-        let hint = hint(name, topology_names())
-            .map(|hint| format!(" ({hint})"))
-            .unwrap_or_default();
-        format!("unknown topology `{name}`{hint}")
-    })
+    Topology::named(name, number).ok_or_else(|| RecipeError::UnknownTopology(name.to_owned()))
 }
 
 /// Rows and columns, each at least `least`, of the rectangle with `nodes` nodes that is nearest to

@@ -14,21 +14,21 @@ const MAX_SHOWN: usize = 160;
 
 /// The fields that differ between documents.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Differing {
-    /// The first of them, in the order of the documents; at most [`Differing::MOST`].
-    pub fields: Vec<DifferingField>,
+pub struct ScenarioDiff {
+    /// The first of them, in the order of the documents; at most [`ScenarioDiff::MAX_FIELDS`].
+    pub fields: Vec<FieldDiff>,
     /// How many there are beyond these.
     pub more: usize,
 }
 
-impl Differing {
-    /// The most fields that are listed.
-    pub const MOST: usize = 500;
+impl ScenarioDiff {
+    /// The maximum number of fields that are listed.
+    pub const MAX_FIELDS: usize = 500;
 }
 
 /// A field that differs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct DifferingField {
+pub struct FieldDiff {
     /// Its path, such as `network.latency` or `conditions[2].gte.value`.
     pub field: String,
     /// Its value in each document, on one line and shortened where it is long; `None` where it is
@@ -41,17 +41,17 @@ pub struct DifferingField {
 ///
 /// # Errors
 /// The syntax error of the first text that is not YAML.
-pub fn differing(documents: &[(&Path, &str)]) -> Result<Differing, Diagnostics> {
+pub fn diff(documents: &[(&Path, &str)]) -> Result<ScenarioDiff, Diagnostics> {
     let read = |(file, text): &(&Path, &str)| {
         tree::parse(text, 0).map_err(|error| unparsed(file, text, error))
     };
     let documents: Vec<Node> = documents.iter().map(read).collect::<Result<_, _>>()?;
-    let mut differing = Differing::default();
-    differing.compare("", &documents.iter().map(Some).collect::<Vec<_>>());
-    Ok(differing)
+    let mut diff = ScenarioDiff::default();
+    diff.compare("", &documents.iter().map(Some).collect::<Vec<_>>());
+    Ok(diff)
 }
 
-impl Differing {
+impl ScenarioDiff {
     fn compare(&mut self, path: &str, nodes: &[Option<&Node>]) {
         if let Some(inside) = fields(nodes).or_else(|| items(nodes)) {
             for (step, values) in inside {
@@ -69,13 +69,13 @@ impl Differing {
             .collect_vec();
         match values.iter().all_equal() {
             true => {}
-            false if self.fields.len() == Self::MOST => self.more += 1,
+            false if self.fields.len() == Self::MAX_FIELDS => self.more += 1,
             false => {
                 let values = values
                     .into_iter()
                     .map(|value| value.map(shortened))
                     .collect();
-                self.fields.push(DifferingField {
+                self.fields.push(FieldDiff {
                     field: path.to_owned(),
                     values,
                 });
@@ -144,9 +144,9 @@ fn shortened(text: String) -> String {
 mod tests {
     use super::*;
 
-    fn compared(texts: &[&str]) -> Differing {
+    fn compared(texts: &[&str]) -> ScenarioDiff {
         let file = Path::new("scenario.yaml");
-        differing(&texts.iter().map(|text| (file, *text)).collect::<Vec<_>>()).unwrap()
+        diff(&texts.iter().map(|text| (file, *text)).collect::<Vec<_>>()).unwrap()
     }
 
     fn rows(texts: &[&str]) -> Vec<(String, Vec<Option<String>>)> {
@@ -196,7 +196,7 @@ mod tests {
     fn invalid_yaml_is_reported_with_its_file_and_line() {
         let one = Path::new("one/scenario.yaml");
         let other = Path::new("other/scenario.yaml");
-        let error = differing(&[(one, "a: 1"), (other, "b: 1\na: [1")]).unwrap_err();
+        let error = diff(&[(one, "a: 1"), (other, "b: 1\na: [1")]).unwrap_err();
         assert!(
             error.render(false).contains("other/scenario.yaml:"),
             "{}",
@@ -213,14 +213,14 @@ mod tests {
             MAX_SHOWN + 1
         );
         let many = |value: u32| {
-            (0..Differing::MOST + 7)
+            (0..ScenarioDiff::MAX_FIELDS + 7)
                 .map(|key| format!("k{key}: {value}\n"))
                 .collect::<String>()
         };
-        let differing = compared(&[&many(1), &many(2)]);
+        let diff = compared(&[&many(1), &many(2)]);
         assert_eq!(
-            (differing.fields.len(), differing.more),
-            (Differing::MOST, 7)
+            (diff.fields.len(), diff.more),
+            (ScenarioDiff::MAX_FIELDS, 7)
         );
     }
 }

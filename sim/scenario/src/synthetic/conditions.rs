@@ -93,10 +93,10 @@ impl CompositionKind {
     }
 }
 
-/// The most request nodes in one composition.
+/// The maximum number of request nodes in one composition.
 const MAX_MEMBERS: u32 = 3;
 
-/// How many conditions of a kind are drawn before giving up on one that is met.
+/// How many conditions of a kind are sampled before giving up on one that is met.
 const MAX_DRAWS: u32 = 500;
 
 /// Conditions that are all met; `None` after too many attempts.
@@ -151,9 +151,9 @@ fn kind(source: &mut ChaCha8Rng, weights: &[(TestKind, u32)]) -> TestKind {
             .map(|(_, weight)| u64::from(*weight))
             .sum::<u64>()
     };
-    let drawn = source.random_range(0..sum(weights.len()));
+    let generated = source.random_range(0..sum(weights.len()));
     weights[(1..weights.len())
-        .take_while(|count| sum(*count) <= drawn)
+        .take_while(|count| sum(*count) <= generated)
         .count()]
     .0
 }

@@ -28,8 +28,8 @@ fn recipe() -> Recipe {
     }
 }
 
-fn drawn(recipe: &Recipe) -> String {
-    draw(recipe, "drawn", "huddle generate", &strategies())
+fn generated(recipe: &Recipe) -> String {
+    generate_scenario(recipe, "drawn", "huddle generate", &strategies())
         .unwrap_or_else(|message| panic!("{recipe:?}: {message}"))
 }
 
@@ -40,8 +40,8 @@ fn plan(text: &str) -> Plan {
 
 #[test]
 fn a_random_scenario_as_people_read_it() {
-    insta::assert_snapshot!(drawn(&recipe()));
-    insta::assert_snapshot!(drawn(&Recipe {
+    insta::assert_snapshot!(generated(&recipe()));
+    insta::assert_snapshot!(generated(&Recipe {
         feasible: true,
         capacity: Some(2),
         ..recipe()
@@ -54,10 +54,10 @@ fn a_recipe_gives_the_same_text_and_another_seed_another() {
         feasible: true,
         ..recipe()
     };
-    assert_eq!(drawn(&feasible), drawn(&feasible));
+    assert_eq!(generated(&feasible), generated(&feasible));
     assert_ne!(
-        drawn(&feasible),
-        drawn(&Recipe {
+        generated(&feasible),
+        generated(&Recipe {
             seed: 8,
             ..feasible.clone()
         })
@@ -68,7 +68,7 @@ fn a_recipe_gives_the_same_text_and_another_seed_another() {
 fn every_topology_has_about_the_size_asked_for_and_one_part() {
     for name in topology_names() {
         for nodes in [6, 25, 97, 400] {
-            let plan = plan(&drawn(&Recipe {
+            let plan = plan(&generated(&Recipe {
                 topology: name.to_owned(),
                 nodes,
                 ..recipe()
@@ -76,9 +76,9 @@ fn every_topology_has_about_the_size_asked_for_and_one_part() {
             let container = &plan.instance.container;
             assert_eq!(container.components().len(), 1, "{name}");
             let found = container.len() as f64 / f64::from(nodes);
-            let most = if name == "fat_tree" { 4.0 } else { 1.7 };
+            let max = if name == "fat_tree" { 4.0 } else { 1.7 };
             assert!(
-                (1.0 / most..=most).contains(&found),
+                (1.0 / max..=max).contains(&found),
                 "{name}: {} for {nodes}",
                 container.len()
             );
@@ -100,7 +100,7 @@ fn the_mix_is_what_was_asked_for() {
         ..recipe()
     };
     for kind in TestKind::ALL {
-        let plan = plan(&drawn(&only(kind)));
+        let plan = plan(&generated(&only(kind)));
         let keys: Vec<_> = plan
             .instance
             .attribute_conditions()
@@ -109,7 +109,7 @@ fn the_mix_is_what_was_asked_for() {
         assert_eq!(keys, [kind.key(); 6]);
     }
     for (soft, enforce) in [(0.0, Enforce::Hard), (1.0, Enforce::Soft(Credits::ZERO))] {
-        let plan = plan(&drawn(&Recipe {
+        let plan = plan(&generated(&Recipe {
             soft,
             ..only(TestKind::Gte)
         }));
@@ -123,7 +123,7 @@ fn the_mix_is_what_was_asked_for() {
         .into_iter()
         .chain([CompositionKind::Diff])
         .collect();
-    let plan = plan(&drawn(&Recipe {
+    let plan = plan(&generated(&Recipe {
         compositions: all,
         conditions: 0,
         ..recipe()
@@ -154,7 +154,7 @@ fn the_exact_solver_finds_a_complete_stitching_of_feasible_scenarios() {
             compositions,
             ..recipe()
         };
-        let plan = plan(&drawn(&recipe));
+        let plan = plan(&generated(&recipe));
         let best = exact::solve(&plan.instance, Limits::NONE);
         assert!(best.stitching().is_complete(), "seed {seed}");
     }
@@ -169,7 +169,7 @@ fn a_feasible_scenario_is_found_although_each_node_takes_one_request_node() {
         capacity: Some(1),
         ..recipe()
     };
-    drawn(&Recipe {
+    generated(&Recipe {
         conditions: 0,
         compositions: Vec::new(),
         ..recipe
@@ -235,8 +235,9 @@ fn invalid_recipes_are_refused_with_a_reason() {
         },
     ];
     let reported = refused.map(|recipe| {
-        draw(&recipe, "drawn", "huddle generate", &strategies())
+        generate_scenario(&recipe, "drawn", "huddle generate", &strategies())
             .expect_err("refused")
+            .to_string()
             .to_string()
     });
     insta::assert_snapshot!(reported.join("\n"));
