@@ -293,8 +293,11 @@ impl Node {
 
     /// Whether a message is so old that it has no effect any more.
     pub fn is_void(&self, neighbour: u16, message: &Message) -> bool {
-        let neighbour = &self.neighbours[usize::from(neighbour)];
-        matches!(message, Message::Heartbeat(heartbeat) if neighbour.has_heard(heartbeat))
+        // A node that sends no heartbeats keeps nothing about its neighbours.
+        let Message::Heartbeat(heartbeat) = message else {
+            return false;
+        };
+        self.neighbours[usize::from(neighbour)].has_heard(heartbeat)
     }
 
     /// Whether a message tells this node more than that its neighbour is there. If not, it does not
