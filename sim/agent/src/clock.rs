@@ -3,6 +3,7 @@
 
 use huddle_problem::model::Credits;
 use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
+use huddle_problem::wording::milliseconds;
 use itertools::Itertools;
 
 /// A price that falls linearly.
@@ -55,9 +56,9 @@ impl DutchClock {
 
     /// Tells the user the range and duration, which are mostly computed and not in the scenario.
     pub fn warning(&self) -> String {
-        let milliseconds = self.duration as f64 / 1e6;
+        let duration = milliseconds(self.duration as f64 / 1e6);
         format!(
-            "The Dutch clock falls from {} to {} credits in {milliseconds} ms.",
+            "The Dutch clock falls from {} to {} credits in {duration}.",
             self.highest, self.lowest
         )
     }

@@ -35,6 +35,7 @@ use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{MILLISECOND, Nanos};
 use huddle_problem::random::combine;
+use huddle_problem::wording::milliseconds;
 
 use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
@@ -187,14 +188,14 @@ impl<S: Inspect> Inspect for Resilient<S> {
         } = self.timing;
         let [initial_timeout, every, until, silence] =
             [initial_timeout, probe_interval, probe_until, lost_after]
-                .map(|time| time.div_ceil(MILLISECOND));
+                .map(|time| milliseconds(time as f64 / MILLISECOND as f64));
         warnings.push(format!(
-            "Unacknowledged messages are retransmitted after {initial_timeout} ms or more."
+            "Unacknowledged messages are retransmitted after {initial_timeout} or more."
         ));
         warnings.extend((probe_until > 0).then(|| {
             format!(
-                "Neighbours probe each other every {every} ms until {until} ms; one silent for \
-                 {silence} ms counts as lost."
+                "Neighbours probe each other every {every} until {until}; one silent for \
+                 {silence} counts as lost."
             )
         }));
         warnings

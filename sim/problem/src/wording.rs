@@ -53,11 +53,13 @@ pub fn amount(number: f64) -> String {
 /// A number with grouped thousands and at most `places` decimals. Halves are rounded away from
 /// zero, as browsers do, so that pages show the same digits.
 fn grouped(number: f64, places: u32) -> String {
-    if !number.is_finite() || number.abs() >= 1e15 {
+    if !number.is_finite() || number.abs() >= 1e14 {
         return format!("{number:.2e}");
     }
     let scale = 10_u64.pow(places) as f64;
-    let text = decimal((number * scale).round() / scale, places as usize);
+    // The nearest double to a half such as 4.145 may lie just below it.
+    let scaled = number * scale * (1.0 + 2.0 * f64::EPSILON);
+    let text = decimal(scaled.round() / scale, places as usize);
     let digits = text.trim_start_matches('-');
     let sign = &text[..text.len() - digits.len()];
     let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));

@@ -11,7 +11,7 @@ use itertools::Itertools;
 use crate::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::table::Rows;
 use crate::wording::{
-    amount, at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent,
+    amount, at_most, bytes, count, counted, list, milliseconds, only_if, percent,
 };
 
 /// The most rows of one kind; the others are counted.
@@ -280,7 +280,7 @@ fn cost(summary: &Summary, request: &RequestSummary) -> String {
         "edge or shortcut"
     };
     let each = request.messages_per_edge.map_or(String::new(), |rate| {
-        format!(" ({} per {link})", decimal(rate, 2))
+        format!(" ({} per {link})", amount((rate * 100.0).round() / 100.0))
     });
     let lost = only_if(
         summary.messages_lost > 0,

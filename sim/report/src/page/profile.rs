@@ -123,8 +123,8 @@ impl<'a> Shown<'a> {
         let period = cycle.map(|cycle| (cycle.period_ms * MILLISECOND as f64) as Nanos);
         let endless = cycle.map(|cycle| {
             format!(
-                "Repeats itself every {} ms for ever; only the beginning is recorded.",
-                cycle.period_ms
+                "Repeats itself every {} for ever; only the beginning is recorded.",
+                crate::wording::milliseconds(cycle.period_ms)
             )
         });
         let partial = summary.event_nodes.as_ref().map(|nodes| {
