@@ -124,8 +124,8 @@ fn remedy(error: &io::Error) -> &'static str {
              NUMBER, or any free one with --port 0"
         }
         ErrorKind::PermissionDenied => {
-            "ports below 1024 may need more privileges; choose another with --port NUMBER, or any free \
-             one with --port 0"
+            "ports below 1024 may need more privileges; choose another with --port NUMBER, or any \
+             free one with --port 0"
         }
         ErrorKind::AddrNotAvailable => {
             "--host must be an address of this machine; 127.0.0.1 always is"
@@ -290,7 +290,7 @@ impl Shared {
 
 /// Microseconds, the unit of time on pages.
 fn micros(nanos: Nanos) -> u64 {
-    nanos / 1_000
+    nanos.saturating_add(500) / 1_000
 }
 
 /// Milliseconds since the Unix epoch.

@@ -11,10 +11,9 @@ use std::time::Instant;
 use huddle_sim::Registry;
 use huddle_sim::outcome::Placed;
 use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
-use huddle_sim::record::Recording;
-use huddle_sim::record::TimeSeriesRecord;
+use huddle_sim::record::{Recording, TimeSeriesRecord};
 use huddle_sim::recorder::{Recorder, default_level, run_name};
-use huddle_sim::report::page::History;
+use huddle_sim::report::page::{Headline, History};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
@@ -99,13 +98,20 @@ impl RunHandle {
             None => {
                 let history = Arc::clone(&history);
                 Follower::new(is_paused, move |snapshot| {
-                    let series = TimeSeriesRecord::of(&problem, &snapshot.time_series);
+                    let series = snapshot
+                        .time_series
+                        .map(|series| TimeSeriesRecord::of(&problem, &series));
+                    let earlier = followed.borrow().now.as_ref().map(|now| now.agreement);
+                    let agreement = series
+                        .as_ref()
+                        .and_then(|series| series.agreement.last().copied());
                     let now = Now {
                         at: micros(snapshot.at),
-                        agreement: series.agreement.last().copied().unwrap_or(0.0),
+                        agreement: agreement.or(earlier).unwrap_or(0.0),
                         sent: snapshot.traffic.sent,
                     };
-                    let data = history.data(&series, now.at as f64 / 1e3, None);
+                    let data =
+                        series.map(|series| history.data(&series, now.at as f64 / 1e3, None));
                     followed.send_modify(|status| {
                         Arc::make_mut(status).update(now, data, snapshot.is_held);
                     });
@@ -188,15 +194,22 @@ impl RunHandle {
         let saved = finished.save(plan, seed)?;
         let summary = &saved.summary;
         // Only the summary says which view is the final one.
-        let data = series.map(|series| {
+        let data = series.as_ref().map(|series| {
             self.history
-                .data(&series, summary.ended_at_ms, Some(summary))
+                .data(series, summary.ended_at_ms, Some(summary))
+        });
+        let headline = series.map(|series| {
+            Headline::of(&Recording {
+                summary: summary.clone(),
+                time_series: Some(series),
+                ..Recording::default()
+            })
         });
         self.update(|status| {
             if let Some(data) = data {
                 status.set_history(data);
             }
-            status.save(summary, run_list::id(output, &saved.folder));
+            status.save(summary, headline, run_list::id(output, &saved.folder));
         });
         Ok(())
     }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use huddle_sim::plan::Nanos;
 use huddle_sim::record::{PlacedSummary, Summary};
+use huddle_sim::report::page::Headline;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -79,14 +80,16 @@ impl RunStatus {
     }
 
     /// Takes over the state of the run of a request.
-    pub fn update(&mut self, now: Now, history: Json, is_held: bool) {
+    pub fn update(&mut self, now: Now, history: Option<Json>, is_held: bool) {
         self.phase = if is_held {
             Phase::Paused
         } else {
             Phase::Running
         };
         self.now = Some(now);
-        self.set_history(history);
+        if let Some(history) = history {
+            self.set_history(history);
+        }
     }
 
     /// Takes over the history of a request. One that has not changed is not sent again.
@@ -107,16 +110,10 @@ impl RunStatus {
     }
 
     /// The folder of the run is complete; `run` is its id in the list of runs.
-    pub fn save(&mut self, summary: &Summary, run: String) {
+    pub fn save(&mut self, summary: &Summary, headline: Option<Headline>, run: String) {
         let mut ended = run_list::describe(summary);
         ended["run"] = run.into();
-        ended["converged_at"] = match &summary.placed {
-            PlacedSummary::Request(request) => request
-                .converged_at_ms
-                .map(|at| (at * 1e3).round() as u64)
-                .into(),
-            PlacedSummary::Jobs(_) => Json::Null,
-        };
+        ended["headline"] = json!(headline);
         if let PlacedSummary::Request(request) = &summary.placed {
             let held = request
                 .stitching

@@ -244,7 +244,8 @@ fn of_convergence(arguments: &Arguments, file: &Path) -> Result<Output, Failure>
     let narrowest = (MIN_WIDTH_PER_POINT * arguments.letters).ceil();
     if arguments.width < narrowest {
         bail!(
-            "--width: in a font of {} points, the convergence chart needs {narrowest} mm or more; choose smaller --letters",
+            "--width: in a font of {} points, the convergence chart needs {narrowest} mm or more; \
+             choose smaller --letters",
             arguments.letters
         );
     }

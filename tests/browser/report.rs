@@ -856,12 +856,14 @@ fn the_page_of_a_run_that_never_settles_opens_as_a_failure() {
 fn pages_write_durations_amounts_and_shares_as_the_command_line_does() {
     let browser = Browser::shared();
     let mut tab = browser.open(&Run::of(ALONE, "").page());
-    let digits = [0.0, 1.0, 1.234_567_8, 3.113, 6.125, 9.996];
+    let digits = [0.0, 1.0, 1.234_567_8, 3.113, 4.145, 6.125, 9.996];
     let numbers: Vec<f64> = (-3..10)
         .flat_map(|exponent| digits.map(|digits| digits * 10_f64.powi(exponent)))
         .collect();
     let written = tab.value(&format!(
-        "import('huddle/format.js').then(format => {numbers:?}.map(number => [format.formatDuration(number * 1e3), format.formatAmount(-number), format.formatPercent(number)]))"
+        "import('huddle/format.js').then(format => {numbers:?}.map(number => \
+         [format.formatDuration(number * 1e3), format.formatAmount(-number), \
+         format.formatPercent(number)]))"
     ));
     for (number, written) in numbers.iter().zip(written.as_array().expect("a list")) {
         assert_eq!(written[0], wording::milliseconds(*number), "{number}");

@@ -89,10 +89,7 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     serving.command(&run, "resume");
     wait_for_the_end(&mut tab);
     let recorded = summary(&place, "sixty/seed0-coalition-virtual");
-    assert!(
-        tab.text("#phase")
-            .contains(recorded["verdict"].as_str().unwrap())
-    );
+    assert!(tab.text("#phase").starts_with("✓ Converged after"));
     let stitching: BTreeMap<String, String> =
         serde_json::from_value(recorded["stitching"].clone()).unwrap();
     assert_eq!(holders(&mut tab), stitching);
@@ -156,7 +153,7 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
     tab.value("document.getElementById('stop').focus()");
     tab.press("Enter");
     wait_for_the_end(&mut tab);
-    assert!(tab.text("#phase").contains("interrupted"));
+    assert!(tab.text("#phase").contains("Interrupted"));
     assert_eq!(
         tab.value("document.activeElement.id"),
         "report",
@@ -197,7 +194,7 @@ fn a_chart_of_a_served_report_can_be_saved() {
         json!({"behavior": "allow", "downloadPath": saved}),
     );
     tab.click("#charts figure button");
-    let file = saved.join("Views.svg");
+    let file = saved.join("Agreement.svg");
     let begun = Instant::now();
     while !file.exists() {
         assert!(
@@ -208,7 +205,7 @@ fn a_chart_of_a_served_report_can_be_saved() {
     }
     let text = fs::read_to_string(file).unwrap();
     assert!(
-        text.contains("<svg") && text.contains(">Views</text>"),
+        text.contains("<svg") && text.contains(">Agreement</text>"),
         "{text}"
     );
 }
@@ -249,7 +246,7 @@ fn the_live_page_receives_the_result_before_the_server_stops() {
     wait_for_the_end(&mut tab);
     assert_eq!(serving.process.wait().code(), Some(130));
     assert!(
-        tab.text("#phase").contains("interrupted"),
+        tab.text("#phase").contains("Interrupted"),
         "{}",
         tab.text("#phase")
     );
@@ -366,7 +363,7 @@ fn the_page_of_a_live_run_only_offers_to_stop_it() {
     }
     tab.click("#stop");
     wait_for_the_end(&mut tab);
-    assert!(tab.text("#phase").contains("interrupted"));
+    assert!(tab.text("#phase").contains("Interrupted"));
     tab.assert_no_errors();
 }
 
@@ -533,4 +530,23 @@ fn a_page_that_is_opened_late_has_the_views_of_the_whole_run() {
     late.wait_until("document.getElementById('clock').textContent.startsWith('1.')");
     assert!(holders(&mut late).values().any(|holder| holder != "nobody"));
     assert!(late.text("#legend").contains("final view"));
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn the_live_page_of_a_run_that_never_settles_ends_as_a_failure() {
+    let browser = Browser::shared();
+    let place = Place::with(&[(
+        "never.yaml",
+        include_str!("../../scenarios/never-settles.yaml"),
+    )]);
+    let serving = Serving::of(&place, "--scenario never.yaml");
+    let run = serving.start(&json!({"scenario": "never.yaml"}));
+    let mut tab = browser.visit(&page(&serving, &format!("/live?run={run}")));
+    wait_for_the_end(&mut tab);
+    assert_eq!(
+        tab.text("#phase .bad"),
+        "✗ Never settles: repeats every 105 ms"
+    );
+    tab.assert_no_errors();
 }

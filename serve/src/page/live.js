@@ -12,8 +12,8 @@ import {
   send,
   verdictMark,
 } from "huddle/connection.js";
-import { formatDuration } from "huddle/format.js";
-import { KEYS, begin } from "huddle/frame.js";
+
+import { KEYS, begin, headlineText } from "huddle/frame.js";
 import { RUN } from "huddle/run.js";
 import {
   CLOCK,
@@ -71,13 +71,14 @@ function showPhase({ phase, is_stopping: isStopping, ended, failure }) {
       location.replace(link.href);
       return;
     }
-    heading.replaceChildren(verdictMark(ended), ` · ${outcomeText(ended)}`);
-    byId("means").replaceChildren(
-      link,
-      ended.converged_at === null
-        ? ""
-        : ` · converged at ${formatDuration(ended.converged_at)}`,
-    );
+    const { headline } = ended;
+    if (headline) {
+      heading.replaceChildren(headlineText(headline));
+      byId("means").replaceChildren(`${headline.stitching} `, link);
+    } else {
+      heading.replaceChildren(verdictMark(ended), ` · ${outcomeText(ended)}`);
+      byId("means").replaceChildren(link);
+    }
     return;
   }
   const shown =

@@ -310,8 +310,8 @@ mod tests {
     #[test]
     fn damage_is_reported_with_its_line() {
         let folder = tempfile::tempdir().unwrap();
-        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,valid,optimum,\
-                      holder[x],reassignments[x]\n";
+        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,valid,\
+                      optimum,holder[x],reassignments[x]\n";
         let cases = [
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),

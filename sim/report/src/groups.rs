@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use huddle_problem::random::{Purpose, draw};
+use huddle_problem::random::{Purpose, draw, mix};
 use huddle_record::GraphRecord;
 use itertools::Itertools;
 
@@ -18,6 +18,25 @@ const TARGET_GROUPS: usize = 300;
 const MAX_HELD: usize = 200;
 /// Maximum number of groups; the rest of the nodes share one more.
 const MAX_GROUPS: usize = 600;
+
+/// For each of so many groups, the member that stands for it in a colouring. `group_of` has the
+/// group of each candidate. The choice is random: the first nodes of a generated graph are its
+/// hubs, which learn of a new view long before the others.
+pub fn representatives(
+    group_of: impl Iterator<Item = Option<u32>>,
+    groups: usize,
+) -> Vec<Option<usize>> {
+    let mut chosen = vec![None; groups];
+    let candidates = group_of
+        .enumerate()
+        .sorted_by_key(|(node, _)| mix(*node as u64 + 1));
+    for (node, group) in candidates {
+        if let Some(group) = group {
+            chosen[group as usize].get_or_insert(node);
+        }
+    }
+    chosen
+}
 
 /// The group of each node, and the central node of each group.
 pub fn divide(graph: &GraphRecord, holders: BTreeSet<usize>, seed: u64) -> (Vec<u32>, Vec<usize>) {

@@ -3,7 +3,7 @@
 
 use huddle_record::Summary;
 
-use crate::chart::headline::has_converged;
+use crate::chart::headline::is_failure;
 use crate::font::Face;
 use crate::scene::Scene;
 use crate::style::{self, Color, NOTE};
@@ -36,12 +36,10 @@ pub fn begin_run(summary: &Summary, width: f64, title: &str, reading: &str) -> S
         ),
         counted(summary.request().request_nodes, "request node"),
     ];
-    let is_failure =
-        !has_converged(summary) || !summary.request().valid || summary.request().held_twice > 0;
     let mut scene = titled(
         width,
         title,
-        if is_failure {
+        if is_failure(summary) {
             style::VERMILLION
         } else {
             style::INK

@@ -40,6 +40,7 @@ mod traffic;
 #[cfg(test)]
 mod tests;
 
+pub use crate::chart::headline::Headline;
 pub use history::History;
 
 /// Name of the file in the run's folder.

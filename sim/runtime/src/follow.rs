@@ -25,9 +25,9 @@ use super::traffic::Traffic;
 /// The shortest time between two snapshots, unless the run is held.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_millis(50);
 
-/// After a snapshot, the run goes on for at least this many times as long as it took. A snapshot has
-/// the whole history, which is long in large runs.
-const RUN_PER_SNAPSHOT: u32 = 10;
+/// After a snapshot with the history, which is long in large runs, the next ones leave it out for
+/// this many times as long as that one took.
+const RUN_PER_HISTORY: u32 = 10;
 
 /// How often a waiting run checks whether it was cancelled.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -39,8 +39,9 @@ pub struct Snapshot {
     pub at: Nanos,
     /// Messages so far.
     pub traffic: Traffic,
-    /// Its history. The last sample has the current leading view.
-    pub time_series: TimeSeries,
+    /// Its history, unless it would slow the run to make that so often. A run that is held always
+    /// has it.
+    pub time_series: Option<TimeSeries>,
     /// Whether the run is held at this moment.
     pub is_held: bool,
 }
@@ -93,6 +94,8 @@ pub struct Follower {
     last: Mutex<Option<(Nanos, Traffic)>>,
     /// When the next snapshot is due.
     next_snapshot: Mutex<Option<Instant>>,
+    /// When a snapshot may have the history again.
+    next_history: Mutex<Option<Instant>>,
     see: Callback,
 }
 
@@ -124,6 +127,7 @@ impl Follower {
             steered: Condvar::new(),
             last: Mutex::default(),
             next_snapshot: Mutex::default(),
+            next_history: Mutex::default(),
             see,
         }
     }
@@ -171,12 +175,17 @@ impl Follower {
             return;
         };
         let show = |(at, traffic), is_held| {
+            let begun = Instant::now();
+            let has_history = is_held || self.next_history.lock().is_none_or(|due| due <= begun);
             see(Snapshot {
                 at,
                 traffic,
-                time_series: time_series(at),
+                time_series: has_history.then(|| time_series(at)),
                 is_held,
             });
+            if has_history {
+                *self.next_history.lock() = Some(begun + begun.elapsed() * RUN_PER_HISTORY);
+            }
         };
         // Until the pace allows this time, the run is shown where it was at the last call.
         let last = self.last.lock().replace((at, traffic));
@@ -234,10 +243,8 @@ impl Follower {
         {
             return;
         }
-        let begun = Instant::now();
         show(false);
-        let pause = SNAPSHOT_INTERVAL.max(begun.elapsed() * RUN_PER_SNAPSHOT);
-        *self.next_snapshot.lock() = Some(Instant::now() + pause);
+        *self.next_snapshot.lock() = Some(Instant::now() + SNAPSHOT_INTERVAL);
     }
 
     /// Shows the end of a run of jobs.

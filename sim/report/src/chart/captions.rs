@@ -19,7 +19,7 @@ pub struct Captions {
 
 /// The texts.
 pub const CAPTIONS: Captions = Captions {
-    views: ("Views", "share of the live nodes that hold each"),
+    views: ("Agreement", "share of live nodes with each view"),
     agreement: (
         "Agreement",
         "share of the live nodes that hold the leading view of their component",

@@ -388,7 +388,8 @@ fn time_notes(summary: &Summary) -> Vec<String> {
     }
     if let Some(nodes) = request.sampled_nodes {
         notes.push(format!(
-            "The curves cover a random sample of {} nodes: shares are accurate to about {:.1} percentage points.",
+            "The curves cover a random sample of {} nodes: shares are accurate to about {:.1} \
+             percentage points.",
             count(nodes),
             // Twice the standard error of a share of one half.
             100.0 / (nodes as f64).sqrt()
@@ -396,7 +397,8 @@ fn time_notes(summary: &Summary) -> Vec<String> {
     }
     if summary.components > 1 {
         notes.push(format!(
-            "The container ends with {} components. Agreement is measured within each.",
+            "The container ends with {} components. Agreement is measured within each of these. \
+             The final view is that of the best one, and the leading view that of the most nodes.",
             count(summary.components)
         ));
     }

@@ -4,6 +4,7 @@ use huddle_record::{Recording, Summary};
 use itertools::Itertools;
 use serde::Serialize;
 
+use super::markers::last_period;
 use crate::style::LABEL;
 use crate::wording::{amount, count, counted, milliseconds, percent};
 
@@ -17,21 +18,32 @@ pub struct Headline {
     pub title: String,
     /// The stitching that it ended with, and its welfare.
     pub stitching: String,
+    /// The last period of an oscillation, in microseconds.
+    pub period: Option<Period>,
     /// Whether all nodes settled on a valid and complete stitching in which nothing is held twice.
     pub is_settled: bool,
 }
 
+/// A span of time on a page.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct Period {
+    from: f64,
+    until: f64,
+}
+
 impl Headline {
+    /// The headline of a run that had a request.
     pub fn of(recording: &Recording) -> Self {
         let summary = &recording.summary;
         let request = summary.request();
         Self {
-            title: title(summary),
+            title: title(recording),
             stitching: stitching(recording),
-            is_settled: has_converged(summary)
-                && request.valid
-                && request.complete
-                && request.held_twice == 0,
+            period: last_period(summary).map(|(from_ms, until_ms)| Period {
+                from: (from_ms * 1e3).round(),
+                until: (until_ms * 1e3).round(),
+            }),
+            is_settled: !is_failure(summary) && request.complete,
         }
     }
 }
@@ -41,12 +53,19 @@ pub fn has_converged(summary: &Summary) -> bool {
     summary.request().converged_at_ms.is_some() && !summary.partial
 }
 
-/// A name that is short enough for a sentence.
-pub fn short(name: &str) -> String {
-    LABEL.shorten(name, 120.0)
+/// Whether the run did not converge, or did so on a stitching that cannot be carried out.
+pub fn is_failure(summary: &Summary) -> bool {
+    let request = summary.request();
+    !has_converged(summary) || !request.valid || request.held_twice > 0
 }
 
-fn title(summary: &Summary) -> String {
+/// A name that is short enough for a sentence.
+pub fn short(name: &str) -> String {
+    LABEL.shorten(name, 260.0)
+}
+
+fn title(recording: &Recording) -> String {
+    let summary = &recording.summary;
     let request = summary.request();
     let ended = milliseconds(summary.ended_at_ms);
     let share = percent(request.agreement);
@@ -66,7 +85,41 @@ fn title(summary: &Summary) -> String {
             ),
             None => "Never settles: the run repeats itself".to_owned(),
         },
-        _ => format!("Not settled after {ended}, when the run reached its limit"),
+        _ => match last_view_change(recording).filter(|at_ms| *at_ms < summary.ended_at_ms / 2.0) {
+            // The chart of such a run looks like that of a stable one.
+            Some(at_ms) => format!(
+                "Not settled after {ended}: no view has changed since {}, but the nodes are still \
+                 busy",
+                milliseconds(at_ms)
+            ),
+            None => format!("Not settled after {ended}, when the run reached its limit"),
+        },
+    }
+}
+
+fn last_view_change(recording: &Recording) -> Option<f64> {
+    Some(recording.time_series.as_ref()?.views.changes.last()?.at_ms)
+}
+
+/// The holders that the reported stitching leaves out, since they are in other components, as a
+/// sentence.
+pub fn held_elsewhere(summary: &Summary) -> Option<String> {
+    let request = summary.request();
+    let stitches = request.held_elsewhere.iter().flat_map(|(name, holders)| {
+        let others = holders
+            .iter()
+            .filter(|holder| request.stitching.get(name.as_str()) != Some(holder));
+        others.map(|holder| stitch(name, Some(holder)))
+    });
+    let stitches: Vec<String> = stitches.collect();
+    (!stitches.is_empty()).then(|| format!("In other components: {}.", first_few(&stitches)))
+}
+
+fn first_few(stitches: &[String]) -> String {
+    let named = stitches.iter().take(MAX_NAMED).join(", ");
+    match stitches.len().saturating_sub(MAX_NAMED) {
+        0 => named,
+        more => format!("{named} and {} more", count(more)),
     }
 }
 
@@ -127,13 +180,11 @@ fn stitching(recording: &Recording) -> String {
         Some(_) => "Final view".to_owned(),
         None => "Most common view at the end".to_owned(),
     };
-    let named = request.stitching.iter().take(MAX_NAMED);
-    let mut stitches = named
-        .map(|(request, holder)| stitch(request, Some(holder)))
-        .join(", ");
-    if request.stitching.len() > MAX_NAMED {
-        stitches += &format!(" and {} more", count(request.stitching.len() - MAX_NAMED));
-    }
+    let stitches = request
+        .stitching
+        .iter()
+        .map(|(request, holder)| stitch(request, Some(holder)));
+    let stitches = first_few(&stitches.collect_vec());
     let optimum = recording
         .time_series
         .as_ref()
@@ -144,10 +195,13 @@ fn stitching(recording: &Recording) -> String {
         Some(optimum) => format!("; the optimum is {}", amount(optimum)),
         None => String::new(),
     };
-    format!(
+    let reported = format!(
         "{which}: {stitches}. Welfare {}{quality}.",
         amount(request.welfare)
-    )
+    );
+    std::iter::once(reported)
+        .chain(held_elsewhere(summary))
+        .join(" ")
 }
 
 /// A request node with its holder: `web → A`.

@@ -158,7 +158,11 @@ impl Markers {
     pub fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         if self.unlabelled > 0 {
-            notes.push("Vertical lines without a label are further faults (solid) and recoveries (dashed); summary.json lists them.".to_owned());
+            notes.push(
+                "Vertical lines without a label are further faults (solid) and recoveries \
+                 (dashed); summary.json lists them."
+                    .to_owned(),
+            );
         }
         if self.is_truncated {
             notes.push(format!(

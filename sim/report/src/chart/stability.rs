@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use huddle_record::{Recording, RequestSeries, Summary, TimeSeriesRecord};
 use itertools::Itertools;
 
-use super::headline::{Headline, has_converged};
+use super::headline::{Headline, has_converged, is_failure};
 use super::holders::{Band, bands, reassigned, shares, unseen_reassignments};
 use super::markers::Markers;
 use super::view_colors::{FINAL, OTHER};
@@ -36,6 +36,8 @@ const ALWAYS: (f64, f64) = (0.0, f64::MAX);
 struct Row<'a> {
     request: &'a RequestSeries,
     bands: Vec<Band<'a>>,
+    /// Its holder in the reported stitching.
+    final_holder: Option<&'a str>,
 }
 
 /// The chart; `None` without a time series.
@@ -48,17 +50,17 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let end_ms = series.end_ms(summary.ended_at_ms);
     let reassignments = reassignments_in_words(summary, series);
     let bands = "Each band is a request node, with its holder in the leading view.";
-    // The number of reassignments of a run that does not settle only says when it was stopped.
-    let (title, reading) = if has_converged(summary) {
-        (reassignments, bands.to_owned())
-    } else {
+    // How a run failed matters more than how often its holders changed.
+    let (title, reading) = if is_failure(summary) {
         (
             Headline::of(recording).title,
             format!("{reassignments}. {bands}"),
         )
+    } else {
+        (reassignments, bands.to_owned())
     };
     let mut scene = heading::begin_run(summary, style::WIDTH, &title, &reading);
-    let rows = rows(series, end_ms);
+    let rows = rows(series, summary, end_ms);
     let holders: Vec<&str> = rows
         .iter()
         .flat_map(|row| &row.bands)
@@ -135,7 +137,9 @@ fn reassignments_in_words(summary: &Summary, series: &TimeSeriesRecord) -> Strin
 
 fn notes(series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
     let mut notes = vec![
-        "The leading view is the stitching that the most live nodes believe in. In a reassignment, a request node passes from one holder to another in that view.".to_owned(),
+        "The leading view is the stitching that the most live nodes believe in. In a \
+         reassignment, a request node passes from one holder to another in that view."
+            .to_owned(),
     ];
     if summary.components > 1 {
         notes.push(
@@ -150,23 +154,36 @@ fn notes(series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<
         ));
     }
     if rows.iter().any(Row::is_sliced) {
-        notes.push("Where holders change too fast to be drawn one by one, the height of a colour is its share of the time.".to_owned());
+        notes.push(
+            "Where holders change too fast to be drawn one by one, the height of a colour is its \
+             share of the time."
+                .to_owned(),
+        );
     }
     if rows
         .iter()
         .flat_map(|row| unseen_reassignments(row.request))
         .any(|unseen| unseen > 0)
     {
-        notes.push("Underlined: there were more reassignments between samples than the band shows. The bars count all.".to_owned());
+        notes.push(
+            "Underlined: there were more reassignments between samples than the band shows. The \
+             bars count all."
+                .to_owned(),
+        );
     }
     notes
 }
 
 /// The request nodes to draw: all, or those with the most reassignments, in request order.
-fn rows(time_series: &TimeSeriesRecord, end_ms: f64) -> Vec<Row<'_>> {
+fn rows<'a>(time_series: &'a TimeSeriesRecord, summary: &'a Summary, end_ms: f64) -> Vec<Row<'a>> {
     let rows = time_series.requests.iter().map(|request| Row {
         request,
         bands: bands(request, &time_series.time_ms, end_ms),
+        final_holder: summary
+            .request()
+            .stitching
+            .get(&request.name)
+            .map(String::as_str),
     });
     let most = rows
         .enumerate()
@@ -180,7 +197,9 @@ fn rows(time_series: &TimeSeriesRecord, end_ms: f64) -> Vec<Row<'_>> {
 fn draw_legend(scene: &mut Scene, summary: &Summary) {
     let above = scene.row(0.0);
     let mut legend = Legend::below(scene, above);
-    let (last, others) = if has_converged(summary) {
+    let (last, others) = if summary.components > 1 {
+        ("holder in the best component", "other holders")
+    } else if has_converged(summary) {
         ("final holder", "earlier holders")
     } else {
         ("last holder", "other holders")
@@ -197,8 +216,13 @@ impl Row<'_> {
 
     /// The colour of a holder in this row; `None` for nobody.
     fn color(&self, holder: Option<&str>) -> Option<Color> {
-        let last = self.bands.last().and_then(|band| band.holder);
-        holder.map(|holder| if Some(holder) == last { FINAL } else { OTHER })
+        holder.map(|holder| {
+            if Some(holder) == self.final_holder {
+                FINAL
+            } else {
+                OTHER
+            }
+        })
     }
 
     /// Draws each band with the name of its holder. The last one runs on to the edge of the plot,

@@ -9,6 +9,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::disturbances;
+use super::headline::held_elsewhere;
 use crate::geometry::point;
 use crate::scene::Scene;
 use crate::wording::{count, counted};
@@ -95,7 +96,10 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         summary.seed,
         (&stopped, &withdrawn),
     );
-    Some(heading::end(scene, notes))
+    Some(heading::end(
+        scene,
+        held_elsewhere(summary).into_iter().chain(notes),
+    ))
 }
 
 /// Draws both graphs, the stitches and the legend. `stopped` names container nodes that are down,

@@ -12,6 +12,7 @@ use huddle_record::{RecordedView, RequestSeries, Summary, TimeSeriesRecord, View
 use itertools::Itertools;
 
 use super::headline::{has_converged, stitch};
+use crate::geometry::range;
 use crate::style::{self, Color, rgb};
 use crate::wording::{amount, count};
 
@@ -96,10 +97,10 @@ impl<'a> ViewColors<'a> {
             } else {
                 "last view"
             };
-            colors.add(last, name, FINAL);
+            colors.add(series, last, name, FINAL);
         }
         for (view, color) in others.zip(LARGE) {
-            colors.add(view, &describe(series, view, last), color);
+            colors.add(series, view, &describe(series, view, last), color);
         }
         for (label, color) in [("other views", OTHER), ("nothing stitched", EMPTY)] {
             colors.classes.push(Class {
@@ -111,11 +112,14 @@ impl<'a> ViewColors<'a> {
         colors
     }
 
-    fn add(&mut self, view: &RecordedView, name: &str, color: Color) {
+    fn add(&mut self, series: &TimeSeriesRecord, view: &RecordedView, name: &str, color: Color) {
         let invalid = if view.valid { "" } else { ", invalid" };
         self.large.push(view.number);
         self.classes.push(Class {
-            label: format!("{name} (welfare {}{invalid})", amount(view.welfare)),
+            label: format!(
+                "{name} (welfare {}{invalid})",
+                welfare_in_words(series, view)
+            ),
             color,
             is_invalid: !view.valid,
         });
@@ -239,6 +243,22 @@ fn large_views(record: &ViewsRecord, end_ms: f64) -> impl Iterator<Item = &Recor
         })
         .sorted_by_key(|(_, usage)| Reverse((usage.held_ms * 1e6) as u128))
         .filter_map(|(number, _)| record.view(number))
+}
+
+/// What a view is worth. That is a range if the problem changed while it was leading.
+fn welfare_in_words(series: &TimeSeriesRecord, view: &RecordedView) -> String {
+    let is_leading = |sample: &usize| {
+        let holders = series
+            .requests
+            .iter()
+            .map(|request| request.holder.get(*sample));
+        holders.eq(view.holders.iter().map(Some))
+    };
+    let worth = (0..series.welfare.len())
+        .filter(is_leading)
+        .map(|sample| series.welfare[sample]);
+    let (low, high) = range(worth.chain([view.welfare])).unwrap_or_default();
+    [amount(low), amount(high)].iter().dedup().join(" to ")
 }
 
 /// A view in a few words: all its holders if the request is small, and otherwise how it differs

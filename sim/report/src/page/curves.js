@@ -165,7 +165,7 @@ function addSeries() {
     .join("");
   addChart(
     viewsTitle,
-    `${viewsNote}; the line is the agreement${sampled}`,
+    `${viewsNote}; the line is the share of the leading one${sampled}`,
     190,
     drawViews,
   );
@@ -185,7 +185,7 @@ function addSeries() {
   const note =
     count < REQUESTS.length
       ? `the ${count} of ${REQUESTS.length} request nodes with the most reassignments`
-      : "in the leading view; the last holder is blue";
+      : "in the leading view; the final holder is blue";
   addChart(
     "Stability: holders of request nodes",
     `${note}${DIVERGENT.length > 0 ? `; the reported stitching is ${HEADLINE_TEXT}` : ""}`,
@@ -200,7 +200,7 @@ function addSeries() {
             to: at[index + 1] ?? Infinity,
             name: name[index],
             color:
-              name[index] === name.at(-1)
+              name[index] === headlineName(request)
                 ? HISTORY.colors.final
                 : HISTORY.colors.other,
           }));

@@ -65,6 +65,14 @@ export function statusText(isGood, text, name) {
   );
 }
 
+/** How the run of a request ended. A failure is red even if it was expected. */
+export const headlineText = ({ title, is_settled: isSettled }) =>
+  element(
+    "span",
+    `${isSettled ? "✓" : "✗"} ${title}`,
+    isSettled ? "good" : "bad",
+  );
+
 function showHeading() {
   const { expectations, properties } = SUMMARY;
   const missed = expectations.filter((one) => !one.ok).length;

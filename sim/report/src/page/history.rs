@@ -4,7 +4,7 @@
 //! drawn from the same data. Times are in microseconds since the start of the run.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use huddle_record::{Recording, RequestSeries, Summary, TimeSeriesRecord};
 use itertools::Itertools;
@@ -15,6 +15,7 @@ use super::micros;
 use crate::chart::holders::{bands, unseen_reassignments};
 use crate::chart::message_rate::MessageRate;
 use crate::chart::view_colors::{FINAL, Frame, OTHER, ViewColors};
+use crate::groups::representatives;
 use crate::style;
 
 /// The shares of the views are given for at most this many moments.
@@ -84,17 +85,19 @@ impl History {
         let record = &series.views;
         let colors = ViewColors::new(series, summary);
 
-        let mut taken = BTreeSet::new();
-        let place_of: Vec<Option<u32>> = record
+        let places = record
             .nodes
             .iter()
-            .map(|name| {
-                self.places
-                    .get(name)
-                    .copied()
-                    .filter(|place| taken.insert(*place))
-            })
-            .collect();
+            .map(|name| self.places.get(name).copied());
+        let mut place_of = vec![None; record.nodes.len()];
+        for (place, node) in representatives(places, self.places.len())
+            .into_iter()
+            .enumerate()
+        {
+            if let Some(node) = node {
+                place_of[node] = Some(place);
+            }
+        }
         let changes = || {
             record
                 .changes

@@ -12,6 +12,7 @@ import {
   REQUESTS,
   STATUSES,
 } from "huddle/data.js";
+import { PANE } from "huddle/run.js";
 
 /** The height of the box of a request node, and of a row of boxes. */
 export const CHIP_HEIGHT = 24;
@@ -251,8 +252,15 @@ export function arrange(canvas) {
   const down = Math.max(GRAPH.size[1], 1e-9);
   const wide = width - 2 * margins.side;
   const natural = Math.min(wide / across, 150) * 1.5 * down;
+  // The band below the map should be on the first screen, too.
+  const tallest = PANE.isActive
+    ? 600
+    : Math.min(600, Math.max(400, window.innerHeight - 450));
   const height = Math.round(
-    Math.min(600, Math.max(320, top + margins.above + natural + margins.below)),
+    Math.min(
+      tallest,
+      Math.max(320, top + margins.above + natural + margins.below),
+    ),
   );
   canvas.style.height = `${height}px`;
   const area = {

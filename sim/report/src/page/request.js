@@ -33,7 +33,7 @@ import {
   formatNumber,
   formatPercent,
 } from "huddle/format.js";
-import { addChoice, select } from "huddle/frame.js";
+import { addChoice, headlineText, select } from "huddle/frame.js";
 import {
   inspectNode,
   inspectNothing,
@@ -288,13 +288,13 @@ RUN.isStill = !((HISTORY || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
 function worstMoment() {
   const { at, agreement } = HISTORY.series;
   let worst = at.length - 1;
-  for (let sample = worst; at[sample] >= RUN.period.from; sample--) {
+  for (let sample = worst; at[sample] >= RUN.headline.period.from; sample--) {
     worst = agreement[sample] < agreement[worst] ? sample : worst;
   }
   return at[worst];
 }
 
-if (RUN.period && HISTORY) {
+if (RUN.headline.period && HISTORY) {
   RUN.shown = worstMoment();
 }
 
@@ -387,7 +387,7 @@ function paintViews(frame) {
 
 /** Marks the last period of an oscillation in the band. */
 function paintPeriod({ context, x, top, bottom }) {
-  const { from, until } = RUN.period;
+  const { from, until } = RUN.headline.period;
   const y = top + BAND_LEGEND_HEIGHT - 3;
   const bracket = [
     [x(from), bottom],
@@ -400,7 +400,8 @@ function paintPeriod({ context, x, top, bottom }) {
   writeText(
     context,
     `one period: ${formatDuration(until - from)}`,
-    x(from) - 6, top,
+    x(from) - 6,
+    top,
     COLORS.bad,
     COLORS.paper,
   );
@@ -417,16 +418,7 @@ export const REQUEST_VIEWER = {
     SUMMARY.components > 1 && `${formatNumber(SUMMARY.components)} components`,
     counted(SUMMARY.request_nodes, "request node"),
   ],
-  verdict() {
-    const { title, is_settled: isSettled } = RUN.headline;
-    return [
-      element(
-        "span",
-        `${isSettled ? "✓" : "✗"} ${title}`,
-        isSettled ? "good" : "bad",
-      ),
-    ];
-  },
+  verdict: () => [headlineText(RUN.headline)],
   numbers(time) {
     const state = stateAt(time);
     const requested = state.isOver ? SUMMARY.request_nodes : REQUESTS.length;
@@ -455,13 +447,19 @@ export const REQUEST_VIEWER = {
     }
     if (SUMMARY.converged_at_ms !== null) {
       useFont(context, 700, 14, "center", "top");
-      writeText(context, "✓", x(SUMMARY.converged_at_ms * 1e3), top, COLORS.good);
+      writeText(
+        context,
+        "✓",
+        x(SUMMARY.converged_at_ms * 1e3),
+        top,
+        COLORS.good,
+      );
     }
     paintBandLegend(frame, [
       ["agreement", COLORS.ink],
       ["reassignment", COLORS.stitch],
     ]);
-    if (RUN.period) {
+    if (RUN.headline.period) {
       paintPeriod(frame);
     }
   },

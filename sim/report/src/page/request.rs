@@ -6,10 +6,10 @@ use serde_json::{Value, json};
 
 use super::graph::Graph;
 use super::history::History;
-use super::{micros, traffic};
+use super::traffic;
 use crate::chart::captions::CAPTIONS;
 use crate::chart::headline::Headline;
-use crate::chart::markers::last_period;
+
 use crate::shape::SHAPES;
 use crate::style;
 
@@ -27,8 +27,6 @@ pub(super) fn data(recording: &Recording) -> Value {
     let history = series.map(|series| {
         History::new(recording).data(series, series.end_ms(summary.ended_at_ms), Some(summary))
     });
-    let period = last_period(summary)
-        .map(|(from, until)| json!({"from": micros(from), "until": micros(until)}));
     let traffic = graph
         .as_mut()
         .and_then(|graph| traffic::data(recording, graph));
@@ -38,7 +36,7 @@ pub(super) fn data(recording: &Recording) -> Value {
         "captions": CAPTIONS,
         "limits": recording.summary.request().limits_reached(),
         "headline": Headline::of(recording),
-        "period": period,
+
         "history": history,
         "traffic": traffic,
         "shapes": SHAPES,

@@ -91,9 +91,10 @@ fn node_element(
     // A viewer that does not animate shows the result.
     let last = colors.last().map_or(style::PAPER, |(_, color)| *color);
     format!(
-        "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"{radius:.1}\" fill=\"{}\" stroke=\"{}\" stroke-width=\"0.7\">\
-         <animate attributeName=\"fill\" calcMode=\"discrete\" dur=\"{DURATION}s\" \
-         repeatCount=\"indefinite\" keyTimes=\"{times}\" values=\"{values}\"/></circle>\n",
+        "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"{radius:.1}\" fill=\"{}\" stroke=\"{}\" \
+         stroke-width=\"0.7\"><animate attributeName=\"fill\" calcMode=\"discrete\" \
+         dur=\"{DURATION}s\" repeatCount=\"indefinite\" keyTimes=\"{times}\" \
+         values=\"{values}\"/></circle>\n",
         style::css(last),
         style::css(style::MUTED),
     )
@@ -111,8 +112,9 @@ fn curtain(plot: Area, end: f64) -> String {
     for (color, opacity, [(from_x, from_width), (to_x, to_width)]) in [veil, cursor] {
         let animate = |attribute: &str, from: f64, to: f64| {
             format!(
-                "<animate attributeName=\"{attribute}\" dur=\"{DURATION}s\" repeatCount=\"indefinite\" \
-                 keyTimes=\"0;{RUNNING};1\" values=\"{from:.1};{to:.1};{to:.1}\"/>"
+                "<animate attributeName=\"{attribute}\" dur=\"{DURATION}s\" \
+                 repeatCount=\"indefinite\" keyTimes=\"0;{RUNNING};1\" \
+                 values=\"{from:.1};{to:.1};{to:.1}\"/>"
             )
         };
         _ = writeln!(

@@ -56,13 +56,13 @@ impl<'a> Maps<'a> {
             mark_of.get(node as usize).copied()
         });
         let records: Vec<_> = nodes.iter().map(|node| &graph.container[*node]).collect();
-        let mut recorded = vec![None; nodes.len()];
         let positions = positions(graph);
-        for (own, name) in series.views.nodes.iter().enumerate() {
-            if let Some(node) = positions.get(name.as_str()) {
-                recorded[mark_of[*node] as usize].get_or_insert(own);
-            }
-        }
+        let marks = series
+            .views
+            .nodes
+            .iter()
+            .map(|name| Some(mark_of[*positions.get(name.as_str())?]));
+        let recorded = groups::representatives(marks, nodes.len());
         Self {
             graph,
             recorded,
@@ -123,7 +123,8 @@ impl<'a> Maps<'a> {
     pub fn note(&self) -> Option<String> {
         (!self.is_whole()).then(|| {
             format!(
-                "The maps show a sample of {} of the {}: one for each group of neighbours.",
+                "The maps show a sample of {} of the {}: a random one from each group of \
+                 neighbours.",
                 count(self.recorded.iter().flatten().count()),
                 counted(self.graph.container.len(), "node")
             )
