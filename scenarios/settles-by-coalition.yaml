@@ -32,4 +32,4 @@ expect:
   stitching: {copy1: B, copy2: C}
   welfare: 13
   messages: {at_most: 30}
-  reassignments: 0
+  reassignments: {at_most: 1}

@@ -47,38 +47,50 @@ impl Run {
         serde_json::from_str(&self.file("summary.json")).unwrap()
     }
 
-    /// The agreement of the last sample up to a time.
-    fn agreement(&self, at_ms: f64) -> f64 {
+    /// A cell of the last sample up to a time.
+    fn cell(&self, column: &str, at_ms: f64) -> String {
         let timeline = self.file("timeline.csv");
-        let cell = |row: &str, column| row.split(',').nth(column).unwrap().parse::<f64>().unwrap();
-        cell(
-            timeline
-                .lines()
-                .skip(1)
-                .take_while(|row| cell(row, 0) <= at_ms)
-                .last()
-                .unwrap(),
-            1,
-        )
+        let mut rows = timeline
+            .lines()
+            .map(|row| row.split(',').collect::<Vec<_>>());
+        let column = rows
+            .next()
+            .unwrap()
+            .iter()
+            .position(|name| *name == column)
+            .unwrap();
+        let row = rows
+            .take_while(|row| row[0].parse::<f64>().unwrap() <= at_ms)
+            .last();
+        row.unwrap()[column].to_owned()
+    }
+
+    fn agreement(&self, at_ms: f64) -> f64 {
+        self.cell("agreement", at_ms).parse().unwrap()
     }
 }
 
 #[test]
-fn nodes_do_not_agree_while_they_name_a_holder_that_is_down_for_good() {
+fn nodes_that_all_name_a_holder_that_is_down_agree_on_an_invalid_view() {
     let run = Run::with_events("[{at: 1s, crash: D}]");
+    let times = [900.0, 1_050.0, 9_000.0];
+    assert_eq!(times.map(|at| run.agreement(at)), [1.0; 3]);
     assert_eq!(
-        [900.0, 1_050.0, 9_000.0].map(|at| run.agreement(at)),
-        [1.0, 0.0, 1.0]
+        times.map(|at| run.cell("valid", at)),
+        ["true", "false", "true"]
     );
 }
 
 #[test]
-fn nodes_agree_until_the_container_splits_for_good() {
+fn a_container_that_splits_for_good_ends_with_agreement_in_each_component() {
     let run = Run::with_events("[{at: 1s, link_down: [A, D]}]");
     assert_eq!(
         [900.0, 1_150.0, 9_000.0].map(|at| run.agreement(at)),
-        [1.0, 0.25, 1.0]
+        [1.0; 3]
     );
+    let is_valid = [900.0, 9_000.0].map(|at| run.cell("valid", at));
+    assert_eq!(is_valid, ["true"; 2]);
+    assert_eq!(run.summary()["held_twice"], 1);
     assert_eq!(run.summary()["components"], 2);
     assert_eq!(
         Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 3s, crash: D}]").agreement(900.0),

@@ -10,8 +10,9 @@ fn the_json_of_a_run_has_all_documented_keys() {
     assert_eq!(lines.len(), 1);
     let keys = "scenario seed runtime strategy nodes edges shortcuts components verdict complete \
                 valid stitching unstitched welfare conditions violations validators expectations \
-                messages bytes messages_per_edge hops reassignments held_twice agreement converged_at_ms \
-                quiescent_at_ms retained_max retention_capped parts measured output";
+                messages bytes messages_per_edge hops reassignments held_twice agreement \
+                converged_at_ms quiescent_at_ms retained_max retention_capped parts measured \
+                output";
     for key in keys.split_whitespace() {
         assert!(lines[0].get(key).is_some(), "{key} is missing");
     }

@@ -177,7 +177,7 @@ fn reward(output: &str, rule: &str) -> f64 {
         .lines()
         .find_map(|line| line.strip_prefix(&format!("  {rule} ")))
         .expect(output);
-    row.split_whitespace().next().unwrap().parse().unwrap()
+    row.split('%').next().unwrap().trim().parse().unwrap()
 }
 
 #[test]

@@ -450,6 +450,7 @@ fn options_of_run() {
         ("s.yaml --no-charts +--format json", Changes),
         ("s.yaml --no-charts +--quiet", Changes),
         ("s.yaml +--no-charts", OmitsCharts),
+        ("s.yaml +--open", Changes),
         ("s.yaml --no-charts +--record summary", Changes),
         ("s.yaml --no-charts +--events csv", Changes),
         ("s.yaml --no-charts --record summary +--events csv", Refused),

@@ -114,7 +114,7 @@ fn runs_in_different_folders_are_compared_above_them_or_in_a_named_file() {
     let page = fs::read_to_string(place.path("output/comparison.html")).unwrap();
     assert!(
         page.contains("two-groups/seed42-coalition-virtual")
-            && page.contains("[\"name\",[\"two-groups\",\"changed\"]]")
+            && page.contains(r#"{"name":"name","values":["two-groups","changed"]}"#)
     );
     fs::rename(place.path(other), place.path("moved")).unwrap();
     let nowhere = place.run(&format!("report {one} moved"));

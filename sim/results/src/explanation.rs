@@ -83,7 +83,7 @@ pub struct Explanation {
     pub rivals_more: usize,
     /// Number of unlisted rivals with as many credits as the last listed one.
     pub rivals_more_equal: usize,
-    /// Its holders over time, as most nodes saw it; `None` if the time series was not recorded.
+    /// Its holders over time, in the leading view; `None` if the time series was not recorded.
     #[serde(rename = "hands")]
     pub reassignments: Option<Vec<Reassignment>>,
     /// Why it is unstitched.

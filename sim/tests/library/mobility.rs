@@ -1245,7 +1245,7 @@ name: parked
 container:
   generate: {topology: grid, rows: 1, columns: 100}
   attributes: {x: {attribute: column}, y: {attribute: row}}
-entities: {car: {trajectory: [[0s, 99, 0], [60s, 99, 0]]}}
+entities: {car: {way: [[0s, 99, 0], [60s, 99, 0]]}}
 clusters: {hops: 1}
 network: {latency: 40ms}
 ";
@@ -1318,7 +1318,7 @@ fn the_node_with_most_bytes_leads_also_while_a_follower_restarts() {
 name: bytes
 container: {nodes: {a: {x: 0, y: 0, memory: 8.0e9}, b: {x: 9, y: 0, memory: 64.0e9}, c: {x: 20, y: \
          0, memory: 5.0e8}}, edges: [[a, b], [b, c]]}
-entities: {car: {trajectory: [[0s, 20, 0], [60s, 20, 0]]}}
+entities: {car: {way: [[0s, 20, 0], [60s, 20, 0]]}}
 clusters: {hops: 2, prefer: memory}
 network: {latency: 1ms}
 events: [{at: 30s, crash: c, lasts: 1s}]",
@@ -1432,7 +1432,7 @@ fn a_node_that_is_up_only_between_two_heartbeats_is_not_heard() {
     let plan = of_text(
         "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: \
          [[a, b]]}
-entities: {car: {trajectory: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
+entities: {car: {way: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
 events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, \
          lost_after: 10s}}",
     );

@@ -136,7 +136,7 @@ fn ruled_out(
 
 fn reassignments(all: &[Reassignment]) -> String {
     if all.is_empty() {
-        return "in the view of most nodes, no node ever held it".to_owned();
+        return "in the leading view, no node ever held it".to_owned();
     }
     let holders = all
         .iter()
@@ -154,7 +154,7 @@ fn reassignments(all: &[Reassignment]) -> String {
         format!(", and {} more", counted(more, "reassignment")),
     );
     format!(
-        "held, according to most nodes that named a holder, by {}{more}",
+        "held, in the leading view, by {}{more}",
         holders.format(", then ")
     )
 }

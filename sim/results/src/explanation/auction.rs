@@ -21,7 +21,7 @@ pub struct Bid {
 pub struct Reassignment {
     /// Time, in milliseconds.
     pub at_ms: f64,
-    /// The holder before; `null` if most nodes named none.
+    /// The holder before; `null` if the leading view had none.
     pub from: Option<String>,
     /// The holder afterwards.
     pub to: Option<String>,
