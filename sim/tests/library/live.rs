@@ -343,9 +343,13 @@ fn a_panic_of_an_agent_ends_the_run_with_an_error_that_names_the_node() {
         clumsy: Some(ContainerId(3)),
         ..Rally::endless()
     };
-    let error = rally(strategy, &plan(path(6)), None)
-        .unwrap_err()
-        .to_string();
+    let error = rally(strategy, &plan(path(6)), None).unwrap_err();
+    assert!(
+        matches!(&error, RuntimeError::AgentPanicked { node, .. } if node == "n3"),
+        "{error:?}"
+    );
+    assert!(!error.is_invalid_input());
+    let error = error.to_string();
     assert!(
         error.starts_with("the agent of node n3 panicked: "),
         "{error}"
