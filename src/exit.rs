@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::recorder::in_a_name;
-use huddle_sim::results::experiment::RunError;
+use huddle_sim::results::experiment::{JournalError, RunError};
 use huddle_sim::runtime::faults::FaultError;
 use huddle_sim::runtime::{AgentFailure, RuntimeError};
 
@@ -139,6 +139,18 @@ impl Failure {
         // Without the file, the failure itself is still reported.
         let is_written = failure.schedule.as_ref().and_then(write).is_some();
         Self::Strategy(failure, is_written.then_some(file))
+    }
+}
+
+impl From<JournalError> for Failure {
+    fn from(error: JournalError) -> Self {
+        match error {
+            JournalError::Io(error) => error.into(),
+            JournalError::Locked(_)
+            | JournalError::Damaged(..)
+            | JournalError::UnexpectedLine(..) => Self::system(error),
+            _ => Self::input(error),
+        }
     }
 }
 

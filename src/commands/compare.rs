@@ -1,6 +1,7 @@
 //! `huddle compare`: runs strategies, solvers or values of fields with many seeds or on many
 //! problems, and says how they differ.
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -56,12 +57,12 @@ Examples:
 
 Differences:
   Runs are compared in pairs, with the same problem and seed. A difference is
-  claimed only if a test shows it: Student's t-test for numbers, McNemar's for
-  shares, corrected after Holm for all metrics that are shown. Only valid
-  stitchings are compared with each other.
+  claimed only if it is significant (paired t-test for numbers, McNemar's test
+  for proportions, Holm-adjusted), and if both variants have the metric in the
+  same runs. An invalid run has no welfare; one that never settles has no cost.
   With --seeds, an interval says how results vary with the order of messages on
   this one problem. With --problems, it says how they vary between problems.
-  Jobs of a workload are drawn anew for each seed, and are the same for all
+  Jobs of a workload are generated anew for each seed, and are the same for all
   variants.
 
 Output:
@@ -96,7 +97,7 @@ pub struct Arguments {
     /// The first seed [default: the scenario's]
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
-    /// Draw this many problems from each scenario, and compare on all scenarios together
+    /// Generate this many problems from each scenario, and compare on all scenarios together
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     problems: Option<u32>,
     /// The field that has a new seed for each problem, such as entities.taxi.walk.seed; can be
@@ -126,7 +127,7 @@ pub struct Arguments {
     results: ResultOptions,
 }
 
-/// Who is compared if nothing else is said.
+/// The default contenders.
 const OF_REQUESTS: &str = "coalition,classic,cbba,exact,greedy";
 const OF_JOBS: &str = "central,contract_net:reach=1..3";
 
@@ -276,12 +277,10 @@ impl Arguments {
             field: CONTENDER.to_owned(),
             levels: Levels::List(names),
         };
-        let factors = Vec::from_iter(
-            (!with.is_empty())
-                .then_some(contenders)
-                .into_iter()
-                .chain(self.vary.clone()),
-        );
+        let mut factors = self.vary.clone();
+        if !with.is_empty() {
+            factors.insert(0, contenders);
+        }
         self.refuse_unused(has_jobs, factors.iter().any(Factor::has_exhaustive))?;
         Ok(factors)
     }
@@ -307,7 +306,7 @@ impl Arguments {
         refuse_given(
             self.problems == Some(1),
             &[("--draw", !self.draw.is_empty())],
-            "no problem is drawn",
+            "no problem is generated",
         )
     }
 
@@ -371,7 +370,12 @@ impl Arguments {
             about: runner.about.clone(),
             ..StudySummary::default()
         };
-        let results = Results::of(study, runs.into_iter().map(Ok), known, Some(folder.path()))?;
+        let results = Results::of(
+            study,
+            runs.into_iter().map(io::Result::Ok),
+            known,
+            Some(folder.path()),
+        )?;
         if let Some(graph) = graph.flatten().filter(|_| !self.results.no_charts) {
             draw_candidates(&results.summary, &graph, folder.path()).map_err(Failure::system)?;
         }
@@ -488,7 +492,7 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
 fn for_a_folder(names: &str) -> String {
     const MAX_CHARACTERS: usize = 120;
     let safe = names.replace(
-        |letter: char| !letter.is_ascii_alphanumeric() && !"._-=+".contains(letter),
+        |it: char| !it.is_ascii_alphanumeric() && !"._-=+".contains(it),
         "_",
     );
     if safe == names && safe.len() <= MAX_CHARACTERS {

@@ -400,7 +400,7 @@ impl Trainer<'_> {
         let mut compared = compared.collect_vec();
         holm(compared.iter_mut().filter_map(|found| found.p.as_mut()));
         let against = |found: &Difference, what: &str| {
-            if found.is_certain() {
+            if found.is_significant() {
                 format!("{} compared with {what}", change(Unit::Share, found))
             } else {
                 format!(
@@ -409,7 +409,7 @@ impl Trainer<'_> {
                 )
             }
         };
-        let has_helped = compared[0].is_certain() && compared[0].estimate.mean > 0.0;
+        let has_helped = compared[0].is_significant() && compared[0].estimate.mean > 0.0;
         let verdict = if has_helped { "helped" } else { "did not help" };
         let mut text = format!(
             "Learning {verdict}: {}",

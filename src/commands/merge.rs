@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use huddle_sim::record::RunFolder;
-use huddle_sim::results::experiment::{InOrder, Journal, Results, StudySummary};
+use huddle_sim::results::experiment::{Journal, MergedRuns, Results, StudySummary};
 
 use crate::commands::study;
 use crate::console::Console;
@@ -42,12 +42,12 @@ pub fn finish(
     options: &ResultOptions,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
-    let runs = InOrder::open(journals).map_err(Failure::input)?;
+    let runs = MergedRuns::open(journals).map_err(Failure::input)?;
     let known = StudySummary {
-        about: runs.heading().about.clone(),
+        about: runs.header().about.clone(),
         ..StudySummary::default()
     };
-    let study = runs.heading().study.clone();
+    let study = runs.header().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;
     study::finish(&results, folder, options, console)

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use huddle_sim::metric::{self, Metric, Unit};
+use huddle_sim::metric::{self, Unit};
 use huddle_sim::record::RunFolder;
 use huddle_sim::report::study::draw_study;
 use huddle_sim::results::experiment::{
     CandidatesSummary, ConflictSummary, Factor, Levels, MetricSummary, OptimumSummary,
-    OutcomeCount, Results, Study, StudySummary, VariantSummary,
+    OutcomeCount, Results, StudySummary, VariantSummary,
 };
 use itertools::{Itertools, chain};
 
@@ -19,7 +19,7 @@ use crate::console::{
 use crate::exit::{Exit, Failure};
 use crate::options::{Printing, ResultOptions, assignment};
 use crate::table::{Rows, aligned, heads};
-use crate::wording::{at_most, count, counted, decimal, list, only_if, with_interval, wrapped};
+use crate::wording::{at_most, columns, count, counted, decimal, list, only_if, wrapped};
 
 /// Why options about the exact solver are refused for jobs.
 pub const NO_OPTIMUM: &str = "solvers find the optimum of a request, and this scenario has jobs";
@@ -27,15 +27,17 @@ pub const NO_OPTIMUM: &str = "solvers find the optimum of a request, and this sc
 /// With more variants than this, no table is shown.
 const MAX_VARIANTS: usize = 24;
 
-/// The most sentences on differences, and the most outcomes, that are shown.
-const MAX_SENTENCES: usize = 12;
+/// The most outcomes that are shown.
 const MAX_OUTCOMES: usize = 10;
 
 /// The most stitches of an outcome that are shown.
 const MAX_STITCHES: usize = 6;
 
-/// The width of the screen, and that of the name of a variant.
-const WIDTH: usize = 98;
+/// The width of the screen if there is no terminal, and the most that a table takes of a wide one.
+const WIDTH: usize = 100;
+const MAX_WIDTH: usize = 160;
+
+/// Longer names of variants are replaced by a number.
 const NAME_WIDTH: usize = 32;
 
 /// Parses a field and its values, for `--vary`.
@@ -49,7 +51,7 @@ pub fn factor(text: &str) -> Result<Factor, String> {
 }
 
 /// Writes `study.json` and the charts, puts the folder in place, and prints the results. A run that
-/// broke a property shows in the exit.
+/// violated an invariant shows in the exit.
 pub fn finish(
     results: &Results,
     mut folder: RunFolder,
@@ -71,7 +73,7 @@ pub fn finish(
         }
         Printing::Problems => String::new(),
         Printing::Screen => screen(
-            results,
+            &results.summary,
             &(console::printable_path(&folder)
                 + &only_if(has_replaced, ", in place of an earlier folder")),
         ),
@@ -83,32 +85,28 @@ pub fn finish(
     })
 }
 
-fn screen(results: &Results, folder: &str) -> String {
-    let summary = &results.summary;
-    let sentences = summary
-        .contrasts
-        .iter()
-        .take(MAX_SENTENCES)
-        .map(|contrast| contrast.sentence());
+/// The results of a study for a terminal: what the tests have shown, one table, and notes.
+pub fn screen(summary: &StudySummary, folder: &str) -> String {
     let facts = summary.problem.iter().flat_map(|problem| {
-        let best = problem.optimum.as_ref().map(optimum);
-        let none = problem.conflict.as_ref().map(conflict);
-        chain![best, none, problem.candidates.as_ref().map(candidates)]
+        chain![
+            problem.optimum.as_ref().map(optimum),
+            problem.conflict.as_ref().map(conflict),
+            problem.candidates.as_ref().map(candidates)
+        ]
     });
-    let told = facts
-        .chain(sentences)
+    let sentences = facts
+        .chain(summary.conclusions.iter().cloned())
         .map(|text| wrapped(&printable(&text)).join("\n") + "\n")
         .join("");
+    let mut rows = Rows::default();
     let table = match summary.variants.as_slice() {
         [only] => distribution(only),
-        variants if variants.len() <= MAX_VARIANTS => tables(&results.study, variants),
+        variants if variants.len() <= MAX_VARIANTS => table(summary, &mut rows),
         _ => String::new(),
     };
-    format!(
-        "{}\n{told}\n{table}{}\n",
-        heading(summary),
-        notes(summary, folder)
-    )
+    add_notes(summary, &mut rows);
+    rows.add("output", [folder.to_owned()]);
+    format!("{}\n{sentences}\n{table}{}\n", heading(summary), rows.text)
 }
 
 fn heading(summary: &StudySummary) -> String {
@@ -206,108 +204,111 @@ fn conflict(
     )
 }
 
-/// What stands for a variant in tables if its name is too long.
-fn short_name(number: usize, variant: &VariantSummary) -> Option<String> {
-    (variant.name.chars().count() > NAME_WIDTH).then(|| format!("#{}", number + 1))
-}
-
-/// The main metrics of all variants, in as many tables as it takes to fit the screen.
-fn tables(study: &Study, variants: &[VariantSummary]) -> String {
-    let fields = study
-        .factors
-        .iter()
-        .map(|factor| study.short(&factor.field))
-        .join(", ");
-    let name =
-        |(number, variant)| short_name(number, variant).unwrap_or_else(|| printable(&variant.name));
-    let names = chain(
-        [format!("{fields:.NAME_WIDTH$}")],
-        variants.iter().enumerate().map(name),
-    )
-    .collect_vec();
-    let width = |column: &[String]| {
-        column
-            .iter()
-            .map(|cell| cell.chars().count())
-            .max()
-            .unwrap_or(0)
-            + 2
+/// The main metrics of all variants in one table. To fit the screen it is first transposed, then
+/// loses its intervals, and at last its last metrics. The `notes` say what it lacks.
+fn table(summary: &StudySummary, notes: &mut Rows) -> String {
+    let available = console::width().unwrap_or(WIDTH).min(MAX_WIDTH);
+    let fits = |rows: &[Vec<String>]| {
+        let columns_of = |column: usize| rows.iter().map(|row| columns(&row[column])).max();
+        let widths = (0..rows[0].len()).filter_map(columns_of);
+        widths.map(|width| width + 2).sum::<usize>() <= available
     };
-    let mut tables = Vec::<Vec<Vec<String>>>::new();
-    let mut room = 0;
-    for (_, key, metric) in study.main_metrics() {
-        if !variants.iter().any(|variant| is_shown(variant, key)) {
-            continue;
-        }
-        let cell = |variant| mean(variant, (key, metric));
-        let column =
-            chain([printable(&metric.label(key))], variants.iter().map(cell)).collect_vec();
-        if width(&column) > room {
-            tables.push(names.iter().map(|name| vec![name.clone()]).collect());
-            room = WIDTH.saturating_sub(width(&names));
-        }
-        room = room.saturating_sub(width(&column));
-        for (row, cell) in tables.last_mut().into_iter().flatten().zip(column) {
-            row.push(cell);
+    let [full, brief] = [true, false].map(|with_intervals| cells(summary, with_intervals));
+    let layouts = [&full, &brief]
+        .into_iter()
+        .flat_map(|rows| [(rows.clone(), rows), (transposed(rows), rows)]);
+    let mut omitted = Vec::new();
+    let (rows, source) = layouts
+        .into_iter()
+        .find(|(rows, _)| fits(rows))
+        .unwrap_or_else(|| {
+            let mut rows = brief.clone();
+            while !fits(&rows) && rows[0].len() > 2 {
+                let column = rows.iter_mut().filter_map(Vec::pop).collect_vec();
+                omitted.insert(0, column[0].clone());
+            }
+            (rows, &brief)
+        });
+    if *source != full {
+        omitted.push("the 95% intervals".to_owned());
+    } else if summary.is_random {
+        notes.add("intervals", [styled(FAINT, intervals(summary))]);
+    }
+
+    for (number, variant) in summary.variants.iter().enumerate() {
+        if let Some(alias) = alias(number, variant) {
+            notes.add(&alias, wrapped(&printable(&variant.name)));
         }
     }
-    tables
-        .iter()
-        .map(|table| aligned(table, 1) + "\n")
+    let constant = summary.means_table(false).constant;
+    if !constant.is_empty() {
+        notes.add("all equal", wrapped(&printable(&constant.join(", "))));
+    }
+    if !omitted.is_empty() {
+        notes.add(
+            "not shown",
+            wrapped(&format!("{}: see variants.csv", list(&omitted))),
+        );
+    }
+    aligned(&rows, 1) + "\n"
+}
+
+/// The table of means with a row for each variant, safe to print.
+fn cells(summary: &StudySummary, with_intervals: bool) -> Vec<Vec<String>> {
+    let mut rows = summary.means_table(with_intervals).rows;
+    rows[0][0] = format!("{:.NAME_WIDTH$}", rows[0][0]);
+    for (number, variant) in summary.variants.iter().enumerate() {
+        if let Some(alias) = alias(number, variant) {
+            rows[number + 1][0] = alias;
+        }
+    }
+    for cell in rows.iter_mut().flatten() {
+        *cell = printable(cell);
+    }
+    rows
+}
+
+fn transposed(rows: &[Vec<String>]) -> Vec<Vec<String>> {
+    (0..rows[0].len())
+        .map(|column| rows.iter().map(|row| row[column].clone()).collect())
         .collect()
 }
 
-/// Whether a variant has a metric that is worth showing. Those about outages are not if no job was
-/// interrupted.
-fn is_shown(variant: &VariantSummary, key: &str) -> bool {
-    let is_calm = variant
-        .metrics
-        .get("disturbed.interrupted")
-        .is_some_and(|found| found.spread.most == 0.0);
-    variant.metrics.contains_key(key) && !(is_calm && key.starts_with("disturbed."))
+/// What stands for a variant in the table if its name is too long.
+fn alias(number: usize, variant: &VariantSummary) -> Option<String> {
+    (variant.name.chars().count() > NAME_WIDTH).then(|| format!("#{}", number + 1))
 }
 
-/// The mean with its interval, and how many runs have the metric unless all do.
-fn mean(variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
-    let Some(MetricSummary { estimate, .. }) = variant.metrics.get(key) else {
-        return "–".to_owned();
-    };
-    let ends = estimate
-        .low
-        .zip(estimate.high)
-        .map(|ends| metric.within_bounds(estimate.mean, ends));
-    let part = variant
-        .part_with(key)
-        .map_or(String::new(), |part| format!(" in {part}"));
-    let mean = with_interval(estimate.mean, ends, |value| metric.unit.text(value));
-    format!("{}{mean}{part}", only_if(variant.has_waiting(key), "≥ "))
+/// Says of what the runs are a sample.
+fn intervals(summary: &StudySummary) -> &'static str {
+    if summary.problems > 1 {
+        "[95% confidence], over problems of this kind"
+    } else {
+        "[95% confidence], over the seeds of this one problem (see --problems)"
+    }
 }
 
 /// The metrics of a single variant, with their distributions.
 fn distribution(variant: &VariantSummary) -> String {
-    let mut table = vec![heads(&["", "mean", "median", "90% up to", "range"])];
-    table.extend(
-        variant
-            .metrics
-            .iter()
-            .filter_map(|(key, MetricSummary { spread, .. })| {
-                let metric = metric::find(key)
-                    .filter(|metric| metric.is_main || metric.key == "reassignments");
-                let metric = metric.filter(|_| is_shown(variant, key))?;
-                let text = |value| metric.unit.text(value);
-                let range = format!("{} to {}", text(spread.least), text(spread.most));
-                let spread = [text(spread.median), text(spread.ninth_decile), range];
-                let spread =
-                    spread.map(|cell| only_if(!matches!(metric.unit, Unit::Boolean), cell));
-                Some(
-                    chain(
-                        [printable(&metric.label(key)), mean(variant, (key, metric))],
-                        spread,
-                    )
-                    .collect(),
-                )
-            }),
-    );
+    let mut table = vec![heads(&["", "mean", "median", "p90", "range"])];
+    for (key, MetricSummary { spread, .. }) in &variant.metrics {
+        let Some(metric) = metric::find(key) else {
+            continue;
+        };
+        if !(metric.is_main || metric.key == "reassignments") || !variant.shows(key) {
+            continue;
+        }
+        let text = |value| metric.unit.text(value);
+        let range = format!("{} to {}", text(spread.min), text(spread.max));
+        let mut row = vec![
+            printable(&metric.label(key)),
+            variant.mean_text(key, metric, true),
+        ];
+        for cell in [text(spread.median), text(spread.p90), range] {
+            row.push(only_if(metric.unit != Unit::Boolean, cell));
+        }
+        table.push(row);
+    }
     aligned(&table, 1) + "\n"
 }
 
@@ -339,17 +340,8 @@ fn outcome(outcome: &OutcomeCount, all: u64) -> String {
     )
 }
 
-fn notes(summary: &StudySummary, folder: &str) -> String {
-    let mut rows = Rows::default();
+fn add_notes(summary: &StudySummary, rows: &mut Rows) {
     let variants = &summary.variants;
-    for (number, variant) in variants
-        .iter()
-        .enumerate()
-        .filter(|_| variants.len() <= MAX_VARIANTS)
-    {
-        short_name(number, variant)
-            .inspect(|short| rows.add(short, wrapped(&printable(&variant.name))));
-    }
     rows.add(
         "outcomes",
         summary
@@ -378,12 +370,12 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
         .flat_map(|note| wrapped(&printable(&note)));
     rows.add("limits", limits.map(|line| styled(REMARKABLE, line)));
     let broken = variants.iter().filter(|variant| !variant.broken.is_empty());
-    let properties =
+    let invariants =
         |variant: &VariantSummary| styled_name(WRONG, &variant.broken.iter().join(", "));
     let name = |variant: &VariantSummary| only_if(only.is_none(), printable(&variant.name) + ": ");
     rows.add(
         "broken",
-        broken.map(|variant| name(variant) + &properties(variant)),
+        broken.map(|variant| name(variant) + &invariants(variant)),
     );
     if let Some(&VariantSummary {
         expectations_met: Some(met),
@@ -400,33 +392,13 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
             )],
         );
     }
-    let about = if summary.problems > 1 {
-        "problems of this kind"
-    } else {
-        "this one problem (`compare --problems`)"
-    };
-    let note = format!("means with [95% intervals], about {about}");
-    rows.add("figures", summary.drawn.then(|| styled(FAINT, note)));
-    if variants
-        .iter()
-        .any(|variant| variant.metrics.keys().any(|key| variant.has_waiting(key)))
-    {
-        rows.add(
-            "≥",
-            [styled(
-                FAINT,
-                "some jobs still wait, and count with their wait so far",
-            )],
-        );
+    if only.is_some() && summary.is_random {
+        rows.add("intervals", [styled(FAINT, intervals(summary))]);
     }
-    rows.add(
-        "tests",
-        summary
-            .tests()
-            .iter()
-            .flat_map(|tests| wrapped(tests))
-            .map(|line| styled(FAINT, line)),
-    );
+    let tests = summary.tests.as_deref().map(|tests| ("tests", tests));
+    for (label, note) in summary.legend().into_iter().chain(tests) {
+        rows.add(label, wrapped(note).iter().map(|line| styled(FAINT, line)));
+    }
     rows.add(
         "warnings",
         summary
@@ -435,8 +407,6 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
             .iter()
             .flat_map(|warning| wrapped(&printable(warning))),
     );
-    rows.add("output", [folder.to_owned()]);
-    rows.text
 }
 
 #[cfg(test)]

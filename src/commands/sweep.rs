@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use clap::ArgGroup;
 use huddle_sim::record::RunFolder;
 use huddle_sim::results::experiment::{
-    CONTAINER_SEED, Design, Factor, Heading, Journal, Runner, Shard, Study, Todo, read_study,
+    CONTAINER_SEED, Design, Factor, Journal, JournalHeader, PendingRuns, Runner, Shard, Study,
+    read_study,
 };
 use huddle_sim::solver::Limits;
 use indicatif::ProgressBar;
@@ -83,10 +84,10 @@ pub struct Arguments {
     /// The first seed [default: the scenario's]
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
-    /// Draw this many random problems from the scenario, and run each combination on each
+    /// Generate this many random problems from the scenario, and run each combination on each
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     problems: Option<u64>,
-    /// Run this many random points, with each value drawn independently
+    /// Run this many random points, with each value sampled independently
     #[arg(long, value_name = "POINTS", requires = "vary", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     random: Option<u32>,
     /// Run this many random points, spread evenly over every range
@@ -119,7 +120,7 @@ pub struct Arguments {
     results: ResultOptions,
 }
 
-/// The time between two times at which the journal is forced to disk.
+/// How often the journal is flushed to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 
 fn shard(text: &str) -> Result<Shard, String> {
@@ -218,7 +219,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     let path = folder.join(Journal::FILE_NAME);
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
     let checksum = runner.checksum() ^ own::checksum(&registry);
-    let heading = Heading::new(
+    let header = JournalHeader::new(
         study,
         &runner.texts,
         checksum,
@@ -232,9 +233,9 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     } else {
         Journal::open
     };
-    let (mut journal, todo) = open(&folder, &heading)?;
-    if is_older && todo.done() > 0 {
-        let runs = counted(todo.done(), "run");
+    let (mut journal, pending) = open(&folder, &header)?;
+    if is_older && pending.done() > 0 {
+        let runs = counted(pending.done(), "run");
         let path = console::printable_path(&path);
         console::message(&format!(
             "warning: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
@@ -243,12 +244,12 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     let done = run(
         &runner,
         &mut journal,
-        &todo,
+        &pending,
         arguments.parallel,
         console.shows_progress(),
     );
     let done = done.map_err(|failure| failure.keep_schedule(&results.output))?;
-    let all = todo.done() + todo.missing();
+    let all = pending.done() + pending.missing();
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
         let without = only_if(arguments.fresh, " without --fresh".to_owned());
@@ -291,14 +292,14 @@ fn is_older_than_program(file: &Path) -> bool {
 fn run(
     runner: &Runner,
     journal: &mut Journal,
-    todo: &Todo,
+    pending: &PendingRuns,
     parallel: Option<u32>,
     shows_progress: bool,
 ) -> Result<u64, Failure> {
     let pipeline = Pipeline::start(false)?;
     let journal = Mutex::new(journal);
     let caller = Caller::current();
-    let all = todo.done() + todo.missing();
+    let all = pending.done() + pending.missing();
     let is_shown = shows_progress && caller.is_none();
     let bar = if is_shown {
         ProgressBar::new(all)
@@ -309,17 +310,17 @@ fn run(
         "{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left",
     ));
     let bar = bar
-        .with_position(todo.done())
+        .with_position(pending.done())
         .with_message(runner.study.name.clone());
     bar.reset_eta();
-    let work = |number| match runner.run(todo.run(number), &pipeline.control)? {
+    let work = |number| match runner.run(pending.run(number), &pipeline.control)? {
         Some(row) => Ok(journal.lock().append(&row).map(|()| 1)?),
         None => Ok(0),
     };
     let mut synced = Instant::now();
     let ran = pipeline.run(
-        todo.missing(),
-        threads(&runner.heaviest, todo.missing(), parallel),
+        pending.missing(),
+        threads(&runner.heaviest, pending.missing(), parallel),
         work,
         |ended| {
             bar.inc(ended);

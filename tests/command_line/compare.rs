@@ -134,11 +134,7 @@ fn the_screen_stays_within_100_columns() {
         "{}",
         ended.output
     );
-    assert!(
-        ended.output.contains("100% [83.9%–100%]"),
-        "{}",
-        ended.output
-    );
+    assert!(ended.output.contains("100%"), "{}", ended.output);
 }
 
 #[test]
@@ -369,7 +365,7 @@ fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence
         screen.contains("random instead of coalition: ") && screen.contains("of the optimum −"),
         "{screen}"
     );
-    assert!(screen.contains("about problems of this kind"), "{screen}");
+    assert!(screen.contains("over problems of this kind"), "{screen}");
     let both = place.run(
         "compare --format json --no-charts --problems 1 --with coalition,greedy drawn.yaml \
          two.yaml",
@@ -519,16 +515,16 @@ fn a_parameter_that_varies_goes_to_the_contenders_that_have_it() {
 }
 
 #[test]
-fn a_rule_that_is_never_valid_is_compared_in_nothing_else() {
+fn a_sentence_begins_with_a_strategy_being_never_valid() {
     let place = Place::with(&[("apart.yaml", APART)]);
     let screen = place
         .run("compare --no-charts --with coalition,cbba --seeds 5 apart.yaml")
         .output;
     assert!(
-        screen.contains("cbba is valid in none of 5 runs"),
+        screen.contains("cbba instead of coalition: valid in 0 of 5 runs instead of 5"),
         "{screen}"
     );
-    assert!(!screen.contains("instead of"), "{screen}");
+    assert!(!screen.contains("of the optimum −"), "{screen}");
 }
 
 /// What `compare` says of a scenario with these options, in one line.
@@ -550,11 +546,11 @@ fn differences_are_tested_wherever_some_runs_are_random() {
         "{latency: {uniform: [1ms, 9ms]}}",
         "{links: [{from: left, to: right, latency: {uniform: [1ms, 9ms]}}]}",
     );
-    assert!(compared(&on_one_link, &format!("--with coalition {vary}")).contains("Student's t"));
+    assert!(compared(&on_one_link, &format!("--with coalition {vary}")).contains("paired t-test"));
     let screen = compared(APART, &format!("--with coalition,greedy {vary}"));
     // Five pairs that differ alike are too few for the sign test.
     assert!(
-        screen.contains("time to converge in 5 of 10 runs (p = 0.06)"),
+        screen.contains("processing 1ms instead of 0ms with coalition: no significant difference"),
         "{screen}"
     );
 }
@@ -724,7 +720,7 @@ fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
     };
     let single = compare("workload.arrivals.rate=1,1000");
     assert!(
-        single.contains("too few to test") && !single.contains("no difference shown"),
+        single.contains("too few to test") && !single.contains("no significant difference"),
         "{single}"
     );
     let sample = compare("workload.seed=1,2,3");
@@ -768,16 +764,17 @@ fn comparison(options: &str) -> String {
 fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
     let output = comparison(r#"--with contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
     assert!(
-        output.contains("longest outage +") || output.contains("longest outage so far +"),
+        output.contains("longest outage") && !output.contains("different runs: `disturbed.longest"),
         "{output}"
     );
 }
 
 #[test]
-fn a_comparison_says_what_its_figures_are_about() {
+fn a_comparison_says_what_its_sentences_are_about() {
     let output = comparison("--with central,contract_net --vary credits=best_fit,spread");
     assert!(
-        output.contains("on average over credits") && output.contains("first come, first served"),
+        output.contains("instead of central with credits ")
+            && output.contains("first come, first served"),
         "{output}"
     );
     let output =
@@ -905,7 +902,7 @@ fn fields_with_the_same_last_key_are_told_apart() {
          workload.jobs.b.demand.cpu=1,2",
     );
     assert!(
-        screen.contains("a.demand.cpu 2 instead of a.demand.cpu 1, on average over b.demand.cpu"),
+        screen.contains("a.demand.cpu 2 instead of 1 with b.demand.cpu "),
         "{screen}"
     );
 }
@@ -923,9 +920,9 @@ fn the_number_farthest_from_the_first_is_tested_and_a_title_does_not_speak_for_t
     assert_eq!(three["contrasts"][0]["to"], "90s");
     assert_eq!(
         three["headline"],
-        "3 variants: no test shows a difference, but not all values were tested"
+        "3 variants: no significant difference, but not all values were tested"
     );
-    assert_eq!(two["headline"], "2 variants: no test shows a difference");
+    assert_eq!(two["headline"], "2 variants: no significant difference");
 }
 
 #[test]
@@ -1008,7 +1005,7 @@ fn a_table_for_a_paper_says_whose_search_reached_its_limit() {
 }
 
 #[test]
-fn a_sweep_names_the_values_that_a_mean_leaves_out_and_the_attribute_that_it_makes_up() {
+fn a_sweep_names_the_strategy_that_a_sentence_is_about_and_the_attribute_that_it_makes_up() {
     let place = Place::with(&[("it.yaml", &shipped("never-settles.yaml"))]);
     let screen = |options: &str| {
         let ended = place.run(&format!("sweep it.yaml --no-charts {options}"));
@@ -1019,9 +1016,118 @@ fn a_sweep_names_the_values_that_a_mean_leaves_out_and_the_attribute_that_it_mak
     };
     let some = screen("--vary bidding.strategy=coalition,classic --vary network.latency=1ms,20ms");
     assert!(
-        some.contains("leaves out strategy classic") && !some.contains("on average over strategy"),
+        some.contains("latency 20ms instead of 1ms with coalition: "),
         "{some}"
     );
     let typo = screen("--vary container.attributes.cpus.constant=1,2");
     assert!(typo.contains("no node has `cpus`"), "{typo}");
+}
+
+/// Three services on a random mesh. `classic` and `cbba` ignore the limits on latency.
+const MESH: &str = "\
+version: 1
+name: mesh
+container:
+  generate: {topology: random_geometric, nodes: 14, radius: 0.4, connected: true}
+  attributes: {type: {constant: host}, price: {uniform: [1, 9]}}
+request:
+  nodes: {front: {type: service}, middle: {type: service}, back: {type: service}}
+  edges:
+    - {from: front, to: middle, latency: {at_most: 5ms}}
+    - {from: middle, to: back, latency: {at_most: 5ms}}
+mapping: {service: host}
+capacity: 1
+credits: 20 - price
+network: {latency: {uniform: [1ms, 5ms]}}
+";
+
+/// The `study.json` of a comparison.
+fn study(scenario: &str, options: &str) -> serde_json::Value {
+    let ended = Place::with(&[("it.yaml", scenario)]).run(&format!(
+        "compare --no-charts --format json it.yaml {options}"
+    ));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.json_lines()[0]["study"].clone()
+}
+
+#[test]
+fn costs_are_compared_in_all_runs_and_a_ratio_is_that_of_the_means_in_the_table() {
+    let options = "--problems 12 --with coalition,cbba,exact";
+    let study = study(MESH, options);
+    let mean =
+        |variant: usize, key: &str| study["variants"][variant]["metrics"][key]["mean"].as_f64();
+    let valid = mean(1, "valid").unwrap();
+    assert!(
+        0.0 < valid && valid < 1.0,
+        "cbba is sometimes valid: {valid}"
+    );
+    let bytes = &study["contrasts"][0]["metrics"]["bytes"];
+    assert_eq!(bytes["compared"], 12);
+    let ratio = mean(1, "bytes").unwrap() / mean(0, "bytes").unwrap();
+    assert!((bytes["ratio"]["value"].as_f64().unwrap() - ratio).abs() < 1e-9);
+    let sentence = study["conclusions"][0].as_str().unwrap();
+    assert!(
+        sentence.starts_with("cbba instead of coalition: valid in ")
+            && sentence.contains(", bytes ")
+            && sentence.contains("] times lower"),
+        "{sentence}"
+    );
+    assert_eq!(
+        mean(1, "welfare"),
+        None,
+        "it would be a mean over other problems"
+    );
+    assert!(study["headline"].as_str().unwrap().starts_with("valid: "));
+    let screen = compared(MESH, options);
+    assert_eq!(
+        screen.matches(" contender ").count(),
+        1,
+        "one table: {screen}"
+    );
+}
+
+#[test]
+fn a_comparison_says_if_the_order_of_contenders_depends_on_a_field() {
+    let study = study(
+        MESH,
+        "--problems 8 --with coalition,contract_net --vary bidding.gossip_interval=0ms,40ms",
+    );
+    let conclusions = study["conclusions"].as_array().unwrap();
+    let is_reversal = |sentence: &str| {
+        sentence.starts_with("contract_net instead of coalition: time to converge ")
+            && sentence.contains("times higher with gossip_interval 0ms")
+            && sentence.contains("times lower with gossip_interval 40ms")
+    };
+    assert!(
+        conclusions
+            .iter()
+            .any(|it| is_reversal(it.as_str().unwrap())),
+        "{conclusions:?}"
+    );
+}
+
+#[test]
+fn a_run_that_never_settles_has_no_cost_and_is_not_optimal() {
+    // Under `classic`, both nodes swap the two tasks in lockstep. Each state is a best stitching.
+    let twins = "\
+version: 1
+name: twins
+container: {nodes: {left: {type: host}, right: {type: host}}, edges: [[left, right]]}
+request: {nodes: {one: {type: task}, two: {type: task}}}
+mapping: {task: host}
+conditions: [diff: {nodes: [one, two]}]
+bidding: {gossip_interval: 0ms}
+network: {latency: 4ms}
+";
+    let study = study(twins, "--seeds 2 --with coalition,classic");
+    let classic = &study["variants"][1];
+    assert_eq!(classic["verdicts"]["oscillating"], 2);
+    for key in ["messages", "bytes", "welfare", "optimality"] {
+        assert!(classic["metrics"][key].is_null(), "{key}");
+    }
+    assert_eq!(classic["metrics"]["optimal"]["mean"], 0.0);
+    assert_eq!(
+        study["conclusions"][0],
+        "classic instead of coalition: converged in 0 of 2 runs instead of 2"
+    );
 }

@@ -127,7 +127,10 @@ fn a_caption_names_missing_runs_stopped_runs_and_invalid_outcomes_whatever_is_sh
             .contains("limit with 1ms.")
     );
     let invalid = caption(|it| it["variants"][1]["metrics"]["valid"]["mean"] = 0.5.into());
-    assert!(invalid.contains("break conditions with 2ms."), "{invalid}");
+    assert!(
+        invalid.contains("without a valid stitching with 2ms."),
+        "{invalid}"
+    );
 }
 
 #[test]
@@ -149,13 +152,13 @@ fn a_narrow_figure_has_a_scale_and_says_which_runs_stopped_at_a_limit() {
         "sweep two.yaml --vary network.bandwidth=11kB/s,19kB/s,15kB/s --set run.until.messages=5 \
          --seeds 1 --no-charts --name it",
     );
-    let ended =
-        place.run("figure --metric messages --width 45mm --format svg output/it/sweep/study.json");
+    let ended = place
+        .run("figure --metric ended_at_ms --width 45mm --format svg output/it/sweep/study.json");
     assert!(
         format!("{ended:?}").contains("Runs stopped at a limit"),
         "{ended:?}"
     );
-    let svg = fs::read_to_string(place.path("output/it/sweep/messages.svg")).unwrap();
+    let svg = fs::read_to_string(place.path("output/it/sweep/ended_at_ms.svg")).unwrap();
     let numbers = (10..=20).filter(|number| svg.replace('\n', "").contains(&format!(">{number}<")));
     assert!(svg.contains(", kB/s") && numbers.count() >= 2, "{svg}");
 }

@@ -40,7 +40,7 @@ fn a_sweep_leaves_tables_charts_and_a_screen_with_the_difference_of_two_settings
     for told in [
         "40 runs of 10 variants",
         "classic instead of coalition",
-        "Student's t",
+        "paired t-test",
         "optimal",
     ] {
         assert!(
@@ -416,7 +416,7 @@ fn swept(text: &str, options: &str) -> String {
 fn a_difference_in_welfare_is_told_if_no_share_of_the_optimum_stands_for_it() {
     let text = swept(APART, "--vary container.nodes.left.cores=8,800 --seeds 8");
     assert!(
-        text.contains("cores 800 instead of cores 8: welfare +792"),
+        text.contains("cores 800 instead of 8: welfare +792"),
         "{text}"
     );
 }
@@ -431,7 +431,7 @@ fn differences_that_cancel_are_not_called_no_difference() {
         "--vary container.nodes.A.k=1,2 --vary conditions[0].eq.value=1,2 --seeds 3",
     );
     assert!(
-        text.contains("no difference shown in complete") || text.contains("to test complete"),
+        text.contains("k 2 instead of 1: complete in 0 of 3 runs instead of 3 with value 1, but in 3 of 3 runs instead of 0 with value 2"),
         "{text}"
     );
 }

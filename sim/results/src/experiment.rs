@@ -4,7 +4,7 @@
 //! study file, --vary, --with ──▶ Study ──▶ Runner ──▶ Run ──▶ Journal (sweeps)
 //!                          variants × problems × seeds  │         │
 //!                                                       ▼         ▼ read back in the order of runs
-//!                  study.json, runs.csv, variants.csv ◀── Results ──▶ contrasts, sentences, charts
+//!                  study.json, runs.csv, variants.csv ◀── Results ──▶ contrasts, conclusions, charts
 //! ```
 //!
 //! `huddle compare`, `huddle sweep` and `huddle run --repeat` are three views of the same table of
@@ -13,12 +13,15 @@
 //! likes, resume a sweep from its journal, and merge the journals of several machines.
 
 mod candidates;
+mod conclusion;
 mod contender;
 mod contrast;
 mod design;
+mod error;
 mod factor;
 mod file;
 mod journal;
+mod means;
 mod repetition;
 mod results;
 mod run;
@@ -30,15 +33,18 @@ mod table;
 mod tests;
 
 pub use candidates::{CandidateSummary, CandidatesSummary};
+pub use conclusion::change;
 pub use contender::Contender;
-pub use contrast::{Contrast, MetricContrast, SPENT, change};
+pub use contrast::{Contrast, MetricContrast};
 pub use design::Design;
-pub use factor::{Factor, Levels, StudyError};
+pub use error::{ContenderError, LevelsError, StudyError};
+pub use factor::{Factor, Levels};
 pub use file::{STUDY, parse_study, read_study};
-pub use journal::{Heading, InOrder, Journal, Shard, Todo};
+pub use journal::{Journal, JournalError, JournalHeader, MergedRuns, PendingRuns, Shard};
+pub use means::MeansTable;
 pub use repetition::{OutcomeCount, Repetition};
 pub use results::*;
-pub use run::Run;
+pub use run::{Run, TRAFFIC};
 pub use runner::{CONTENDER, RunError, Runner, summary};
-pub use statistics::{CONFIDENCE, Difference, Estimate, SIGNIFICANCE, Spread, Test, holm};
+pub use statistics::{CONFIDENCE, Difference, Estimate, Ratio, SIGNIFICANCE, Spread, Test, holm};
 pub use study::{CONTAINER_SEED, RunIndex, Study};

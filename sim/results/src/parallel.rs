@@ -21,9 +21,11 @@ pub fn in_order<T: Send>(
     mut take: impl FnMut(T) -> ControlFlow<()>,
 ) {
     if threads == 1 {
-        let _ = (0..count)
-            .take_while(|_| !stopped())
-            .try_for_each(|number| take(work(number)));
+        for number in 0..count {
+            if stopped() || take(work(number)).is_break() {
+                break;
+            }
+        }
         return;
     }
     // Each piece of work has a channel for its result. These channels wait in a queue of limited
@@ -41,18 +43,22 @@ pub fn in_order<T: Send>(
                 let number = numbers.next()?;
                 (queue.send(result).is_ok() && !stopped()).then_some((number, sender))
             };
-            // Sending fails only if no more results are taken.
             scope.spawn(move || {
-                std::iter::from_fn(next)
-                    .try_for_each(|(number, sender)| sender.send(work(number)).ok())
+                while let Some((number, sender)) = next() {
+                    // Sending fails only if no more results are taken.
+                    if sender.send(work(number)).is_err() {
+                        break;
+                    }
+                }
             });
         }
         // A result is missing if its work has not begun or has panicked. When the queue is dropped,
         // all threads end.
-        let _ = pending
-            .into_iter()
-            .map_while(|result| result.recv().ok())
-            .try_for_each(take);
+        for result in pending.into_iter().map_while(|result| result.recv().ok()) {
+            if take(result).is_break() {
+                break;
+            }
+        }
     });
 }
 

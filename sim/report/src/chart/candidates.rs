@@ -149,7 +149,7 @@ pub fn layers(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
         (&BTreeSet::new(), &BTreeSet::new()),
     );
     notes.push(format!("The candidate is {}.", verdict(best)));
-    Some(heading::end(scene, notes.into_iter().chain(faults(best))))
+    Some(heading::end(scene, notes.into_iter().chain(failures(best))))
 }
 
 /// The candidates, if any are shown.
@@ -232,7 +232,7 @@ fn verdict(candidate: &CandidateSummary) -> String {
 }
 
 /// A sentence for each violation, and for each validator that fails.
-fn faults(candidate: &CandidateSummary) -> Vec<String> {
+fn failures(candidate: &CandidateSummary) -> Vec<String> {
     let broken = candidate.violations.iter().map(|one| {
         format!(
             "{} on {}: {}",
@@ -250,7 +250,7 @@ fn faults(candidate: &CandidateSummary) -> Vec<String> {
         .collect()
 }
 
-/// Writes the verdict above a graph: a sign, a few words, and the first fault.
+/// Writes the verdict above a graph: a sign, a few words, and the first failure.
 fn write_verdict(scene: &mut Scene, cell: Area, candidate: &CandidateSummary) {
     let (sign, color) = if candidate.passes() {
         ("✓", style::DARK_GREEN)
@@ -264,7 +264,7 @@ fn write_verdict(scene: &mut Scene, cell: Area, candidate: &CandidateSummary) {
         at + point(15.0, 0.0),
         HEADING,
     );
-    let explanation = match faults(candidate).as_slice() {
+    let explanation = match failures(candidate).as_slice() {
         [] => return,
         [only] => only.clone(),
         [first, more @ ..] => format!("{first} (and {} more)", more.len()),

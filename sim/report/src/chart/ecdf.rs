@@ -15,11 +15,10 @@ use crate::{heading, shape};
 
 /// Maximum width of a name; wider ones are given in full below the chart.
 const NAME_WIDTH: f64 = 220.0;
-/// ln(2 / 0.05), of the inequality behind [`Distribution::reach`].
-const LOGARITHM: f64 = 3.688_879_454_113_936;
+/// ln(2 / 0.05), from the DKW inequality in [`Distribution::band_margin`].
+const DKW_LOGARITHM: f64 = 3.688_879_454_113_936;
 /// Explains the band.
-const BAND: &str = "Band: with 95% confidence it contains the whole curve over all seeds \
-                    (Dvoretzky, Kiefer and Wolfowitz; Massart 1990).";
+const BAND: &str = "Band: 95% simultaneous confidence band (Dvoretzky–Kiefer–Wolfowitz).";
 
 /// The runs of one curve.
 #[derive(Clone, PartialEq, Debug)]
@@ -80,10 +79,10 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
     panel("Time to converge", |run| run.0, unit, &title, milliseconds);
     let in_words = |messages: f64| counted(messages as u64, "message");
     panel(
-        "Messages until silent",
+        "Messages until quiescence",
         |run| run.1,
         1.0,
-        "messages sent until the run was silent",
+        "messages sent until the run was quiescent",
         in_words,
     );
     let cut = names
@@ -109,16 +108,16 @@ fn draw(
     plot.draw_axis_below(scene);
     let corners = |curve: &Distribution, raised| plot.steps(curve.steps(raised), f64::INFINITY);
     if let [curve] = curves {
-        if let Some(reach) = curve.reach() {
-            let lower = corners(curve, -reach).into_iter().rev();
+        if let Some(margin) = curve.band_margin() {
+            let lower = corners(curve, -margin).into_iter().rev();
             scene.polygon(
-                corners(curve, reach).into_iter().chain(lower),
+                corners(curve, margin).into_iter().chain(lower),
                 style::SKY.mix(0.22),
             );
         }
         for (share, value) in [0.5, 0.9]
             .into_iter()
-            .filter_map(|share| Some((share, curve.within(share)?)))
+            .filter_map(|share| Some((share, curve.quantile(share)?)))
         {
             let label = format!("{}% within {}", share * 100.0, in_words(value));
             let at = plot.at(value, share);
@@ -139,7 +138,7 @@ fn draw(
         scene.line(corners(curve, 0.0), 2.0 + wider, style::kind(kind));
         // Marks are at different heights, so that those of equal curves do not hide each other.
         let share = last * (kind + 1) as f64 / (curves.len() + 1) as f64;
-        if let Some(value) = curve.within(share).filter(|_| curves.len() > 1) {
+        if let Some(value) = curve.quantile(share).filter(|_| curves.len() > 1) {
             shape::mark_series(scene, kind, plot.at(value, share), 4.5 + wider / 2.0);
         }
         names.push((kind, label.clone(), last));
@@ -173,7 +172,7 @@ impl Distribution {
     }
 
     /// The value that at least this share of all runs does not exceed, if there is one.
-    fn within(&self, share: f64) -> Option<f64> {
+    fn quantile(&self, share: f64) -> Option<f64> {
         let runs = (self.runs as f64 * share - 1e-9).ceil().max(1.0) as usize;
         self.values.get(runs - 1).copied()
     }
@@ -181,10 +180,10 @@ impl Distribution {
     /// Half the height of the band that contains the distribution over all seeds with 95%
     /// confidence (the inequality of Dvoretzky, Kiefer and Wolfowitz with the constant of Massart,
     /// 1990). `None` if there are too few runs, or all have the same value.
-    fn reach(&self) -> Option<f64> {
+    fn band_margin(&self) -> Option<f64> {
         let is_one = self.values.len() == self.runs && self.values.first() == self.values.last();
-        let reach = (LOGARITHM / (2.0 * self.runs as f64)).sqrt();
-        (reach < 0.5 && !is_one && !self.values.is_empty()).then_some(reach)
+        let margin = (DKW_LOGARITHM / (2.0 * self.runs as f64)).sqrt();
+        (margin < 0.5 && !is_one && !self.values.is_empty()).then_some(margin)
     }
 
     /// The values from 0 on at which the share rises, each with that share plus `raised`.
@@ -227,7 +226,7 @@ mod tests {
                 let enough = |limit: &f64| values.iter().filter(|value| *value <= limit).count() >= needed;
                 let mut sorted = values.clone();
                 sorted.sort_by(f64::total_cmp);
-                prop_assert_eq!(curve.within(percent as f64 / 100.0), sorted.into_iter().find(enough));
+                prop_assert_eq!(curve.quantile(percent as f64 / 100.0), sorted.into_iter().find(enough));
             }
         }
     }
@@ -235,22 +234,25 @@ mod tests {
     #[test]
     fn the_band_of_a_curve_narrows_with_the_root_of_the_runs() {
         let spread = |runs: usize| Distribution::new((0..runs).map(|run| run as f64), runs);
-        let few = spread(25).reach().unwrap();
-        let many = spread(100).reach().unwrap();
+        let few = spread(25).band_margin().unwrap();
+        let many = spread(100).band_margin().unwrap();
         assert!(
             (few / many - 2.0).abs() < 1e-9 && (many - 0.1358).abs() < 1e-4,
             "{few} {many}"
         );
-        assert_eq!(spread(5).reach(), None, "it would span everything");
+        assert_eq!(spread(5).band_margin(), None, "it would span everything");
         assert_eq!(
-            Distribution::new([3.0; 30].into_iter(), 30).reach(),
+            Distribution::new([3.0; 30].into_iter(), 30).band_margin(),
             None,
-            "nothing was drawn"
+            "nothing is random"
         );
-        assert_eq!(Distribution::new(std::iter::empty(), 30).reach(), None);
+        assert_eq!(
+            Distribution::new(std::iter::empty(), 30).band_margin(),
+            None
+        );
         assert!(
             Distribution::new([3.0; 29].into_iter(), 30)
-                .reach()
+                .band_margin()
                 .is_some()
         );
     }

@@ -1,4 +1,4 @@
-//! Measures over one parameter: a panel for each measure, with a line and its 95% band for each
+//! Metrics over one parameter: a panel for each metric, with a line and its 95% band for each
 //! series.
 
 use plotters::style::Color as _;
@@ -45,7 +45,7 @@ pub struct Series {
     pub points: Vec<Option<Point>>,
 }
 
-/// One measure.
+/// One metric.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Panel {
     /// What is measured, with its unit.
@@ -65,7 +65,7 @@ pub struct Lines {
     pub parameter: String,
     /// Its values.
     pub places: Places,
-    /// The measures.
+    /// One panel for each metric.
     pub panels: Vec<Panel>,
 }
 
@@ -196,7 +196,8 @@ fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize
     for stretch in
         series.chunk_by(|one, next| is_joined && interval(one).and(interval(next)).is_some())
     {
-        match Vec::from_iter(stretch.iter().filter_map(interval)).as_slice() {
+        let intervals: Vec<_> = stretch.iter().filter_map(interval).collect();
+        match intervals.as_slice() {
             [] => {}
             [(x, ends)] => plot.error_bar(scene, *x, *ends, style::kind(kind)),
             band => {
@@ -222,7 +223,7 @@ fn draw_means(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, wi
             shape::mark_series(scene, kind, place, radius);
         }
         if let Some(wider) = wider {
-            scene.line(Vec::from_iter(places), 1.8 + wider, style::kind(kind));
+            scene.line(places.collect::<Vec<_>>(), 1.8 + wider, style::kind(kind));
         }
     }
 }

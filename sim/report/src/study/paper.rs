@@ -171,16 +171,16 @@ impl Paper {
     }
 
     /// The main metrics that differ between variants.
-    fn telling(&self) -> impl Iterator<Item = Column<'_>> {
+    fn differing(&self) -> impl Iterator<Item = Column<'_>> {
         self.columns().filter(|it| {
-            self.results.study.is_main(it.metric) && it.is_telling(&self.results.summary.variants)
+            self.results.study.is_main(it.metric) && it.differs(&self.results.summary.variants)
         })
     }
 
     /// What a panel shows if no metric is asked for: the messages, unless only other main metrics
     /// differ between variants.
     pub fn usual_metric(&self) -> &str {
-        self.telling()
+        self.differing()
             .map(|column| column.key)
             .find_or_first(|key| *key == "messages")
             .unwrap_or("messages")
@@ -267,7 +267,7 @@ impl Paper {
     /// variants.
     fn chosen(&self, metrics: &[String]) -> Result<Vec<Column<'_>>, PaperError> {
         match metrics {
-            [] => Ok(self.telling().collect()),
+            [] => Ok(self.differing().collect()),
             _ => metrics.iter().map(|key| self.column(key)).collect(),
         }
     }

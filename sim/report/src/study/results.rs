@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{
-    Design, Factor, Results, Run, SPENT, StudySummary, VariantSummary,
+    Design, Factor, Results, Run, StudySummary, TRAFFIC, VariantSummary,
 };
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -39,9 +39,8 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                 results,
                 &each.iter().map(String::as_str).chain([reading]).join(" "),
             );
-            if results.summary.drawn && results.study.runs_each() > 1 {
-                let intervals = "Bands and bars: 95% intervals, after Wilson for shares of runs \
-                                 and after Student for means.";
+            if results.summary.is_random && results.study.runs_each() > 1 {
+                let intervals = "Bands and bars: 95% Wilson intervals for shares of runs, 95% t intervals for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
             let letters = letters(&results.study.factors);
@@ -145,7 +144,7 @@ fn ecdf(results: &Results) -> Option<Scene> {
             results
                 .runs
                 .iter()
-                .filter(|run| study.place(run.run).variant == variant as u64)
+                .filter(|run| study.index(run.run).variant == variant as u64)
         };
         let converged = own()
             .filter_map(|run: &Run| run.values[time].zip(study.value(run, "messages")))
@@ -245,7 +244,7 @@ impl<'a> Column<'a> {
     pub fn of(key: &'a str, metric: &'static Metric, variants: &[VariantSummary]) -> Self {
         let most = variants
             .iter()
-            .filter_map(|variant| mean(variant, key))
+            .filter_map(|variant| variant.mean(key))
             .map(f64::abs)
             .fold(0.0, f64::max);
         let time = |milliseconds: f64| {
@@ -296,21 +295,17 @@ impl<'a> Column<'a> {
     }
 
     /// Whether the means of variants differ, or there is nothing to compare the only one with.
-    pub fn is_telling(&self, variants: &[VariantSummary]) -> bool {
+    pub fn differs(&self, variants: &[VariantSummary]) -> bool {
         variants.len() < 2
             || !variants
                 .iter()
-                .map(|variant| mean(variant, self.key))
+                .map(|variant| variant.mean(self.key))
                 .all_equal()
     }
 
     /// How far the means of variants are apart, as a share of the largest.
     fn spread(&self, variants: &[VariantSummary]) -> f64 {
-        let ends = range(
-            variants
-                .iter()
-                .filter_map(|variant| mean(variant, self.key)),
-        );
+        let ends = range(variants.iter().filter_map(|variant| variant.mean(self.key)));
         ends.map_or(0.0, |(low, high)| {
             (high - low) / high.abs().max(low.abs()).max(f64::MIN_POSITIVE)
         })
@@ -346,10 +341,6 @@ impl<'a> Column<'a> {
     }
 }
 
-fn mean(variant: &VariantSummary, key: &str) -> Option<f64> {
-    variant.metrics.get(key).map(|found| found.estimate.mean)
-}
-
 fn with_unit(name: &str, unit: &str) -> String {
     if unit.is_empty() {
         name.to_owned()
@@ -373,15 +364,15 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
                 .any(|variant| variant.metrics.contains_key(*key))
         })
         .map(|(_, key, metric)| Column::of(key, metric, variants))
-        .partition(|column| column.is_telling(variants));
-    let figures = same.iter().filter_map(|Column { key, metric, .. }| {
+        .partition(|column| column.differs(variants));
+    let metrics = same.iter().filter_map(|Column { key, metric, .. }| {
         Some(format!(
             "{} ({})",
             metric.label(key),
-            metric.unit.text(mean(variants.first()?, key)?)
+            metric.unit.text(variants.first()?.mean(key)?)
         ))
     });
-    let mut same = match &figures.collect_vec()[..] {
+    let mut same = match &metrics.collect_vec()[..] {
         [] => Vec::new(),
         few if few.len() <= MAX_PANELS / 2 => {
             vec![format!(
@@ -391,15 +382,15 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         }
         many => {
             vec![format!(
-                "{} figures are the same with every variant, so they have no panels.",
+                "{} metrics are the same with every variant, so they have no panels.",
                 many.len()
             )]
         }
     };
     if differing.len() > MAX_PANELS {
-        let more = counted((differing.len() - MAX_PANELS) as u64, "more figure");
+        let more = counted((differing.len() - MAX_PANELS) as u64, "more metric");
         same.push(format!(
-            "These {MAX_PANELS} figures differ most between variants; study.json has {more}."
+            "These {MAX_PANELS} metrics differ most between variants; study.json has {more}."
         ));
         let most = differing
             .iter()
@@ -427,11 +418,11 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
 /// Which runs are missing, cut short or invalid, and which means are lower bounds or leave out
 /// runs.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
-    let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
+    let named = |is_selected: &dyn Fn(&&VariantSummary) -> bool| {
         let names = summary
             .variants
             .iter()
-            .filter(is_meant)
+            .filter(is_selected)
             .map(|variant| &*variant.name)
             .collect_vec();
         match names.len() {
@@ -445,16 +436,21 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
         format!("Jobs still wait at the end with {it}, so their waits are lower bounds.")
     });
     let shows = |keys: &[&str]| columns.iter().any(|column| keys.contains(&column.key));
-    let bounds = if shows(&SPENT) {
+    let cut = named(&|variant| variant.verdicts.contains_key("exhausted"));
+    // A request that is cut short has no traffic at all.
+    let has_jobs = summary
+        .variants
+        .iter()
+        .all(|variant| variant.mean("valid").is_none());
+    let bounds = if has_jobs && shows(&TRAFFIC) {
         ", so their messages and bytes are lower bounds"
     } else {
         ""
     };
-    let cut = named(&|variant| variant.verdicts.contains_key("exhausted"));
     let cut = cut.map(|it| format!("Runs stopped at a limit with {it}{bounds}."));
     let invalid =
-        named(&|variant| !shows(&["valid"]) && mean(variant, "valid").is_some_and(|it| it < 1.0));
-    let invalid = invalid.map(|it| format!("Outcomes break conditions with {it}."));
+        named(&|variant| !shows(&["valid"]) && variant.mean("valid").is_some_and(|it| it < 1.0));
+    let invalid = invalid.map(|it| format!("Runs end without a valid stitching with {it}."));
     let missing = (summary.interrupted > 0).then(|| {
         let all = counted(
             summary.variants.iter().map(|it| it.runs).sum::<u64>() + summary.interrupted,

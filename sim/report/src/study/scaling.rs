@@ -1,4 +1,4 @@
-//! Growth with size: panels with the same logarithmic axes, and a power law through each series.
+//! Growth with size: panels with the same log-log axes, and a power law through each series.
 
 use super::power_law::PowerLaw;
 use super::{StudyChart, Words};

@@ -545,7 +545,7 @@ pub fn results(
         ..Study::default()
     };
     let run = |run: u64| {
-        let place = study.place(run);
+        let place = study.index(run);
         let seed = place.repetition;
         let variant = place.variant as f64;
         let converges = lost == 0 || !seed.is_multiple_of(lost);
@@ -561,10 +561,10 @@ pub fn results(
             Some(40_000.0),
         ];
         let verdict = if converges { "converged" } else { "exhausted" }.to_owned();
-        Ok(StudyRun {
+        std::io::Result::Ok(StudyRun {
             run,
             seed,
-            drawn: true,
+            is_random: true,
             verdict,
             values: values.to_vec(),
             ..StudyRun::default()

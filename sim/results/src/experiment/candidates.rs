@@ -70,9 +70,8 @@ impl CandidatesSummary {
         // The failing and the passing ones with most welfare, the best first; of equal ones, the
         // earlier first.
         let mut best = [Vec::new(), Vec::new()];
-        for candidate in
-            candidates(instance).take(MAX_JUDGED.min(MAX_STITCHES / instance.request.len().max(1)))
-        {
+        let limit = MAX_JUDGED.min(MAX_STITCHES / instance.request.len().max(1));
+        for candidate in candidates(instance).take(limit) {
             judged += 1;
             valid += u64::from(candidate.is_valid);
             passing += u64::from(candidate.passes);

@@ -8,7 +8,8 @@ use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
 
-use super::factor::{Levels, StudyError, refuse, split};
+use super::error::ContenderError;
+use super::factor::{Levels, split};
 
 /// The most contenders that one range of numbers stands for.
 const MAX_IN_RANGE: u32 = 100;
@@ -30,7 +31,7 @@ impl Contender {
     ///
     /// # Errors
     /// When a name is unknown, a setting is malformed, or a contender is listed twice.
-    pub fn parse_list(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {
+    pub fn parse_list(text: &str, registry: &Registry) -> Result<Vec<Self>, ContenderError> {
         let all: Vec<Self> = split(text, ',')
             .map(|one| Self::parse(one, registry))
             .flatten_ok()
@@ -39,7 +40,7 @@ impl Contender {
         Ok(all)
     }
 
-    fn parse(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {
+    fn parse(text: &str, registry: &Registry) -> Result<Vec<Self>, ContenderError> {
         // The name of a strategy from a file has a colon, too: `mine.py:Loudest`.
         let all = Self::all(registry);
         let names = all.iter().map(|(name, _)| name.as_str());
@@ -56,7 +57,10 @@ impl Contender {
         let base = base.trim();
         if !names.clone().contains(&base) {
             let hint = hint(base, names).unwrap_or_default();
-            return refuse(format!("no strategy or solver is named `{base}`; {hint}"));
+            return Err(ContenderError::Unknown {
+                name: base.to_owned(),
+                hint,
+            });
         }
         let choices = split(settings, ':').skip(1).map(|setting| {
             match setting
@@ -67,10 +71,11 @@ impl Contender {
                     .into_iter()
                     .map(|value| (key.to_owned(), value))
                     .collect_vec()),
-                _ => refuse(format!(
-                    "`{setting}` is not a setting of {base}: write KEY=VALUE, as in {base}:{}",
-                    example(base, registry)
-                )),
+                _ => Err(ContenderError::MalformedSetting {
+                    name: base.to_owned(),
+                    setting: setting.to_owned(),
+                    example: example(base, registry),
+                }),
             }
         });
         let contender = |settings: Vec<(String, String)>| {

@@ -12,15 +12,14 @@ pub enum Design {
     /// Every combination; the last field varies fastest.
     #[default]
     Grid,
-    /// Random points; each value is drawn independently.
+    /// Random points; each value is sampled independently.
     Random {
         /// Number of points.
         points: u32,
         /// The seed of the points, unrelated to the seeds of runs.
         seed: u64,
     },
-    /// Random points, spread evenly: the range of each field is divided into as many parts as there
-    /// are points, and each part is used once (McKay, Beckman, Conover: "A comparison of three
+    /// Random points, spread evenly: the range of each field is divided into as many strata as there are points, and each stratum is used once (McKay, Beckman, Conover: "A comparison of three
     /// methods for selecting values of input variables", Technometrics 21, 1979).
     LatinHypercube {
         /// Number of points.
@@ -45,17 +44,17 @@ impl Design {
     /// The values at a point, one per factor. Points are numbered from 0.
     pub fn values(self, factors: &[Factor], point: u64) -> Vec<String> {
         let value = |(position, Factor { levels, .. }): (usize, &Factor)| {
-            let drawn = |seed| unit(draw(seed, Purpose::Sampling, point, position as u64));
+            let uniform = |seed| unit(draw(seed, Purpose::Sampling, point, position as u64));
             Some(match self {
                 Self::Grid => {
                     let levels = levels.listed()?;
                     let step = self.points(&factors[position + 1..]).max(1);
                     levels[(point / step % levels.len() as u64) as usize].clone()
                 }
-                Self::Random { seed, .. } => levels.along(drawn(seed)),
+                Self::Random { seed, .. } => levels.along(uniform(seed)),
                 Self::LatinHypercube { points, seed } => {
                     let stratum = stratum(seed, points, position as u64, point);
-                    levels.along((f64::from(stratum) + drawn(seed)) / f64::from(points))
+                    levels.along((f64::from(stratum) + uniform(seed)) / f64::from(points))
                 }
             })
         };
@@ -63,12 +62,11 @@ impl Design {
     }
 }
 
-/// The part of a field's range that a point uses: its place in a random order of all parts.
+/// The stratum of a field's range that a point uses: its place in a random permutation of all strata.
 ///
 /// The order is computed, not stored. A Feistel network of four rounds (Luby, Rackoff: "How to
 /// construct pseudorandom permutations from pseudorandom functions", SIAM Journal on Computing 17,
-/// 1988) permutes the numbers below a power of four, and is repeated until the result is below the
-/// number of points.
+/// 1988) permutes the numbers below a power of four, and is repeated until the result is below the number of points (cycle walking).
 fn stratum(seed: u64, points: u32, factor: u64, point: u64) -> u32 {
     let half = (u64::from(points.max(2)) - 1).ilog2() / 2 + 1;
     let mask = (1_u64 << half) - 1;
@@ -78,7 +76,8 @@ fn stratum(seed: u64, points: u32, factor: u64, point: u64) -> u32 {
         let mut right = place & mask;
         for round in 0..4 {
             let key = draw(seed, Purpose::Sampling, u64::MAX - factor, round);
-            (left, right) = (right, left ^ (mix(key ^ right) & mask));
+            left ^= mix(key ^ right) & mask;
+            std::mem::swap(&mut left, &mut right);
         }
         place = left << half | right;
         if place < u64::from(points) {

@@ -1,34 +1,26 @@
-//! A field that varies, and its values: a list, a range with steps, or a range to draw from.
+//! A field that varies, and its values: a list, a range with steps, or a range to sample from.
 
 use huddle_scenario::{parse_bandwidth, parse_duration};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-/// The most values of one field.
-const MAX_LEVELS: i128 = 1_000_000;
+use super::error::LevelsError;
 
-/// Decimal places that a drawn value has in addition to those of its range.
-const DRAWN_DIGITS: u32 = 4;
+/// The most values of one field.
+pub(super) const MAX_LEVELS: i128 = 1_000_000;
+
+/// Decimal places that a sampled value has in addition to those of its range.
+const SAMPLED_DIGITS: u32 = 4;
 
 /// The most decimal places of a number.
 const MAX_DIGITS: u32 = 12;
 
-/// Why a study cannot be run, in one sentence.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct StudyError(pub(super) String);
-
-/// Refuses a study.
-pub(super) fn refuse<T>(reason: impl Into<String>) -> Result<T, StudyError> {
-    Err(StudyError(reason.into()))
-}
-
-/// A field and its values.
+/// A field that varies, and its levels.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Factor {
     /// The dotted path of the field, such as `network.latency`.
     pub field: String,
-    /// Its values.
+    /// The values that it takes.
     pub levels: Levels,
 }
 
@@ -70,7 +62,7 @@ impl Factor {
     }
 
     /// The values as numbers on an axis, with its unit: plain numbers, durations in milliseconds,
-    /// or bandwidths in kB/s. `None` for other values, for a range to draw from, and for seeds: a
+    /// or bandwidths in kB/s. `None` for other values, for a range to sample from, and for seeds: a
     /// higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
         let values = self.levels.absolute().filter(|_| !self.is_seed())?;
@@ -103,14 +95,14 @@ impl Levels {
     /// let count = |text| Levels::parse(text).unwrap().len();
     /// assert_eq!(count("1ms..5ms/1ms"), Some(5)); // a range with steps
     /// assert_eq!(count("10kB/s..30kB/s/10kB/s"), Some(3));
-    /// assert_eq!(count("0.0..0.5"), None); // a range to draw from
+    /// assert_eq!(count("0.0..0.5"), None); // a range to sample from
     /// assert_eq!(count("{uniform: [1ms, 9ms]},5ms"), Some(2)); // a list
     /// assert_eq!(count("../a.csv,../b.csv"), Some(2)); // a range needs a number on both sides of the dots
     /// ```
     ///
     /// # Errors
     /// When the text is none of these, a value is repeated, or the range is empty.
-    pub fn parse(text: &str) -> Result<Self, StudyError> {
+    pub fn parse(text: &str) -> Result<Self, LevelsError> {
         let text = text.trim();
         let range = text
             .split_once("..")
@@ -127,10 +119,7 @@ impl Levels {
         }
         let list = split(text, ',').map(str::to_owned).collect_vec();
         if list.iter().any(String::is_empty) {
-            return refuse(format!(
-                "`{text}` has an empty value; write a list `a,b,c`, a range with steps \
-                 `1.0..2.0/0.1`, or a range to draw from `1..2`"
-            ));
+            return Err(LevelsError::EmptyValue(text.to_owned()));
         }
         Self::list(list)
     }
@@ -140,74 +129,65 @@ impl Levels {
     /// # Errors
     /// When a value is repeated, or a negative one stands beside one that adds, as if it
     /// subtracted.
-    pub fn list(values: Vec<String>) -> Result<Self, StudyError> {
+    pub fn list(values: Vec<String>) -> Result<Self, LevelsError> {
         let [sets, adds] =
             ['-', '+'].map(|sign| values.iter().find(|value| value.starts_with(sign)));
         if let Some((sets, adds)) = sets.zip(adds) {
-            return refuse(format!(
-                "`{adds}` adds to the value in the scenario, but `{sets}` replaces it; list the \
-                 values themselves, without `+`"
-            ));
+            return Err(LevelsError::MixedSigns {
+                adds: adds.clone(),
+                sets: sets.clone(),
+            });
         }
         match values.iter().duplicates().min() {
-            Some(value) => refuse(format!("`{value}` is listed twice")),
+            Some(value) => Err(LevelsError::Duplicate(value.clone())),
             None => Ok(Self::List(values)),
         }
     }
 
-    /// A range with steps, or to draw from if there is no step.
+    /// A range with steps, or to sample from if there is no step.
     ///
     /// # Errors
     /// When the ends or the step are not numbers of the same unit, or the range is empty or too
     /// long.
-    pub fn range(low: &str, high: &str, step: Option<&str>) -> Result<Self, StudyError> {
+    pub fn range(low: &str, high: &str, step: Option<&str>) -> Result<Self, LevelsError> {
         if low.trim_start().starts_with('+') {
-            return refuse(
-                "a range cannot add to the value in the scenario; list what to add, as in \
-                 `+0,+5,+10`",
-            );
+            return Err(LevelsError::RelativeRange);
         }
         let (low, unit) = quantity(low)?;
-        let (high, of_high) = quantity(high)?;
-        if unit != of_high {
-            return refuse(format!(
-                "both ends must have the same unit; found `{unit}` and `{of_high}`"
-            ));
+        let (high, high_unit) = quantity(high)?;
+        if unit != high_unit {
+            return Err(LevelsError::MixedUnits(unit, high_unit));
         }
         let Some(step) = step else {
             return if low.at(MAX_DIGITS) < high.at(MAX_DIGITS) {
                 Ok(Self::Between { low, high, unit })
             } else {
-                refuse("the range is empty: the first number must be the lower one")
+                Err(LevelsError::EmptyRange)
             };
         };
-        let (step, of_step) = quantity(step)?;
-        if !of_step.is_empty() && of_step != unit {
-            return refuse(format!(
-                "the step must have the unit `{unit}` or none; found `{of_step}`"
-            ));
+        let (step, step_unit) = quantity(step)?;
+        if !step_unit.is_empty() && step_unit != unit {
+            return Err(LevelsError::StepUnit(unit, step_unit));
         }
         let digits = low.digits.max(high.digits).max(step.digits);
         let [low, high, step] = [low, high, step].map(|number| number.at(digits));
         if step <= 0 || high < low {
-            return refuse("a range needs a lower number, a higher one, and a step above 0");
+            return Err(LevelsError::InvalidStep);
         }
         let count = (high - low) / step + 1;
         if count > MAX_LEVELS {
-            return refuse(format!(
-                "{count} values are too many; at most {MAX_LEVELS} are allowed"
-            ));
+            return Err(LevelsError::TooMany(count));
         }
-        let level = |number: i128| format!("{}{unit}", written(low + number * step, digits));
+        let level = |number: i128| format!("{}{unit}", format_decimal(low + number * step, digits));
         Ok(Self::List((0..count).map(level).collect()))
     }
 
-    /// Number of values; `None` for a range to draw from.
+    /// Number of values; `None` for a range to sample from.
     pub fn len(&self) -> Option<usize> {
         self.listed().map(<[String]>::len)
     }
 
-    /// The values; `None` for a range to draw from.
+    /// The values; `None` for a range to sample from.
     pub fn listed(&self) -> Option<&[String]> {
         let Self::List(values) = self else {
             return None;
@@ -232,13 +212,13 @@ impl Levels {
                 let digits = if digits == 0 {
                     0
                 } else {
-                    (digits + DRAWN_DIGITS).min(MAX_DIGITS)
+                    (digits + SAMPLED_DIGITS).min(MAX_DIGITS)
                 };
                 let low = low.at(digits);
                 let high = high.at(digits);
                 let width = high - low + 1;
                 let offset = ((share * width as f64) as i128).min(width - 1);
-                format!("{}{unit}", written(low + offset, digits))
+                format!("{}{unit}", format_decimal(low + offset, digits))
             }
         }
     }
@@ -250,7 +230,7 @@ impl Levels {
             .filter(|values| !values.iter().any(|value| value.starts_with('+')))
     }
 
-    /// The values as numbers; `None` if any is not a number, or for a range to draw from.
+    /// The values as numbers; `None` if any is not a number, or for a range to sample from.
     pub fn numbers(&self) -> Option<Vec<f64>> {
         let number = |value: &String| {
             let number = value
@@ -277,31 +257,29 @@ fn is_numeric(text: &str) -> bool {
     let text = text.trim().trim_start_matches(['-', '+']);
     text.strip_prefix('.')
         .unwrap_or(text)
-        .starts_with(|letter: char| letter.is_ascii_digit())
+        .starts_with(|character: char| character.is_ascii_digit())
 }
 
 /// Reads a number and its unit, which may be empty.
-fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
+fn quantity(text: &str) -> Result<(Decimal, String), LevelsError> {
     let text = text.trim();
     let end = text
-        .find(|letter: char| !matches!(letter, '0'..='9' | '.' | '-' | '+'))
+        .find(|character: char| !matches!(character, '0'..='9' | '.' | '-' | '+'))
         .unwrap_or(text.len());
     let (number, unit) = text.split_at(end);
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits = u32::try_from(fraction.len()).unwrap_or(u32::MAX);
     let fits = digits <= MAX_DIGITS && !fraction.contains(['-', '+']);
     match format!("{whole}{fraction}").parse() {
-        Ok(mantissa) if fits && !unit.contains(|letter: char| letter.is_ascii_digit()) => {
+        Ok(mantissa) if fits && !unit.contains(|character: char| character.is_ascii_digit()) => {
             Ok((Decimal { mantissa, digits }, unit.trim().to_owned()))
         }
-        _ => refuse(format!(
-            "`{text}` is not a decimal number, with or without a unit"
-        )),
+        _ => Err(LevelsError::NotANumber(text.to_owned())),
     }
 }
 
 /// Writes `mantissa` divided by 10 to the power of `digits`, without trailing zeros.
-fn written(mantissa: i128, digits: u32) -> String {
+fn format_decimal(mantissa: i128, digits: u32) -> String {
     let sign = if mantissa < 0 { "-" } else { "" };
     let scale = 10_i128.pow(digits);
     let whole = mantissa.abs() / scale;
@@ -355,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn values_that_add_are_no_places_on_an_axis_and_do_not_subtract() {
+    fn values_that_add_are_not_on_an_axis_and_do_not_subtract() {
         let factor = |text| Factor {
             field: "field".to_owned(),
             levels: Levels::parse(text).unwrap(),
@@ -417,12 +395,12 @@ mod tests {
     }
 
     #[test]
-    fn drawn_values_stay_within_their_range_and_whole_ones_stay_whole() {
+    fn sampled_values_stay_within_their_range_and_whole_ones_stay_whole() {
         let levels = Levels::parse("3..5").unwrap();
-        let drawn: std::collections::BTreeSet<String> = (0..100)
+        let sampled: std::collections::BTreeSet<String> = (0..100)
             .map(|number| levels.along(f64::from(number) / 100.0))
             .collect();
-        assert_eq!(drawn.into_iter().collect::<Vec<_>>(), ["3", "4", "5"]);
+        assert_eq!(sampled.into_iter().collect::<Vec<_>>(), ["3", "4", "5"]);
         let levels = Levels::parse("0.5ms..0.6ms").unwrap();
         assert_eq!(
             (levels.along(0.0), levels.along(0.999_999_9)),

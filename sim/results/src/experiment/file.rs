@@ -7,7 +7,7 @@
 //!   contender: [coalition, "classic:bid_boost=2", exact]       # strategies and solvers, as for `huddle compare --with`
 //!   network.latency: [1ms, 5ms, 20ms]                          # a list
 //!   bidding.gossip_interval: {from: 0ms, to: 10ms, step: 2ms}  # a range with steps
-//!   network.loss: {between: [0.0, 0.5]}                        # a range to draw from
+//!   network.loss: {between: [0.0, 0.5]}                        # a range to sample from
 //! design: {latin_hypercube: 200}                               # or {random: 200}, or grid
 //! problems: 50                                                 # so many random problems of this kind, instead of one
 //! seeds: 20
@@ -52,7 +52,7 @@ const FILE: Form = declare! {
         /// number of runs of each combination on each problem, with seeds from the scenario's
         /// `run.seed` on
         "seeds" = Integer(1, MAX_RUNS as i128).or("1"),
-        /// number of random problems that are drawn from the scenario; by default it is one problem
+        /// number of random problems that are generated from the scenario; by default it is one problem
         /// for all runs
         "problems" = Integer(1, MAX_RUNS as i128).such_as(&["50"]),
         /// the fields that have a new seed for each problem, besides `run.seed`
@@ -67,7 +67,7 @@ const PATHS: &str = "dotted paths of fields";
 const DESIGN: Form = declare! {
     /// Random points.
     ("design") {
-        /// number of points; each value is drawn independently
+        /// number of points; each value is sampled independently
         "random" = Integer(1, MAX_POINTS as i128).such_as(&["200"]),
         /// number of points; they are spread evenly over every range
         "latin_hypercube" = Integer(1, MAX_POINTS as i128).such_as(&["200"]),
@@ -76,7 +76,7 @@ const DESIGN: Form = declare! {
 };
 
 const LEVELS: Form = declare! {
-    /// A range with decimal steps, or a range to draw from. Only whole numbers are drawn if both
+    /// A range with decimal steps, or a range to sample from. Only whole numbers are sampled if both
     /// ends are written without a decimal point. Numbers may have a unit, the same for all.
     ("vary") {
         /// the first value
@@ -85,7 +85,7 @@ const LEVELS: Form = declare! {
         "to" = QUANTITY.such_as(&["2.0", "9ms"]),
         /// the difference between two values
         "step" = QUANTITY.such_as(&["0.05", "2ms"]),
-        /// the two ends of the range to draw from
+        /// the two ends of the range to sample from
         "between" = Pair(&QUANTITY).such_as(&["[0.0, 0.5]"]),
     }
     One(&["from", "between"]);

@@ -10,7 +10,7 @@
 //! of the rest. A process that is killed leaves at worst an incomplete last line, which the next
 //! process removes. So only unfinished runs are lost.
 //!
-//! Lines are in the order in which runs end, and [`InOrder`] reads them in the order of run
+//! Lines are in the order in which runs end, and [`MergedRuns`] reads them in the order of run
 //! numbers. It keeps only a few rows in memory, because runs start in order.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use super::{About, Run, Study};
 
 /// The version of the format.
-const VERSION: u32 = 6;
+const VERSION: u32 = 7;
 
 /// The longest line to read, in bytes.
 const MAX_LINE: u64 = 256 << 20;
@@ -48,12 +48,12 @@ impl Shard {
     }
 }
 
-/// The first line of a journal. Journals can be merged if their headings are equal except for the
+/// The first line of a journal. Journals can be merged if their headers are equal except for the
 /// shard.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Heading {
+pub struct JournalHeader {
     pub(super) huddle_sweep: u32,
-    /// The study.
+    /// The study, with only the names of its scenario files.
     pub study: Study,
     /// The texts of its scenarios.
     pub scenarios: Vec<String>,
@@ -68,8 +68,8 @@ pub struct Heading {
     pub shard: Shard,
 }
 
-impl Heading {
-    /// The heading of a journal.
+impl JournalHeader {
+    /// Describes a study by what its results depend on, and not by where its files are.
     pub fn new(
         study: &Study,
         scenarios: &[String],
@@ -113,7 +113,7 @@ impl Heading {
             } == *other
     }
 
-    /// The heading of the whole sweep.
+    /// The header of the whole sweep.
     fn whole(&self) -> Self {
         Self {
             shard: Shard::WHOLE,
@@ -124,7 +124,7 @@ impl Heading {
 
 /// The runs that are not in the journal yet. They are counted within the shard.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Todo {
+pub struct PendingRuns {
     shard: Shard,
     count: u64,
     /// Missing runs before `next`.
@@ -132,7 +132,7 @@ pub struct Todo {
     next: u64,
 }
 
-impl Todo {
+impl PendingRuns {
     /// Number of missing runs.
     pub fn missing(&self) -> u64 {
         self.holes.len() as u64 + self.count - self.next
@@ -154,9 +154,9 @@ impl Todo {
     }
 
     /// Reads the remaining lines of a journal, and finds out which runs it lacks.
-    fn read(lines: &mut Lines, heading: &Heading) -> io::Result<Self> {
-        let shard = heading.shard;
-        let runs = heading.study.runs();
+    fn read(lines: &mut Lines, header: &JournalHeader) -> Result<Self, JournalError> {
+        let shard = header.shard;
+        let runs = header.study.runs();
         let mut holes = BTreeSet::new();
         let mut next = 0;
         while let Some(Run { run, .. }) = lines.run()? {
@@ -176,8 +176,65 @@ impl Todo {
     }
 }
 
-fn refuse<T>(reason: String) -> io::Result<T> {
-    Err(io::Error::new(ErrorKind::InvalidInput, reason))
+/// Why a journal cannot be resumed or merged.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum JournalError {
+    /// The file cannot be read or written. The error names it.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// Another process holds the lock.
+    #[error("another sweep is writing to {}", .0.display())]
+    Locked(PathBuf),
+    /// The line with this number has a wrong checksum, and is not the last one.
+    #[error("line {line} of {} is damaged", .0.display(), line = .1)]
+    Damaged(PathBuf, u64),
+    /// The line with this number is intact, but not what the text says that it should be.
+    #[error("line {line} of {} is not {expected}", .0.display(), line = .1, expected = .2)]
+    UnexpectedLine(PathBuf, u64, &'static str),
+    /// The file has no header.
+    #[error("{} is not the journal of a sweep", .0.display())]
+    NotAJournal(PathBuf),
+    /// It has the same study with this number of seeds, and cannot be extended.
+    #[error(
+        "{} has this study with {seeds} seeds; use --seeds {seeds} to go on, or --name or --fresh \
+         to start again", .0.display(), seeds = .1
+    )]
+    OtherSeeds(PathBuf, u64),
+    /// It cannot be resumed, as its header is not that of the study.
+    #[error(
+        "{} has runs of another study, or of this one before it changed; use another --output, or \
+         --fresh to start again", .0.display()
+    )]
+    OtherStudy(PathBuf),
+    /// Two journals cannot be merged, as their headers differ.
+    #[error("{} and {} belong to different studies", .0.display(), .1.display())]
+    DifferentStudies(PathBuf, PathBuf),
+    /// Two journals, each with the number of shards into which its sweep was split.
+    #[error(
+        "{} is one of {first} shards, {} is one of {second}",
+        .0.display(), .2.display(), first = .1, second = .3
+    )]
+    DifferentSharding(PathBuf, u32, PathBuf, u32),
+    /// The runs of these two journals would count twice.
+    #[error("{} and {} are the same shard", .0.display(), .1.display())]
+    DuplicateShard(PathBuf, PathBuf),
+    /// No journal has this shard.
+    #[error("shard {} of {} is missing", .0.index + 1, .0.of)]
+    MissingShard(Shard),
+    /// The list of journals is empty.
+    #[error("no journal was given")]
+    NoJournal,
+    /// A shard lacks one of its runs.
+    #[error("run {run} of {runs} is missing in {}: its sweep has not finished", .path.display())]
+    Unfinished {
+        /// The journal of the shard.
+        path: PathBuf,
+        /// The first number that it lacks.
+        run: u64,
+        /// Number of runs of the whole study.
+        runs: u64,
+    },
 }
 
 /// A journal that is open for appending, and locked against other processes.
@@ -195,24 +252,29 @@ impl Journal {
     /// Opens or creates the journal in a folder, and finds the runs that are missing.
     ///
     /// # Errors
-    /// When it belongs to another study (`InvalidInput`), is damaged before its last line
-    /// (`InvalidData`), is in use by another process (`ResourceBusy`), or cannot be read or
+    /// When it belongs to another study, is damaged before its last line, is in use by another process, or cannot be read or
     /// written. The error names the file.
-    pub fn open(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
-        Self::lock(folder.join(Self::FILE_NAME))?.resume(heading)
+    pub fn open(
+        folder: &Path,
+        header: &JournalHeader,
+    ) -> Result<(Self, PendingRuns), JournalError> {
+        Self::lock(folder.join(Self::FILE_NAME))?.resume(header)
     }
 
     /// Like [`open`](Self::open), but empties the journal first, so that all runs are missing.
     ///
     /// # Errors
-    /// When it is in use by another process (`ResourceBusy`), or cannot be written.
-    pub fn open_fresh(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
+    /// When it is in use by another process, or cannot be written.
+    pub fn open_fresh(
+        folder: &Path,
+        header: &JournalHeader,
+    ) -> Result<(Self, PendingRuns), JournalError> {
         let mut journal = Self::lock(folder.join(Self::FILE_NAME))?;
-        journal.cut(0)?;
-        journal.resume(heading)
+        journal.truncate(0)?;
+        journal.resume(header)
     }
 
-    fn lock(path: PathBuf) -> io::Result<Self> {
+    fn lock(path: PathBuf) -> Result<Self, JournalError> {
         let file = File::options()
             .read(true)
             .write(true)
@@ -221,62 +283,54 @@ impl Journal {
             .open(&path);
         let file = file.map_err(|error| located("open", &path, error))?;
         match file.try_lock() {
-            Err(TryLockError::WouldBlock) => {
-                let message = format!("another sweep is writing to {}", path.display());
-                Err(io::Error::new(ErrorKind::ResourceBusy, message))
-            }
+            Err(TryLockError::WouldBlock) => Err(JournalError::Locked(path)),
             Err(TryLockError::Error(error)) if error.kind() != ErrorKind::Unsupported => {
-                Err(located("lock", &path, error))
+                Err(located("lock", &path, error).into())
             }
             _ => Ok(Self { file, path, end: 0 }),
         }
     }
 
-    /// Reads the journal, removes an incomplete last line, and writes the heading if the journal is
+    /// Reads the journal, removes an incomplete last line, and writes the header if the journal is
     /// empty.
-    fn resume(mut self, heading: &Heading) -> io::Result<(Self, Todo)> {
+    fn resume(mut self, header: &JournalHeader) -> Result<(Self, PendingRuns), JournalError> {
         let reading = self.file.rewind().and_then(|()| self.file.try_clone());
         let mut lines = Lines::new(reading, &self.path)?;
-        match lines.heading()? {
-            Some(found) if found.differs_in_seeds(heading) => {
-                let path = self.path.display();
+        match lines.header()? {
+            Some(found) if found.differs_in_seeds(header) => {
                 let seeds = found.study.seeds;
                 // With more seeds, the runs of one shard would belong to others.
-                if seeds < heading.study.seeds && heading.shard == Shard::WHOLE {
-                    return self.add_seeds(lines, seeds, heading)?.resume(heading);
+                if seeds < header.study.seeds && header.shard == Shard::WHOLE {
+                    return self.add_seeds(lines, seeds, header)?.resume(header);
                 }
-                return refuse(format!(
-                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or \
-                     --name or --fresh to start again"
-                ));
+                return Err(JournalError::OtherSeeds(self.path, seeds));
             }
-            Some(found) if found != *heading => {
-                let advice = "use another --output, or --fresh to start again";
-                let path = self.path.display();
-                return refuse(format!(
-                    "{path} has runs of another study, or of this one before it changed; {advice}"
-                ));
-            }
+            Some(found) if found != *header => return Err(JournalError::OtherStudy(self.path)),
             _ => {}
         }
-        let todo = Todo::read(&mut lines, heading)?;
-        self.cut(lines.good)?;
+        let pending = PendingRuns::read(&mut lines, header)?;
+        self.truncate(lines.good)?;
         if self.end == 0 {
-            self.write(&serde_json::to_vec(heading)?)?;
+            self.write(&serde_json::to_vec(header).map_err(io::Error::from)?)?;
         }
-        Ok((self, todo))
+        Ok((self, pending))
     }
 
-    /// Numbers the runs of a journal with fewer seeds anew. The new journal replaces the old one in
+    /// Renumbers the runs of a journal with fewer seeds. The new journal replaces the old one in
     /// one step.
-    fn add_seeds(self, mut lines: Lines, fewer: u64, heading: &Heading) -> io::Result<Self> {
+    fn add_seeds(
+        self,
+        mut lines: Lines,
+        fewer: u64,
+        header: &JournalHeader,
+    ) -> Result<Self, JournalError> {
         // Locked before it has its name, so that no other process can come first.
         let mut journal = Self::lock(self.path.with_extension("renumbered"))?;
-        journal.cut(0)?;
-        journal.write(&serde_json::to_vec(heading)?)?;
+        journal.truncate(0)?;
+        journal.write(&serde_json::to_vec(header).map_err(io::Error::from)?)?;
         while let Some(row) = lines.run()? {
             journal.append(&Run {
-                run: row.run / fewer * heading.study.seeds + row.run % fewer,
+                run: row.run / fewer * header.study.seeds + row.run % fewer,
                 ..row
             })?;
         }
@@ -293,13 +347,14 @@ impl Journal {
     ///
     /// # Errors
     /// When the file cannot be written; the journal then ends with the previous run.
-    pub fn append(&mut self, row: &Run) -> io::Result<()> {
+    pub fn append(&mut self, row: &Run) -> Result<(), JournalError> {
         let mut line = Vec::new();
         csv::WriterBuilder::new()
             .has_headers(false)
             .buffer_capacity(512)
             .from_writer(&mut line)
-            .serialize(row)?;
+            .serialize(row)
+            .map_err(io::Error::from)?;
         self.write(line.strip_suffix(b"\n").unwrap_or(&line))
     }
 
@@ -307,25 +362,25 @@ impl Journal {
     ///
     /// # Errors
     /// When the file cannot be written.
-    pub fn sync(&self) -> io::Result<()> {
+    pub fn sync(&self) -> Result<(), JournalError> {
         self.file
             .sync_data()
-            .map_err(|error| located("write", &self.path, error))
+            .map_err(|error| located("write", &self.path, error).into())
     }
 
-    fn write(&mut self, rest: &[u8]) -> io::Result<()> {
+    fn write(&mut self, rest: &[u8]) -> Result<(), JournalError> {
         let line = [checksum(rest).as_bytes(), rest, b"\n"].concat();
         if let Err(error) = self.file.write_all(&line) {
             // Removes the incomplete line. If that fails too, the next process does it.
-            let _ = self.cut(self.end);
-            return Err(located("write", &self.path, error));
+            let _ = self.truncate(self.end);
+            return Err(located("write", &self.path, error).into());
         }
         self.end += line.len() as u64;
         Ok(())
     }
 
     /// Removes all bytes from a position on.
-    fn cut(&mut self, end: u64) -> io::Result<()> {
+    fn truncate(&mut self, end: u64) -> Result<(), JournalError> {
         let cut = self
             .file
             .set_len(end)
@@ -335,7 +390,7 @@ impl Journal {
     }
 }
 
-/// How a line with this rest begins.
+/// The prefix of a line with this content.
 fn checksum(rest: &[u8]) -> String {
     format!("{:08x} ", crc32fast::hash(rest))
 }
@@ -350,7 +405,7 @@ struct Lines {
 }
 
 impl Lines {
-    fn new(file: io::Result<File>, path: &Path) -> io::Result<Self> {
+    fn new(file: io::Result<File>, path: &Path) -> Result<Self, JournalError> {
         let file = file.map_err(|error| located("open", path, error))?;
         Ok(Self {
             reader: BufReader::new(file),
@@ -362,7 +417,11 @@ impl Lines {
 
     /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or
     /// nothing.
-    fn next<T>(&mut self, what: &str, parse: impl Fn(&[u8]) -> Option<T>) -> io::Result<Option<T>> {
+    fn next<T>(
+        &mut self,
+        what: &'static str,
+        parse: impl Fn(&[u8]) -> Option<T>,
+    ) -> Result<Option<T>, JournalError> {
         let mut line = Vec::new();
         let unread = |error| located("read", &self.path, error);
         (&mut self.reader)
@@ -373,25 +432,33 @@ impl Lines {
         let pieces = line
             .strip_suffix(b"\n")
             .and_then(|line| line.split_at_checked(9));
-        let found = match pieces.filter(|(sum, rest)| *sum == checksum(rest).as_bytes()) {
-            Some((_, rest)) => parse(rest).ok_or_else(|| format!("is not {what}")),
-            None if self.reader.fill_buf().map_err(unread)?.is_empty() => return Ok(None),
-            None => Err("is damaged".to_owned()),
+        let Some((_, content)) = pieces.filter(|(sum, rest)| *sum == checksum(rest).as_bytes())
+        else {
+            // Only the last line can be incomplete: the process was killed while it wrote it.
+            return if self.reader.fill_buf().map_err(unread)?.is_empty() {
+                Ok(None)
+            } else {
+                Err(JournalError::Damaged(self.path.clone(), self.number))
+            };
         };
         self.good += line.len() as u64;
-        let place = |how| format!("line {} of {} {how}", self.number, self.path.display());
-        found
-            .map(Some)
-            .map_err(|how| io::Error::new(ErrorKind::InvalidData, place(how)))
+        match parse(content) {
+            Some(parsed) => Ok(Some(parsed)),
+            None => Err(JournalError::UnexpectedLine(
+                self.path.clone(),
+                self.number,
+                what,
+            )),
+        }
     }
 
-    fn heading(&mut self) -> io::Result<Option<Heading>> {
-        self.next("the heading of a sweep", |line| {
+    fn header(&mut self) -> Result<Option<JournalHeader>, JournalError> {
+        self.next("the header of a sweep", |line| {
             serde_json::from_slice(line).ok()
         })
     }
 
-    fn run(&mut self) -> io::Result<Option<Run>> {
+    fn run(&mut self) -> Result<Option<Run>, JournalError> {
         let mut builder = csv::ReaderBuilder::new();
         builder.has_headers(false).buffer_capacity(512);
         self.next("a run", |line| {
@@ -401,8 +468,8 @@ impl Lines {
 }
 
 /// All runs of a sweep in the order of their numbers, from the journals of all its shards.
-pub struct InOrder {
-    heading: Heading,
+pub struct MergedRuns {
+    header: JournalHeader,
     /// One journal per shard, in order.
     shards: Vec<Lines>,
     /// The rows that were read before their turn.
@@ -410,64 +477,60 @@ pub struct InOrder {
     next: u64,
 }
 
-impl InOrder {
+impl MergedRuns {
     /// Opens the journals of all shards, in any order.
     ///
     /// # Errors
     /// When journals belong to different studies, or one is missing or given twice
-    /// (`InvalidInput`), or cannot be read.
-    pub fn open(journals: &[PathBuf]) -> io::Result<Self> {
-        let mut first: Option<(&PathBuf, Heading)> = None;
+    ///, or cannot be read.
+    pub fn open(journals: &[PathBuf]) -> Result<Self, JournalError> {
+        let mut first: Option<(&PathBuf, JournalHeader)> = None;
         let mut shards: BTreeMap<u32, Lines> = BTreeMap::new();
         for path in journals {
             let mut lines = Lines::new(open_regular(path, u64::MAX), path)?;
-            let this = path.display();
-            let Some(heading) = lines.heading()? else {
-                return refuse(format!("{this} is not the journal of a sweep"));
+            let Some(header) = lines.header()? else {
+                return Err(JournalError::NotAJournal(path.clone()));
             };
-            let (other, known) = first.get_or_insert_with(|| (path, heading.clone()));
-            let other = other.display();
-            let here = heading.shard.of;
-            let there = known.shard.of;
-            if heading.whole() != known.whole() {
-                return refuse(format!("{other} and {this} belong to different studies"));
-            }
-            if here != there {
-                return refuse(format!(
-                    "{other} is one of {there} shards, {this} is one of {here}"
+            let (first_path, known) = first.get_or_insert_with(|| (path, header.clone()));
+            if header.whole() != known.whole() {
+                return Err(JournalError::DifferentStudies(
+                    first_path.to_path_buf(),
+                    path.clone(),
                 ));
             }
-            if let Some(other) = shards.insert(heading.shard.index, lines) {
-                return refuse(format!(
-                    "{} and {this} are the same shard",
-                    other.path.display()
+            if header.shard.of != known.shard.of {
+                return Err(JournalError::DifferentSharding(
+                    first_path.to_path_buf(),
+                    known.shard.of,
+                    path.clone(),
+                    header.shard.of,
                 ));
+            }
+            if let Some(other) = shards.insert(header.shard.index, lines) {
+                return Err(JournalError::DuplicateShard(other.path, path.clone()));
             }
         }
-        let Some((_, first)) = first else {
-            return refuse("no journal was given".to_owned());
-        };
-        if let Some(missing) = (0..first.shard.of).find(|index| !shards.contains_key(index)) {
-            return refuse(format!(
-                "shard {} of {} is missing",
-                missing + 1,
-                first.shard.of
-            ));
+        let (_, first) = first.ok_or(JournalError::NoJournal)?;
+        if let Some(index) = (0..first.shard.of).find(|index| !shards.contains_key(index)) {
+            return Err(JournalError::MissingShard(Shard {
+                index,
+                ..first.shard
+            }));
         }
         Ok(Self {
-            heading: first.whole(),
+            header: first.whole(),
             shards: shards.into_values().collect(),
             early: BTreeMap::new(),
             next: 0,
         })
     }
 
-    /// The heading of the whole sweep.
-    pub fn heading(&self) -> &Heading {
-        &self.heading
+    /// The header of the whole sweep.
+    pub fn header(&self) -> &JournalHeader {
+        &self.header
     }
 
-    fn find(&mut self) -> io::Result<Run> {
+    fn find(&mut self) -> Result<Run, JournalError> {
         let run = self.next;
         let of = self.shards.len() as u64;
         let lines = &mut self.shards[(run % of) as usize];
@@ -477,21 +540,21 @@ impl InOrder {
                 return Ok(row);
             }
             let Some(row) = lines.run()? else {
-                let runs = self.heading.study.runs();
-                let path = lines.path.display();
-                return refuse(format!(
-                    "run {run} of {runs} is missing in {path}: its sweep has not finished"
-                ));
+                return Err(JournalError::Unfinished {
+                    path: lines.path.clone(),
+                    run,
+                    runs: self.header.study.runs(),
+                });
             };
             self.early.insert(row.run, row);
         }
     }
 }
 
-impl Iterator for InOrder {
-    type Item = io::Result<Run>;
+impl Iterator for MergedRuns {
+    type Item = Result<Run, JournalError>;
 
-    fn next(&mut self) -> Option<io::Result<Run>> {
-        (self.next < self.heading.study.runs()).then(|| self.find())
+    fn next(&mut self) -> Option<Result<Run, JournalError>> {
+        (self.next < self.header.study.runs()).then(|| self.find())
     }
 }

@@ -24,7 +24,7 @@ pub struct Repetition {
     study: Study,
     /// What is known beside the runs.
     known: StudySummary,
-    drawn: bool,
+    is_random: bool,
     runs: Vec<Run>,
     outcomes: IndexMap<u32, OutcomeCount>,
 }
@@ -69,7 +69,7 @@ impl Repetition {
         Self {
             study,
             known,
-            drawn: plan.depends_on_seed(),
+            is_random: plan.draws_from_seed(),
             runs: Vec::new(),
             outcomes: IndexMap::new(),
         }
@@ -104,7 +104,7 @@ impl Repetition {
         let number = run.seed.wrapping_sub(self.known.about.first_seed);
         self.runs.push(Run {
             run: number,
-            drawn: self.drawn,
+            is_random: self.is_random,
             ..run
         });
     }

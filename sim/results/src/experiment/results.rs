@@ -16,7 +16,8 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
-use super::contrast::{Contrast, contrasts};
+use super::contrast::{Contrast, MAX_CONTRASTS, contrasts};
+use super::study::short_field;
 use super::{
     CONFIDENCE, CandidatesSummary, Estimate, Factor, Levels, OutcomeCount, Run, Spread, Study,
     table,
@@ -36,7 +37,7 @@ const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no i
 /// The results of a study.
 #[derive(Clone, Debug)]
 pub struct Results {
-    /// The study.
+    /// What was varied, and how often it ran.
     pub study: Study,
     /// The statistics of all runs.
     pub summary: StudySummary,
@@ -46,6 +47,7 @@ pub struct Results {
 
 /// What the runs of a study have in common.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct About {
     /// The version of Huddle.
     pub version: String,
@@ -60,19 +62,26 @@ pub struct About {
     /// The first seed.
     pub first_seed: u64,
     /// Warnings for the user, one sentence each.
-    #[serde(rename = "notices")]
-    pub warnings: Vec<String>,
+    pub notices: Vec<String>,
 }
 
-/// `study.json`: the statistics of all runs.
-#[derive(Clone, PartialEq, Debug, Default, Serialize)]
+/// `study.json`: the statistics of all runs. It can be read back without the contrasts, outcomes
+/// and cycles; what a file of an earlier version lacks is then empty.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct StudySummary {
     /// Name of the study, or of its scenario.
     pub name: String,
     /// One line for readers.
     pub description: String,
-    /// What tests have shown, in one sentence.
+    /// The largest significant difference, as the title of a chart.
     pub headline: String,
+    /// What the tests have shown, in a few sentences; the largest effect first.
+    pub conclusions: Vec<String>,
+    /// The names of these tests; `null` if nothing was tested.
+    pub tests: Option<String>,
+    /// The keys of the metrics that sentences, tables and charts show.
+    pub main_metrics: Vec<String>,
     /// What all runs have in common.
     #[serde(flatten)]
     pub about: About,
@@ -87,24 +96,25 @@ pub struct StudySummary {
     /// Number of runs that are missing after an interrupt: they were cut short, or had not begun.
     pub interrupted: u64,
     /// Whether any run depends on its seed. If none does, there are no intervals.
-    pub drawn: bool,
-    /// The confidence of intervals.
+    #[serde(rename = "drawn")]
+    pub is_random: bool,
+    /// The confidence level of intervals.
     pub confidence: f64,
     /// Number of variants.
     pub variants_total: u64,
     /// The variants; the first 10,000 if there are more.
     pub variants: Vec<VariantSummary>,
-    /// Whether a run has broken a property, also one of a variant that is not listed.
+    /// Whether a run has violated an invariant, also one of a variant that is not listed.
     #[serde(skip)]
     pub is_broken: bool,
-    /// What each value of a field changes, compared with the first one, where everything else is
-    /// equal.
+    /// Each value of a field against the first one, at each combination of the other fields.
+    #[serde(skip_deserializing)]
     pub contrasts: Vec<Contrast>,
     /// The different stitchings of repeated runs, the most frequent first; at most 1,000.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty", skip_deserializing)]
     pub outcomes: Vec<OutcomeCount>,
     /// The cycles of oscillating runs, by seed; at most 10.
-    #[serde(skip_serializing_if = "IndexMap::is_empty")]
+    #[serde(skip_serializing_if = "IndexMap::is_empty", skip_deserializing)]
     pub cycles: IndexMap<u64, CycleSummary>,
     /// What is known of the problem, if all runs have the same and it was solved.
     #[serde(flatten)]
@@ -131,7 +141,7 @@ pub struct VariantSummary {
     pub expectations_met: Option<u64>,
     /// Number of runs in which a search reached its limit.
     pub limit_reached: u64,
-    /// The properties that some run did not keep.
+    /// The invariants that some run violated.
     pub broken: BTreeSet<String>,
     /// Each metric that at least one run has.
     pub metrics: IndexMap<String, MetricSummary>,
@@ -152,19 +162,19 @@ pub struct MetricSummary {
 }
 
 /// What is known of a problem.
-#[derive(Clone, PartialEq, Debug, Serialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ProblemSummary {
-    /// The optimum.
+    /// The value of the best stitching, or a bound on it.
     pub optimum: Option<OptimumSummary>,
     /// Why no stitching is complete; `null` if one is, or if no reason was found in time.
     pub conflict: Option<ConflictSummary>,
     /// The candidates, if the solver `exhaustive` takes part.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none", skip_deserializing)]
     pub candidates: Option<CandidatesSummary>,
 }
 
 /// The value of the best stitching.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OptimumSummary {
     /// Number of request nodes stitched.
     pub stitched: usize,
@@ -175,7 +185,7 @@ pub struct OptimumSummary {
 }
 
 /// Demands that no complete stitching can meet together.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ConflictSummary {
     /// The demands, in the words of the scenario format.
     pub demands: Vec<String>,
@@ -190,6 +200,11 @@ pub struct ConflictSummary {
 impl StudySummary {
     /// Name of its file.
     pub const FILE_NAME: &str = "study.json";
+
+    /// The shortest suffix of a field that tells it from the other fields that vary.
+    pub fn short_field<'f>(&self, field: &'f str) -> &'f str {
+        short_field(field, self.fields.keys())
+    }
 
     /// In how many runs, and of which variants, a search reached its limit, as a sentence; `None`
     /// if none did.
@@ -240,7 +255,7 @@ impl StudySummary {
                 self.about.warnings.push(format!("{warning}{which}"));
             }
         }
-        self.drawn |= do_seeds_matter(study, runs.iter());
+        self.is_random |= is_sample(study, runs.iter());
         let walls = Spread::of(runs.iter().map(|run| run.wall_seconds))
             .filter(|_| self.measured.len() < 100);
         self.measured
@@ -260,8 +275,8 @@ impl StudySummary {
 }
 
 /// A warning without its numbers. Of all with the same gist, only the first is shown.
-pub(super) fn gist(warning: &str) -> String {
-    warning.replace(|character: char| character.is_ascii_digit(), "")
+pub(super) fn gist(notice: &str) -> String {
+    notice.replace(|character: char| character.is_ascii_digit(), "")
 }
 
 impl About {
@@ -285,12 +300,12 @@ impl Results {
     ///
     /// # Errors
     /// What reading a run or writing a file refuses.
-    pub fn of(
+    pub fn of<E: From<io::Error>>(
         study: &Study,
-        runs: impl Iterator<Item = io::Result<Run>>,
+        runs: impl Iterator<Item = Result<Run, E>>,
         known: StudySummary,
         folder: Option<&Path>,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, E> {
         let mut table = folder
             .map(|folder| table::runs(folder, study))
             .transpose()?;
@@ -300,12 +315,14 @@ impl Results {
         let mut summary = known;
         let mut kept = Vec::new();
         for (variant, own) in
-            &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.place(run.run).variant))
+            &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.index(run.run).variant))
         {
             let own: Vec<Run> = own.try_collect()?;
             let row = (variant, VariantSummary::of(study, variant, &own));
             if let (Some(table), Some(variants)) = (&mut table, &mut variants) {
-                own.iter().try_for_each(|run| table.push(run))?;
+                for run in &own {
+                    table.push(run)?;
+                }
                 variants.push(&row)?;
             }
             summary.add(study, row.1, &own);
@@ -317,6 +334,7 @@ impl Results {
         variants.map(Table::finish).transpose()?;
         let lacks_optimality = kept
             .iter()
+            .filter(|run| study.value(run, "welfare").is_some())
             .any(|run| study.value(run, "optimality").is_none());
         let study = &Study {
             lacks_optimality,
@@ -329,6 +347,10 @@ impl Results {
                 Levels::List(values) => (field.clone(), json!(values)),
                 Levels::Between { .. } => (field.clone(), json!(levels)["between"].take()),
             });
+        let contrasts = contrasts(study, &kept);
+        if contrasts.is_none() {
+            summary.about.notices.push(format!("there are more than {} pairs of variants, so no differences are tested; runs.parquet has all runs", count(MAX_CONTRASTS as u64)));
+        }
         let mut summary = StudySummary {
             name: study.name.clone(),
             description: study.description.clone(),
@@ -337,11 +359,15 @@ impl Results {
             seeds: study.seeds,
             confidence: CONFIDENCE,
             variants_total: study.variants(),
-            contrasts: contrasts(study, &kept),
+            main_metrics: study
+                .main_metrics()
+                .map(|(_, key, _)| key.to_owned())
+                .collect(),
+            contrasts: contrasts.unwrap_or_default(),
             ..summary
         };
-        if !summary.drawn && summary.seeds > 1 {
-            summary.about.warnings.push(ALL_EQUAL.to_owned());
+        if !summary.is_random && summary.seeds > 1 {
+            summary.about.notices.push(ALL_EQUAL.to_owned());
         }
         if study.runs() > MAX_RUNS_KEPT {
             let most = count(MAX_RUNS_KEPT);
@@ -352,6 +378,8 @@ impl Results {
             summary.about.warnings.push(warning);
         }
         summary.headline = summary.headline(&[]);
+        summary.conclusions = summary.conclude();
+        summary.tests = summary.describe_tests();
         Ok(Self {
             study: study.clone(),
             summary,
@@ -369,6 +397,11 @@ impl Results {
 }
 
 impl VariantSummary {
+    /// The mean of a metric, if some run has it.
+    pub fn mean(&self, key: &str) -> Option<f64> {
+        Some(self.metrics.get(key)?.estimate.mean)
+    }
+
     /// How many runs have a metric: `2 of 12`. `None` if all do, or none. A run that does not
     /// converge has no time to converge, so the mean is that of the others.
     pub fn part_with(&self, key: &str) -> Option<String> {
@@ -382,13 +415,12 @@ impl VariantSummary {
         })
     }
 
-    /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would
-    /// have become longer.
+    /// Whether a metric is a censored waiting time: some jobs still wait, so it is a lower bound.
     pub fn has_waiting(&self, key: &str) -> bool {
         let waits = |jobs| {
             self.metrics
                 .get(jobs)
-                .is_some_and(|waiting| waiting.spread.most > 0.0)
+                .is_some_and(|waiting| waiting.spread.max > 0.0)
         };
         metric::waiting_jobs(key).iter().any(waits)
     }
@@ -432,57 +464,55 @@ impl VariantSummary {
     }
 }
 
-/// A metric over the runs that have it. A share says nothing if some run lacks it, because the
-/// others would be a biased sample.
+/// A metric over the runs that have it; `None` if their mean would mislead.
 fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSummary> {
     let metric = metric::find(&study.metrics[position])?;
-    let valid = study
-        .position("valid")
-        .filter(|_| metric.needs_valid_stitching);
-    let counts = |run: &&Run| valid.is_none_or(|valid| run.values[valid] == Some(1.0));
-    let found = || {
-        runs.iter()
-            .filter(counts)
-            .filter_map(|run| Some((run, run.values[position]?)))
-    };
-    let spread = Spread::of(found().map(|(_, value)| value))?;
-    let is_sample = do_seeds_matter(study, runs.iter());
-    let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
+    let values = runs
+        .iter()
+        .filter_map(|run| Some((run.run, run.values[position]?)))
+        .collect_vec();
+    let units = by_unit(study, values.iter().copied());
+    let is_sample = is_sample(study, runs.iter());
+    let problems = runs.iter().map(|run| study.index(run.run).problem).dedup();
     let estimate = match metric.unit {
-        Unit::Boolean if found().count() < runs.len() => return None,
-        Unit::Boolean => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
-        _ => Estimate::mean(&numbers, is_sample),
+        // The runs for which it is known would be a biased sample.
+        Unit::Boolean if values.len() < runs.len() => return None,
+        Unit::Boolean => Estimate::share(units.iter().sum(), units.len() as u64, is_sample),
+        // Problems differ in what they are worth. A strategy that only solves the rich ones would
+        // seem to beat the optimum.
+        Unit::Credits if units.len() < problems.count() => return None,
+        _ => Estimate::mean(&units, is_sample),
     };
     Some(MetricSummary {
         estimate: estimate?,
-        spread,
-        missing: (runs.len() - found().count()) as u64,
+        spread: Spread::of(values.iter().map(|(_, value)| *value))?,
+        missing: (runs.len() - values.len()) as u64,
     })
 }
 
-/// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs,
+/// Whether runs are a random sample, which they are if those of a variant differ. The plan cannot tell: jobs from a file give equal runs,
 /// and a strategy may have random numbers of its own. With one run of each variant nothing can
-/// differ, so the answer is whether any run is drawn. Several problems are always a sample.
-pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
+/// differ, so the answer is whether any run claims to be random. Several problems are always a sample.
+pub(super) fn is_sample<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let mut first = BTreeMap::new();
     let mut count = 0;
-    let mut is_drawn = false;
+    let mut is_random = false;
     let differ = runs.any(|run| {
         count += 1;
-        is_drawn |= run.drawn;
+        is_random |= run.is_random;
         *first
-            .entry(study.place(run.run).variant)
+            .entry(study.index(run.run).variant)
             .or_insert(&run.values)
             != &run.values
     });
-    differ || study.all_problems() > 1 || (is_drawn && count == first.len())
+    differ || study.all_problems() > 1 || (is_random && count == first.len())
 }
 
 /// The mean of each unit of the sample: the problems or, if there is only one, the seeds.
 pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -> Vec<f64> {
     let mut units: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
     for (run, value) in values {
-        let place = study.place(run);
+        let place = study.index(run);
         let unit = if study.all_problems() > 1 {
             place.problem
         } else {

@@ -1,33 +1,53 @@
 //! One run of an experiment: a row of `runs.csv`.
+//!
+//! A row differs from the `summary.json` of its run in one way. The summary describes the state in
+//! which the run was stopped, whatever that is worth. A row has only results that can be compared,
+//! so that the mean of a column is fair in any tool:
+//!
+//! | the run | its row |
+//! |---|---|
+//! | breaks a hard condition | has no `welfare` and no `optimality` |
+//! | does not converge | has neither, and is not `complete`, `valid` or `optimal` |
+//! | never stops sending | has no cost either |
 
-use huddle_problem::metric;
+use huddle_problem::metric::{self, Metrics, Unit};
+use huddle_problem::outcome::Verdict;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-/// The result of a run. What was varied follows from its number.
+/// The metrics that add up traffic. A run that is stopped earlier has less.
+pub const TRAFFIC: [&str; 4] = ["messages", "bytes", "messages_per_edge", "hops"];
+
+/// The keys of a summary which say that a search reached its limit.
+const LIMITS: [&str; 3] = [
+    "decision_budget_exhausted",
+    "retention_capped",
+    "ceiling_budget_exhausted",
+];
+
+/// The result of a run. Its variant and its problem follow from its number.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Run {
     /// Its number, from 0.
     pub run: u64,
-    /// The seed.
+    /// The seed with which `huddle run` repeats it.
     pub seed: u64,
     /// Whether the result depends on the seed.
-    pub drawn: bool,
+    pub is_random: bool,
     /// The verdict of a run, or the status of a solver.
     pub verdict: String,
-    /// The same number for all runs with the same stitching; empty for jobs.
+    /// A hash of the stitching; `None` for jobs.
     pub outcome: Option<u32>,
-    /// Whether all expectations of the scenario were met; empty if there is none.
+    /// Whether all expectations of the scenario were met; `None` if it has none.
     pub expectations_met: Option<bool>,
     /// Whether a search reached its limit, so that there may be a better stitching or fewer
     /// messages.
     pub limit_reached: bool,
-    /// The properties that it did not keep, separated by spaces.
+    /// The invariants that it violated, separated by spaces.
     pub broken: String,
     /// The warnings that no earlier run of its process gave, separated by tabs.
-    #[serde(rename = "notices")]
-    pub warnings: String,
+    pub notices: String,
     /// Wall-clock seconds. Other runs may have used the machine at the same time.
     pub wall_seconds: f64,
     /// The metrics of its [`Study`](super::Study), in their order.
@@ -35,70 +55,67 @@ pub struct Run {
 }
 
 impl Run {
-    /// The row of a run, from the contents of its `summary.json`. `metrics` are the keys of the
-    /// values.
-    pub fn of(summary: &Json, metrics: &[String]) -> Self {
-        let found = metric::read(summary);
-        let list = |key: &str| {
-            summary[key]
-                .as_array()
-                .map(Vec::as_slice)
-                .unwrap_or_default()
-        };
-        let limits = [
-            "decision_budget_exhausted",
-            "retention_capped",
-            "ceiling_budget_exhausted",
-        ];
+    /// The row of a run, from the contents of its `summary.json`. `keys` are the metrics of the
+    /// study.
+    pub fn of(summary: &Json, keys: &[String]) -> Self {
+        let list = |key: &str| summary[key].as_array().into_iter().flatten();
         let broken = list("properties")
-            .iter()
-            .filter(|property| property["ok"] == false);
-        let broken: Vec<&str> = broken
-            .filter_map(|property| property["name"].as_str())
-            .collect();
-        // Two outcomes are equal only if the stitchings of all parts are.
-        let parts: String = list("parts")
-            .iter()
+            .filter(|invariant| invariant["ok"] == false)
+            .filter_map(|invariant| invariant["name"].as_str())
+            .join(" ");
+        // Two outcomes are equal only if the stitchings of all components are.
+        let stitchings: String = list("parts")
             .map(|part| part["stitching"].to_string())
             .sorted()
             .collect();
-        let expectations = list("expectations");
-        // Where nothing disturbed jobs, none was lost or down. Only the median of their outages is
-        // missing.
-        let interrupted = summary["disturbed"]["interrupted"].as_u64().unwrap_or(0);
-        let is_calm = summary["jobs"].is_object() && interrupted == 0;
-        let is_zero = |key: &str| {
-            is_calm && key.starts_with("disturbed.") && key != "disturbed.median_outage_ms"
-        };
+        let metrics = metric::read(summary);
         Self {
             run: 0,
             seed: summary["seed"].as_u64().unwrap_or_default(),
-            drawn: true,
+            is_random: true,
             verdict: summary["verdict"].as_str().unwrap_or_default().to_owned(),
             outcome: summary
                 .get("parts")
-                .map(|_| crc32fast::hash(parts.as_bytes())),
-            expectations_met: (!expectations.is_empty()).then(|| {
-                expectations
-                    .iter()
-                    .all(|expectation| expectation["ok"] == true)
-            }),
-            limit_reached: limits.into_iter().any(|limit| summary[limit] == true),
-            broken: broken.join(" "),
-            warnings: String::new(),
+                .map(|_| crc32fast::hash(stitchings.as_bytes())),
+            expectations_met: list("expectations")
+                .map(|expectation| expectation["ok"] == true)
+                .reduce(|all, ok| all && ok),
+            limit_reached: LIMITS.into_iter().any(|limit| summary[limit] == true),
+            broken,
+            notices: String::new(),
             wall_seconds: summary["measured"]["wall_seconds"]
                 .as_f64()
                 .unwrap_or_default(),
-            values: metrics
+            values: keys
                 .iter()
-                .map(|key| {
-                    found
-                        .get(key)
-                        .copied()
-                        .flatten()
-                        .or(is_zero(key).then_some(0.0))
-                })
+                .map(|key| comparable_value(summary, &metrics, key))
                 .collect(),
         }
     }
+}
+
+/// A metric by the rules in the head of this module.
+fn comparable_value(summary: &Json, metrics: &Metrics, key: &str) -> Option<f64> {
+    let value = |key: &str| metrics.get(key).copied().flatten();
+    let metric = metric::find(key)?;
+    // Solvers and runs of jobs have no such metric.
+    if value("converged") == Some(0.0) {
+        // After a disagreement the nodes are quiescent, so the traffic is final.
+        let is_quiescent = summary["verdict"] == Verdict::Disagreement.name();
+        if metric.unit == Unit::Boolean {
+            return Some(0.0);
+        }
+        if metric.needs_valid_stitching || (TRAFFIC.contains(&key) && !is_quiescent) {
+            return None;
+        }
+    }
+    if metric.needs_valid_stitching && value("valid") == Some(0.0) {
+        return None;
+    }
+    // If no job was interrupted, none was lost or down. Only the median outage is undefined.
+    let is_undisrupted =
+        summary["jobs"].is_object() && value("disturbed.interrupted").unwrap_or(0.0) == 0.0;
+    let is_zero =
+        is_undisrupted && key.starts_with("disturbed.") && key != "disturbed.median_outage_ms";
+    value(key).or(is_zero.then_some(0.0))
 }

@@ -43,7 +43,7 @@ const PLANS_KEPT: usize = 16;
 const OPTIMA_KEPT: usize = 10_000;
 
 /// With this many equal problems in a row, none is random.
-const DRAWS_COMPARED: u64 = 8;
+const PROBLEMS_COMPARED: u64 = 8;
 
 /// Why a run failed.
 #[derive(Debug, thiserror::Error)]
@@ -122,11 +122,11 @@ impl<'a> Runner<'a> {
             heaviest: Plan::new("", Instance::default()),
             first_seed: None,
             tasks: Cache {
-                most: PLANS_KEPT,
+                capacity: PLANS_KEPT,
                 kept: Mutex::default(),
             },
             optima: Cache {
-                most: OPTIMA_KEPT,
+                capacity: OPTIMA_KEPT,
                 kept: Mutex::default(),
             },
             about: About::default(),
@@ -292,13 +292,13 @@ impl<'a> Runner<'a> {
             return Ok(());
         };
         for (path, scenario) in self.study.scenarios.iter().zip(0..) {
-            let drawn = |number: u64| {
+            let generated = |number: u64| {
                 let task = self.task(0, scenario * problems + number);
                 task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
             };
-            let first = drawn(0)?;
-            if (1..problems.min(DRAWS_COMPARED))
-                .all(|other| drawn(other).is_ok_and(|other| other == first))
+            let first = generated(0)?;
+            if (1..problems.min(PROBLEMS_COMPARED))
+                .all(|other| generated(other).is_ok_and(|other| other == first))
             {
                 let message = "nothing in `container` is random, so all problems would be the same";
                 let hint = "use `container.generate` or random attributes, name what else has a \
@@ -340,10 +340,10 @@ impl<'a> Runner<'a> {
             .first_seed
             .map(|first| first.wrapping_add(problem))
             .or(study.seed);
-        if let Some(seed) = seed.filter(|_| study.problems.is_some_and(|problems| problems > 1)) {
+        if let Some(seed) = seed {
             varied.extend(
                 study
-                    .draw
+                    .problem_seeds()
                     .iter()
                     .map(|field| (field.clone(), seed.to_string())),
             );
@@ -372,9 +372,9 @@ impl<'a> Runner<'a> {
             &self.specs,
         )?;
         let mut plan = Plan { variant, ..plan };
-        plan.files
-            .iter()
-            .try_for_each(|path| self.refuse_changed(path))?;
+        for path in &plan.files {
+            self.refuse_changed(path)?;
+        }
         let mut solver = None;
         if let Some(contender) = contender {
             (plan.bidding, solver) = contender.check(&plan, self.registry)?;
@@ -388,8 +388,9 @@ impl<'a> Runner<'a> {
     }
 
     fn contenders(&self, list: &str) -> Result<Vec<Contender>, Diagnostics> {
-        Contender::parse_list(list, self.registry)
-            .map_err(|error| self.refusal(CONTENDER, &error.0, "see `huddle compare --help`"))
+        Contender::parse_list(list, self.registry).map_err(|error| {
+            self.refusal(CONTENDER, &error.to_string(), "see `huddle compare --help`")
+        })
     }
 
     /// Gives each contender a variant of its own. One value can stand for several, as
@@ -462,7 +463,7 @@ impl<'a> Runner<'a> {
     pub fn run(&self, number: u64, control: &Control) -> Result<Option<Run>, RunError> {
         let index @ RunIndex {
             variant, problem, ..
-        } = self.study.place(number);
+        } = self.study.index(number);
         let task = self.tasks.get((variant, problem), || {
             self.task(variant, problem).map(Arc::new)
         })?;
@@ -510,8 +511,10 @@ impl<'a> Runner<'a> {
             return Ok(None);
         }
         let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
-        optimum.inspect(|optimum| optimum.judge(&mut summary));
-        let warnings = summary["notices"]
+        if let Some(optimum) = optimum {
+            optimum.judge(&mut summary);
+        }
+        let notices = summary["notices"]
             .as_array()
             .into_iter()
             .flatten()
@@ -523,23 +526,24 @@ impl<'a> Runner<'a> {
         );
         let has_given_up =
             solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
-        let warnings = warnings.chain(has_given_up.then_some(NOT_TRIED));
-        let new = warnings.filter(|warning| {
-            let mut known = self.warnings.lock();
-            let first = known.entry(gist(warning)).or_insert(u64::MAX);
+        let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
+        // Runs end in any order. To report a warning only for the lowest run number so far keeps the first one in the results the same.
+        let new = notices.filter(|notice| {
+            let mut known = self.notices.lock();
+            let first = known.entry(gist(notice)).or_insert(u64::MAX);
             std::mem::replace(first, number.min(*first)) > number
         });
         let warnings = new
             .map(|warning| warning.replace(char::is_control, " "))
             .join("\t");
         // Random faults decide which problem a solver gets.
-        let is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
-        let drawn =
-            self.study.all_problems() > 1 || solver.map_or(plan.depends_on_seed(), is_random);
+        let solver_is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
+        let is_random = self.study.all_problems() > 1
+            || solver.map_or(plan.draws_from_seed(), solver_is_random);
         Ok(Some(Run {
             run: number,
-            drawn,
-            warnings,
+            is_random,
+            notices,
             ..Run::of(&summary, &self.study.metrics)
         }))
     }
@@ -642,8 +646,7 @@ impl<'a> Runner<'a> {
     }
 }
 
-/// The problem with which a run ends. Events may change it, and some changes are drawn from the
-/// seed. Container nodes and links that are lost for good are no part of it. Fails if no node is
+/// The problem with which a run ends. Events may change it, and some changes depend on the seed. Container nodes and links that are lost for good are no part of it. Fails if no node is
 /// left.
 fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     if plan.faults.is_empty() {
@@ -654,10 +657,10 @@ fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     }
 }
 
-/// The last `most` results of something that takes long. Whoever asks first computes a result, and
+/// The last `capacity` results of a slow computation. Whoever asks first computes a result, and
 /// others wait for it.
 struct Cache<K, V> {
-    most: usize,
+    capacity: usize,
     kept: Mutex<VecDeque<(K, Arc<OnceLock<V>>)>>,
 }
 
@@ -669,7 +672,7 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
             .find(|(known, _)| *known == key)
             .map(|(_, slot)| Arc::clone(slot));
         let slot = known.unwrap_or_else(|| {
-            kept.truncate(self.most - 1);
+            kept.truncate(self.capacity - 1);
             kept.push_front((key, Arc::default()));
             Arc::clone(&kept[0].1)
         });

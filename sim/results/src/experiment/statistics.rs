@@ -1,12 +1,12 @@
-//! Estimates with 95% intervals, and tests of differences in pairs.
+//! Estimates with 95% confidence intervals, and paired tests.
 //!
-//! | of | estimate | difference of pairs |
-//! |---|---|---|
-//! | numbers | mean, interval after Student | t-test |
-//! | yes or no | share, interval after Wilson | exact test after McNemar, interval after Bonett and Price |
+//! | of | estimate | paired difference | paired ratio |
+//! |---|---|---|---|
+//! | numbers | mean, t interval | paired t-test | Fieller interval |
+//! | yes or no | proportion, Wilson interval | McNemar's exact test, Bonett–Price interval | |
 //!
-//! Several tests together are corrected after [Holm](holm). Special functions come from the crate
-//! `special`, which computes alike on every machine. Tests compare everything with SciPy.
+//! The p-values of several tests are [Holm-adjusted](holm). Special functions come from the crate
+//! `special`, which gives the same results on every machine. Tests compare them with SciPy.
 
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -14,14 +14,14 @@ use special::Beta;
 
 use crate::percentile;
 
-/// The confidence of every interval.
+/// The confidence level of every interval.
 pub const CONFIDENCE: f64 = 0.95;
 
-/// A difference is claimed if its corrected p-value is below this.
+/// The significance level for Holm-adjusted p-values.
 pub const SIGNIFICANCE: f64 = 0.05;
 
 /// The 97.5% quantile of the standard normal distribution.
-const QUANTILE: f64 = 1.959_963_984_540_054;
+const NORMAL_QUANTILE: f64 = 1.959_963_984_540_054;
 
 /// A mean or a share, with its interval.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,43 +38,48 @@ pub struct Estimate {
 }
 
 impl Estimate {
-    /// The mean with its interval after Student; `None` without figures.
-    pub fn mean(figures: &[f64], is_sample: bool) -> Option<Self> {
-        let (mean, error) = mean_and_error(figures)?;
-        let half = error
+    /// The ends of the confidence interval, if there is one.
+    pub fn interval(&self) -> Option<(f64, f64)> {
+        self.low.zip(self.high)
+    }
+
+    /// The mean with its t interval; `None` without values.
+    pub fn mean(values: &[f64], is_sample: bool) -> Option<Self> {
+        let (mean, error) = mean_and_error(values)?;
+        let margin = error
             .filter(|_| is_sample)
-            .map(|error| error * student_quantile(figures.len() as f64 - 1.0));
-        let (low, high) = half.map(|half| (mean - half, mean + half)).unzip();
+            .map(|error| error * t_quantile(values.len() as f64 - 1.0));
+        let (low, high) = margin.map(|margin| (mean - margin, mean + margin)).unzip();
         Some(Self {
-            runs: figures.len() as u64,
+            runs: values.len() as u64,
             mean,
             low,
             high,
         })
     }
 
-    /// The share with the score interval of Wilson ("Probable inference, the law of succession, and
+    /// The proportion with its Wilson interval ("Probable inference, the law of succession, and
     /// statistical inference", JASA 22, 1927), which is also right for small samples and for shares
     /// of 0 and 1. `None` without runs. If a unit of the sample has several runs, its share of them
-    /// goes into `count`, and the interval is rather too wide.
+    /// goes into `count`, and the interval is conservative.
     pub fn share(count: f64, runs: u64, is_sample: bool) -> Option<Self> {
         let share = count / runs as f64;
         let size = runs as f64;
-        let square = QUANTILE * QUANTILE;
+        let square = NORMAL_QUANTILE * NORMAL_QUANTILE;
         let scale = 1.0 + square / size;
         let centre = (share + square / (2.0 * size)) / scale;
         let spread = share * (1.0 - share) / size + square / (4.0 * size * size);
-        let half = QUANTILE * spread.sqrt() / scale;
+        let margin = NORMAL_QUANTILE * spread.sqrt() / scale;
         // For shares of 0 and 1 the interval ends exactly there; rounding must not change that.
         let low = if count == 0.0 {
             0.0
         } else {
-            (centre - half).max(0.0)
+            (centre - margin).max(0.0)
         };
         let high = if count == size {
             1.0
         } else {
-            (centre + half).min(1.0)
+            (centre + margin).min(1.0)
         };
         let (low, high) = is_sample.then_some((low, high)).unzip();
         (runs > 0).then_some(Self {
@@ -86,20 +91,23 @@ impl Estimate {
     }
 }
 
-/// The distribution of a number over runs. Deciles are by nearest rank, so that they are numbers of
-/// actual runs.
+/// The distribution of a number over runs. Percentiles are by nearest rank, so that they are values of actual runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
-    /// The smallest one.
-    pub least: f64,
-    /// One in ten runs has at most this.
-    pub first_decile: f64,
+    /// The minimum.
+    #[serde(rename = "least")]
+    pub min: f64,
+    /// The 10th percentile.
+    #[serde(rename = "first_decile")]
+    pub p10: f64,
     /// The median; for an even number of runs, the mean of the two in the middle.
     pub median: f64,
-    /// Nine in ten runs have at most this.
-    pub ninth_decile: f64,
-    /// The largest one.
-    pub most: f64,
+    /// The 90th percentile.
+    #[serde(rename = "ninth_decile")]
+    pub p90: f64,
+    /// The maximum.
+    #[serde(rename = "most")]
+    pub max: f64,
 }
 
 impl Spread {
@@ -109,25 +117,86 @@ impl Spread {
         let at = |percent| percentile(&numbers, percent);
         let median = f64::midpoint(at(50)?, numbers[numbers.len() / 2]);
         Some(Self {
-            least: at(0)?,
-            first_decile: at(10)?,
+            min: at(0)?,
+            p10: at(10)?,
             median,
-            ninth_decile: at(90)?,
-            most: at(100)?,
+            p90: at(90)?,
+            max: at(100)?,
         })
     }
 }
 
-/// A difference between pairs, and how certain it is.
+/// The ratio of two paired means.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct Ratio {
+    /// The ratio of the means, not the mean of the ratios.
+    pub value: f64,
+    /// Lower end of the 95% interval; `null` for a single pair, or if runs do not depend on their
+    /// seeds.
+    pub low: Option<f64>,
+    /// Upper end of the interval.
+    pub high: Option<f64>,
+}
+
+impl Ratio {
+    /// The ratio with its Fieller interval ("Some problems in interval estimation", JRSS B 16,
+    /// 1954): all r for which the paired t-test accepts that `numerator − r × denominator` has a
+    /// mean of 0. So it excludes 1 exactly if that test finds a difference.
+    ///
+    /// `None` unless both means are significantly above 0; the interval would reach 0 or infinity.
+    pub fn of(numerators: &[f64], denominators: &[f64], is_sample: bool) -> Option<Self> {
+        let (y, y_error) = mean_and_error(numerators)?;
+        let (x, x_error) = mean_and_error(denominators)?;
+        if x <= 0.0 || y <= 0.0 {
+            return None;
+        }
+        let value = y / x;
+        let Some((x_error, y_error)) = x_error.zip(y_error).filter(|_| is_sample) else {
+            return Some(Self {
+                value,
+                low: None,
+                high: None,
+            });
+        };
+        let size = numerators.len() as f64;
+        let products = denominators
+            .iter()
+            .zip(numerators)
+            .map(|(a, b)| (a - x) * (b - y));
+        let covariance = products.sum::<f64>() / (size - 1.0) / size;
+        // The ends are the roots of a r² − 2 b r + c.
+        let t = t_quantile(size - 1.0);
+        let a = x * x - t * t * x_error * x_error;
+        let b = x * y - t * t * covariance;
+        let c = y * y - t * t * y_error * y_error;
+        let root = (b * b - a * c).max(0.0).sqrt();
+        (a > 0.0 && c > 0.0).then(|| Self {
+            value,
+            low: Some((b - root) / a),
+            high: Some((b + root) / a),
+        })
+    }
+
+    /// The same with numerator and denominator exchanged.
+    pub fn inverse(self) -> Self {
+        Self {
+            value: self.value.recip(),
+            low: self.high.map(f64::recip),
+            high: self.low.map(f64::recip),
+        }
+    }
+}
+
+/// A paired difference with its test.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Difference {
     /// The mean difference of all pairs with its interval.
     #[serde(flatten)]
     pub estimate: Estimate,
-    /// The chance of a difference at least as large if there is none; `null` if there is nothing to
+    /// The two-sided p-value; `null` if there is nothing to
     /// test, as with a single pair.
     pub p: Option<f64>,
-    /// The test.
+    /// The test that gave `p`.
     pub test: Test,
 }
 
@@ -135,18 +204,18 @@ pub struct Difference {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Test {
-    /// Student's t-test of the differences.
+    /// The paired t-test.
     PairedT,
-    /// The sign test, if all differences are equal and not 0: their spread is then unknown.
+    /// The sign test, if all differences are equal and not 0: the t statistic is then undefined.
     Sign,
-    /// McNemar's exact test of the pairs in which only one has a property.
+    /// McNemar's exact test of the discordant pairs.
     McNemar,
     /// None: the runs do not depend on their seeds, so that they are no sample.
     None,
 }
 
 impl Difference {
-    /// Of numbers; `None` without pairs.
+    /// The mean of paired differences; `None` without pairs.
     pub fn of_numbers(differences: &[f64], is_sample: bool) -> Option<Self> {
         let estimate = Estimate::mean(differences, is_sample)?;
         if !is_sample {
@@ -162,27 +231,26 @@ impl Difference {
             Some(0.0) if mean == 0.0 => (Some(1.0), Test::PairedT),
             Some(0.0) => (Some(0.5_f64.powi(freedom)), Test::Sign),
             _ => (
-                error.map(|error| student_p(mean / error, freedom.into())),
+                error.map(|error| t_test_p(mean / error, freedom.into())),
                 Test::PairedT,
             ),
         };
         Some(Self { estimate, p, test })
     }
 
-    /// Of a property that only the second of a pair has in `gained` pairs, and only the first in
-    /// `lost` of them. The interval is after Bonett and Price ("Adjusted Wald confidence interval
+    /// The difference of two paired proportions. Only the second run succeeds in `gained` pairs, and only the first in `lost` pairs. The interval is that of Bonett and Price ("Adjusted Wald confidence interval
     /// for a difference of binomial proportions based on paired data", Journal of Educational and
     /// Behavioral Statistics 37, 2012).
-    pub fn of_property(gained: u64, lost: u64, pairs: u64, is_sample: bool) -> Option<Self> {
+    pub fn of_proportions(gained: u64, lost: u64, pairs: u64, is_sample: bool) -> Option<Self> {
         let mean = (gained as f64 - lost as f64) / pairs as f64;
         let share = |count: u64| (count as f64 + 1.0) / (pairs as f64 + 2.0);
         let up = share(gained);
         let down = share(lost);
-        let half =
-            QUANTILE * ((up + down - (up - down) * (up - down)) / (pairs as f64 + 2.0)).sqrt();
+        let margin = NORMAL_QUANTILE
+            * ((up + down - (up - down) * (up - down)) / (pairs as f64 + 2.0)).sqrt();
         let ends = (
-            (up - down - half).max(-1.0).min(mean),
-            (up - down + half).min(1.0).max(mean),
+            (up - down - margin).max(-1.0).min(mean),
+            (up - down + margin).min(1.0).max(mean),
         );
         let (low, high) = is_sample.then_some(ends).unzip();
         let estimate = Estimate {
@@ -191,21 +259,19 @@ impl Difference {
             low,
             high,
         };
-        let p = is_sample.then(|| even_odds_p(gained.min(lost), gained + lost));
+        let p = is_sample.then(|| binomial_test_p(gained.min(lost), gained + lost));
         let test = if is_sample { Test::McNemar } else { Test::None };
         (pairs > 0).then_some(Self { estimate, p, test })
     }
 
-    /// Whether it may be claimed, by its corrected p-value. Without a sample there is nothing
-    /// uncertain about it.
-    pub fn is_certain(&self) -> bool {
+    /// Whether the p-value is below [`SIGNIFICANCE`]. Between deterministic runs, any difference counts.
+    pub fn is_significant(&self) -> bool {
         self.estimate.mean != 0.0
             && (self.test == Test::None || self.p.is_some_and(|p| p < SIGNIFICANCE))
     }
 }
 
-/// Corrects p-values of tests that are told together, so that a wrong one among them is as rare as
-/// in a single test.
+/// Adjusts p-values by the Holm–Bonferroni method, which bounds the family-wise error rate.
 ///
 /// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal
 /// of Statistics 6 (1979).
@@ -219,70 +285,58 @@ pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
     }
 }
 
-/// Hedges' g: the mean difference between two groups in units of the standard deviation within
-/// groups. Several pairs of groups have one standard deviation in common, so that what differs
-/// between pairs does not count as spread. `None` if no group varies.
+/// Hedges' g: the difference between the means of two groups of equal size, in units of their
+/// pooled standard deviation. `None` if neither varies.
 ///
 /// Source: L. V. Hedges, "Distribution theory for Glass's estimator of effect size and related
 /// estimators", Journal of Educational Statistics 6 (1981).
-pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option<f64> {
-    let mut sum = 0.0;
-    let mut runs = 0.0;
-    let mut squares = 0.0;
-    let mut freedom = 0.0;
-    for (first, second) in pairs {
-        let [one, other] = [first, second].map(|group| {
-            let (mean, error) = mean_and_error(group).unwrap_or_default();
-            let size = group.len() as f64;
-            squares += error.map_or(0.0, |error| error * error * size * (size - 1.0));
-            freedom += size - 1.0;
-            mean
-        });
-        sum += (other - one) * first.len() as f64;
-        runs += first.len() as f64;
-    }
-    let spread = (squares / freedom).sqrt();
-    (freedom > 0.0 && spread > 0.0)
-        .then(|| (1.0 - 3.0 / (4.0 * freedom - 1.0)) * sum / runs / spread)
+pub fn hedges(first: &[f64], second: &[f64]) -> Option<f64> {
+    let (first_mean, first_error) = mean_and_error(first)?;
+    let (second_mean, second_error) = mean_and_error(second)?;
+    let size = first.len() as f64;
+    let variance = (first_error?.powi(2) + second_error?.powi(2)) * size / 2.0;
+    let freedom = 2.0 * (size - 1.0);
+    let bias_correction = 1.0 - 3.0 / (4.0 * freedom - 1.0);
+    (variance > 0.0).then(|| bias_correction * (second_mean - first_mean) / variance.sqrt())
 }
 
-/// The mean and its standard error, which a single figure does not have. Equal figures have exactly
+/// The mean and its standard error, which a single value does not have. Equal values have exactly
 /// their mean, and no error.
-fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
-    let first = *figures.first()?;
-    let size = figures.len() as f64;
+fn mean_and_error(values: &[f64]) -> Option<(f64, Option<f64>)> {
+    let first = *values.first()?;
+    let size = values.len() as f64;
     // Differences of equal times may differ in their last digits.
-    if figures
+    if values
         .iter()
-        .all(|figure| (figure - first).abs() <= 1e-9 * first.abs())
+        .all(|value| (value - first).abs() <= 1e-9 * first.abs())
     {
-        return Some((first, (figures.len() > 1).then_some(0.0)));
+        return Some((first, (values.len() > 1).then_some(0.0)));
     }
-    let mean = figures.iter().sum::<f64>() / size;
-    let squares: f64 = figures
+    let mean = values.iter().sum::<f64>() / size;
+    let squares: f64 = values
         .iter()
-        .map(|figure| (figure - mean) * (figure - mean))
+        .map(|value| (value - mean) * (value - mean))
         .sum();
     Some((mean, Some((squares / (size - 1.0) / size).sqrt())))
 }
 
-/// The chance that Student's t is at least as far from 0.
-fn student_p(t: f64, freedom: f64) -> f64 {
+/// The two-sided p-value of a t statistic with so many degrees of freedom.
+fn t_test_p(t: f64, freedom: f64) -> f64 {
     let a = freedom / 2.0;
     let b = 0.5;
     (freedom / (freedom + t * t)).inc_beta(a, b, a.ln_beta(b))
 }
 
-/// The 97.5% quantile of Student's t.
-fn student_quantile(freedom: f64) -> f64 {
+/// The 97.5% quantile of the t distribution.
+fn t_quantile(freedom: f64) -> f64 {
     let a = freedom / 2.0;
     let b = 0.5;
     let x = (1.0 - CONFIDENCE).inv_inc_beta(a, b, a.ln_beta(b));
     (freedom * (1.0 / x - 1.0)).sqrt()
 }
 
-/// The chance that in `all` tosses of a coin the rarer side comes up at most `rarer` times.
-fn even_odds_p(rarer: u64, all: u64) -> f64 {
+/// The two-sided p-value of the exact binomial test against a probability of one half.
+fn binomial_test_p(rarer: u64, all: u64) -> f64 {
     if 2 * rarer >= all {
         return 1.0;
     }
@@ -364,7 +418,7 @@ mod tests {
         }
         for test in &known.mcnemar {
             near(
-                Difference::of_property(test.gained, test.lost, 500, true)
+                Difference::of_proportions(test.gained, test.lost, 500, true)
                     .unwrap()
                     .p
                     .unwrap(),
@@ -372,7 +426,7 @@ mod tests {
             );
         }
         for quantile in &known.quantiles {
-            near(student_quantile(quantile.freedom), quantile.t);
+            near(t_quantile(quantile.freedom), quantile.t);
         }
     }
 
@@ -380,16 +434,18 @@ mod tests {
     fn the_interval_of_paired_shares_is_the_one_computed_by_hand() {
         // Of 56 pairs, 14 have the property only in the second run and 7 only in the first: with
         // one more of each, 15/58 less 8/58.
-        let found = Difference::of_property(14, 7, 56, true).unwrap().estimate;
+        let found = Difference::of_proportions(14, 7, 56, true)
+            .unwrap()
+            .estimate;
         let centre = 7.0 / 58.0;
-        let half = 1.959_963_985 * ((23.0 / 58.0 - centre * centre) / 58.0_f64).sqrt();
-        near(found.low.unwrap(), centre - half);
-        near(found.high.unwrap(), centre + half);
+        let margin = 1.959_963_985 * ((23.0 / 58.0 - centre * centre) / 58.0_f64).sqrt();
+        near(found.low.unwrap(), centre - margin);
+        near(found.high.unwrap(), centre + margin);
         assert_eq!(found.mean, 0.125);
     }
 
     #[test]
-    fn p_values_are_corrected_as_by_hand() {
+    fn p_values_are_adjusted_as_by_hand() {
         // Smallest times 4, next times 3, ..., never below the one before.
         let mut values = [0.02, 0.01, 0.03, 0.5];
         holm(values.iter_mut());
@@ -400,24 +456,29 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_between_pairs_of_groups_is_no_spread() {
-        // Both pairs differ by 2 with a variance of 1 in each group; their levels are far apart.
-        let groups = [
-            ([1.0, 2.0, 3.0], [3.0, 4.0, 5.0]),
-            ([101.0, 102.0, 103.0], [103.0, 104.0, 105.0]),
-        ];
-        let found = hedges(
-            groups
-                .iter()
-                .map(|(one, other)| (one.as_slice(), other.as_slice())),
-        )
-        .unwrap();
-        near(found, 2.0 * (1.0 - 3.0 / 31.0));
-        assert_eq!(
-            hedges([([1.0, 1.0].as_slice(), [2.0, 2.0].as_slice())].into_iter()),
-            None,
-            "no group varies"
-        );
+    fn the_effect_size_is_the_one_computed_by_hand() {
+        // The means differ by 2, and each group has a variance of 1.
+        let found = hedges(&[1.0, 2.0, 3.0], &[3.0, 4.0, 5.0]).unwrap();
+        near(found, 2.0 * (1.0 - 3.0 / 15.0));
+        assert_eq!(hedges(&[1.0, 1.0], &[2.0, 2.0]), None, "no group varies");
+    }
+
+    #[test]
+    fn at_the_ends_of_the_interval_of_a_ratio_the_paired_t_test_has_a_p_of_five_percent() {
+        let slow = [41.0, 95.0, 60.0, 130.0, 77.0, 52.0];
+        let fast = [12.0, 20.0, 19.0, 31.0, 15.0, 16.0];
+        let ratio = Ratio::of(&slow, &fast, true).unwrap();
+        near(ratio.value, 455.0 / 113.0);
+        assert!(ratio.low < Some(ratio.value) && Some(ratio.value) < ratio.high);
+        for end in [ratio.low.unwrap(), ratio.high.unwrap()] {
+            let residuals = slow.iter().zip(fast).map(|(slow, fast)| slow - end * fast);
+            let test = Difference::of_numbers(&residuals.collect_vec(), true).unwrap();
+            near(test.p.unwrap(), 0.05);
+        }
+        let inverse = Ratio::of(&fast, &slow, true).unwrap();
+        near(inverse.low.unwrap(), ratio.inverse().low.unwrap());
+        let may_be_zero = [0.0, 0.0, 0.0, 9.0, 0.0, 1.0];
+        assert_eq!(Ratio::of(&slow, &may_be_zero, true), None);
     }
 
     #[test]
@@ -430,8 +491,8 @@ mod tests {
         assert_eq!(Estimate::mean(&[3.5], true).unwrap().low, None);
         let exact = Difference::of_numbers(&[2.0, 2.0], false).unwrap();
         assert!(
-            exact.is_certain() && exact.p.is_none(),
-            "nothing was drawn, so nothing is uncertain"
+            exact.is_significant() && exact.p.is_none(),
+            "nothing is random, so nothing is uncertain"
         );
         // Five equal differences of either sign have a chance of 1 in 16.
         let equal = Difference::of_numbers(&[2.0; 5], true).unwrap();
@@ -439,20 +500,15 @@ mod tests {
     }
 
     #[test]
-    fn deciles_are_figures_of_actual_runs_and_the_median_is_in_the_middle() {
+    fn percentiles_are_values_of_actual_runs_and_the_median_is_in_the_middle() {
         let spread = Spread::of((1..=10).rev().map(f64::from)).unwrap();
         assert_eq!(
-            (
-                spread.least,
-                spread.median,
-                spread.ninth_decile,
-                spread.most
-            ),
+            (spread.min, spread.median, spread.p90, spread.max),
             (1.0, 5.5, 9.0, 10.0)
         );
         let one = Spread::of([7.0].into_iter()).unwrap();
         assert_eq!(
-            (one.least, one.median, one.ninth_decile, one.most),
+            (one.min, one.median, one.p90, one.max),
             (7.0, 7.0, 7.0, 7.0)
         );
         assert_eq!(Spread::of(std::iter::empty()), None);

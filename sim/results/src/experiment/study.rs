@@ -10,14 +10,15 @@ use serde::{Deserialize, Serialize};
 
 use super::CONTENDER;
 use super::design::Design;
-use super::factor::{Factor, StudyError, refuse};
+use super::error::StudyError;
+use super::factor::Factor;
 use super::run::Run;
 use crate::expectation::OF_OPTIMUM;
 
 /// The most runs of one study.
 pub const MAX_RUNS: u64 = 1_000_000_000;
 
-/// What a random container is drawn from.
+/// The field with the seed of a random container.
 pub const CONTAINER_SEED: &str = "container.seed";
 
 /// Fields that an experiment does not read. Their values would give the same runs again.
@@ -41,7 +42,7 @@ pub struct Study {
     pub factors: Vec<Factor>,
     /// Which combinations of values to run.
     pub design: Design,
-    /// Number of problems that are drawn from each scenario; `None` for the scenario as it is.
+    /// Number of problems that are generated from each scenario; `None` for the scenario as it is.
     pub problems: Option<u64>,
     /// The fields that get a new seed for each problem, besides `run.seed`.
     pub draw: Vec<String>,
@@ -50,13 +51,13 @@ pub struct Study {
     /// The keys of all metrics that some run may have. They are found out from the plans.
     #[serde(default)]
     pub metrics: Vec<String>,
-    /// Whether some runs have no share of the optimum: their stitching is of fewer request nodes,
-    /// or the optimum is not above 0. This is known once they are done.
+    /// Whether some valid runs have no optimality: they stitch fewer request nodes than the optimum,
+    /// or that is not above 0. This is known once they are done.
     #[serde(skip)]
     pub lacks_optimality: bool,
 }
 
-/// What a run is about.
+/// The coordinates of a run in its study.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct RunIndex {
     /// Number of the variant, from 0.
@@ -74,8 +75,8 @@ fn lies_within(field: &str, outer: &str) -> bool {
         .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }
 
-/// The short name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`.
-fn plain(field: &str) -> String {
+/// The canonical name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`.
+fn canonical(field: &str) -> String {
     let parameter = field
         .strip_prefix("bidding.strategy.")
         .and_then(|rest| rest.split_once('.'));
@@ -106,8 +107,8 @@ impl Study {
         self.variants().saturating_mul(self.runs_each())
     }
 
-    /// What a run is about.
-    pub fn place(&self, run: u64) -> RunIndex {
+    /// The variant, problem and repetition of a run.
+    pub fn index(&self, run: u64) -> RunIndex {
         let variant = run / self.runs_each();
         let rest = run % self.runs_each();
         RunIndex {
@@ -120,12 +121,12 @@ impl Study {
     /// What to add to the seed of a problem for a run. All combinations of a grid have the same
     /// seeds. Random ones may have the same values by chance, so each has seeds of its own:
     /// otherwise the same run could count twice.
-    pub fn seed_offset(&self, place: RunIndex) -> u64 {
-        let offset = place.repetition * self.all_problems();
+    pub fn seed_offset(&self, index: RunIndex) -> u64 {
+        let offset = index.repetition * self.all_problems();
         if self.design == Design::Grid {
             offset
         } else {
-            offset * self.variants() + place.variant
+            offset * self.variants() + index.variant
         }
     }
 
@@ -163,137 +164,125 @@ impl Study {
         metric.is_main || (metric.key == "welfare" && !has_share())
     }
 
-    /// The last keys of a field: as few as tell it from the other fields that vary.
-    pub fn short<'f>(&self, field: &'f str) -> &'f str {
-        let others = self
-            .factors
-            .iter()
-            .map(|factor| &factor.field)
-            .filter(|other| *other != field);
-        let mut ends = field.rmatch_indices('.').map(|(dot, _)| &field[dot..]);
-        ends.find(|end| !others.clone().any(|other| other.ends_with(end)))
-            .map_or(field, |end| &end[1..])
-    }
-
-    /// Checks the fields together.
+    /// Checks that the scenarios, the settings and the factors go together.
     ///
     /// # Errors
-    /// When a scenario is given twice, a field varies twice, is replaced or changes nothing, a grid
-    /// has a range without steps, or there are too many runs.
+    /// When runs would count twice, the values of a field would be overwritten or ignored, or there
+    /// are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
-        if let Some(path) = self
+        let mut duplicates = self
             .scenarios
             .iter()
-            .duplicates_by(|path| path.canonicalize().unwrap_or((*path).clone()))
-            .next()
-        {
-            return refuse(format!(
-                "{} is given twice, so its runs would count twice",
-                path.display()
-            ));
+            .duplicates_by(|path| path.canonicalize().unwrap_or((*path).clone()));
+        if let Some(path) = duplicates.next() {
+            return Err(StudyError::DuplicateScenario(path.clone()));
         }
-        for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
-            if self.factors[..position]
-                .iter()
-                .any(|other| plain(&other.field) == plain(field))
-            {
-                return refuse(format!("`{field}` varies twice"));
-            }
-            let is_within = |outer: &str| lies_within(field, outer);
-            // A strategy that is set still says which parameters there are.
-            for (set, _) in self
-                .set
-                .iter()
-                .filter(|(set, _)| set != field || set != "bidding.strategy")
-            {
-                if plain(set) == plain(field) {
-                    return refuse(format!("`{field}` is set, but it also varies"));
-                } else if lies_within(set, field) && parameter_name(set).is_none() {
-                    return refuse(format!(
-                        "`{set}` is set, but the values of `{field}` would replace it"
-                    ));
-                }
-            }
-            let later = self.factors[position + 1..]
-                .iter()
-                .map(|other| other.field.as_str());
-            let contenders = self
-                .factors
-                .iter()
-                .find(|other| other.field == super::CONTENDER);
-            let mut settings = contenders
-                .and_then(|it| it.levels.listed())
-                .into_iter()
-                .flatten();
-            let parameter = field
-                .strip_prefix("bidding.")
-                .or(field.strip_prefix("solvers."))
-                .and_then(|path| path.rsplit('.').next());
-            let sets = |contender: &&String| {
-                parameter.is_some_and(|name| contender.contains(&format!(":{name}=")))
-            };
-            let drawn = self
-                .draw
-                .iter()
-                .filter(|_| self.problems.is_some_and(|problems| problems > 1));
-            if let Some(outer) = later
-                .filter(|other| other != field)
-                .find(|other| is_within(other))
-            {
-                return refuse(format!(
-                    "`{outer}` would replace the values of `{field}`; let it vary first"
-                ));
-            } else if contenders.is_some() && field == "bidding.strategy" {
-                return refuse(format!(
-                    "the contenders would replace the values of `{field}`; list these strategies \
-                     among them"
-                ));
-            } else if let Some(contender) = settings.find(sets) {
-                return refuse(format!(
-                    "the contender `{contender}` would replace the values of `{field}`"
-                ));
-            } else if drawn.map(String::as_str).any(is_within) {
-                return refuse(format!(
-                    "`{field}` varies, but it is also drawn anew for each problem"
-                ));
-            }
-            let mut names = contenders
-                .and_then(|it| it.levels.listed())
-                .into_iter()
-                .flatten();
-            let is_used = names.any(|name| {
-                field
-                    .split('.')
-                    .nth(1)
-                    .is_none_or(|solver| name.contains(solver))
-            });
-            if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && !is_used {
-                return refuse(format!(
-                    "`{field}` changes nothing in an experiment, so every value would give the \
-                     same runs; `seeds` is the number of runs of each combination"
-                ));
-            }
-            if self.design == Design::Grid && levels.listed().is_none() {
-                return refuse(format!(
-                    "`{field}` has a range without steps, which a grid cannot cover; add a step, \
-                     or use a random or latin hypercube design"
-                ));
+        for (position, factor) in self.factors.iter().enumerate() {
+            self.check_against_factors(position)?;
+            self.check_against_settings(&factor.field)?;
+            self.check_against_contenders(&factor.field)?;
+            if self.design == Design::Grid && factor.levels.listed().is_none() {
+                return Err(StudyError::RangeInGrid(factor.field.clone()));
             }
         }
-        let is_drawn =
-            |field| self.draw.contains(field) && self.problems.is_some_and(|problems| problems > 1);
-        if let Some((field, _)) = self.set.iter().find(|(field, _)| is_drawn(field)) {
-            return refuse(format!(
-                "`{field}` is set, but it is also drawn anew for each problem"
-            ));
+        let mut set = self.set.iter().map(|(field, _)| field);
+        if let Some(field) = set.find(|field| self.problem_seeds().contains(field)) {
+            return Err(StudyError::SetProblemSeed(field.clone()));
         }
         match self.runs() {
             0..=MAX_RUNS => Ok(()),
-            runs => refuse(format!(
-                "{runs} runs are too many; at most {MAX_RUNS} are allowed"
-            )),
+            runs => Err(StudyError::TooManyRuns(runs)),
         }
     }
+
+    /// The fields that get a new seed for each problem; none if a scenario is only one problem.
+    pub(super) fn problem_seeds(&self) -> &[String] {
+        match self.problems {
+            Some(2..) => &self.draw,
+            _ => &[],
+        }
+    }
+
+    fn check_against_factors(&self, position: usize) -> Result<(), StudyError> {
+        let field = &self.factors[position].field;
+        // Values are applied in the order of the factors.
+        for Factor { field: later, .. } in &self.factors[position + 1..] {
+            if canonical(later) == canonical(field) {
+                return Err(StudyError::DuplicateFactor(later.clone()));
+            }
+            if lies_within(field, later) {
+                return Err(StudyError::FactorReplaced(later.clone(), field.clone()));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_against_settings(&self, field: &str) -> Result<(), StudyError> {
+        for (set, _) in &self.set {
+            // A strategy that is set and varies still says which parameters there are.
+            if set == field && set == "bidding.strategy" {
+                continue;
+            }
+            if canonical(set) == canonical(field) {
+                return Err(StudyError::SetAndVaried(field.to_owned()));
+            }
+            if lies_within(set, field) && parameter_name(set).is_none() {
+                return Err(StudyError::SettingReplaced(set.clone(), field.to_owned()));
+            }
+        }
+        let mut seeds = self.problem_seeds().iter();
+        if seeds.any(|seed| lies_within(field, seed)) {
+            return Err(StudyError::VariedProblemSeed(field.to_owned()));
+        }
+        if UNREAD.iter().any(|unread| lies_within(field, unread)) {
+            return Err(StudyError::NoEffect(field.to_owned()));
+        }
+        Ok(())
+    }
+
+    fn check_against_contenders(&self, field: &str) -> Result<(), StudyError> {
+        let contenders = self
+            .factors
+            .iter()
+            .find(|factor| factor.field == CONTENDER)
+            .and_then(|factor| factor.levels.listed())
+            .unwrap_or_default();
+        if !contenders.is_empty() && field == "bidding.strategy" {
+            return Err(StudyError::StrategyAndContenders);
+        }
+        let parameter = field
+            .strip_prefix("bidding.")
+            .or(field.strip_prefix("solvers."))
+            .and_then(|path| path.rsplit('.').next());
+        if let Some(name) = parameter
+            && let Some(contender) = contenders
+                .iter()
+                .find(|it| it.contains(&format!(":{name}=")))
+        {
+            return Err(StudyError::ContenderSetsFactor(
+                contender.clone(),
+                field.to_owned(),
+            ));
+        }
+        // The settings of a solver matter only if it takes part.
+        let solver = field.split('.').nth(1).unwrap_or_default();
+        if lies_within(field, "solvers") && !contenders.iter().any(|it| it.contains(solver)) {
+            return Err(StudyError::NoEffect(field.to_owned()));
+        }
+        Ok(())
+    }
+}
+
+/// The last keys of a field: as few as tell it from the other `fields`.
+pub(super) fn short_field<'f, 'o>(
+    field: &'f str,
+    fields: impl Iterator<Item = &'o String> + Clone,
+) -> &'f str {
+    let others = fields.filter(|other| *other != field);
+    let mut suffixes = field.rmatch_indices('.').map(|(dot, _)| &field[dot..]);
+    suffixes
+        .find(|suffix| !others.clone().any(|other| other.ends_with(suffix)))
+        .map_or(field, |suffix| &suffix[1..])
 }
 
 /// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs

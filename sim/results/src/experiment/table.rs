@@ -13,10 +13,10 @@ use super::{Factor, Levels, Run, Study, VariantSummary};
 pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     let mut columns = Columns::<Run>::new();
     columns.integer("run", |run| run.run);
-    columns.integer("variant", |run| study.place(run.run).variant);
-    columns.integer("problem", |run| study.place(run.run).problem);
+    columns.integer("variant", |run| study.index(run.run).variant);
+    columns.integer("problem", |run| study.index(run.run).problem);
     if study.scenarios.len() > 1 {
-        let number = |run: &Run| study.place(run.run).problem / study.problems.unwrap_or(1);
+        let number = |run: &Run| study.index(run.run).problem / study.problems.unwrap_or(1);
         columns.text("scenario", move |run| {
             study.scenarios[number(run) as usize].display()
         });
@@ -25,7 +25,7 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     for (position, Factor { field, levels }) in study.factors.iter().enumerate() {
         let value = move |run: &Run| {
             study
-                .values(study.place(run.run).variant)
+                .values(study.index(run.run).variant)
                 .swap_remove(position)
         };
         let is_number = levels.numbers().is_some()
@@ -51,7 +51,7 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.integer("outcome", |run| run.outcome.map(u64::from));
     columns.boolean("expectations_met", |run| run.expectations_met);
     columns.boolean("limit_reached", |run| run.limit_reached);
-    columns.boolean("drawn", |run| run.drawn);
+    columns.boolean("drawn", |run| run.is_random);
     columns.csv_and_parquet(folder, "runs")
 }
 

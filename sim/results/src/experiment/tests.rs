@@ -48,7 +48,7 @@ fn read(place: &Path) -> Result<Study, String> {
 }
 
 #[test]
-fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
+fn a_violated_invariant_counts_also_in_a_variant_that_is_not_listed() {
     let place = place(
         "{version: 1, name: many, scenario: pair.yaml, vary: {run.seed: {from: 0, to: 10000, \
          step: 1}}, seeds: 1}",
@@ -56,7 +56,7 @@ fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
     let study = read(place.path()).unwrap();
     let broken = |run| if run == 10_000 { "agreement" } else { "" }.to_owned();
     let row = |run| {
-        Ok(Run {
+        std::io::Result::Ok(Run {
             run,
             broken: broken(run),
             ..Run::of(&serde_json::Value::Null, &study.metrics)
@@ -105,7 +105,7 @@ fn a_study_file_lists_the_variants_and_how_often_they_run() {
             variant,
             problem,
             repetition,
-        } = many.place(run);
+        } = many.index(run);
         assert_eq!((variant * 5 + problem) * 3 + repetition, run);
     }
 }
@@ -192,8 +192,8 @@ fn swept(study: &str, exact: Option<Limits>) -> Swept {
     Swept { place, rows, study }
 }
 
-fn heading(swept: &Swept, shard: Shard) -> Heading {
-    Heading::new(
+fn header(swept: &Swept, shard: Shard) -> JournalHeader {
+    JournalHeader::new(
         &swept.study,
         &[SCENARIO.to_owned()],
         7,
@@ -205,12 +205,12 @@ fn heading(swept: &Swept, shard: Shard) -> Heading {
 
 fn fill(
     folder: &Path,
-    heading: &Heading,
+    header: &JournalHeader,
     rows: &[Run],
     order: impl Iterator<Item = u64>,
 ) -> PathBuf {
     fs::create_dir_all(folder).unwrap();
-    let (mut journal, _) = Journal::open(folder, heading).unwrap();
+    let (mut journal, _) = Journal::open(folder, header).unwrap();
     for run in order {
         journal.append(&rows[run as usize]).unwrap();
     }
@@ -226,7 +226,7 @@ fn tables(folder: &Path, study: &Study, rows: impl Iterator<Item = Run>) -> [Vec
 #[test]
 fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
     let swept = swept(STUDY, None);
-    let whole = heading(&swept, Shard::WHOLE);
+    let whole = header(&swept, Shard::WHOLE);
     let order = [1, 0, 2, 3, 5, 4].into_iter().chain(6..18);
     let path = fill(
         &swept.place.path().join("whole"),
@@ -244,18 +244,20 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
         let folder = swept.place.path().join(format!("cut{cut}"));
         fs::create_dir(&folder).unwrap();
         fs::write(folder.join(Journal::FILE_NAME), &bytes[..cut]).unwrap();
-        let (mut journal, todo) = Journal::open(&folder, &whole).unwrap();
+        let (mut journal, pending) = Journal::open(&folder, &whole).unwrap();
         let lines = bytes[..cut].iter().filter(|byte| **byte == b'\n').count() as u64;
         assert_eq!(
-            todo.done(),
+            pending.done(),
             lines.saturating_sub(1),
             "cut at {cut}: only incomplete lines are lost"
         );
-        for n in 0..todo.missing() {
-            journal.append(&swept.rows[todo.run(n) as usize]).unwrap();
+        for n in 0..pending.missing() {
+            journal
+                .append(&swept.rows[pending.run(n) as usize])
+                .unwrap();
         }
         drop(journal);
-        let read = InOrder::open(&[folder.join(Journal::FILE_NAME)])
+        let read = MergedRuns::open(&[folder.join(Journal::FILE_NAME)])
             .unwrap()
             .map(Result::unwrap);
         assert_eq!(
@@ -275,14 +277,14 @@ fn more_seeds_keep_the_runs_of_a_finished_sweep() {
             None,
         );
         let folder = few.place.path().join("whole");
-        let path = fill(&folder, &heading(&few, Shard::WHOLE), &few.rows, 0..18);
-        let (mut journal, todo) = Journal::open(&folder, &heading(&more, Shard::WHOLE)).unwrap();
-        assert_eq!((todo.done(), todo.missing()), (18, 12));
-        for n in 0..todo.missing() {
-            journal.append(&more.rows[todo.run(n) as usize]).unwrap();
+        let path = fill(&folder, &header(&few, Shard::WHOLE), &few.rows, 0..18);
+        let (mut journal, pending) = Journal::open(&folder, &header(&more, Shard::WHOLE)).unwrap();
+        assert_eq!((pending.done(), pending.missing()), (18, 12));
+        for n in 0..pending.missing() {
+            journal.append(&more.rows[pending.run(n) as usize]).unwrap();
         }
         drop(journal);
-        let read: Vec<Run> = InOrder::open(&[path])
+        let read: Vec<Run> = MergedRuns::open(&[path])
             .unwrap()
             .map(Result::unwrap)
             .collect();
@@ -303,29 +305,29 @@ fn shards_in_any_order_give_the_table_of_the_whole_sweep() {
         let runs = (0..18).filter(|run| run % 4 == u64::from(index));
         fill(
             &swept.place.path().join(format!("shard{index}")),
-            &heading(&swept, shard),
+            &header(&swept, shard),
             &swept.rows,
             runs,
         )
     };
     let mut journals: Vec<PathBuf> = (0..4).map(journal).collect();
     journals.swap(0, 2);
-    let read = InOrder::open(&journals).unwrap().map(Result::unwrap);
+    let read = MergedRuns::open(&journals).unwrap().map(Result::unwrap);
     assert_eq!(
         tables(&swept.place.path().join("b"), &swept.study, read),
         expected
     );
     let refusal = |journals: &[PathBuf]| {
-        InOrder::open(journals)
+        MergedRuns::open(journals)
             .err()
             .expect("it is refused")
             .to_string()
     };
     assert!(refusal(&journals[..3]).contains("shard 4 of 4 is missing"));
     assert!(refusal(&[&journals[..], &journals[..1]].concat()).contains("the same shard"));
-    let other = Heading {
+    let other = JournalHeader {
         scenarios: vec!["another".to_owned()],
-        ..heading(&swept, Shard { index: 3, of: 4 })
+        ..header(&swept, Shard { index: 3, of: 4 })
     };
     journals[3] = fill(
         &swept.place.path().join("other"),
@@ -339,11 +341,11 @@ fn shards_in_any_order_give_the_table_of_the_whole_sweep() {
 #[test]
 fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
     let swept = swept(STUDY, None);
-    let whole = heading(&swept, Shard::WHOLE);
+    let whole = header(&swept, Shard::WHOLE);
     let folder = swept.place.path().join("whole");
     let path = fill(&folder, &whole, &swept.rows, 0..18);
     let mut bytes = fs::read(&path).unwrap();
-    let fewer = Heading {
+    let fewer = JournalHeader {
         study: Study {
             seeds: 2,
             ..whole.study.clone()
@@ -356,7 +358,7 @@ fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
             .to_string()
             .contains("use --seeds 3 to go on")
     );
-    let changed = Heading {
+    let changed = JournalHeader {
         problem: whole.problem ^ 1,
         ..whole.clone()
     };
@@ -367,14 +369,12 @@ fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
             .contains("another study")
     );
     let held = Journal::open(&folder, &whole).unwrap();
-    assert_eq!(
-        Journal::open(&folder, &whole).unwrap_err().kind(),
-        std::io::ErrorKind::ResourceBusy
-    );
-    assert_eq!(
-        Journal::open_fresh(&folder, &whole).unwrap_err().kind(),
-        std::io::ErrorKind::ResourceBusy
-    );
+    for open in [Journal::open, Journal::open_fresh] {
+        assert!(matches!(
+            open(&folder, &whole),
+            Err(JournalError::Locked(_))
+        ));
+    }
     drop(held);
     assert_eq!(fs::read(&path).unwrap(), bytes);
     let middle = bytes.len() - 200;
@@ -471,7 +471,9 @@ fn solvers_and_strategies_are_judged_against_the_same_optimum() {
         [0, 1].map(|variant| value(variant, "converged")),
         [Some(1.0), None]
     );
-    assert!(rows[..3].iter().all(|run| run.drawn) && rows[3..].iter().all(|run| !run.drawn));
+    assert!(
+        rows[..3].iter().all(|run| run.is_random) && rows[3..].iter().all(|run| !run.is_random)
+    );
 }
 
 /// A study of two contenders with so many seeds, and these metrics.
@@ -493,10 +495,10 @@ fn study_of(contenders: &[&str], seeds: u64, metrics: &[&str]) -> Study {
 
 fn results(study: &Study, values: impl Fn(u64, u64) -> Vec<Option<f64>>) -> Results {
     let run = |number| {
-        let place = study.place(number);
-        Ok(Run {
+        let place = study.index(number);
+        std::io::Result::Ok(Run {
             run: number,
-            drawn: true,
+            is_random: true,
             values: values(place.variant, place.repetition),
             ..Run::default()
         })
@@ -548,7 +550,7 @@ fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_al
         found.summary.contrasts[0]
             .metrics
             .values()
-            .any(MetricContrast::is_certain)
+            .any(MetricContrast::is_significant)
     });
     let claims = claims.count();
     assert!(
@@ -571,7 +573,7 @@ fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_al
                     },
             )]
         });
-        found.summary.contrasts[0].metrics["messages"].is_certain()
+        found.summary.contrasts[0].metrics["messages"].is_significant()
     });
     let found = found.count();
     assert!(
@@ -581,35 +583,130 @@ fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_al
 }
 
 #[test]
-fn nothing_is_compared_if_no_run_is_valid_with_both() {
-    let study = study_of(
-        &["coalition", "cbba"],
-        5,
-        &["valid", "optimality", "messages"],
-    );
-    let found = results(&study, |variant, seed| {
-        vec![
-            Some(1.0 - variant as f64),
-            Some(1.0 + variant as f64 / 4.0),
-            Some(seed as f64),
-        ]
-    });
-    let contrast = &found.summary.contrasts[0];
-    assert_eq!(
-        contrast.sentence(),
-        "cbba is valid in none of 5 runs, coalition in 5 of 5 runs: there is no run in which both \
-         are, so nothing else is compared"
-    );
-    assert_eq!(
-        contrast.metrics.keys().collect::<Vec<_>>(),
-        ["valid", "messages"],
-        "an invalid result has no optimality"
-    );
-    let headline = found.summary.headline(&["messages"]);
+fn a_title_does_not_name_an_invalid_contender_as_the_winner() {
+    let study = study_of(&["sound", "sloppy"], 10, &["valid", "messages"]);
+    // `sloppy` sends a tenth of the messages, and is valid for so many seeds.
+    let summary = |valid_seeds: u64| {
+        let values = |variant: u64, seed: u64| {
+            let valid = f64::from(variant == 0 || seed < valid_seeds);
+            let messages = [1_000.0, 100.0][variant as usize] + (seed * (variant + 1) % 7) as f64;
+            vec![Some(valid), Some(messages)]
+        };
+        results(&study, values).summary
+    };
     assert!(
-        !headline.contains("with"),
-        "few messages are no merit of an invalid result: {headline}"
+        summary(10)
+            .headline
+            .starts_with("messages: 102.7 with sloppy"),
+        "{}",
+        summary(10).headline
     );
+    assert_eq!(
+        summary(0).headline(&["messages"]),
+        "valid: 0% with sloppy, 100% with sound"
+    );
+    let one_failure = summary(9);
+    assert_eq!(one_failure.headline, "2 variants");
+    let expected = "sloppy instead of sound: valid in 9 of 10 runs instead of 10 (not significant), messages 9.7";
+    assert!(
+        one_failure.conclusions[0].starts_with(expected),
+        "{:?}",
+        one_failure.conclusions
+    );
+}
+
+#[test]
+fn the_largest_ratio_comes_first() {
+    let study = study_of(
+        &["a", "b", "c"],
+        1,
+        &["messages", "converged_at_ms", "bytes"],
+    );
+    let rows = [
+        [100.0, 10.0, 900.0],
+        [150.0, 10.0, 900.0],
+        [50.0, 40.0, 100.0],
+    ];
+    let run = |number: u64| {
+        std::io::Result::Ok(Run {
+            run: number,
+            values: rows[number as usize].map(Some).to_vec(),
+            ..Run::default()
+        })
+    };
+    let found = Results::of(&study, (0..3).map(run), StudySummary::default(), None).unwrap();
+    assert_eq!(
+        found.summary.conclusions,
+        [
+            "c instead of a: bytes 9 times lower, time to converge 4 times higher, messages 2 times lower",
+            "b instead of a: messages 1.5 times higher"
+        ]
+    );
+    assert_eq!(
+        found.summary.headline,
+        "bytes: 100 bytes with c, 900 bytes with a"
+    );
+}
+
+#[test]
+fn a_reversal_is_stated_and_not_averaged_away() {
+    let mut study = study_of(&["a", "b"], 10, &["converged_at_ms"]);
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::parse("0,0.1").unwrap(),
+    });
+    let found = results(&study, |variant, seed| {
+        let time = [10.0, 90.0, 50.0, 50.0][variant as usize];
+        vec![Some(time * (1.0 + seed as f64 / 10.0))]
+    });
+    let expected = "b instead of a: time to converge 5 times higher with loss 0, but 1.8 times lower with loss 0.1";
+    let conclusions = &found.summary.conclusions;
+    assert!(
+        conclusions.iter().any(|it| it == expected),
+        "{conclusions:?}"
+    );
+    assert!(
+        !conclusions.iter().any(|it| it.contains("no significant")),
+        "{conclusions:?}"
+    );
+}
+
+#[test]
+fn welfare_has_no_mean_over_only_some_problems() {
+    let study = Study {
+        problems: Some(4),
+        ..study_of(&["exact", "lucky"], 1, &["welfare"])
+    };
+    let run = |number: u64| {
+        let index = study.index(number);
+        let is_solved = index.variant == 0 || index.problem == 3;
+        std::io::Result::Ok(Run {
+            run: number,
+            values: vec![is_solved.then_some(10.0 * index.problem as f64)],
+            ..Run::default()
+        })
+    };
+    let found = Results::of(&study, (0..8).map(run), StudySummary::default(), None).unwrap();
+    let means = found.summary.variants.iter().map(|it| it.mean("welfare"));
+    assert_eq!(means.collect::<Vec<_>>(), [Some(15.0), None]);
+}
+
+#[test]
+fn a_row_has_only_the_results_that_a_run_has_achieved() {
+    let keys = ["valid", "optimal", "welfare", "optimality", "messages"].map(str::to_owned);
+    let row = |verdict: &str, valid: bool| {
+        let summary = serde_json::json!({
+            "verdict": verdict, "converged_at_ms": null, "valid": valid, "optimal": valid,
+            "welfare": 7, "optimality": 1, "messages": 28,
+        });
+        Run::of(&summary, &keys).values
+    };
+    assert_eq!(row("converged", true), [1.0, 1.0, 7.0, 1.0, 28.0].map(Some));
+    let failed = |messages| [Some(0.0), Some(0.0), None, None, messages];
+    assert_eq!(row("converged", false), failed(Some(28.0)));
+    assert_eq!(row("disagreement", true), failed(Some(28.0)));
+    assert_eq!(row("oscillating", true), failed(None));
+    assert_eq!(row("exhausted", true), failed(None));
 }
 
 #[test]
@@ -622,16 +719,13 @@ fn the_faster_on_average_is_no_winner_without_a_test() {
     let found = results(&study, |variant, seed| {
         vec![Some(1.0), Some(times[variant as usize][seed as usize])]
     });
-    let sentence = found.summary.contrasts[0].sentence();
-    assert!(
-        sentence.starts_with(
-            "coalition instead of classic: no difference shown in time to converge (p = "
-        ),
-        "{sentence}"
+    assert_eq!(
+        found.summary.conclusions,
+        ["coalition instead of classic: no significant difference"]
     );
     assert_eq!(
         found.summary.headline(&[]),
-        "2 variants: no test shows a difference"
+        "2 variants: no significant difference"
     );
 }
 
@@ -654,16 +748,16 @@ fn what_another_field_changes_is_no_noise() {
             Some(1_000.0 + 4_000.0 * loss as f64 - 80.0 * strategy as f64 + noise as f64),
         ]
     });
-    let [strategy, loss] = &found.summary.contrasts[..] else {
-        panic!("{:?}", found.summary.contrasts)
-    };
-    let messages = strategy.metrics["messages"];
-    assert!(
-        messages.is_certain() && messages.effect < Some(-20.0),
-        "{messages:?}"
-    );
-    let (most, least) = messages.effect_range.expect("the loss varies, too");
-    assert!(most <= least && least < -20.0, "{messages:?}");
+    let (strategies, losses) = found.summary.contrasts.split_at(3);
+    for strategy in strategies {
+        let messages = strategy.metrics["messages"];
+        assert!(
+            messages.is_significant() && messages.effect < Some(-20.0),
+            "{messages:?}"
+        );
+    }
+    assert_eq!(losses.len(), 2, "one for each strategy");
+    let loss = &losses[0];
     assert_eq!(
         (loss.from.as_str(), loss.to.as_str()),
         ("0.0", "0.2"),
@@ -693,7 +787,8 @@ fn runs_that_are_equal_with_every_seed_are_no_sample_but_certain() {
         Test::None
     );
     assert!(
-        !found.summary.drawn && found.summary.contrasts[0].metrics["jobs.waiting"].is_certain()
+        !found.summary.is_random
+            && found.summary.contrasts[0].metrics["jobs.waiting"].is_significant()
     );
     let [always, outward] = &found.summary.variants[..] else {
         panic!("{:?}", found.summary.variants)
@@ -720,21 +815,21 @@ fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
         };
         results(&study, |variant, _| values(variant))
             .summary
-            .contrasts[0]
-            .sentence()
+            .conclusions
+            .remove(0)
     };
     assert_eq!(
         sentence(0.0),
-        "far instead of near: median time to place +45 ms"
+        "far instead of near: median time to place 10 times higher"
     );
     assert_eq!(
         sentence(84.0),
-        "far instead of near: waiting jobs −84, median time to place so far +45 ms"
+        "far instead of near: waiting jobs 0 instead of 84, median time to place so far 10 times higher"
     );
 }
 
 #[test]
-fn pairs_in_which_one_run_never_settles_are_counted() {
+fn means_over_different_runs_are_not_compared() {
     let study = study_of(&["coalition", "classic"], 8, &["converged_at_ms"]);
     let found = results(&study, |variant, seed| {
         vec![
@@ -742,9 +837,11 @@ fn pairs_in_which_one_run_never_settles_are_counted() {
                 .filter(|_| variant == 0 || seed > 1),
         ]
     });
-    let sentence = found.summary.contrasts[0].sentence();
+    let time = found.summary.contrasts[0].metrics["converged_at_ms"];
+    assert_eq!((time.compared, time.same_runs), (6, false));
+    let sentence = &found.summary.conclusions[0];
     assert!(
-        sentence.contains("time to converge in 6 of 8 runs +50"),
+        sentence.contains("over different runs: `converged_at_ms`") && !sentence.contains("times"),
         "{sentence}"
     );
 }
@@ -762,7 +859,7 @@ fn only_fields_with_an_influence_are_named_in_the_headline() {
     });
     assert_eq!(
         found.summary.headline(&[]),
-        "valid: 0% with classic, 100% with coalition, on average"
+        "valid with loss 0.0: 0% with classic, 100% with coalition"
     );
 }
 
@@ -775,18 +872,18 @@ fn more_seeds_on_the_same_problems_do_not_narrow_an_interval() {
             ..study_of(&["a", "b"], seeds, &["messages"])
         };
         let run = |number| {
-            let place = study.place(number);
+            let place = study.index(number);
             let value =
                 10.0 * place.problem as f64 + place.variant as f64 * (1.0 + place.problem as f64);
             Run {
                 run: number,
-                drawn: true,
+                is_random: true,
                 values: vec![Some(value)],
                 ..Run::default()
             }
         };
         let runs: Vec<Run> = (0..study.runs()).map(run).collect();
-        contrasts(&study, &runs)[0].metrics["messages"]
+        contrasts(&study, &runs).unwrap()[0].metrics["messages"]
             .difference
             .estimate
     };
@@ -800,16 +897,10 @@ fn variants_without_a_common_seed_are_not_called_equal() {
         &study_of(&["classic", "coalition"], 1, &["valid"]),
         |_, _| vec![Some(1.0)],
     );
-    let contrast = Contrast {
-        pairs: 0,
-        metrics: Default::default(),
-        ..found.summary.contrasts[0].clone()
-    };
-    assert!(
-        contrast
-            .sentence()
-            .starts_with("coalition and classic are not compared")
-    );
+    let mut summary = found.summary;
+    summary.contrasts[0].pairs = 0;
+    summary.contrasts[0].metrics.clear();
+    assert!(summary.conclude()[0].starts_with("coalition instead of classic: not compared"));
 }
 
 #[test]

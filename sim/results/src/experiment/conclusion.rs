@@ -1,0 +1,525 @@
+//! Turns contrasts into a few sentences, and into the titles of charts.
+//!
+//! ```text
+//! cbba instead of coalition: valid in 5 of 30 runs instead of 30, bytes 4.32 [4.1–4.54] times lower
+//! ```
+//!
+//! Many people read nothing else, so these rules hold:
+//!
+//! - A difference is claimed only if it is significant after the Holm adjustment.
+//! - It is claimed only if both variants have the metric in the same runs. Its numbers are then
+//!   those of the table and the chart, and free of survivorship bias.
+//! - A sentence first says whether the two fail equally often, and then what they cost.
+//! - If the order of two values depends on another field, a sentence gives both directions.
+
+use huddle_problem::metric::{self, Better, Metric, Unit};
+use huddle_problem::wording::{count, counted, decimal, list};
+use itertools::{Itertools, chain};
+
+use super::contrast::{Contrast, MetricContrast};
+use super::results::StudySummary;
+use super::statistics::{Difference, Estimate, Ratio, Test};
+use super::{CONTENDER, TRAFFIC};
+
+const MAX_SENTENCES: usize = 6;
+
+/// The most metrics in a sentence, besides the success rate.
+const MAX_CLAUSES: usize = 3;
+
+/// The ways in which a run of a request can succeed, the most basic first. A run that does not
+/// converge fails in all of them, so a sentence names only one.
+const SUCCESS_RATES: [&str; 4] = ["converged", "valid", "complete", "optimal"];
+
+/// One metric of one contrast.
+#[derive(Clone, Copy)]
+struct Effect<'a> {
+    contrast: &'a Contrast,
+    key: &'a str,
+    metric: &'static Metric,
+    test: &'a MetricContrast,
+}
+
+impl Effect<'_> {
+    fn is_established(&self) -> bool {
+        self.test.same_runs && self.test.is_significant()
+    }
+
+    fn is_increase(&self) -> bool {
+        self.test.difference.estimate.mean > 0.0
+    }
+
+    /// The larger mean divided by the smaller one, which ranks effects in different units.
+    fn size(&self) -> f64 {
+        let smaller = self.test.from.abs().min(self.test.to.abs());
+        let distance = (self.test.to - self.test.from).abs();
+        // A central scheduler needs neither messages nor time. That is known beforehand, and must
+        // not displace everything else as an infinite ratio. To lose no jobs is news.
+        let is_overhead = matches!(self.metric.unit, Unit::Milliseconds | Unit::Seconds)
+            || self.key.contains("messages")
+            || self.key.starts_with("kbit_per_s")
+            || TRAFFIC.contains(&self.key);
+        if distance == 0.0 || (smaller == 0.0 && is_overhead) {
+            1.0
+        } else {
+            1.0 + distance / smaller
+        }
+    }
+
+    fn label(&self) -> String {
+        let censored = if self.test.has_waiting { " so far" } else { "" };
+        self.metric.label(self.key) + censored
+    }
+
+    /// What follows the label: `4.32 [4.1–4.54] times lower`, `in 5 of 30 runs instead of 30`.
+    fn magnitude(&self) -> String {
+        let MetricContrast { from, to, .. } = *self.test;
+        let unit = self.metric.unit;
+        if unit == Unit::Boolean {
+            let runs = |share: f64| count((share * self.test.compared as f64).round() as u64);
+            let all = counted(self.test.compared, "run");
+            return format!("in {} of {all} instead of {}", runs(to), runs(from));
+        }
+        // Shares are compared in percentage points, and the zero of credits is arbitrary.
+        let has_ratio = !matches!(unit, Unit::Share | Unit::Credits);
+        match self.test.ratio {
+            Some(ratio) if has_ratio && self.size() >= 1.01 => times(ratio),
+            _ if has_ratio && (from == 0.0 || to == 0.0) => {
+                format!("{} instead of {}", unit.text(to), unit.text(from))
+            }
+            _ => change(unit, &self.test.difference),
+        }
+    }
+
+    fn clause(&self) -> String {
+        let doubt = if self.is_established() {
+            ""
+        } else {
+            " (not significant)"
+        };
+        format!("{} {}{doubt}", self.label(), self.magnitude())
+    }
+}
+
+/// Sorts by descending size. Of equal ones, the earlier stays first.
+fn largest_first<'a>(effects: impl Iterator<Item = Effect<'a>>) -> std::vec::IntoIter<Effect<'a>> {
+    effects.sorted_by(|one, other| other.size().total_cmp(&one.size()))
+}
+
+struct Sentence {
+    /// The size of its largest established effect; 0 without one.
+    size: f64,
+    text: String,
+}
+
+impl StudySummary {
+    /// What the tests have shown, the largest effect first.
+    pub(super) fn conclude(&self) -> Vec<String> {
+        let groups = self
+            .contrasts
+            .chunk_by(|one, other| one.field == other.field && one.to == other.to);
+        let mut sentences = groups
+            .flat_map(|group| self.sentences(group))
+            .sorted_by(|one, other| other.size.total_cmp(&one.size))
+            .map(|sentence| sentence.text)
+            .collect_vec();
+        if sentences.len() > MAX_SENTENCES {
+            let more = sentences.split_off(MAX_SENTENCES - 1).len();
+            sentences.push(format!(
+                "{more} more comparisons are in {}",
+                Self::FILE_NAME
+            ));
+        }
+        sentences
+    }
+
+    /// The sentences about two values of a field, given their contrast at each combination of the
+    /// other fields: one about the combination with the largest effect, and one if the order of
+    /// the two values reverses.
+    fn sentences(&self, group: &[Contrast]) -> Vec<Sentence> {
+        let reversals = self.reversals(group);
+        let reversed = reversals.iter().map(|[one, _]| one.key).collect_vec();
+        let reversal = reversals.first().map(|effects| {
+            let [one, other] = effects
+                .map(|effect| format!("{}{}", effect.magnitude(), self.setting(effect.contrast)));
+            let others = match &reversals[1..] {
+                [] => String::new(),
+                rest => {
+                    let labels = rest.iter().map(|[one, _]| one.label()).collect_vec();
+                    format!("; the order also reverses in {}", list(&labels))
+                }
+            };
+            Sentence {
+                size: effects[0].size(),
+                text: format!(
+                    "{}: {} {one}, but {other}{others}",
+                    self.subject(&group[0]),
+                    effects[0].label()
+                ),
+            }
+        });
+        // Without an established effect anywhere, a sentence must not pick a combination at which
+        // nothing differs at all.
+        let differs = |contrast| self.effects(contrast).any(|effect| effect.test.differs);
+        let strongest = group
+            .iter()
+            .sorted_by_key(|contrast| !differs(contrast))
+            .map(|contrast| self.sentence(contrast, &reversed))
+            .min_by(|one, other| other.size.total_cmp(&one.size))
+            .filter(|sentence| reversal.is_none() || sentence.size > 0.0);
+        chain(strongest, reversal).collect()
+    }
+
+    /// For each metric with established effects in both directions: the largest of them, and the
+    /// largest in the opposite direction.
+    fn reversals<'a>(&'a self, group: &'a [Contrast]) -> Vec<[Effect<'a>; 2]> {
+        let effects = group.iter().flat_map(|contrast| self.effects(contrast));
+        let established = largest_first(effects.filter(Effect::is_established)).collect_vec();
+        established
+            .iter()
+            .unique_by(|effect| effect.key)
+            .filter_map(|largest| {
+                let opposite = established.iter().find(|effect| {
+                    effect.key == largest.key && effect.is_increase() != largest.is_increase()
+                })?;
+                Some([*largest, *opposite])
+            })
+            .collect()
+    }
+
+    /// The sentence about one contrast. It leaves the `reversed` metrics to another sentence.
+    fn sentence(&self, contrast: &Contrast, reversed: &[&str]) -> Sentence {
+        let success = self.success_rate(contrast);
+        let amounts = self
+            .established_amounts(contrast)
+            .filter(|effect| !reversed.contains(&effect.key))
+            .take(MAX_CLAUSES)
+            .collect_vec();
+        let claims = || success.iter().chain(&amounts);
+        let mut parts = Vec::new();
+        if claims().next().is_some() {
+            parts.push(claims().map(Effect::clause).join(", "));
+        } else {
+            parts.push(self.no_difference(contrast).to_owned());
+        }
+        // Without this, silence about a metric would suggest that it does not differ.
+        if !claims().any(Effect::is_established) {
+            parts.extend(self.not_compared(contrast));
+        }
+        parts.extend(self.shared_failures(contrast, success));
+        if contrast.cut_pairs > 0 {
+            parts.push(format!(
+                "in {} of {}, at least one of the two stopped at a limit before it was done",
+                count(contrast.cut_pairs),
+                counted(contrast.pairs, "run")
+            ));
+        }
+        let established = claims().filter(|effect| effect.is_established());
+        Sentence {
+            size: established.map(Effect::size).fold(0.0, f64::max),
+            text: format!(
+                "{}{}: {}",
+                self.subject(contrast),
+                self.setting(contrast),
+                parts.join("; ")
+            ),
+        }
+    }
+
+    /// The main metrics of a contrast.
+    fn effects<'a>(&'a self, contrast: &'a Contrast) -> impl Iterator<Item = Effect<'a>> {
+        self.main_metrics.iter().filter_map(move |key| {
+            Some(Effect {
+                contrast,
+                key,
+                metric: metric::find(key)?,
+                test: contrast.metrics.get(key)?,
+            })
+        })
+    }
+
+    /// The established effects on anything but success rates, the largest first.
+    fn established_amounts<'a>(
+        &'a self,
+        contrast: &'a Contrast,
+    ) -> impl Iterator<Item = Effect<'a>> {
+        let amounts = self
+            .effects(contrast)
+            .filter(|effect| effect.metric.unit != Unit::Boolean && effect.is_established());
+        largest_first(amounts)
+    }
+
+    /// The most basic success rate that differs significantly. Without one, the most basic one in
+    /// which some runs fail: a reader must know of these before looking at costs.
+    fn success_rate<'a>(&'a self, contrast: &'a Contrast) -> Option<Effect<'a>> {
+        let rates = SUCCESS_RATES
+            .iter()
+            .filter_map(|key| self.effects(contrast).find(|effect| effect.key == *key));
+        let differs = |rate: &Effect| rate.key != "optimal" && rate.test.from != rate.test.to;
+        let established = rates.clone().find(Effect::is_established);
+        established.or_else(|| rates.clone().find(differs))
+    }
+
+    /// Says so if runs are invalid, and the success rate of the sentence does not show it.
+    fn shared_failures(&self, contrast: &Contrast, success: Option<Effect>) -> Option<String> {
+        let valid = contrast.metrics.get("valid")?;
+        let is_shown = success.is_some_and(|rate| ["converged", "valid"].contains(&rate.key));
+        let runs = (2.0 - valid.from - valid.to) * valid.compared as f64;
+        (!is_shown && runs > 0.0).then(|| {
+            format!(
+                "{} of their {} runs end without a valid stitching",
+                count(runs.round() as u64),
+                count(2 * valid.compared)
+            )
+        })
+    }
+
+    fn no_difference(&self, contrast: &Contrast) -> &'static str {
+        let differing = || self.effects(contrast).filter(|effect| effect.test.differs);
+        if contrast.pairs == 0 {
+            "not compared, as there is no seed for which both have a result"
+        } else if differing().next().is_none() {
+            if contrast.metrics.values().any(|test| test.differs) {
+                "no difference in the main metrics"
+            } else {
+                "no difference"
+            }
+        } else if differing().all(|effect| effect.test.difference.estimate.runs == 1) {
+            "one run of each is too few to test"
+        } else if differing().any(|effect| !effect.test.same_runs) {
+            "no difference established"
+        } else {
+            "no significant difference"
+        }
+    }
+
+    /// Names the metrics that the two variants have in different runs.
+    fn not_compared(&self, contrast: &Contrast) -> Option<String> {
+        let labels = self
+            .effects(contrast)
+            .filter(|effect| !effect.test.same_runs && effect.test.differs)
+            .map(|effect| format!("`{}`", effect.key))
+            .collect_vec();
+        (!labels.is_empty()).then(|| {
+            format!(
+                "not compared, as their means are over different runs: {}",
+                list(&labels)
+            )
+        })
+    }
+
+    /// A value with the name of its field, unless it speaks for itself.
+    fn value_name(&self, field: &str, value: &str) -> String {
+        match field {
+            CONTENDER | "bidding.strategy" => value.to_owned(),
+            _ => format!("{} {value}", self.short_field(field)),
+        }
+    }
+
+    /// `cbba instead of coalition`, `latency 9ms instead of 1ms`.
+    fn subject(&self, contrast: &Contrast) -> String {
+        let to = self.value_name(&contrast.field, &contrast.to);
+        format!("{to} instead of {}", contrast.from)
+    }
+
+    /// The values of the other fields that have several: ` with loss 0.1`.
+    fn setting(&self, contrast: &Contrast) -> String {
+        let values = contrast
+            .at
+            .iter()
+            .filter(|(field, _)| self.levels(field) > 1)
+            .map(|(field, value)| self.value_name(field, value))
+            .collect_vec();
+        if values.is_empty() {
+            String::new()
+        } else {
+            format!(" with {}", list(&values))
+        }
+    }
+
+    fn levels(&self, field: &str) -> usize {
+        self.fields[field].as_array().map_or(0, Vec::len)
+    }
+
+    /// The title of a chart of these metrics, or of all if `keys` is empty: the largest
+    /// established effect.
+    pub fn headline(&self, keys: &[&str]) -> String {
+        if let [_] = self.variants.as_slice() {
+            return self.headline_of_one_variant(keys);
+        }
+        let established = self.contrasts.iter().flat_map(|contrast| {
+            let success = self.success_rate(contrast).filter(Effect::is_established);
+            chain(success, self.established_amounts(contrast))
+        });
+        let established = largest_first(established).collect_vec();
+        let fit = || established.iter().filter(|effect| is_fit_for_title(effect));
+        // If the chart has no fair winner, the title says who fails.
+        let best = fit()
+            .find(|effect| keys.is_empty() || keys.contains(&effect.key))
+            .or_else(|| fit().find(|effect| effect.metric.unit == Unit::Boolean));
+        let variants = counted(self.variants_total, "variant");
+        match best {
+            Some(effect) => self.title(effect),
+            None if established.is_empty() && !self.contrasts.is_empty() => {
+                format!("{variants}: {}", self.why_no_title())
+            }
+            None => variants,
+        }
+    }
+
+    fn title(&self, effect: &Effect) -> String {
+        let Effect { contrast, test, .. } = effect;
+        let side = |mean, value| {
+            let name = self.value_name(&contrast.field, value);
+            format!("{} with {name}", effect.metric.unit.text(mean))
+        };
+        format!(
+            "{}{}: {}, {}",
+            effect.label(),
+            self.setting(contrast),
+            side(test.to, &contrast.to),
+            side(test.from, &contrast.from)
+        )
+    }
+
+    fn why_no_title(&self) -> &'static str {
+        let effects = || self.contrasts.iter().flat_map(|it| self.effects(it));
+        let other_values: usize = self
+            .fields
+            .keys()
+            .map(|field| self.levels(field).saturating_sub(1))
+            .sum();
+        let tested_values = self.contrasts.iter().map(|it| (&it.field, &it.to)).dedup();
+        if self.is_random && effects().all(|effect| effect.test.difference.estimate.runs == 1) {
+            "one run of each is too few for a test"
+        } else if self.contrasts.iter().any(|it| it.cut_pairs > 0) {
+            "some runs stopped at a limit"
+        } else if effects().any(|effect| !effect.test.same_runs) {
+            "some runs lack metrics, so not all were compared"
+        } else if tested_values.count() < other_values {
+            "no significant difference, but not all values were tested"
+        } else {
+            "no significant difference"
+        }
+    }
+
+    /// With nothing to compare, the title gives the first two main metrics.
+    fn headline_of_one_variant(&self, keys: &[&str]) -> String {
+        let means = self.variants[0].metrics.iter().filter_map(|(key, found)| {
+            let metric = metric::find(key).filter(|metric| metric.is_main)?;
+            let mean = found.estimate.mean;
+            let is_wanted = if keys.is_empty() {
+                metric.unit != Unit::Count || mean != 0.0
+            } else {
+                keys.contains(&key.as_str())
+            };
+            is_wanted.then(|| format!("{}: {}", metric.label(key), metric.unit.text(mean)))
+        });
+        means.take(2).join("; ")
+    }
+
+    /// Names the tests behind the conclusions; `None` if nothing was tested.
+    pub(super) fn describe_tests(&self) -> Option<String> {
+        let names = [
+            (Test::PairedT, "paired t-test"),
+            (Test::Sign, "sign test"),
+            (Test::McNemar, "McNemar's test"),
+        ];
+        let is_used = |test| {
+            let mut effects = self.contrasts.iter().flat_map(|it| self.effects(it));
+            effects.any(|it| it.test.difference.test == test && it.test.difference.p.is_some())
+        };
+        let used = names
+            .into_iter()
+            .filter(|(test, _)| is_used(*test))
+            .map(|(_, name)| name.to_owned())
+            .collect_vec();
+        (!used.is_empty()).then(|| {
+            format!(
+                "{} on runs with the same problem and seed; Holm-adjusted p < 0.05",
+                list(&used)
+            )
+        })
+    }
+}
+
+/// Whether an effect can stand alone. A title has no room to add that the winner breaks conditions,
+/// stitches less, or has only stopped earlier.
+fn is_fit_for_title(effect: &Effect) -> bool {
+    let contrast = effect.contrast;
+    if contrast.cut_pairs > 0 && TRAFFIC.contains(&effect.key) {
+        return false;
+    }
+    let other_wins = effect.is_increase() == (effect.metric.better == Better::More);
+    let rates = |key: &str| {
+        let test = contrast.metrics.get(key)?;
+        Some(if other_wins {
+            (test.to, test.from)
+        } else {
+            (test.from, test.to)
+        })
+    };
+    // Jobs have no such metrics, and solvers do not converge.
+    let (valid, _) = rates("valid").unwrap_or((1.0, 1.0));
+    let (converged, _) = rates("converged").unwrap_or((1.0, 1.0));
+    let (complete, losers_complete) = rates("complete").unwrap_or((1.0, 1.0));
+    effect.key == "valid" || (valid >= converged && complete >= losers_complete)
+}
+
+/// A ratio above 1 with its interval, and its direction: `4.32 [4.1–4.54] times lower`.
+fn times(ratio: Ratio) -> String {
+    let (ratio, direction) = if ratio.value >= 1.0 {
+        (ratio, "higher")
+    } else {
+        (ratio.inverse(), "lower")
+    };
+    let number = |value: f64| match ratio.value {
+        100.0.. => count(value.round() as u64),
+        10.0.. => decimal(value, 1),
+        1.1.. => decimal(value, 2),
+        _ => decimal(value, 3),
+    };
+    let value = number(ratio.value);
+    match (ratio.low.map(number), ratio.high.map(number)) {
+        (Some(low), Some(high)) if low != high => {
+            format!("{value} [{low}–{high}] times {direction}")
+        }
+        _ => format!("{value} times {direction}"),
+    }
+}
+
+/// A difference with its margin of error, to two significant digits of the margin: `+105 ± 6`,
+/// `−3.7 ± 1.2 ms`.
+pub fn change(unit: Unit, difference: &Difference) -> String {
+    let Estimate {
+        mean, low, high, ..
+    } = difference.estimate;
+    let margin = low
+        .zip(high)
+        .map(|(low, high)| (high - low) / 2.0)
+        .filter(|margin| *margin > 0.0);
+    let (scale, suffix) = if unit.is_share() {
+        (100.0, " points")
+    } else {
+        (1.0, "")
+    };
+    let finest = margin.unwrap_or(mean.abs()) * scale;
+    let places = (0..6)
+        .find(|places| finest * 10_f64.powi(*places) >= 9.5)
+        .unwrap_or(6) as usize;
+    let text = |value: f64| match (unit, places) {
+        (Unit::Milliseconds | Unit::Seconds | Unit::Bytes, _) => unit.text(value),
+        (_, 0) => format!("{}{suffix}", count((value * scale).round() as u64)),
+        _ => format!("{}{suffix}", decimal(value * scale, places)),
+    };
+    let size = text(mean.abs());
+    let is_negative = mean < 0.0 && size != text(0.0);
+    let mean = format!("{}{size}", if is_negative { "−" } else { "+" });
+    let Some(margin) = margin.map(text) else {
+        return mean;
+    };
+    // If both have the same unit, it is written once.
+    match (mean.split_once(' '), margin.split_once(' ')) {
+        (Some((number, one)), Some((_, other))) if one == other => format!("{number} ± {margin}"),
+        _ => format!("{mean} ± {margin}"),
+    }
+}
