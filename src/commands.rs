@@ -16,7 +16,7 @@ mod report;
 mod run;
 mod schema;
 mod serve;
-mod study;
+pub mod study;
 mod sweep;
 mod test;
 mod validate;

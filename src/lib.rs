@@ -16,6 +16,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use huddle_sim::plan::Plan;
+use huddle_sim::results::experiment::StudySummary;
 
 mod bug;
 mod caller;
@@ -77,4 +78,9 @@ pub fn read(file: &Path, set: Vec<(String, String)>) -> Result<Plan, Failure> {
         .chain(values)
         .collect();
     own::with_strategies(Vec::new(), &arguments, || load::load_one(file, None, set))
+}
+
+/// What `compare` and `sweep` print of a study, without colours.
+pub fn study_screen(summary: &StudySummary) -> String {
+    anstream::adapter::strip_str(&commands::study::screen(summary)).to_string()
 }

@@ -19,8 +19,9 @@ use std::time::SystemTime;
 use huddle_sim::Registry;
 use huddle_sim::parameter::StrategySpec;
 use huddle_sim::random::combine;
-use huddle_sim::results::experiment::{CONTENDER, read_study};
-use huddle_sim::scenario::files::is_yaml;
+use huddle_sim::results::experiment::read_study;
+use huddle_sim::scenario::files::{find, is_yaml};
+use huddle_sim::scenario::strategy_file::{self, SEPARATOR};
 
 use crate::exit::{Failure, bail};
 
@@ -47,9 +48,6 @@ thread_local! {
     static OWN: RefCell<Vec<Registration>> = const { RefCell::new(Vec::new()) };
 }
 
-/// What comes between the file and the class in a name.
-const FILE_END: &str = ".py:";
-
 /// Lets this process load strategies in Python. Only the first call counts.
 pub fn set_python(python: Python) {
     let _ = PYTHON.set(python);
@@ -74,7 +72,7 @@ pub fn is_any() -> bool {
 /// A checksum of the files that the strategies of this registry come from; 0 if there are none.
 pub fn checksum(registry: &Registry) -> u64 {
     let text = |spec: StrategySpec| {
-        std::fs::read(format!("{}.py", spec.name.split_once(FILE_END)?.0)).ok()
+        std::fs::read(format!("{}.py", spec.name.split_once(SEPARATOR)?.0)).ok()
     };
     registry
         .specs()
@@ -116,6 +114,15 @@ pub fn with_strategies<T>(
         };
         all.push((python.load)(&name)?);
     }
+    if let Some(python) = PYTHON.get() {
+        for name in named_in_tested_folders(arguments) {
+            match (python.load)(&name) {
+                Ok(registration) => all.push(registration),
+                // Its scenario then fails, and the others are still tested.
+                Err(failure) => failure.print(),
+            }
+        }
+    }
     let before = OWN.replace(all);
     let result = act();
     OWN.set(before);
@@ -128,55 +135,70 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for argument in arguments.iter().skip(1) {
         names.extend(names_in(&argument.to_string_lossy()));
-        let text = scenario(Path::new(argument)).unwrap_or_default();
+        let Some((file, text)) = scenario(Path::new(argument)) else {
+            continue;
+        };
+        names.extend(strategy_file::named_in(&text, &file));
         // Large scenarios are not read as studies.
-        let study = text
-            .contains("vary")
-            .then(|| read_study(Path::new(argument)).ok())
-            .flatten();
-        let of_study = study
-            .iter()
-            .flat_map(|study| &study.scenarios)
-            .filter_map(|file| scenario(file));
-        for text in of_study.chain([text]) {
-            names.extend(about_strategies(&text).flat_map(names_in));
+        if text.contains("vary")
+            && let Ok(study) = read_study(&file)
+        {
+            names.extend(study.scenarios.iter().filter_map(|file| named_by(file)));
+            let levels = study
+                .factors
+                .iter()
+                .filter_map(|factor| factor.levels.listed());
+            let values = study.set.iter().map(|(_, value)| value);
+            for value in values.chain(levels.flatten()) {
+                // A plain text is one name, whose path may have spaces.
+                if value.starts_with(['{', '[', '"']) {
+                    names.extend(names_in(value));
+                } else {
+                    names.extend(without_settings(value));
+                }
+            }
         }
     }
     names
 }
 
-/// The lines of YAML that mention a strategy or a contender, and those that belong to such a line.
-/// Descriptions and comments may name other classes.
-fn about_strategies(text: &str) -> impl Iterator<Item = &str> {
-    let mut outer = None;
-    text.lines()
-        .filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'))
-        .filter(move |line| {
-            // The items of a list may start in the column of its key.
-            let indent = line.len() - line.trim_start_matches([' ', '-']).len();
-            let is_about = line.contains("strategy") || line.contains(CONTENDER);
-            outer = outer
-                .filter(|outer| indent > *outer)
-                .or(is_about.then_some(indent));
-            outer.is_some()
-        })
+/// The classes that the scenarios in the folders of `huddle test` name. To load one runs its file,
+/// so the folders of other commands are not searched.
+fn named_in_tested_folders(arguments: &[OsString]) -> BTreeSet<String> {
+    let is_option = |argument: &&OsString| argument.as_encoded_bytes().starts_with(b"-");
+    let mut words = arguments.iter().skip(1).filter(|it| !is_option(it));
+    if words.next().is_none_or(|command| command != "test") {
+        return BTreeSet::new();
+    }
+    let folders: Vec<PathBuf> = words.map(PathBuf::from).filter(|it| it.is_dir()).collect();
+    // The command itself reports what is wrong with the folders.
+    let files = find(&folders, &[]).unwrap_or_default();
+    files.iter().filter_map(|file| named_by(file)).collect()
 }
 
+fn named_by(path: &Path) -> Option<String> {
+    let (file, text) = scenario(path)?;
+    strategy_file::named_in(&text, &file)
+}
+
+/// The names in an argument, which can be a list or YAML.
 fn names_in(text: &str) -> Vec<String> {
     let separates = |character: char| character.is_whitespace() || ",={}[]\"'".contains(character);
-    let name = |word: &str| {
-        let class = word.find(FILE_END)? + FILE_END.len();
-        let is_part = |character: char| character.is_alphanumeric() || character == '_';
-        let end = word[class..]
-            .find(|character| !is_part(character))
-            .unwrap_or(word.len() - class);
-        (end > 0).then(|| word[..class + end].to_owned())
-    };
-    text.split(separates).filter_map(name).collect()
+    text.split(separates).filter_map(without_settings).collect()
 }
 
-/// The text of the scenario that an argument names: its file, or the folder of a recorded run.
-fn scenario(path: &Path) -> Option<String> {
+/// `mine.py:Loudest` of `mine.py:Loudest:patience=2`; `None` if the text names no class.
+fn without_settings(text: &str) -> Option<String> {
+    let class = text.find(SEPARATOR)? + SEPARATOR.len();
+    let is_part = |character: char| character.is_alphanumeric() || character == '_';
+    let length = text[class..]
+        .find(|character| !is_part(character))
+        .unwrap_or(text.len() - class);
+    (length > 0).then(|| text[..class + length].to_owned())
+}
+
+/// The path and the text of the scenario that an argument names: its file, or the folder of a recorded run.
+fn scenario(path: &Path) -> Option<(PathBuf, String)> {
     let is_run = path.is_dir() && PYTHON.get().is_some();
     let file = if is_run {
         &path.join("scenario.yaml")
@@ -185,7 +207,8 @@ fn scenario(path: &Path) -> Option<String> {
     };
     let is_scenario = is_yaml(file) && file.is_file();
     // What cannot be read here is reported where it is needed.
-    is_scenario.then(|| std::fs::read_to_string(file).ok())?
+    let text = is_scenario.then(|| std::fs::read_to_string(file).ok())??;
+    Some((file.to_owned(), text))
 }
 
 #[cfg(test)]
@@ -215,15 +238,11 @@ mod tests {
     }
 
     #[test]
-    fn names_are_found_below_a_key_for_strategies_but_not_in_comments_or_descriptions() {
-        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  \
-             start: 0s\ndescription: c.py:C\nvary:\n  bidding.strategy:\n  - d.py:D\n  contender: \
-             [e.py:E]\n";
+    fn a_scenario_names_its_class_from_its_own_folder_and_not_in_comments_or_descriptions() {
+        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n    b.py:B: {patience: 2}\ndescription: c.py:C\n";
         assert_eq!(
-            about_strategies(text)
-                .flat_map(names_in)
-                .collect::<Vec<_>>(),
-            ["b.py:B", "d.py:D", "e.py:E"]
+            strategy_file::named_in(text, Path::new("suite/it.yaml")),
+            Some(Path::new("suite").join("b.py:B").display().to_string())
         );
     }
 

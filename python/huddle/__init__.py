@@ -10,6 +10,7 @@ docs/guide/python.md explains them with examples.
 import os
 
 from huddle._huddle import Node
+from huddle.charts import Chart
 from huddle.checking import Check, check
 from huddle.errors import Diagnostic, ScenarioError, ScenarioWarning, StrategyError
 from huddle.run import Run
@@ -20,6 +21,7 @@ from huddle.study import Study, compare, sweep
 os.environ.setdefault("RUST_MIN_STACK", str(16 << 20))
 
 __all__ = [
+    "Chart",
     "Check",
     "Diagnostic",
     "Node",

@@ -125,7 +125,7 @@ class Strategies:
         name = name or type(strategy).__name__
         if not re.fullmatch(r"\w[\w. -]*", name):
             raise ValueError(
-                f"{name!r} cannot name a strategy: use letters, digits, `_`, `.`, `-` and blanks"
+                f"{name!r} cannot name a strategy: use letters, digits, `_`, `.`, `-` and spaces"
             )
         if re.fullmatch(r"\d[\d.e-]*([nuµm]?s|min|h|d)?", name):
             raise ValueError(f"{name!r} cannot name a strategy: tables would take it for a number")
@@ -179,7 +179,7 @@ def call(
     `progress` says whether long work shows its progress; by default, it does on a terminal and in a notebook.
     """
     own = list((strategies or Strategies()).own.items())
-    show = _Progress() if (_is_watched() if progress is None else progress) else None
+    show = Progress() if shows_progress(progress) else None
     try:
         code, text = _huddle.call(["huddle", *map(str, arguments)], own, show)
     finally:
@@ -236,29 +236,33 @@ def seed_options(seeds: int | Iterable[int]) -> list[str]:
     return [f"--seeds={len(listed)}", f"--seed={listed[0]}"]
 
 
-def _is_watched() -> bool:
-    return "ipykernel" in sys.modules or sys.stderr.isatty()
+def shows_progress(wanted: bool | None) -> bool:
+    """Whether to show progress: by default on a terminal and in a notebook."""
+    return "ipykernel" in sys.modules or sys.stderr.isatty() if wanted is None else wanted
 
 
-class _Progress:
+class Progress:
     """A bar of tqdm, which also suits notebooks."""
 
-    def __init__(self) -> None:
+    def __init__(self, unit: str = "run") -> None:
+        self._unit = unit
         self._begun = time.monotonic()
         self._bar: Any = None
 
     def __call__(self, runs: tuple[int, int] | None, text: str) -> None:
+        """Shows how many of all units are done, or else the text."""
         if time.monotonic() < self._begun + _PATIENCE:
             return
         done, total = runs or (0, 1)
         if self._bar is None:
             from tqdm.auto import tqdm
 
-            self._bar = tqdm(initial=done, total=total, leave=False, unit="run")
+            self._bar = tqdm(initial=done, total=total, leave=False, unit=self._unit)
         self._bar.update(done - self._bar.n)
         if total == 1:
             self._bar.set_description_str(text)
 
     def close(self) -> None:
+        """Removes the bar."""
         if self._bar is not None:
             self._bar.close()

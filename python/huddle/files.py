@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 import sys
 import threading
+import traceback
 import zlib
 from pathlib import Path
 from types import ModuleType
@@ -38,6 +39,12 @@ def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float
     defaults = [(one.name, one.default) for one in arguments if isinstance(one.default, (bool, int, float))]
     about = (inspect.getdoc(found) if found.__doc__ else None) or f"a strategy in {file}"
     return found, about.splitlines()[0], defaults
+
+
+def describe(error: BaseException) -> str:
+    """Why a class could not be loaded, with the part of the traceback that is the user's."""
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != __file__]
+    return f"{type(error).__name__}: {error}\n{''.join(traceback.format_list(frames))}".rstrip()
 
 
 def _module(file: Path) -> object:

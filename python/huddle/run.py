@@ -9,6 +9,8 @@ from collections.abc import Hashable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from huddle import _huddle
+from huddle.charts import Chart, read_charts
 from huddle.command import File, Folder, call
 
 if TYPE_CHECKING:
@@ -25,7 +27,7 @@ _FRACTION_COLUMNS = re.compile(r"\w+_ms|welfare|agreement")
 
 
 class Run:
-    """What a run came to. In a notebook, it shows itself as the page of the run."""
+    """The result of a run. In a notebook, it shows itself as the page of the run."""
 
     def __init__(self, summary: Mapping[str, Any], folder: Folder, nodes: Mapping[str, Hashable]):
         #: Everything in `summary.json`, by key: `messages`, `welfare`, `converged_at_ms` and others.
@@ -61,6 +63,18 @@ class Run:
         """
         with self._summary.beside() as folder:
             return read_table(folder, name)
+
+    @property
+    def charts(self) -> dict[str, Chart]:
+        """The charts that `huddle run` draws, by name: `convergence`, `stability` and `stitching`.
+
+        A run lacks those whose data it has not recorded.
+        """
+        with self._summary.beside() as folder:
+            # They take longer than most runs, so they are drawn when they are first needed.
+            if not any(folder.glob("*.svg")):
+                _huddle.draw_charts(folder)
+            return read_charts(folder)
 
     def page(self) -> str:
         """The page of the run as HTML, with charts and a replay."""

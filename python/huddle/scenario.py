@@ -145,7 +145,7 @@ class Scenario:
     def _read(self, known: Iterable[str] = ()) -> None:
         """Reads the scenario, and issues the warnings that are not `known`."""
         read = _huddle.read(self._path(), self._set)
-        self.name, self._strategy, self._text, graphs, files, self._warnings = read
+        self.name, self._strategy, self._has_jobs, self._text, graphs, files, self._warnings = read
         self._own_file = self._strategy_file()
         for warning in self._warnings:
             if warning not in known:
@@ -295,6 +295,10 @@ _FILES = re.compile(
 
 def _located(field: str, value: Any) -> Any:
     """The value of a field, with the whole path of each file. The scenario has a folder of its own."""
+    if field == "bidding.strategy":
+        if isinstance(value, Mapping):
+            return {_located(field, name): parameters for name, parameters in value.items()}
+        return str(Path(value).absolute()) if ".py:" in str(value) else value
     if isinstance(value, Mapping) and field != "container.nodes":
         return {key: _located(f"{field}.{key}", one) for key, one in value.items()}
     is_file = isinstance(value, (str, Path)) and _FILES.fullmatch(field)

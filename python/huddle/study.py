@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import html
+import json
 import re
 import shutil
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from huddle import _huddle
+from huddle.charts import Chart, read_charts
 from huddle.command import (
     File,
     Folder,
@@ -20,6 +24,7 @@ from huddle.command import (
     settings,
     yaml,
 )
+from huddle.experiment import Executor, Experiment
 from huddle.run import read_table
 from huddle.scenario import Scenario
 
@@ -32,11 +37,14 @@ Values = Iterable[Any] | str
 
 
 class Study:
-    """The runs of a comparison or a sweep. In a notebook, it shows itself as a chart."""
+    """The runs of a comparison or a sweep. It prints as its table; a notebook also shows its chart."""
 
-    def __init__(self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str]):
+    def __init__(
+        self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str], scenarios: Sequence[Scenario]
+    ):
         self._study = File(folder, Path(printed["output"]) / "study.json", printed["study"])
         self._labels = labels
+        self._scenarios = [scenario.name for scenario in scenarios]
         #: Everything in `study.json`: the variants with means and 95% intervals, and the contrasts between
         #: them.
         self.summary: dict[str, Any] = printed["study"]
@@ -51,7 +59,10 @@ class Study:
 
     @property
     def runs(self) -> pa.Table:
-        """A row for each run, as Arrow: the seed, what varies, the verdict, and every metric."""
+        """A row for each run, as Arrow: the seed, what varies, the verdict, and every metric.
+
+        An invalid run has no `welfare` and no `optimality`; one that never settles has no cost either.
+        """
         import pyarrow as pa
 
         with self._study.beside() as folder:
@@ -59,7 +70,18 @@ class Study:
         for column in {"contender", "bidding.strategy"}.intersection(table.column_names):
             names = [self._labels.get(name, name) for name in table.column(column).to_pylist()]
             table = table.set_column(table.column_names.index(column), column, pa.array(names, pa.string()))
+        if "scenario" in table.column_names:
+            # The files of scenarios that were made in Python are temporary.
+            problems_each = self.summary["problems"] // len(self._scenarios)
+            names = [self._scenarios[problem // problems_each] for problem in table["problem"].to_pylist()]
+            table = table.set_column(table.column_names.index("scenario"), "scenario", pa.array(names))
         return table
+
+    @property
+    def charts(self) -> dict[str, Chart]:
+        """Its charts by name: `study`, and `ecdf` if one field varies."""
+        with self._study.beside() as folder:
+            return read_charts(folder)
 
     def to_pandas(self) -> pd.DataFrame:
         """`runs` as a data frame of pandas."""
@@ -97,20 +119,33 @@ class Study:
         return Path(shutil.move(written, file))
 
     def _repr_html_(self) -> str:
-        chart = self.folder / "study.svg"
-        return chart.read_text(encoding="utf-8") if chart.exists() else f"<pre>{self!r}</pre>"
+        chart = self.charts.get("study")
+        return f"<pre>{html.escape(repr(self))}</pre>{chart.svg if chart else ''}"
 
     def __repr__(self) -> str:
-        """How many runs it has."""
-        return f"<Study {self.summary['name']}: {self.summary['runs']:,} runs>"
+        """What the command prints: the conclusions, the table of means, and notes."""
+        variants = [{**one, "name": self._labelled(one["name"])} for one in self.summary["variants"]]
+        conclusions = [self._labelled(sentence) for sentence in self.summary["conclusions"]]
+        return _huddle.screen(json.dumps({**self.summary, "variants": variants, "conclusions": conclusions}))
+
+    def _labelled(self, text: str) -> str:
+        """A text with the labels of strategies in place of their names."""
+        if not self._labels:
+            return text
+        names = "|".join(map(re.escape, self._labels))
+        # `classic` is not the beginning of `classic_sync` or `classic:bid_boost=2`.
+        return re.sub(rf"(?<!\S)({names})(?=[:,;]?(\s|$))", lambda found: self._labels[found[1]], text)
 
 
 def compare(
     strategies: Mapping[str, Strategy] | Sequence[Strategy],
-    scenario: Scenario,
+    scenario: Scenario | Sequence[Scenario],
     *,
     seeds: int | range | None = None,
     problems: int | None = None,
+    exact_limit: float = 60,
+    executor: Executor | None = None,
+    tasks: int = 32,
     output: str | Path | None = None,
     progress: bool | None = None,
 ) -> Study:
@@ -118,42 +153,64 @@ def compare(
 
     `strategies` gives each a name: `{"mine": Loudest(), "cbba": "cbba"}`; a list names them after their
     classes.
-    With `problems`, so many containers are drawn from the scenario.
+    `scenario` can be a list. With `problems`, so many containers are generated from each scenario.
     `seeds` is a number of runs, or a range. The default is 20, or 1 on each of several problems.
+    `exact_limit` is the most seconds that the search for the optimum of a problem takes.
+    With an `executor`, its workers do the runs, split into so many `tasks`. It can be any
+    `concurrent.futures.Executor`, or one of submitit. The results are those of a single process.
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
-    known, folder = Strategies(), Folder(output)
+    scenarios = _scenarios(scenario)
+    known = Strategies()
     labels = _labels(strategies, known)
-    arguments = options(format="json", output=folder.path, problems=problems) + scenario._arguments()
     # A comma in the settings of a contender stands in brackets, so this list can be split again.
-    arguments += [f"--with={','.join(labels)}", *([] if seeds is None else seed_options(seeds))]
-    return Study(call("compare", *arguments, strategies=known, progress=progress)[1], folder, labels)
+    arguments = [f"--with={','.join(labels)}", *_exact_limit(exact_limit, scenarios)]
+    # Without `--problems`, the command would make a study of each scenario.
+    arguments += options(problems=1 if problems is None and len(scenarios) > 1 else problems)
+    if seeds is not None:
+        arguments += seed_options(seeds)
+    experiment = Experiment("compare", scenarios, known, arguments)
+
+    scratch = Folder()
+    journals = []
+    if executor is not None:
+        journals = experiment.distribute(executor, tasks, scratch.path, resume=False, progress=progress)
+    folder = Folder(output)
+    printed = experiment.run(folder, [f"--journal={journal}" for journal in journals], progress)
+    return Study(printed, folder, labels, scenarios)
 
 
 def sweep(
-    scenario: Scenario,
+    scenario: Scenario | Sequence[Scenario],
     vary: Mapping[str, Values],
     *,
     strategy: Strategy | None = None,
     seeds: int | range = 1,
     problems: int | None = None,
+    exact_limit: float | None = 60,
+    executor: Executor | None = None,
+    tasks: int = 32,
     output: str | Path | None = None,
     resume: bool | None = None,
     progress: bool | None = None,
 ) -> Study:
-    """Runs a scenario with many values of its fields: `{"network.loss": [0, 0.1, 0.2]}`.
+    """Runs a scenario, or a list of them, with many values of its fields: `{"network.loss": [0, 0.1, 0.2]}`.
 
     It does what `huddle sweep` does.
     Every combination runs with so many `seeds`, on so many `problems`. Under the field `bidding.strategy`,
     the values are strategies, or a dict that gives each a name.
+    `exact_limit`, `executor` and `tasks` are as for `compare`. With `exact_limit=None`, no optimum is
+    searched, and runs have no `optimality`.
     `resume` keeps the runs that an earlier sweep has left in `output`. It is the default unless there are
     strategies of your own, since nobody can tell whether these have changed.
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
-    known, labels, folder = Strategies(), {}, Folder(output)
-    arguments = options(format="json", output=folder.path, problems=problems)
+    scenarios = _scenarios(scenario)
+    first = scenarios[0]
+    known = Strategies()
+    labels = {}
     levels = {}
     for field, values in vary.items():
         if isinstance(values, str):
@@ -164,27 +221,52 @@ def sweep(
         elif isinstance(values, Mapping):
             raise TypeError(f'the values of `{field}` must be a list, or a range such as "0..5/1"')
         else:
-            levels[field] = ",".join(_level(scenario._named(value, field)) for value in values)
-    # A value such as `+5` depends on what `replace` has set, so that must not be dropped.
-    replaced = [field for field, text in levels.items() if not re.search(r"(^|,)\s*\+", text)]
-    arguments += scenario._arguments(without=replaced) + seed_options(seeds)
-    name = "-".join([scenario.name, "by", *(field.rpartition(".")[2] for field in vary)])
+            levels[field] = ",".join(_level(first._named(value, field)) for value in values)
+    arguments = options(problems=problems) + seed_options(seeds) + _exact_limit(exact_limit, scenarios)
+    arguments += [f"--vary={field}={text}" for field, text in levels.items()]
+
+    # Sweeps of other scenarios, fields or strategies have other folders, so that none replaces this one.
+    name = first.name if len(scenarios) == 1 else f"{first.name}-and-{len(scenarios) - 1}-more"
+    name += "-by-" + "-".join(field.rpartition(".")[2] for field in vary)
     if strategy is not None:
         if "bidding.strategy" in vary:
             raise ValueError("`bidding.strategy` varies, so `strategy` would not run; list it there")
         chosen = known.add(strategy)
         name += f"-with-{chosen}"
         # As in `run`, the scenario's own strategy keeps its parameters.
-        if chosen != scenario._strategy or "bidding" in vary:
+        if any(chosen != one._strategy for one in scenarios) or "bidding" in vary:
             arguments += settings([("bidding.strategy", chosen)])
-    # Sweeps of other fields or strategies have other folders, so that none replaces this one.
-    arguments += options(name=re.sub(r"[^\w.-]+", "_", name))
-    arguments += [f"--vary={field}={text}" for field, text in levels.items()]
-    # A class that is named by its file may import others, which can change too.
-    has_own = bool(known.own) or any(".py:" in text for text in [*arguments, scenario._strategy])
-    arguments += options(fresh=has_own if resume is None else not resume)
-    _, printed = call("sweep", *arguments, strategies=known, progress=progress)
-    return Study(printed, folder, labels)
+    name = re.sub(r"[^\w.-]+", "_", name)
+    arguments += options(name=name)
+
+    if resume is None:
+        # A class that is named by its file may import others, which can change too.
+        texts = [*arguments, *(one._strategy for one in scenarios)]
+        resume = not known.own and not any(".py:" in text for text in texts)
+    # A value such as `+5` depends on what `replace` has set, so that must not be dropped.
+    varied = [field for field, text in levels.items() if not re.search(r"(^|,)\s*\+", text)]
+    experiment = Experiment("sweep", scenarios, known, arguments, varied)
+    folder = Folder(output)
+    if executor is None:
+        printed = experiment.run(folder, options(fresh=not resume), progress)
+    else:
+        journals = experiment.distribute(executor, tasks, folder.path / name, resume, progress)
+        _, printed = call("merge", *options(format="json", output=folder.path), *journals, progress=False)
+    return Study(printed, folder, labels, scenarios)
+
+
+def _scenarios(given: Scenario | Iterable[Scenario]) -> list[Scenario]:
+    scenarios = list(given) if isinstance(given, Iterable) else [given]
+    if not scenarios or not all(isinstance(one, Scenario) for one in scenarios):
+        raise TypeError(f"expected a huddle.Scenario or a list of them, not {given!r}")
+    return scenarios
+
+
+def _exact_limit(seconds: float | None, scenarios: Sequence[Scenario]) -> list[str]:
+    """Only a request has an optimum; the commands refuse this option for jobs."""
+    if seconds is None or any(scenario._has_jobs for scenario in scenarios):
+        return []
+    return options(exact_limit=f"{seconds:f}s")
 
 
 def _level(value: object) -> str:

@@ -20,7 +20,8 @@ use huddle::{Caller, Failure, Registration};
 use huddle_sim::model::Value;
 use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds};
 use huddle_sim::plan::SECOND;
-use huddle_sim::record::GraphRecord;
+use huddle_sim::record::{GraphRecord, Recording};
+use huddle_sim::report::charts::draw_all;
 use huddle_sim::{Registry, solver};
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyValueError};
@@ -30,8 +31,8 @@ use pyo3::types::{PyBool, PyDict, PyInt};
 use node::Node;
 use strategy::{PythonStrategy, Raised};
 
-/// Time between two looks at signals and progress.
-const GLANCE: Duration = Duration::from_millis(50);
+/// How often signals and progress are polled.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// An object by name: a strategy that each node gets a copy of, or the default of an argument.
 type Named = (String, Py<PyAny>);
@@ -42,6 +43,8 @@ fn _huddle(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_function(wrap_pyfunction!(main, module)?)?;
     module.add_function(wrap_pyfunction!(call, module)?)?;
     module.add_function(wrap_pyfunction!(read, module)?)?;
+    module.add_function(wrap_pyfunction!(screen, module)?)?;
+    module.add_function(wrap_pyfunction!(draw_charts, module)?)?;
     let py = module.py();
     let interpreter: PathBuf = py
         .import("sys")?
@@ -99,7 +102,7 @@ fn call(
     // unique reference.
     let mut wait = || {
         let receiver = &mut receiver;
-        py.detach(move || receiver.recv_timeout(GLANCE))
+        py.detach(move || receiver.recv_timeout(POLL_INTERVAL))
     };
     let result = loop {
         if let Ok(result) = wait() {
@@ -134,9 +137,17 @@ fn call(
     }
 }
 
-/// The name of a scenario, its strategy, its text, its graphs as JSON, the files that it names, and
-/// its warnings.
-type Read = (String, String, String, String, Vec<PathBuf>, Vec<String>);
+/// The name of a scenario, its strategy, whether it has jobs, its text, its graphs as JSON, the
+/// files that it names, and its warnings.
+type Read = (
+    String,
+    String,
+    bool,
+    String,
+    String,
+    Vec<PathBuf>,
+    Vec<String>,
+);
 
 /// Reads a scenario file with other values of some fields.
 #[pyfunction]
@@ -145,14 +156,35 @@ fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResul
         let plan = py.detach(|| huddle::read(&file, values));
         let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
         let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
+        let has_jobs = plan.jobs().is_some();
         Ok((
             plan.name,
             plan.bidding.strategy,
+            has_jobs,
             plan.source.to_string(),
             graphs,
             plan.files.to_vec(),
             plan.warnings,
         ))
+    })
+}
+
+/// What the command line prints of a study, from the text of its `study.json`.
+#[pyfunction]
+fn screen(study: &str) -> PyResult<String> {
+    let summary =
+        serde_json::from_str(study).map_err(|error| PyValueError::new_err(error.to_string()))?;
+    Ok(huddle::study_screen(&summary))
+}
+
+/// Draws the charts of a recorded run into its folder.
+#[pyfunction]
+fn draw_charts(py: Python<'_>, folder: PathBuf) -> PyResult<()> {
+    py.detach(|| {
+        let recording =
+            Recording::read(&folder).map_err(|error| PyValueError::new_err(error.to_string()))?;
+        draw_all(&recording, &folder).map_err(|error| PyOSError::new_err(error.to_string()))?;
+        Ok(())
     })
 }
 
@@ -250,7 +282,7 @@ fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> Strate
 
 /// Loads a strategy from its name, such as `mine.py:Loudest`. The arguments of the class are its
 /// parameters.
-fn load(name: &str) -> Result<Registration, huddle::Failure> {
+fn load(name: &str) -> Result<Registration, Failure> {
     Python::attach(|py| {
         let loaded = py
             .import("huddle.files")
@@ -258,13 +290,11 @@ fn load(name: &str) -> Result<Registration, huddle::Failure> {
         let loaded = loaded.and_then(|loaded| loaded.extract());
         let (class, summary, defaults): (Py<PyAny>, String, Vec<Named>) =
             loaded.map_err(|error| {
-                let traceback = error
-                    .traceback(py)
-                    .and_then(|traceback| traceback.format().ok());
-                huddle::Failure::Input(format!(
-                    "cannot load `{name}`: {error}\n{}",
-                    traceback.unwrap_or_default()
-                ))
+                let described = py.import("huddle.files").and_then(|files| {
+                    files.call_method1("describe", (error.clone_ref(py).into_value(py),))
+                });
+                let reason = described.map_or_else(|_| error.to_string(), |text| text.to_string());
+                Failure::Input(format!("cannot load `{name}`: {reason}"))
             })?;
         let parameters = defaults
             .iter()
@@ -273,7 +303,7 @@ fn load(name: &str) -> Result<Registration, huddle::Failure> {
         Ok(registration(
             spec,
             Raised::default(),
-            move |py, parameters| made(class.bind(py), parameters),
+            move |py, parameters| instantiate(class.bind(py), parameters),
         ))
     })
 }
@@ -307,7 +337,7 @@ fn parameter(name: &str, default: &Bound<'_, PyAny>) -> Option<ParameterSpec> {
 }
 
 /// An object of a class with these arguments.
-fn made(class: &Bound<'_, PyAny>, parameters: &Parameters) -> PyResult<Py<PyAny>> {
+fn instantiate(class: &Bound<'_, PyAny>, parameters: &Parameters) -> PyResult<Py<PyAny>> {
     let arguments = PyDict::new(class.py());
     for (name, value) in parameters {
         value::set_item(&arguments, name, value)?;

@@ -22,6 +22,9 @@ use crate::value::{copied, describe, describe_sent, pickled, size, unpickled};
 /// The longest text of a message in a story.
 const MAX_SUMMARY: usize = 80;
 
+/// The size of the header of a message, as under `coalition`, `classic` and `cbba`.
+const HEADER_BYTES: usize = 16;
+
 /// The first exception of a strategy, for the program that called the command.
 pub type Raised = Arc<Mutex<Option<PyErr>>>;
 
@@ -164,7 +167,7 @@ impl PythonStrategy {
             object.call_method0(intern!(py, "start"))?;
         }
         let neighbours = self.instance.container.neighbours(agent.id);
-        let heard = match input {
+        let received = match input {
             Input::Message { neighbour, message } => Some((neighbours[neighbour], message)),
             Input::Timer(Timer(number)) => agent
                 .delayed
@@ -172,7 +175,7 @@ impl PythonStrategy {
                 .map(|message| (agent.id, message)),
             Input::Start | Input::Disrupted(_) => None,
         };
-        if let Some((sender, message)) = heard {
+        if let Some((sender, message)) = received {
             let content = copied(message.content.bind(py))?;
             object.call_method1(
                 intern!(py, "receive"),
@@ -187,10 +190,10 @@ impl PythonStrategy {
         for effect in effects {
             match effect {
                 Effect::Send(neighbour, content) => {
-                    world.send(neighbour, Message::new(py, content)?);
+                    world.send(neighbour, self.message(py, content)?);
                 }
                 Effect::Broadcast(content) => {
-                    let message = Message::new(py, content)?;
+                    let message = self.message(py, content)?;
                     for neighbour in 0..neighbours.len() {
                         world.send(neighbour, message.clone());
                     }
@@ -199,7 +202,7 @@ impl PythonStrategy {
                     let number = (0..)
                         .find(|free| !agent.delayed.contains_key(free))
                         .expect("there are enough");
-                    agent.delayed.insert(number, Message::new(py, content)?);
+                    agent.delayed.insert(number, self.message(py, content)?);
                     world.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
                 }
             }
@@ -219,6 +222,20 @@ impl PythonStrategy {
         }
         agent.view = view;
         Ok(())
+    }
+
+    /// A message with its size on the wire, counted as for built-in strategies.
+    fn message(&self, py: Python<'_>, content: Py<PyAny>) -> PyResult<Message> {
+        let is_name = |text: &Bound<'_, PyAny>| {
+            [&self.nodes, &self.requests]
+                .iter()
+                .any(|names| matches!(names.find(text), Ok(Some(_))))
+        };
+        let bytes = HEADER_BYTES + size(content.bind(py), &is_name)?;
+        Ok(Message {
+            content: Arc::new(content),
+            bytes: u32::try_from(bytes).unwrap_or(u32::MAX),
+        })
     }
 
     /// The stitching that `holders` returned.
@@ -249,14 +266,14 @@ impl PythonStrategy {
             .traceback(py)
             .and_then(|traceback| traceback.format().ok())
             .unwrap_or_default();
-        let told = format!("{traceback}{error}");
+        let text = format!("{traceback}{error}");
         // Another thread of this run may have panicked while it held the lock; the first exception
         // is still good.
         self.raised
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .get_or_insert(error);
-        told
+        text
     }
 }
 
@@ -265,16 +282,6 @@ fn unknown(graph: &str, name: &Bound<'_, PyAny>) -> PyErr {
         "`holders` names `{name}`, which is no {graph} node{}",
         as_text(name)
     ))
-}
-
-impl Message {
-    fn new(py: Python<'_>, content: Py<PyAny>) -> PyResult<Self> {
-        let bytes = u32::try_from(size(content.bind(py))?).unwrap_or(u32::MAX);
-        Ok(Self {
-            content: Arc::new(content),
-            bytes,
-        })
-    }
 }
 
 impl Strategy for PythonStrategy {
@@ -349,10 +356,11 @@ impl Inspect for PythonStrategy {
         state.word(u64::from(agent.has_started) << 1 | u64::from(agent.failure.is_some()));
         let described = Python::attach(|py| {
             describe(object.bind(py), state)?;
-            agent.delayed.iter().try_for_each(|(number, message)| {
+            for (number, message) in &agent.delayed {
                 state.word(u64::from(*number));
-                describe(message.content.bind(py), state)
-            })
+                describe(message.content.bind(py), state)?;
+            }
+            PyResult::Ok(())
         });
         described.is_ok() && !self.has_read_clock.load(Ordering::Relaxed)
     }
@@ -381,19 +389,22 @@ impl Inspect for PythonStrategy {
     }
 
     fn summarise(&self, message: &Message) -> String {
-        let told =
+        let text =
             Python::attach(|py| message.content.bind(py).repr().map(|text| text.to_string()));
-        let told = told.unwrap_or_default();
-        match told.char_indices().nth(MAX_SUMMARY) {
-            Some((end, _)) => format!("{}...", &told[..end]),
-            None => told,
+        let text = text.unwrap_or_default();
+        match text.char_indices().nth(MAX_SUMMARY) {
+            Some((end, _)) => format!("{}...", &text[..end]),
+            None => text,
         }
     }
 
     fn warnings(&self) -> Vec<String> {
         let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of \
                       your own; give it arguments with other names.";
-        Vec::from_iter(self.has_unused_settings.then(|| unused.to_owned()))
+        self.has_unused_settings
+            .then(|| unused.to_owned())
+            .into_iter()
+            .collect()
     }
 
     fn can_fail(&self) -> bool {
@@ -409,15 +420,18 @@ impl Serialize for Message {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let bytes =
             Python::attach(|py| pickled(self.content.bind(py))).map_err(S::Error::custom)?;
-        serde_bytes::serialize(&bytes, serializer)
+        (self.bytes, serde_bytes::ByteBuf::from(bytes)).serialize(serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Message {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let bytes: Vec<u8> = serde_bytes::deserialize(deserializer)?;
-        let message = Python::attach(|py| Self::new(py, unpickled(py, &bytes)?.unbind()));
-        message.map_err(D::Error::custom)
+        let (bytes, pickle): (u32, serde_bytes::ByteBuf) = Deserialize::deserialize(deserializer)?;
+        let content = Python::attach(|py| unpickled(py, &pickle).map(Bound::unbind));
+        Ok(Self {
+            content: Arc::new(content.map_err(D::Error::custom)?),
+            bytes,
+        })
     }
 }
 

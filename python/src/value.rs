@@ -124,21 +124,29 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
         || value.is_exact_instance_of::<PyBytes>()
 }
 
-/// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8,
-/// bytes as they are, and for a container the sum of what it holds. Other objects have the size of
-/// their pickle, and so has a message that contains itself.
-pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
-    size_at(value, 0).or_else(|_| pickled_size(value))
+/// The size of the content of a message in bytes: 8 for a number, 1 for a truth value or `None`, 4
+/// for a name, any other text in UTF-8, bytes as they are, and for a container the sum of what it
+/// holds. Other objects have the size of their pickle, and so has a message that contains itself.
+///
+/// `is_name` tells the names of nodes, which built-in strategies send as 32-bit numbers.
+pub fn size(value: &Bound<'_, PyAny>, is_name: &IsName<'_>) -> PyResult<usize> {
+    size_at(value, is_name, 0).or_else(|_| pickled_size(value))
 }
 
-fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
-    let size = |item: &Bound<'_, PyAny>| size_at(item, deeper(depth)?);
+type IsName<'a> = dyn Fn(&Bound<'_, PyAny>) -> bool + 'a;
+
+fn size_at(value: &Bound<'_, PyAny>, is_name: &IsName<'_>, depth: u32) -> PyResult<usize> {
+    let size = |item: &Bound<'_, PyAny>| size_at(item, is_name, deeper(depth)?);
     if value.is_none() || value.is_exact_instance_of::<PyBool>() {
         Ok(1)
     } else if value.is_exact_instance_of::<PyFloat>() || value.is_exact_instance_of::<PyInt>() {
         Ok(8)
     } else if let Ok(text) = value.cast_exact::<PyString>() {
-        Ok(text.to_str().map_or(0, str::len))
+        if is_name(value) {
+            Ok(4)
+        } else {
+            Ok(text.to_str().map_or(0, str::len))
+        }
     } else if let Ok(bytes) = value.cast_exact::<PyBytes>() {
         Ok(bytes.as_bytes().len())
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {

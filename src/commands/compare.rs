@@ -13,13 +13,15 @@ use huddle_sim::report::page::comparison::{self, Compared};
 use huddle_sim::report::study::draw_candidates;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::{
-    CONTAINER_SEED, CONTENDER, Contender, Factor, Levels, Results, Runner, Study, StudySummary,
+    CONTAINER_SEED, CONTENDER, Contender, Factor, Levels, MergedRuns, Results, Run, Runner, Shard,
+    Study, StudySummary,
 };
 use huddle_sim::scenario::{FieldDiff, Overrides, ScenarioDiff};
 use huddle_sim::solver::Limits;
 use itertools::Itertools;
 
 use super::study::{NO_OPTIMUM, factor, finish};
+use super::sweep::{self, Journaling};
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::{load_all, refuse_clashes, report_all};
@@ -123,6 +125,13 @@ pub struct Arguments {
     /// several times
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
+    // With these two, the Python package spreads a comparison over the workers of an executor.
+    /// Run only this part, and write its journal
+    #[arg(long, hide = true, value_parser = sweep::shard)]
+    shard: Option<Shard>,
+    /// Take the runs from the journals of all parts
+    #[arg(long, hide = true, conflicts_with = "shard")]
+    journal: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
 }
@@ -332,29 +341,32 @@ impl Arguments {
         last_seed(plan.run.seed, study.runs_each())?;
         let count = study.runs();
         let variants = study.variants();
-        pipeline.progress.count(&study.name, 0, count);
-        // All variants take turns, so that an interrupted comparison is about all of them.
-        let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
-        let work = |turn| Ok(runner.run(number(turn), &pipeline.control)?);
-        let mut runs = Vec::new();
+        let header =
+            |shard| sweep::journal_header(&runner, &pipeline.registry, self.exact_limit, shard);
+        if let Some(shard) = self.shard {
+            let journaling = Journaling {
+                shard: self.shard,
+                fresh: true,
+                parallel: self.parallel,
+                results: &self.results,
+            };
+            return sweep::run_with_journal(&runner, &header(shard), &journaling, console);
+        }
         let mut folder = RunFolder::create(
             &self.results.output,
             &study.name,
             &self.folder_name(study, plan),
         )?;
-        pipeline.run(
-            count,
-            threads(&runner.heaviest, count, self.parallel),
-            work,
-            |run| {
-                runs.extend(run);
-                pipeline
-                    .progress
-                    .count(&study.name, runs.len() as u64, count);
-                Ok(())
-            },
-        )?;
-        pipeline.progress.end();
+        let mut runs: Vec<Run> = if self.journal.is_empty() {
+            self.run_all(&runner, pipeline)?
+        } else {
+            let merged = MergedRuns::open(&self.journal)?;
+            ensure!(
+                *merged.header() == header(Shard::WHOLE),
+                "the workers have other files, or another version of Huddle"
+            );
+            merged.try_collect()?
+        };
         if runs.is_empty() {
             return Ok(Exit::Done);
         }
@@ -391,6 +403,28 @@ impl Arguments {
             folder.mark_interrupted();
         }
         finish(&results, folder, &self.results, console)
+    }
+
+    /// The runs that have ended before an interrupt, in any order.
+    fn run_all(&self, runner: &Runner, pipeline: &Pipeline) -> Result<Vec<Run>, Failure> {
+        let study = &runner.study;
+        let count = study.runs();
+        let variants = study.variants();
+        // All variants take turns, so that an interrupted comparison is about all of them.
+        let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
+        let work = |turn| Ok(runner.run(number(turn), &pipeline.control)?);
+        let threads = threads(&runner.heaviest, count, self.parallel);
+        let mut runs = Vec::new();
+        pipeline.progress.count(&study.name, 0, count);
+        pipeline.run(count, threads, work, |run| {
+            runs.extend(run);
+            pipeline
+                .progress
+                .count(&study.name, runs.len() as u64, count);
+            Ok(())
+        })?;
+        pipeline.progress.end();
+        Ok(runs)
     }
 
     /// The name of a comparison's folder. Comparisons of other runs have other names, so that none

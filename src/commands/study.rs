@@ -72,11 +72,12 @@ pub fn finish(
             console::json_line_with_folder(&BTreeMap::from([("study", &results.summary)]), &folder)
         }
         Printing::Problems => String::new(),
-        Printing::Screen => screen(
-            &results.summary,
-            &(console::printable_path(&folder)
-                + &only_if(has_replaced, ", in place of an earlier folder")),
-        ),
+        Printing::Screen => {
+            let replaced = only_if(has_replaced, ", in place of an earlier folder");
+            let mut output = Rows::default();
+            output.add("output", [console::printable_path(&folder) + &replaced]);
+            format!("{}{}\n", screen(&results.summary), output.text)
+        }
     })?;
     Ok(if results.summary.is_broken {
         Exit::Unmet
@@ -86,7 +87,7 @@ pub fn finish(
 }
 
 /// The results of a study for a terminal: what the tests have shown, one table, and notes.
-pub fn screen(summary: &StudySummary, folder: &str) -> String {
+pub fn screen(summary: &StudySummary) -> String {
     let facts = summary.problem.iter().flat_map(|problem| {
         chain![
             problem.optimum.as_ref().map(optimum),
@@ -105,8 +106,7 @@ pub fn screen(summary: &StudySummary, folder: &str) -> String {
         _ => String::new(),
     };
     add_notes(summary, &mut rows);
-    rows.add("output", [folder.to_owned()]);
-    format!("{}\n{sentences}\n{table}{}\n", heading(summary), rows.text)
+    format!("{}\n{sentences}\n{table}{}", heading(summary), rows.text)
 }
 
 fn heading(summary: &StudySummary) -> String {

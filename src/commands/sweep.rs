@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
+use huddle_sim::Registry;
 use huddle_sim::record::RunFolder;
 use huddle_sim::results::experiment::{
     CONTAINER_SEED, Design, Factor, Journal, JournalHeader, PendingRuns, Runner, Shard, Study,
@@ -22,7 +23,7 @@ use super::merge::{self, RESULTS};
 use super::study::{NO_OPTIMUM, factor};
 use crate::caller::Caller;
 use crate::console::{self, Console};
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, ensure};
 use crate::options::{Printing, ResultOptions, assignment, duration, positive, refuse_given};
 use crate::own::{self, registry};
 use crate::pipeline::{Pipeline, threads};
@@ -71,9 +72,9 @@ Output:
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("design").args(["random", "latin_hypercube"]))]
 pub struct Arguments {
-    /// A study file, or a scenario with --vary
-    #[arg(value_name = "FILE")]
-    file: PathBuf,
+    /// A study file, or one or more scenarios with --vary
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
     /// A field of the scenario and its values; can be given several times, to run every combination
     #[arg(long, value_name = "FIELD=VALUES", value_parser = factor)]
     vary: Vec<Factor>,
@@ -123,7 +124,7 @@ pub struct Arguments {
 /// How often the journal is flushed to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 
-fn shard(text: &str) -> Result<Shard, String> {
+pub fn shard(text: &str) -> Result<Shard, String> {
     let parts = text.split_once('/').and_then(|(part, of)| {
         let part: u32 = part.trim().parse().ok()?;
         let of: u32 = of.trim().parse().ok()?;
@@ -141,7 +142,11 @@ impl Arguments {
     /// The study in the file, or the one that the options describe.
     fn study(&self) -> Result<Study, Failure> {
         let mut study = if self.vary.is_empty() {
-            read_study(&self.file)?
+            ensure!(
+                self.files.len() == 1,
+                "give one study file, or scenarios with --vary"
+            );
+            read_study(&self.files[0])?
         } else {
             self.study_of_options()
         };
@@ -160,11 +165,15 @@ impl Arguments {
             .iter()
             .filter_map(|factor| factor.field.rsplit('.').next())
             .join("-");
-        let stem = self.file.file_stem().unwrap_or_default().display();
+        let stem = self.files[0].file_stem().unwrap_or_default().display();
+        let others = only_if(
+            self.files.len() > 1,
+            format!("-and-{}-more", self.files.len() - 1),
+        );
         let seed = self.design_seed;
         Study {
-            name: format!("{stem}-by-{}", keys.replace(['[', ']', '/'], "")),
-            scenarios: vec![self.file.clone()],
+            name: format!("{stem}{others}-by-{}", keys.replace(['[', ']', '/'], "")),
+            scenarios: self.files.clone(),
             factors: self.vary.clone(),
             design: match (self.random, self.latin_hypercube) {
                 (Some(points), _) => Design::Random { points, seed },
@@ -187,7 +196,6 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         ..
     } = arguments;
     let registry = registry();
-    let shard = arguments.shard.unwrap_or(Shard::WHOLE);
     let varied_by = if arguments.vary.is_empty() {
         "vary"
     } else {
@@ -204,7 +212,59 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         &[("--exact-limit", exact_limit.is_some())],
         NO_OPTIMUM,
     )?;
+    let header = journal_header(
+        &runner,
+        &registry,
+        *exact_limit,
+        arguments.shard.unwrap_or(Shard::WHOLE),
+    );
+    let journaling = Journaling {
+        shard: arguments.shard,
+        fresh: arguments.fresh,
+        parallel: arguments.parallel,
+        results,
+    };
+    run_with_journal(&runner, &header, &journaling, console)
+}
+
+/// Everything on which the runs of a study depend.
+pub fn journal_header(
+    runner: &Runner,
+    registry: &Registry,
+    exact_limit: Option<Duration>,
+    shard: Shard,
+) -> JournalHeader {
+    JournalHeader::new(
+        &runner.study,
+        &runner.texts,
+        runner.checksum() ^ own::checksum(registry),
+        exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX)),
+        shard,
+        runner.about.clone(),
+    )
+}
+
+/// How the runs of a study get into a journal.
+pub struct Journaling<'a> {
+    /// The only part to run. Its results are left to `huddle merge`.
+    pub shard: Option<Shard>,
+    /// Whether to discard the runs that the journal has.
+    pub fresh: bool,
+    pub parallel: Option<u32>,
+    pub results: &'a ResultOptions,
+}
+
+/// Makes the runs that the journal lacks. Unless it is that of a shard, then writes and prints the
+/// results.
+pub fn run_with_journal(
+    runner: &Runner,
+    header: &JournalHeader,
+    arguments: &Journaling,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
+    let results = arguments.results;
     let study = &runner.study;
+    let shard = header.shard;
     let part = shard.index + 1;
     let parts = shard.of;
     // Creates the folder of the study, and checks its name as for the results.
@@ -217,23 +277,13 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         .with_file_name(name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
-    let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-    let checksum = runner.checksum() ^ own::checksum(&registry);
-    let header = JournalHeader::new(
-        study,
-        &runner.texts,
-        checksum,
-        limit_ms,
-        shard,
-        runner.about.clone(),
-    );
     let is_older = is_older_than_program(&path);
     let open = if arguments.fresh {
         Journal::open_fresh
     } else {
         Journal::open
     };
-    let (mut journal, pending) = open(&folder, &header)?;
+    let (mut journal, pending) = open(&folder, header)?;
     if is_older && pending.done() > 0 {
         let runs = counted(pending.done(), "run");
         let path = console::printable_path(&path);
@@ -242,7 +292,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         ));
     }
     let done = run(
-        &runner,
+        runner,
         &mut journal,
         &pending,
         arguments.parallel,

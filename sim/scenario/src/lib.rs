@@ -27,6 +27,7 @@ pub mod rewrite;
 mod schema;
 pub mod settings;
 pub mod source;
+pub mod strategy_file;
 pub mod synthetic;
 pub mod tree;
 pub mod writing;
@@ -88,6 +89,9 @@ pub fn load_text(
     let mut context = Context::new(file, text, edits.iter().map(|edit| edit.label.clone()));
     context.limits = overrides.generated;
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
+    if let Some(name) = strategy_file::name_mut(&mut root) {
+        *name = strategy_file::resolve(name, file.parent().unwrap_or(Path::new("")));
+    }
     overrides::apply(&mut root, &edits, strategies, &context);
     let plan = schema::read(&root, strategies, &context);
     let folder = context.folder().to_owned();

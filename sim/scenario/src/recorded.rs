@@ -5,7 +5,7 @@
 //!   file is written into it, so that the copy does not depend on other files. Graphs of more than
 //!   [`MAX_INLINED`] nodes and edges, or with very many attributes, would make the copy too large
 //!   to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the copy
-//!   has the absolute path of the file. Lists of jobs, traces and learned tables are always named
+//!   has the absolute path of the file. Lists of jobs, traces, learned tables and strategies in files are always named
 //!   by their absolute paths.
 
 use std::ops::BitOr;
@@ -16,7 +16,7 @@ use huddle_problem::model::{Container, Value};
 
 use super::overrides::Edit;
 use super::tree::{Content, Key, Node};
-use super::writing;
+use super::{strategy_file, writing};
 
 /// Nodes and edges that are written into the copy.
 const MAX_INLINED: usize = 100_000;
@@ -46,7 +46,11 @@ pub fn write(
         .get("container")
         .and_then(|section| section.get("file"))
         .cloned();
-    let names_others = make_absolute(&mut root, "", folder);
+    let mut names_others = make_absolute(&mut root, "", folder);
+    if let Some(name) = strategy_file::name_mut(&mut root) {
+        *name = absolute(Path::new(name));
+        names_others = true;
+    }
     if edits.is_empty() && file.is_none() && !names_others {
         return text.to_owned();
     }

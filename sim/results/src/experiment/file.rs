@@ -19,8 +19,9 @@ use std::path::Path;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics, escaped_json};
 use huddle_scenario::format::shape::{Form, Key, Section, by};
 use huddle_scenario::reading::{Content, Context, Cursor, located, parse, unparsed};
-use huddle_scenario::{declare, source};
+use huddle_scenario::{declare, source, strategy_file};
 
+use super::CONTENDER;
 use super::design::Design;
 use super::factor::{Factor, Levels};
 use super::study::{CONTAINER_SEED, MAX_RUNS, Study};
@@ -164,7 +165,7 @@ fn read(at: &Cursor, path: &Path) -> Option<Study> {
     let design = fields
         .get("design")
         .map_or(Some(Design::Grid), |at| read_design(&at, seed));
-    let factors = fields.required("vary", |at| Some(read_factors(at)));
+    let factors = fields.required("vary", |at| Some(read_factors(at, folder)));
     Some(Study {
         name: fields
             .optional("name", Cursor::name)
@@ -178,7 +179,7 @@ fn read(at: &Cursor, path: &Path) -> Option<Study> {
             .map(|scenario| folder.join(scenario))
             .collect(),
         set: fields
-            .optional("set", |at| Some(read_set(at)))
+            .optional("set", |at| Some(read_set(at, folder)))
             .unwrap_or_default(),
         seed: None,
         factors: factors?,
@@ -205,20 +206,25 @@ fn read_design(at: &Cursor, seed: u64) -> Option<Design> {
     })
 }
 
-fn read_set(at: &Cursor) -> Vec<(String, String)> {
+fn read_set(at: &Cursor, folder: &Path) -> Vec<(String, String)> {
     at.entries()
         .into_iter()
         .flatten()
-        .map(|entry| (entry.key().to_owned(), as_yaml(&entry)))
+        .map(|entry| {
+            (
+                entry.key().to_owned(),
+                field_value(entry.key(), &entry, folder),
+            )
+        })
         .collect()
 }
 
-fn read_factors(at: &Cursor) -> Vec<Factor> {
+fn read_factors(at: &Cursor, folder: &Path) -> Vec<Factor> {
     let mut factors: Vec<Factor> = Vec::new();
     let mut values = 0;
     for entry in at.entries().into_iter().flatten() {
         let field = entry.key().to_owned();
-        let Some(levels) = read_levels(&entry) else {
+        let Some(levels) = read_levels(&entry, folder) else {
             continue;
         };
         values += levels.len().unwrap_or(2);
@@ -234,9 +240,13 @@ fn read_factors(at: &Cursor) -> Vec<Factor> {
     factors
 }
 
-fn read_levels(at: &Cursor) -> Option<Levels> {
+fn read_levels(at: &Cursor, folder: &Path) -> Option<Levels> {
     let levels = match &at.node.content {
-        Content::List(_) => Levels::list(at.list()?.map(|value| as_yaml(&value)).collect()),
+        Content::List(_) => Levels::list(
+            at.list()?
+                .map(|value| field_value(at.key(), &value, folder))
+                .collect(),
+        ),
         Content::Map(entries)
             if !entries.is_empty() && !LEVELS.section().names().any(|key| at.has(key)) =>
         {
@@ -270,6 +280,16 @@ fn read_levels(at: &Cursor) -> Option<Levels> {
     levels
         .map_err(|error| at.refuse(error.to_string(), None))
         .ok()
+}
+
+/// A value of a field as YAML. A strategy in a file is relative to the study, as its scenario is.
+fn field_value(field: &str, at: &Cursor, folder: &Path) -> String {
+    match &at.node.content {
+        Content::Text(name) if [CONTENDER, "bidding.strategy"].contains(&field) => {
+            strategy_file::resolve(name, folder)
+        }
+        _ => as_yaml(at),
+    }
 }
 
 /// As [`as_yaml`], but small numbers have no exponent.

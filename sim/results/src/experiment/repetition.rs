@@ -69,7 +69,7 @@ impl Repetition {
         Self {
             study,
             known,
-            is_random: plan.draws_from_seed(),
+            is_random: plan.depends_on_seed(),
             runs: Vec::new(),
             outcomes: IndexMap::new(),
         }

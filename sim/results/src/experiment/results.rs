@@ -62,7 +62,8 @@ pub struct About {
     /// The first seed.
     pub first_seed: u64,
     /// Warnings for the user, one sentence each.
-    pub notices: Vec<String>,
+    #[serde(rename = "notices")]
+    pub warnings: Vec<String>,
 }
 
 /// `study.json`: the statistics of all runs. It can be read back without the contrasts, outcomes
@@ -275,8 +276,8 @@ impl StudySummary {
 }
 
 /// A warning without its numbers. Of all with the same gist, only the first is shown.
-pub(super) fn gist(notice: &str) -> String {
-    notice.replace(|character: char| character.is_ascii_digit(), "")
+pub(super) fn gist(warning: &str) -> String {
+    warning.replace(|character: char| character.is_ascii_digit(), "")
 }
 
 impl About {
@@ -349,7 +350,7 @@ impl Results {
             });
         let contrasts = contrasts(study, &kept);
         if contrasts.is_none() {
-            summary.about.notices.push(format!("there are more than {} pairs of variants, so no differences are tested; runs.parquet has all runs", count(MAX_CONTRASTS as u64)));
+            summary.about.warnings.push(format!("there are more than {} pairs of variants, so no differences are tested; runs.parquet has all runs", count(MAX_CONTRASTS as u64)));
         }
         let mut summary = StudySummary {
             name: study.name.clone(),
@@ -367,7 +368,7 @@ impl Results {
             ..summary
         };
         if !summary.is_random && summary.seeds > 1 {
-            summary.about.notices.push(ALL_EQUAL.to_owned());
+            summary.about.warnings.push(ALL_EQUAL.to_owned());
         }
         if study.runs() > MAX_RUNS_KEPT {
             let most = count(MAX_RUNS_KEPT);

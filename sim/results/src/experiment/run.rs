@@ -47,7 +47,7 @@ pub struct Run {
     /// The invariants that it violated, separated by spaces.
     pub broken: String,
     /// The warnings that no earlier run of its process gave, separated by tabs.
-    pub notices: String,
+    pub warnings: String,
     /// Wall-clock seconds. Other runs may have used the machine at the same time.
     pub wall_seconds: f64,
     /// The metrics of its [`Study`](super::Study), in their order.
@@ -82,7 +82,7 @@ impl Run {
                 .reduce(|all, ok| all && ok),
             limit_reached: LIMITS.into_iter().any(|limit| summary[limit] == true),
             broken,
-            notices: String::new(),
+            warnings: String::new(),
             wall_seconds: summary["measured"]["wall_seconds"]
                 .as_f64()
                 .unwrap_or_default(),

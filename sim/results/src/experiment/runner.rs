@@ -514,7 +514,7 @@ impl<'a> Runner<'a> {
         if let Some(optimum) = optimum {
             optimum.judge(&mut summary);
         }
-        let notices = summary["notices"]
+        let warnings = summary["notices"]
             .as_array()
             .into_iter()
             .flatten()
@@ -526,11 +526,11 @@ impl<'a> Runner<'a> {
         );
         let has_given_up =
             solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
-        let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
+        let warnings = warnings.chain(has_given_up.then_some(NOT_TRIED));
         // Runs end in any order. To report a warning only for the lowest run number so far keeps the first one in the results the same.
-        let new = notices.filter(|notice| {
-            let mut known = self.notices.lock();
-            let first = known.entry(gist(notice)).or_insert(u64::MAX);
+        let new = warnings.filter(|warning| {
+            let mut known = self.warnings.lock();
+            let first = known.entry(gist(warning)).or_insert(u64::MAX);
             std::mem::replace(first, number.min(*first)) > number
         });
         let warnings = new
@@ -539,11 +539,11 @@ impl<'a> Runner<'a> {
         // Random faults decide which problem a solver gets.
         let solver_is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
         let is_random = self.study.all_problems() > 1
-            || solver.map_or(plan.draws_from_seed(), solver_is_random);
+            || solver.map_or(plan.depends_on_seed(), solver_is_random);
         Ok(Some(Run {
             run: number,
             is_random,
-            notices,
+            warnings,
             ..Run::of(&summary, &self.study.metrics)
         }))
     }
