@@ -1131,3 +1131,27 @@ network: {latency: 4ms}
         "classic instead of coalition: converged in 0 of 2 runs instead of 2"
     );
 }
+
+#[test]
+fn problems_go_on_where_a_random_container_lacks_a_type() {
+    let scenario = |fitting: &str| {
+        format!(
+            "{{version: 1, name: it, request: {{nodes: {{db: {{type: store}}}}}}, mapping: {{store: {fitting}}},
+            container: {{generate: {{topology: path, nodes: 3}}, attributes: {{type: {{choice: {{disk: 4, flash: 1}}}}}}}}}}"
+        )
+    };
+    let complete = |fitting| {
+        let study = study(&scenario(fitting), "--problems 20 --with coalition");
+        assert_eq!(study["runs"], 20);
+        study["variants"][0]["metrics"]["complete"]["mean"]
+            .as_f64()
+            .unwrap()
+    };
+    assert_eq!(complete("[disk, flash]"), 1.0);
+    assert!(
+        (0.1..0.9).contains(&complete("flash")),
+        "some problems have no solution"
+    );
+    let typo = Place::with(&[("it.yaml", &scenario("[disk, flush]"))]).run("validate it.yaml");
+    assert_eq!(typo.code, Some(2));
+}

@@ -322,6 +322,18 @@ impl<'a> Runner<'a> {
         }])
     }
 
+    /// Adds to the mistakes of a generated problem which one it is: the scenario itself is valid.
+    fn in_problem(&self, found: &Diagnostics, problem: u64) -> Diagnostics {
+        let mut all = found.as_slice().to_vec();
+        if let (Some(first_seed), [field, ..]) = (self.first_seed, self.study.problem_seeds()) {
+            let seed = first_seed.wrapping_add(problem);
+            for diagnostic in &mut all {
+                diagnostic.message += &format!(" (in problem {problem}, with {field}={seed})");
+            }
+        }
+        Diagnostics::new(all)
+    }
+
     /// A variant on a problem.
     fn task(&self, variant: u64, problem: u64) -> Result<Task, Diagnostics> {
         let study = &self.study;
@@ -465,7 +477,9 @@ impl<'a> Runner<'a> {
             variant, problem, ..
         } = self.study.index(number);
         let task = self.tasks.get((variant, problem), || {
-            self.task(variant, problem).map(Arc::new)
+            let task = self.task(variant, problem);
+            task.map(Arc::new)
+                .map_err(|found| self.in_problem(&found, problem))
         })?;
         let plan = &task.plan;
         let solver = task.solver.as_ref();

@@ -27,7 +27,7 @@ impl Types {
     /// count, too.
     pub fn named(&self, at: &Cursor) -> Option<Vec<Value>> {
         let key = at.key_of_value();
-        let later = set_by_events(&at.document())
+        let later = possible_types(&at.document())
             .into_iter()
             .filter(|value| value.to_string() == key);
         let named = self
@@ -73,7 +73,8 @@ impl Types {
     /// exist. A type that nobody requests is only a warning. Types that events give to nodes count,
     /// too.
     pub fn check(&self, mapping: &Cursor, request: &Request) {
-        let later = set_by_events(&mapping.document());
+        let later = possible_types(&mapping.document());
+        let choices = random_choices(&mapping.document());
         let requested: HashSet<String> = request
             .nodes
             .iter()
@@ -93,6 +94,11 @@ impl Types {
             };
             let (known, unknown): (Vec<_>, Vec<_>) = fits.partition(|(_, value)| is_known(value));
             let kind = quoted(&entry.key_of_value());
+            let is_left_to_chance =
+                |value: &Value| choices.contains(value) && !self.0.contains_key(&value.to_string());
+            if !known.is_empty() && known.iter().all(|(_, value)| is_left_to_chance(value)) {
+                mapping.context.warn(format!("mapping: with this seed, no container node has a type that request type {kind} maps to"));
+            }
             for (at, value) in &unknown {
                 let fit = value.to_string();
                 if !requested.contains(&entry.key_of_value()) {
@@ -135,6 +141,32 @@ impl Types {
         });
         quoted(&text) + &note.unwrap_or_default()
     }
+}
+
+/// The types that a scenario declares, though no container node may have them at the start.
+fn possible_types(scenario: &Cursor) -> Vec<Value> {
+    [random_choices(scenario), set_by_events(scenario)].concat()
+}
+
+/// The types among which nodes choose at random. Whether a scenario is valid must not depend on
+/// which of them a seed happens to leave out.
+fn random_choices(scenario: &Cursor) -> Vec<Value> {
+    let choices = || {
+        let container = scenario.get("container")?;
+        let attributes = container.get("attributes")?;
+        let types = attributes.get(TYPE_ATTRIBUTE)?;
+        let choice = types.get("choice")?;
+        Some(if choice.is_mapping() {
+            choice
+                .each_entry()
+                .filter_map(|entry| entry.key_value())
+                .collect()
+        } else {
+            let values = choice.one_or_more().into_iter();
+            values.filter_map(|at| at.node.content.value()).collect()
+        })
+    };
+    choices().unwrap_or_default()
 }
 
 /// The types that the events of a scenario give to nodes, at a time or at a rate.
