@@ -5,6 +5,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
+use huddle_sim::report::page::study::{self, ChartFile};
 use huddle_sim::results::experiment::StudySummary;
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -88,26 +89,15 @@ pub fn page(folder: &Path) -> io::Result<String> {
     });
     charts.retain(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     charts.sort_by_key(|entry| (entry.file_name() != FIRST_CHART, entry.path()));
-    let Study { name, result, .. } = Study::read(folder).map_err(io::Error::other)?;
-    let [name, result] = [name, result].map(|text| text.replace('&', "&amp;").replace('<', "&lt;"));
-    let mut page = format!(
-        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{name}</title>\n<meta \
-         name=\"viewport\" content=\"width=device-width\">\n<style>body {{ max-width: 960px; \
-         margin: 0 auto; padding: 1rem; font-family: sans-serif }}\ndiv {{ overflow-x: auto }} \
-         svg {{ width: 100%; min-width: 640px; height: auto }}</style>\n<main><p><a \
-         href=\"/\">All runs</a></p>\n<h1>{name}</h1>\n<p>{result}</p>\n"
-    );
-    if charts.is_empty() {
-        page.push_str("<p>There are no charts in this folder.</p>\n");
+    let summary = serde_json::from_str(&read(&folder.join(StudySummary::FILE_NAME))?)?;
+    let mut files = Vec::new();
+    for path in charts.iter().map(fs::DirEntry::path) {
+        files.push(ChartFile {
+            name: path.file_stem().unwrap_or_default().display().to_string(),
+            svg: read(&path)?,
+        });
     }
-    for chart in charts {
-        page.push_str(&format!(
-            "<div tabindex=\"0\">{}</div>\n",
-            read(&chart.path())?
-        ));
-    }
-    page.push_str("</main>\n");
-    Ok(page)
+    Ok(study::html(&summary, &files))
 }
 
 fn read(path: &Path) -> io::Result<String> {

@@ -340,6 +340,8 @@ fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
     );
     assert!(tab.text("#charts").contains("tasks: hosts"));
     assert_eq!(tab.rows("#tables")[0][0], "tasks");
+    let metrics = tab.text("#metrics");
+    assert!(!metrics.contains("job"), "hosts are no jobs: {metrics}");
     assert_accessible(&mut tab);
     tab.assert_no_errors();
 }

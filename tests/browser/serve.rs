@@ -550,3 +550,31 @@ fn the_live_page_of_a_run_that_never_settles_ends_as_a_failure() {
     );
     tab.assert_no_errors();
 }
+
+#[test]
+#[ignore = "needs a browser"]
+fn the_page_of_a_sweep_has_its_result_three_numbers_the_chart_and_the_table() {
+    let browser = Browser::shared();
+    let place = Place::with(&[("live.yaml", LIVE)]);
+    place.run("sweep live.yaml --name it --seeds 8 --vary network.latency=1ms,50ms");
+    let serving = Serving::of(&place, "");
+    let mut tab = browser.visit(&page(&serving, "/study?run=it/sweep"));
+    assert!(tab.text("#verdict").contains("with latency 50ms"));
+    assert!(
+        tab.text("#conclusions")
+            .contains("latency 50ms instead of 1ms")
+    );
+    assert_eq!(
+        tab.value("document.querySelectorAll('#numbers dd').length"),
+        3
+    );
+    tab.wait_until("document.querySelector('#main-chart img').naturalWidth > 0");
+    let variants: Vec<String> = tab
+        .rows("#result")
+        .into_iter()
+        .map(|mut row| row.remove(0))
+        .collect();
+    assert_eq!(variants, ["1ms", "50ms"]);
+    assert_accessible(&mut tab);
+    tab.assert_no_errors();
+}

@@ -859,7 +859,7 @@ fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
         .filter(|row| row.contains(",1s,converged,"))
         .count();
     assert!(
-        (3..12).contains(&converged) && screen.contains(&format!("] ms in {converged} of 12")),
+        (3..12).contains(&converged) && screen.contains(&format!("(n={converged})")),
         "{converged}: {screen}"
     );
     assert!(

@@ -27,6 +27,7 @@ pub use modules::Module;
 pub mod answer;
 pub mod comparison;
 pub mod profile;
+pub mod study;
 
 mod cluster_heads;
 mod graph;
@@ -107,8 +108,17 @@ fn metrics(summary: &Summary) -> Vec<Value> {
         }
     }
     let all = metric::read(&values);
+    let has_frameworks = summary.has_jobs() && !summary.jobs().frameworks.is_empty();
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;
+        // To the cluster, each host of a framework is a job. The real jobs have metrics of their
+        // own, so only those that count no jobs stay.
+        let is_of_cluster = ["allocated.", "kbit_per_s."]
+            .iter()
+            .any(|it| key.starts_with(it));
+        if has_frameworks && metric.section == metric::Section::Jobs && !is_of_cluster {
+            return None;
+        }
         let name = metric.label(key);
         let unit = metric.unit.symbol();
         let about = metric.about;

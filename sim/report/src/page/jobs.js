@@ -1116,7 +1116,7 @@ function showFrameworks() {
     ),
     element(
       "p",
-      "The other metrics are about hosts. Each is a job of the cluster that runs until its framework releases it.",
+      "A host is a share of a node that a framework holds for its jobs, until it releases it.",
       "muted small",
     ),
   );
