@@ -11,7 +11,7 @@ from huddle.scenario import Scenario
 
 
 class Check:
-    """What a check has found. It is true if the scenario is proven to converge."""
+    """What a check has found. It is true if the scenario is proven to converge, to a sound outcome."""
 
     def __init__(self, printed: Mapping[str, Any]):
         #: Everything that `huddle check --format json` prints.
@@ -19,9 +19,10 @@ class Check:
         #: `converges`, `disagreement`, `several_outcomes`, `endless`, `fails`, or `undecided` if there are
         #: too many states.
         self.finding: str = printed["finding"]
-        #: Whether every order of messages was explored, and all end with the same outcome.
+        #: Whether every order of messages was explored, and all end with the same outcome, which is valid,
+        #: not empty without need, and meets `expect`.
         self.proven: bool = printed["proven"]
-        #: The conditions that an outcome breaks. A proof does not say that the outcome is valid.
+        #: The hard conditions that an outcome breaks.
         self.violations: list[str] = printed["violations"]
         #: The counterexample: what happens, step by step. There are two if their outcomes differ.
         self.steps: list[list[str]] = [schedule["steps"] for schedule in printed["schedules"]]
@@ -34,11 +35,13 @@ class Check:
 
     def __repr__(self) -> str:
         """The finding, and the counterexample if there is one."""
-        told = [f"<Check {self.finding}, {self.details['states']:,} states>"]
+        lines = [f"<Check {self.finding}, {self.details['states']:,} states>"]
+        if self.details["objection"]:
+            lines.append(self.details["objection"])
         for steps in self.steps:
-            told += [f"{number}. {step}" for number, step in enumerate(steps, 1)]
-        told += [f"not valid: {violation}" for violation in self.violations]
-        return "\n".join([*told, *self.details["story"]])
+            lines += [f"{number}. {step}" for number, step in enumerate(steps, 1)]
+        lines += [f"not valid: {violation}" for violation in self.violations]
+        return "\n".join([*lines, *self.details["story"]])
 
 
 def check(

@@ -234,5 +234,15 @@ class Overtaken(huddle.Node):
 
 @pytest.mark.parametrize("bad", [1, 2])
 def test_a_check_tells_lost_messages_apart(triangle, bad):
-    assert huddle.check(Overtaken(bad), triangle, in_order=True)
+    assert huddle.check(Overtaken(bad), triangle, in_order=True).finding == "converges"
     assert huddle.check(Overtaken(bad), triangle, in_order=True, losses=1).finding == "fails"
+
+
+def test_nodes_that_agree_on_nothing_prove_nothing(triangle):
+    class Silent(huddle.Node):
+        def holders(self):
+            return {}
+
+    check = huddle.check(Silent(), triangle)
+    assert (check.finding, check.proven) == ("converges", False)
+    assert "stitch nothing" in str(check)

@@ -1,6 +1,7 @@
 //! `huddle check`: explores every interleaving of small scenarios, and saves counterexamples as
 //! schedules.
 
+mod outcome;
 mod screen;
 
 use std::fs;
@@ -26,6 +27,7 @@ use crate::progress::ProgressLine;
 use crate::wording::{count, milliseconds, only_if};
 use crate::{files, interrupt, shell};
 
+use outcome::Judgement;
 use screen::Screen;
 
 pub const HELP: &str = "\
@@ -76,10 +78,10 @@ Clusters:
   election.
 
 Exit codes of a check:
-  0 proven; 1 a counterexample, or no result because there are too many
-  states. With --random, a search that finds no counterexample also ends
-  with 0, although it proves nothing. If there are cycles, or if a schedule
-  does not end, it ends with 1";
+  0 proven; 1 a counterexample, an outcome that is not valid or misses `expect`,
+  or no result because there are too many states. With --random, a search that
+  finds no counterexample also ends with 0, although it proves nothing. If there
+  are cycles, or if a schedule does not end, it ends with 1";
 
 /// With fewer states, most of the memory of a check is the program itself.
 const MIN_MEASURED_STATES: u64 = 10_000;
@@ -212,7 +214,16 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
         let saved = &save(&arguments.output, plan, result)?;
         let options = &shell::options(&overrides);
+        let mut exit = exit(result, arguments.random.is_some());
+        let mut judgement = Judgement::default();
+        if exit == Exit::Done {
+            judgement = Judgement::of(plan, result, &registry, &control);
+        }
+        if judgement.objection().is_some() {
+            exit = Exit::Unmet;
+        }
         let screen = Screen {
+            judgement: &judgement,
             file,
             options,
             plan,
@@ -222,7 +233,6 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             bytes_per_state,
             saved,
         };
-        let exit = exit(result, arguments.random.is_some());
         match console.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
             Printing::Problems if exit == Exit::Done => {}

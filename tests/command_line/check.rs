@@ -55,7 +55,54 @@ fn a_check_says_if_an_outcome_breaks_a_condition() {
         "{found}"
     );
     let ended = place.run("check --strategy cbba pair.yaml");
-    assert!(ended.output.contains("not valid"), "{ended:?}");
+    assert!(
+        ended.code == Some(1)
+            && ended.output.contains("not valid")
+            && !ended.output.contains("proven"),
+        "{ended:?}"
+    );
+}
+
+#[test]
+fn a_check_fails_if_the_one_outcome_misses_an_expectation_and_names_those_that_it_cannot_judge() {
+    let check = |expect: &str, options: &str| {
+        let scenario = format!(
+            "{{version: 1, name: it, mapping: {{t: host}}, expect: {{{expect}}},
+            container: {{nodes: {{near: {{type: host}}, far: {{type: host}}}}, edges: [[near, far]]}},
+            request: {{nodes: {{web: {{type: t, scores: {{near: 5, far: 3}}}}}}}}}}"
+        );
+        Place::with(&[("it.yaml", &scenario)]).run(&format!("check it.yaml {options}"))
+    };
+    // If `near` crashes, `far` takes over. Expectations are about runs without crashes.
+    for options in ["", "--crashes 1"] {
+        let met = check(
+            "stitching: {web: near}, optimal: true, messages: {at_most: 0}",
+            options,
+        );
+        assert!(
+            met.code == Some(0)
+                && met
+                    .output
+                    .contains("unchecked what is expected of messages;"),
+            "{met:?}"
+        );
+    }
+    for expect in [
+        "stitching: {web: far}",
+        "welfare: {at_least: 6}",
+        "verdict: oscillating",
+    ] {
+        let missed = check(expect, "");
+        assert!(
+            missed.code == Some(1) && missed.output.contains("unmet"),
+            "{missed:?}"
+        );
+    }
+    let json = &check("welfare: 3", "--format json").json_lines()[0];
+    assert!(
+        json["proven"] == false && json["unmet"][0]["found"] == 5.0,
+        "{json}"
+    );
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::model::Stitching;
 use huddle_sim::plan::Plan;
-use huddle_sim::results::violations;
 use huddle_sim::runtime::explore::{
     CheckResult, Conclusion, FaultBudget, FinalViews, LinkOrder, RandomSearch, SearchStats,
     Settings,
@@ -14,9 +13,10 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
+use super::outcome::{Judgement, broken_conditions};
 use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled};
-use crate::shell;
 use crate::wording::{bytes, count, counted, decimal};
+use crate::{expectation, shell};
 
 /// The most steps of a schedule that the screen shows; all are in its file.
 const MAX_STEPS: usize = 40;
@@ -35,6 +35,8 @@ pub struct Screen<'a> {
     pub bytes_per_state: Option<u64>,
     /// The files with the schedules of the counterexample.
     pub saved: &'a [PathBuf],
+    /// What is wrong with the outcome, if nodes always agree on one.
+    pub judgement: &'a Judgement,
 }
 
 impl Screen<'_> {
@@ -77,7 +79,7 @@ impl Screen<'_> {
         let violations = result
             .outcomes
             .iter()
-            .flat_map(|end| self.violations(end))
+            .flat_map(|end| broken_conditions(self.plan, end))
             .unique()
             .collect_vec();
         let line = json!({
@@ -90,7 +92,10 @@ impl Screen<'_> {
             "restarts": settings.faults.restarts,
             "false_alarms": settings.faults.false_alarms,
             "finding": result.conclusion.name(),
-            "proven": result.conclusion.is_proof(),
+            "proven": result.conclusion.is_proof() && self.judgement.objection().is_none(),
+            "objection": self.judgement.objection(),
+            "unmet": self.judgement.unmet,
+            "not_checked": self.judgement.unchecked,
             "interrupted": result.interrupted,
             "whole": explored.is_complete,
             "states": explored.states,
@@ -136,6 +141,9 @@ impl Screen<'_> {
     }
 
     fn verdict(&self) -> String {
+        if let Some(objection) = self.judgement.objection() {
+            return styled(WRONG, format!("failed: {objection}"));
+        }
         let result = self.result;
         let faults = self.settings.faults;
         let what = match result.conclusion {
@@ -274,23 +282,6 @@ impl Screen<'_> {
         without + &texts
     }
 
-    /// The conditions that the final views violate. Nodes can agree on a stitching that is not
-    /// valid.
-    fn violations(&self, end: &FinalViews) -> Vec<String> {
-        let views = end.survivors().filter(|_| self.plan.mobility().is_none());
-        let all = views.flat_map(|(_, view)| violations(&self.plan.instance, view));
-        all.map(|it| {
-            format!(
-                "{} on {}: {}",
-                it.condition,
-                it.nodes.join(", "),
-                it.message
-            )
-        })
-        .unique()
-        .collect()
-    }
-
     fn outcome_json(&self, end: &FinalViews) -> Json {
         let view = |view| Json::from_iter(self.stitches(view));
         end.survivors()
@@ -346,9 +337,22 @@ impl fmt::Display for Screen<'_> {
         row("covers", &self.covered())?;
         for end in &self.result.outcomes {
             row("outcome", &self.outcome(end))?;
-            for violation in self.violations(end) {
+            for violation in broken_conditions(self.plan, end) {
                 row("not valid", &violation)?;
             }
+        }
+        for unmet in &self.judgement.unmet {
+            row(
+                "unmet",
+                &format!("{}: {}", unmet.name, expectation::described(unmet)),
+            )?;
+        }
+        if !self.judgement.unchecked.is_empty() {
+            let keys = self.judgement.unchecked.join(", ");
+            row(
+                "unchecked",
+                &format!("what is expected of {keys}; `huddle test` checks that"),
+            )?;
         }
         for warning in self.warnings() {
             row("warning", warning)?;

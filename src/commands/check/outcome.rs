@@ -1,0 +1,138 @@
+//! Judges the outcome on which the nodes agree. The model checker only shows that there is exactly
+//! one; it may still break a hard condition, or not be what the scenario expects.
+
+use huddle_sim::Registry;
+use huddle_sim::model::Stitching;
+use huddle_sim::plan::{Plan, RuntimeKind};
+use huddle_sim::record::{ExpectationSummary, Measured, Summary};
+use huddle_sim::results::{summarise, violations};
+use huddle_sim::runtime::Control;
+use huddle_sim::runtime::explore::{CheckResult, FinalViews};
+use huddle_sim::solver::{Limits, exact};
+use itertools::Itertools;
+
+/// The expectations that the outcome decides. Others, such as `messages`, depend on the schedule.
+const DECIDED_BY_OUTCOME: [&str; 11] = [
+    "verdict",
+    "converged",
+    "agreement",
+    "stitching",
+    "stitched",
+    "complete",
+    "valid",
+    "validators",
+    "welfare",
+    "optimal",
+    "optimality",
+];
+
+/// Enough for the exact solver to find any stitching of a problem that can be checked.
+const SOLVER_STEPS: u64 = 100_000;
+
+/// What is wrong with the outcome of a check that has found no counterexample.
+#[derive(Default)]
+pub struct Judgement {
+    is_invalid: bool,
+    /// Whether nothing is stitched, though something could be. Nodes that never bid agree, too.
+    is_vacuous: bool,
+    /// The expectations that the outcome does not meet.
+    pub unmet: Vec<ExpectationSummary>,
+    /// The keys of the expectations about which the check says nothing.
+    pub unchecked: Vec<String>,
+}
+
+impl Judgement {
+    /// Judges conditions in all outcomes, and expectations in the one without crashes.
+    pub fn of(plan: &Plan, result: &CheckResult, registry: &Registry, control: &Control) -> Self {
+        let expect = &plan.expect;
+        let sections = [
+            expect.verdict.as_ref().map(|_| "verdict"),
+            expect.stitching.as_ref().map(|_| "stitching"),
+            expect.validators.as_ref().map(|_| "validators"),
+        ];
+        let metrics = expect.metrics.iter().map(|(key, _)| key.as_str());
+        let expected = sections.into_iter().flatten().chain(metrics);
+        let mut judgement = Self {
+            unchecked: expected.map(str::to_owned).collect(),
+            ..Self::default()
+        };
+        // Checks of jobs and elections prove invariants, and have no single outcome.
+        if plan.jobs().is_some() {
+            return judgement;
+        }
+
+        let intact = result
+            .outcomes
+            .iter()
+            .find(|end| end.crashed().next().is_none());
+        judgement.is_invalid = result
+            .outcomes
+            .iter()
+            .any(|end| !broken_conditions(plan, end).is_empty());
+        judgement.is_vacuous = intact.is_some_and(|end| is_vacuous(plan, end));
+        if let Some(summary) = witness(plan, intact, registry, control) {
+            judgement.is_invalid |= !summary.request().valid;
+            let is_decided = |key: &str| DECIDED_BY_OUTCOME.contains(&key);
+            judgement.unchecked.retain(|key| !is_decided(key));
+            judgement.unmet = summary.expectations;
+            judgement.unmet.retain(|it| !it.ok && is_decided(&it.name));
+        }
+        judgement
+    }
+
+    /// Why the check fails; `None` if it does not.
+    pub fn objection(&self) -> Option<&'static str> {
+        if self.is_invalid {
+            Some("nodes agree on an outcome that is not valid")
+        } else if !self.unmet.is_empty() {
+            Some("nodes agree on an outcome that is not the expected one")
+        } else if self.is_vacuous {
+            Some("nodes agree to stitch nothing, although a stitching exists")
+        } else {
+            None
+        }
+    }
+}
+
+/// The hard conditions that some of the final views violate, in words.
+pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
+    end.survivors()
+        .filter(|_| plan.mobility().is_none())
+        .flat_map(|(_, view)| violations(&plan.instance, view))
+        .map(|it| {
+            format!(
+                "{} on {}: {}",
+                it.condition,
+                it.nodes.join(", "),
+                it.message
+            )
+        })
+        .unique()
+        .collect()
+}
+
+fn is_vacuous(plan: &Plan, end: &FinalViews) -> bool {
+    let is_empty = |stitching: &Stitching| stitching.stitches().next().is_none();
+    let best = || exact::solve(&plan.instance, Limits::steps(SOLVER_STEPS));
+    end.survivors().all(|(_, view)| is_empty(view)) && !is_empty(best().stitching())
+}
+
+/// The summary of one simulated run that ends in the checked outcome, so that expectations are
+/// judged exactly as by `huddle run`. `None` if the run stops at a limit, or goes where the check
+/// has not: with `--links fifo`, a run may still reorder messages.
+fn witness(
+    plan: &Plan,
+    checked: Option<&FinalViews>,
+    registry: &Registry,
+    control: &Control,
+) -> Option<Summary> {
+    let mut plan = plan.clone();
+    plan.run.runtime = RuntimeKind::Virtual;
+    let seed = plan.run.seed;
+    let outcome = registry.run(&plan, seed, None, control).ok()?;
+    let request = outcome.request();
+    request.converged_at?;
+    let stitching = &request.headline_component()?.stitching;
+    let is_checked = checked.is_none_or(|end| end.survivors().any(|(_, view)| view == stitching));
+    is_checked.then(|| summarise(&plan, seed, &outcome, Measured::default()))
+}
