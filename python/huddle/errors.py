@@ -27,7 +27,9 @@ class ScenarioWarning(UserWarning):
 class ScenarioError(ValueError):
     """A scenario has mistakes: all of them at once."""
 
-    def __init__(self, text: str, diagnostics: list[tuple[str, int | None, int | None, str, str, str | None]]):
+    def __init__(
+        self, text: str, diagnostics: list[tuple[str, int | None, int | None, str, str, str | None]]
+    ):
         super().__init__(text)
         self.diagnostics = [Diagnostic(*diagnostic) for diagnostic in diagnostics]
 

@@ -40,7 +40,11 @@ class Study:
     """The runs of a comparison or a sweep. It prints as its table; a notebook also shows its chart."""
 
     def __init__(
-        self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str], scenarios: Sequence[Scenario]
+        self,
+        printed: Mapping[str, Any],
+        folder: Folder,
+        labels: Mapping[str, str],
+        scenarios: Sequence[Scenario],
     ):
         self._study = File(folder, Path(printed["output"]) / "study.json", printed["study"])
         self._labels = labels
