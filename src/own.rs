@@ -197,7 +197,8 @@ fn without_settings(text: &str) -> Option<String> {
     (length > 0).then(|| text[..class + length].to_owned())
 }
 
-/// The path and the text of the scenario that an argument names: its file, or the folder of a recorded run.
+/// The path and the text of the scenario that an argument names: its file, or the folder of a
+/// recorded run.
 fn scenario(path: &Path) -> Option<(PathBuf, String)> {
     let is_run = path.is_dir() && PYTHON.get().is_some();
     let file = if is_run {
@@ -239,7 +240,8 @@ mod tests {
 
     #[test]
     fn a_scenario_names_its_class_from_its_own_folder_and_not_in_comments_or_descriptions() {
-        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n    b.py:B: {patience: 2}\ndescription: c.py:C\n";
+        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n    b.py:B: {patience: \
+                    2}\ndescription: c.py:C\n";
         assert_eq!(
             strategy_file::named_in(text, Path::new("suite/it.yaml")),
             Some(Path::new("suite").join("b.py:B").display().to_string())

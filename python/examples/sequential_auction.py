@@ -11,7 +11,7 @@ import huddle
 
 
 class SequentialAuction(huddle.Node):
-    """Sells one request node after the other to the highest bidder that has room."""
+    """Sells one request node after the other to the highest bidder that has free capacity."""
 
     def __init__(self):
         """Starts without knowing anyone."""
@@ -42,7 +42,7 @@ class SequentialAuction(huddle.Node):
         ]
         holders = {}
         for _, node, request in sorted(offers):
-            room = self.known[node][1]
-            if request not in holders and (room is None or list(holders.values()).count(node) < room):
+            capacity = self.known[node][1]
+            if request not in holders and (capacity is None or list(holders.values()).count(node) < capacity):
                 holders[request] = node
         return holders

@@ -66,7 +66,8 @@ def check(
 
     An exception in a strategy of your own is a counterexample, too.
     """
-    known, folder = Strategies(), Folder()
+    known = Strategies()
+    folder = Folder()
     name = None if strategy is None else known.add(strategy)
     arguments = [
         *options(format="json", output=folder.path, strategy=name, links="fifo" if in_order else None),

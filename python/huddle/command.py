@@ -72,7 +72,9 @@ class File:
 
     def __init__(self, folder: Folder, path: Path, written: Mapping[str, Any] | None = None):
         """`written` is the JSON that a command has put there. Another process may have replaced it since."""
-        self._folder, self._name, content = folder, path.relative_to(folder.path), _content(path)
+        self._folder = folder
+        self._name = path.relative_to(folder.path)
+        content = _content(path)
         self._digest = _digest(content)
         self._was_replaced = written is not None and (content is None or json.loads(content) != written)
 

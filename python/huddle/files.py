@@ -51,7 +51,8 @@ def _module(file: Path) -> object:
     """The module of a file as it is now. Its neighbours can be imported, as in a script."""
     if not file.is_file():
         raise FileNotFoundError(f"there is no file {file}")
-    source, known = file.read_bytes(), sys.modules.get(file.stem)
+    source = file.read_bytes()
+    known = sys.modules.get(file.stem)
     is_same_file = getattr(known, "__file__", None) == str(file)
     # What the user has imported is only known to be up to date if the file has not changed since.
     if is_same_file and file.stat().st_mtime < IMPORTED:

@@ -111,8 +111,11 @@ class Scenario:
         """
         self = cls.__new__(cls)
         file = Path(file).absolute()
-        self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), []
-        self._names, self._named_files = {}, {}
+        self._nodes = {}
+        self._file = File(Folder(file.parent), file)
+        self._set = []
+        self._names = {}
+        self._named_files = {}
         self._read()
         return self
 
@@ -176,7 +179,10 @@ class Scenario:
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._names, other._file, other._named_files = self._nodes, self._names, self._file, {}
+        other._nodes = self._nodes
+        other._names = self._names
+        other._file = self._file
+        other._named_files = {}
         # Values are set in order: one can be a part of another, or add to it. So the newest come last.
         new = {field: yaml(self._named(value, field)) for field, value in values.items()}
         replaced = {field for field, text in new.items() if not text.lstrip().startswith("+")}
@@ -231,7 +237,9 @@ class Scenario:
         Raises `StrategyError` if a strategy of your own raises an exception, and `KeyboardInterrupt` on
         Ctrl-C.
         """
-        known, folder, scratch = Strategies(), Folder(output), Folder()
+        known = Strategies()
+        folder = Folder(output)
+        scratch = Folder()
         name = None if strategy is None else known.add(strategy)
         arguments = options(format="json", no_charts=True, output=folder.path, seed=seed, record=record)
         arguments += options(strategy=name) + self._arguments()
@@ -246,7 +254,8 @@ class Scenario:
         """Its name and its size."""
         if self._graphs is None:
             return f"<Scenario {self.name}>"
-        nodes, requests = len(self._graphs["container"]), len(self._graphs["request"])
+        nodes = len(self._graphs["container"])
+        requests = len(self._graphs["request"])
         wanted = f", {requests} request nodes" if requests else ""
         return f"<Scenario {self.name}: {nodes} container nodes{wanted}>"
 

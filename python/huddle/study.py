@@ -97,12 +97,12 @@ class Study:
         metric: str,
         *,
         width: float = 88,
-        letters: float = 8,
+        font_size: float = 8,
         names: Mapping[str, str] | None = None,
     ) -> Path:
         """Writes the panel of one metric for a paper: a PDF or SVG file.
 
-        `width` is in millimetres, `letters` is their size in points.
+        `width` is in millimetres, `font_size` in points.
         `names` gives fields, metrics and values other names: `{"network.loss": "lost messages"}`.
 
         Raises `ValueError` if the study has no such metric.
@@ -114,7 +114,7 @@ class Study:
         renamed = {**self._labels, **{own.get(old, old): new for old, new in (names or {}).items()}}
         scratch = Folder()
         copy = shutil.copytree(self.folder, scratch.path / "study")
-        arguments = options(metric=metric, width=f"{width}mm", letters=letters, format=kind)
+        arguments = options(metric=metric, width=f"{width}mm", letters=font_size, format=kind)
         arguments += [f"--name={old}={new}" for old, new in renamed.items() if old != new]
         before = set(copy.iterdir())
         call("figure", *arguments, copy / "study.json", progress=False)

@@ -451,7 +451,7 @@ impl Arguments {
             .map(|variant| study.values(variant).join("+"))
             .join("-");
         let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
-        let drawn = self
+        let seed_fields = self
             .draw
             .iter()
             .map(|field| format!("-draw={field}"))
@@ -461,7 +461,7 @@ impl Arguments {
             .map(|path| format!("+{}", path.with_extension("").display()))
             .join("");
         let compared = for_a_folder(&format!(
-            "{fields}{values}-{}{changes}{drawn}{others}",
+            "{fields}{values}-{}{changes}{seed_fields}{others}",
             plan.run.runtime.name()
         ));
         format!("compare-{what}{first}to{last}{seeds}-{compared}")

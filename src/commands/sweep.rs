@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
+use clap::builder::RangedI64ValueParser;
 use huddle_sim::Registry;
 use huddle_sim::record::RunFolder;
 use huddle_sim::results::experiment::{
@@ -89,10 +90,10 @@ pub struct Arguments {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     problems: Option<u64>,
     /// Run this many random points, with each value sampled independently
-    #[arg(long, value_name = "POINTS", requires = "vary", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
+    #[arg(long, value_name = "POINTS", requires = "vary", value_parser = points())]
     random: Option<u32>,
     /// Run this many random points, spread evenly over every range
-    #[arg(long, value_name = "POINTS", requires = "vary", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
+    #[arg(long, value_name = "POINTS", requires = "vary", value_parser = points())]
     latin_hypercube: Option<u32>,
     /// The seed of random points
     #[arg(long, value_name = "NUMBER", default_value_t = 1, requires = "design")]
@@ -123,6 +124,10 @@ pub struct Arguments {
 
 /// How often the journal is flushed to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
+
+fn points() -> RangedI64ValueParser<u32> {
+    clap::value_parser!(u32).range(1..=10_000_000)
+}
 
 pub fn shard(text: &str) -> Result<Shard, String> {
     let parts = text.split_once('/').and_then(|(part, of)| {

@@ -555,8 +555,8 @@ fn the_live_page_of_a_run_that_never_settles_ends_as_a_failure() {
 #[ignore = "needs a browser"]
 fn the_page_of_a_sweep_has_its_result_three_numbers_the_chart_and_the_table() {
     let browser = Browser::shared();
-    let place = Place::with(&[("live.yaml", LIVE)]);
-    place.run("sweep live.yaml --name it --seeds 8 --vary network.latency=1ms,50ms");
+    let place = Place::with(&[("sixty.yaml", SIXTY)]);
+    place.run("sweep sixty.yaml --name it --seeds 6 --vary network.latency=1ms,50ms");
     let serving = Serving::of(&place, "");
     let mut tab = browser.visit(&page(&serving, "/study?run=it/sweep"));
     assert!(tab.text("#verdict").contains("with latency 50ms"));

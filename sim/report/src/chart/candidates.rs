@@ -57,13 +57,13 @@ pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
         .flat_map(|(_, stitches)| stitches.holders())
         .collect();
     let drawing = Drawing::new(graph, &holders, &FORMAT, LAYOUT_SEED);
-    // Room for names above and below, and more for each request node beyond two on one node.
+    // Space for names above and below, and more for each request node beyond two on one node.
     let most_held = shown
         .iter()
         .flat_map(|(_, stitches)| stitches.0.iter().flatten().counts().into_values())
         .max();
-    let room = 16.0 + 9.0 * most_held.unwrap_or(0).clamp(2, 8) as f64;
-    let height = VERDICT_HEIGHT + drawing.height + 2.0 * room + 12.0;
+    let padding = 16.0 + 9.0 * most_held.unwrap_or(0).clamp(2, 8) as f64;
+    let height = VERDICT_HEIGHT + drawing.height + 2.0 * padding + 12.0;
     scene.grid(
         &shown,
         COLUMNS,
@@ -91,7 +91,7 @@ pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
             draw_stitched(
                 scene,
                 graph,
-                &drawing.stitched(stitches, area, room),
+                &drawing.stitched(stitches, area, padding),
                 stitches,
                 area,
             );

@@ -37,6 +37,7 @@ pub fn html(summary: &StudySummary, charts: &[ChartFile]) -> String {
         .legend()
         .into_iter()
         .map(|(sign, meaning)| format!("{sign}: {meaning}"));
+    let warnings = summary.about.warnings.iter().cloned();
     let data = json!({
         "name": summary.name,
         "description": summary.description,
@@ -45,7 +46,7 @@ pub fn html(summary: &StudySummary, charts: &[ChartFile]) -> String {
         "numbers": key_numbers(summary),
         "conclusions": summary.conclusions,
         "tests": summary.tests,
-        "warnings": summary.about.warnings.iter().cloned().chain(summary.limits_reached()).collect_vec(),
+        "warnings": warnings.chain(summary.limits_reached()).collect_vec(),
         "violated": summary.variants.iter().flat_map(|it| &it.broken).unique().collect_vec(),
         "interrupted": summary.interrupted,
         "has_intervals": summary.is_random,

@@ -12,7 +12,7 @@ use crate::scene::Scene;
 use crate::style::{self, NOTE};
 use crate::wording::brief;
 
-/// The room above a map for the name of the vertical parameter.
+/// The space above a map for the name of the vertical parameter.
 const NAME_HEIGHT: f64 = 14.0;
 
 /// Two parameters and their values.
@@ -125,7 +125,7 @@ impl HeatMap {
         below_heading(scene, cell, &self.name).top
     }
 
-    /// Draws the cells and their values. If there is little room, only every second cell of every
+    /// Draws the cells and their values. If there is little space, only every second cell of every
     /// second row has one.
     fn draw_cells(&self, scene: &mut Scene, plot: &Plot, columns: usize) {
         let range = self.range().unwrap_or_default();
@@ -155,7 +155,7 @@ impl HeatMap {
                 8.0
             };
             let face = Face::new(size).centred().color(style::readable_on(color));
-            let fits = |room: f64| face.width(&text) + 2.0 <= room;
+            let fits = |space: f64| face.width(&text) + 2.0 <= space;
             // If neighbours have no value, a value may be wider than its cell.
             let is_alone =
                 column.is_multiple_of(2) && row.is_multiple_of(2) && fits(2.0 * cell.width());

@@ -15,7 +15,7 @@ use crate::style::{self, LABEL};
 pub(super) const HEIGHT: f64 = 150.0;
 /// Maximum width of the names of series.
 pub(super) const NAME_WIDTH: f64 = 70.0;
-/// Distance between the marks of series at the same name, if there is room.
+/// Distance between the marks of series at the same name, if there is space.
 const BESIDE: f64 = 9.0;
 
 /// The places of the parameter's values.

@@ -1,5 +1,5 @@
-//! One panel or one table of a study, for papers: letters have the size asked for at the width
-//! asked for.
+//! One panel or one table of a study, for papers: the font has the requested size at the
+//! requested width.
 
 use std::collections::HashMap;
 
@@ -198,13 +198,13 @@ impl Paper {
             })
     }
 
-    /// One panel as an SVG document of this width in millimetres, with letters of this size in
+    /// One panel as an SVG document of this width in millimetres, with a font of this size in
     /// points.
     ///
     /// # Errors
     /// When no variant has the metric, the variants are no grid, or more fields vary than lines can
     /// show.
-    pub fn svg(&self, metric: &str, width_mm: f64, letters: f64) -> Result<String, PaperError> {
+    pub fn svg(&self, metric: &str, width_mm: f64, font_size: f64) -> Result<String, PaperError> {
         let column = self.column(metric)?;
         let Results { study, summary, .. } = &self.results;
         if !summary
@@ -224,7 +224,7 @@ impl Paper {
         };
         let lines = lines(&self.results, fields, &[column], &|own| self.name(own));
         let panel = &lines.panels[0];
-        let units_per_mm = UNITS_PER_MM * LABEL.size / letters;
+        let units_per_mm = UNITS_PER_MM * LABEL.size / font_size;
         let width = width_mm * units_per_mm;
         let mut scene = Scene {
             title: panel.name.clone(),
@@ -351,7 +351,7 @@ fn latex(rows: &[Vec<String>], names: usize) -> String {
     let row = |cells: &[String], left_out: usize| {
         let mut written = cells[left_out..]
             .iter()
-            .map(|cell| cell.chars().map(latex_letter).join(""));
+            .map(|cell| cell.chars().map(latex_escaped).join(""));
         format!("{}{} \\\\\n", " & ".repeat(left_out), written.join(" & "))
     };
     let columns = "l".repeat(names) + &"r".repeat(rows[0].len() - names);
@@ -373,17 +373,17 @@ fn latex(rows: &[Vec<String>], names: usize) -> String {
     )
 }
 
-fn latex_letter(letter: char) -> String {
-    match letter {
-        '%' | '&' | '_' | '#' | '$' | '{' | '}' => format!("\\{letter}"),
+fn latex_escaped(character: char) -> String {
+    match character {
+        '%' | '&' | '_' | '#' | '$' | '{' | '}' => format!("\\{character}"),
         // At the start of a row, it would begin an argument of the line break before it.
-        '[' | '*' => format!("{{{letter}}}"),
+        '[' | '*' => format!("{{{character}}}"),
         '–' => "--".to_owned(),
         '−' => "$-$".to_owned(),
         '±' => "$\\pm$".to_owned(),
         'µ' => "$\\mu$".to_owned(),
         '≥' => "$\\geq$".to_owned(),
-        '<' | '>' => format!("${letter}$"),
+        '<' | '>' => format!("${character}$"),
         '^' => "\\textasciicircum{}".to_owned(),
         '~' => "\\textasciitilde{}".to_owned(),
         '\\' => "\\textbackslash{}".to_owned(),
@@ -437,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn letters_have_the_size_asked_for_at_the_width_asked_for() {
+    fn the_font_has_the_requested_size_at_the_requested_width() {
         let svg = paper(&[("network.loss", "lost messages"), ("classic", "published")])
             .svg("messages", 88.0, 8.0)
             .unwrap();

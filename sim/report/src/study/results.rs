@@ -40,7 +40,8 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                 &each.iter().map(String::as_str).chain([reading]).join(" "),
             );
             if results.summary.is_random && results.study.runs_each() > 1 {
-                let intervals = "Bands and bars: 95% Wilson intervals for shares of runs, 95% t intervals for means.";
+                let intervals = "Bands and bars: 95% Wilson intervals for shares of runs, 95% t \
+                                 intervals for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
             let letters = letters(&results.study.factors);

@@ -12,8 +12,8 @@ use crate::style::{self, LABEL};
 /// The height of a plot.
 const HEIGHT: f64 = 230.0;
 
-/// Room for the half of the last label that stands out beyond the plot.
-const ROOM_RIGHT: f64 = 24.0;
+/// Space for the half of the last label that stands out beyond the plot.
+const RIGHT_MARGIN: f64 = 24.0;
 
 /// The measurements at one size.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -79,7 +79,7 @@ impl ScalingPanel {
             points().flat_map(|point| [point.range.0, point.median, point.range.1]),
         );
         let left = cell.left + upwards.room_left(HEIGHT);
-        let right = cell.right - ROOM_RIGHT;
+        let right = cell.right - RIGHT_MARGIN;
         let area = Area {
             left,
             right,

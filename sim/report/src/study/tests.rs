@@ -54,10 +54,10 @@ fn a_cell_does_not_show_100_percent_if_one_run_is_missing() {
         map.cells.fill(Some(0.999));
     }
     let scene = maps.compose();
-    let told: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
-    assert_eq!(told.iter().filter(|text| **text == ">99").count(), 2 * 9);
+    let texts: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
+    assert_eq!(texts.iter().filter(|text| **text == ">99").count(), 2 * 9);
     assert_eq!(
-        told.iter().filter(|text| **text == "100").count(),
+        texts.iter().filter(|text| **text == "100").count(),
         2,
         "the ends of both scales"
     );
@@ -217,9 +217,10 @@ fn panels_of_a_scaling_chart_have_the_same_axes() {
 #[test]
 fn equal_slopes_are_equally_steep_and_in_the_legend() {
     let scene = scaling(1, &[1e3, 1e4, 1e5, 1e6]).compose();
-    let told: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
+    let texts: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
     assert_eq!(
-        told.iter()
+        texts
+            .iter()
             .filter(|text| text.ends_with(": slope 1.00"))
             .count(),
         3
@@ -242,7 +243,7 @@ fn equal_slopes_are_equally_steep_and_in_the_legend() {
 
 #[test]
 fn a_logarithmic_axis_of_a_parameter_says_so() {
-    let told = |values: [f64; 3]| {
+    let texts = |values: [f64; 3]| {
         let points = vec![
             Some(Point {
                 mean: 1.0,
@@ -272,5 +273,5 @@ fn a_logarithmic_axis_of_a_parameter_says_so() {
             .texts()
             .any(|text| text.text == "(every factor of ten has the same length)")
     };
-    assert!(told([1.0, 2.0, 100.0]) && !told([1.0, 2.0, 10.0]));
+    assert!(texts([1.0, 2.0, 100.0]) && !texts([1.0, 2.0, 10.0]));
 }

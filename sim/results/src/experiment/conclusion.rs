@@ -1,7 +1,7 @@
 //! Turns contrasts into a few sentences, and into the titles of charts.
 //!
 //! ```text
-//! cbba instead of coalition: valid in 5 of 30 runs instead of 30, bytes 4.32 [4.1–4.54] times lower
+//! contract_net instead of coalition: bytes 14.2 [13.1–15.3] times lower
 //! ```
 //!
 //! Many people read nothing else, so these rules hold:
@@ -262,7 +262,8 @@ impl StudySummary {
     /// Says so if runs are invalid, and the success rate of the sentence does not show it.
     fn shared_failures(&self, contrast: &Contrast, success: Option<Effect>) -> Option<String> {
         let valid = contrast.metrics.get("valid")?;
-        let is_shown = success.is_some_and(|rate| ["converged", "valid"].contains(&rate.key));
+        let is_shown =
+            success.is_some_and(|rate| rate.test.from == valid.from && rate.test.to == valid.to);
         let runs = (2.0 - valid.from - valid.to) * valid.compared as f64;
         (!is_shown && runs > 0.0).then(|| {
             format!(

@@ -19,8 +19,9 @@ pub enum Design {
         /// The seed of the points, unrelated to the seeds of runs.
         seed: u64,
     },
-    /// Random points, spread evenly: the range of each field is divided into as many strata as there are points, and each stratum is used once (McKay, Beckman, Conover: "A comparison of three
-    /// methods for selecting values of input variables", Technometrics 21, 1979).
+    /// Random points, spread evenly: the range of each field is divided into as many strata as
+    /// there are points, and each stratum is used once (McKay, Beckman, Conover: "A comparison of
+    /// three methods for selecting values of input variables", Technometrics 21, 1979).
     LatinHypercube {
         /// Number of points.
         points: u32,
@@ -62,11 +63,13 @@ impl Design {
     }
 }
 
-/// The stratum of a field's range that a point uses: its place in a random permutation of all strata.
+/// The stratum of a field's range that a point uses: its place in a random permutation of all
+/// strata.
 ///
 /// The order is computed, not stored. A Feistel network of four rounds (Luby, Rackoff: "How to
 /// construct pseudorandom permutations from pseudorandom functions", SIAM Journal on Computing 17,
-/// 1988) permutes the numbers below a power of four, and is repeated until the result is below the number of points (cycle walking).
+/// 1988) permutes the numbers below a power of four, and is repeated until the result is below the
+/// number of points (cycle walking).
 fn stratum(seed: u64, points: u32, factor: u64, point: u64) -> u32 {
     let half = (u64::from(points.max(2)) - 1).ilog2() / 2 + 1;
     let mask = (1_u64 << half) - 1;

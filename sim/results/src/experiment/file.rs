@@ -53,8 +53,8 @@ const FILE: Form = declare! {
         /// number of runs of each combination on each problem, with seeds from the scenario's
         /// `run.seed` on
         "seeds" = Integer(1, MAX_RUNS as i128).or("1"),
-        /// number of random problems that are generated from the scenario; by default it is one problem
-        /// for all runs
+        /// number of random problems that are generated from the scenario; by default it is one
+        /// problem for all runs
         "problems" = Integer(1, MAX_RUNS as i128).such_as(&["50"]),
         /// the fields that have a new seed for each problem, besides `run.seed`
         "draw" = Any(&[Text, List(&Text, 0)]).or("[container.seed]").such_as(&["[entities.taxi.walk.seed]"]),
@@ -77,8 +77,8 @@ const DESIGN: Form = declare! {
 };
 
 const LEVELS: Form = declare! {
-    /// A range with decimal steps, or a range to sample from. Only whole numbers are sampled if both
-    /// ends are written without a decimal point. Numbers may have a unit, the same for all.
+    /// A range with decimal steps, or a range to sample from. Only whole numbers are sampled if
+    /// both ends are written without a decimal point. Numbers may have a unit, the same for all.
     ("vary") {
         /// the first value
         "from" = QUANTITY.such_as(&["1.0", "1ms"]),

@@ -252,8 +252,8 @@ impl Journal {
     /// Opens or creates the journal in a folder, and finds the runs that are missing.
     ///
     /// # Errors
-    /// When it belongs to another study, is damaged before its last line, is in use by another process, or cannot be read or
-    /// written. The error names the file.
+    /// When it belongs to another study, is damaged before its last line, is in use by another
+    /// process, or cannot be read or written. The error names the file.
     pub fn open(
         folder: &Path,
         header: &JournalHeader,

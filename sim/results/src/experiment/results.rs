@@ -350,7 +350,11 @@ impl Results {
             });
         let contrasts = contrasts(study, &kept);
         if contrasts.is_none() {
-            summary.about.warnings.push(format!("there are more than {} pairs of variants, so no differences are tested; runs.parquet has all runs", count(MAX_CONTRASTS as u64)));
+            summary.about.warnings.push(format!(
+                "there are more than {} pairs of variants, so no differences are tested; \
+                 runs.parquet has all runs",
+                count(MAX_CONTRASTS as u64)
+            ));
         }
         let mut summary = StudySummary {
             name: study.name.clone(),
@@ -491,9 +495,10 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     })
 }
 
-/// Whether runs are a random sample, which they are if those of a variant differ. The plan cannot tell: jobs from a file give equal runs,
-/// and a strategy may have random numbers of its own. With one run of each variant nothing can
-/// differ, so the answer is whether any run claims to be random. Several problems are always a sample.
+/// Whether runs are a random sample, which they are if those of a variant differ. The plan cannot
+/// tell: jobs from a file give equal runs, and a strategy may have random numbers of its own. With
+/// one run of each variant nothing can differ, so the answer is whether any run claims to be
+/// random. Several problems are always a sample.
 pub(super) fn is_sample<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let mut first = BTreeMap::new();
     let mut count = 0;

@@ -541,7 +541,8 @@ impl<'a> Runner<'a> {
         let has_given_up =
             solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
         let warnings = warnings.chain(has_given_up.then_some(NOT_TRIED));
-        // Runs end in any order. To report a warning only for the lowest run number so far keeps the first one in the results the same.
+        // Runs end in any order. To report a warning only for the lowest run number so far keeps
+        // the first one in the results the same.
         let new = warnings.filter(|warning| {
             let mut known = self.warnings.lock();
             let first = known.entry(gist(warning)).or_insert(u64::MAX);
@@ -660,8 +661,8 @@ impl<'a> Runner<'a> {
     }
 }
 
-/// The problem with which a run ends. Events may change it, and some changes depend on the seed. Container nodes and links that are lost for good are no part of it. Fails if no node is
-/// left.
+/// The problem with which a run ends. Events may change it, and some changes depend on the seed.
+/// Container nodes and links that are lost for good are no part of it. Fails if no node is left.
 fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     if plan.faults.is_empty() {
         Ok(Arc::clone(&plan.instance))

@@ -91,7 +91,8 @@ impl Estimate {
     }
 }
 
-/// The distribution of a number over runs. Percentiles are by nearest rank, so that they are values of actual runs.
+/// The distribution of a number over runs. Percentiles are by nearest rank, so that they are values
+/// of actual runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
     /// The minimum.
@@ -238,9 +239,10 @@ impl Difference {
         Some(Self { estimate, p, test })
     }
 
-    /// The difference of two paired proportions. Only the second run succeeds in `gained` pairs, and only the first in `lost` pairs. The interval is that of Bonett and Price ("Adjusted Wald confidence interval
-    /// for a difference of binomial proportions based on paired data", Journal of Educational and
-    /// Behavioral Statistics 37, 2012).
+    /// The difference of two paired proportions. Only the second run succeeds in `gained` pairs,
+    /// and only the first in `lost` pairs. The interval is that of Bonett and Price ("Adjusted Wald
+    /// confidence interval for a difference of binomial proportions based on paired data", Journal
+    /// of Educational and Behavioral Statistics 37, 2012).
     pub fn of_proportions(gained: u64, lost: u64, pairs: u64, is_sample: bool) -> Option<Self> {
         let mean = (gained as f64 - lost as f64) / pairs as f64;
         let share = |count: u64| (count as f64 + 1.0) / (pairs as f64 + 2.0);
@@ -264,7 +266,8 @@ impl Difference {
         (pairs > 0).then_some(Self { estimate, p, test })
     }
 
-    /// Whether the p-value is below [`SIGNIFICANCE`]. Between deterministic runs, any difference counts.
+    /// Whether the p-value is below [`SIGNIFICANCE`]. Between deterministic runs, any difference
+    /// counts.
     pub fn is_significant(&self) -> bool {
         self.estimate.mean != 0.0
             && (self.test == Test::None || self.p.is_some_and(|p| p < SIGNIFICANCE))

@@ -607,7 +607,8 @@ fn a_title_does_not_name_an_invalid_contender_as_the_winner() {
     );
     let one_failure = summary(9);
     assert_eq!(one_failure.headline, "2 variants");
-    let expected = "sloppy instead of sound: valid in 9 of 10 runs instead of 10 (not significant), messages 9.7";
+    let expected = "sloppy instead of sound: valid in 9 of 10 runs instead of 10 (not \
+                    significant), messages 9.7";
     assert!(
         one_failure.conclusions[0].starts_with(expected),
         "{:?}",
@@ -638,7 +639,8 @@ fn the_largest_ratio_comes_first() {
     assert_eq!(
         found.summary.conclusions,
         [
-            "c instead of a: bytes 9 times lower, time to converge 4 times higher, messages 2 times lower",
+            "c instead of a: bytes 9 times lower, time to converge 4 times higher, messages 2 \
+             times lower",
             "b instead of a: messages 1.5 times higher"
         ]
     );
@@ -659,7 +661,8 @@ fn a_reversal_is_stated_and_not_averaged_away() {
         let time = [10.0, 90.0, 50.0, 50.0][variant as usize];
         vec![Some(time * (1.0 + seed as f64 / 10.0))]
     });
-    let expected = "b instead of a: time to converge 5 times higher with loss 0, but 1.8 times lower with loss 0.1";
+    let expected = "b instead of a: time to converge 5 times higher with loss 0, but 1.8 times \
+                    lower with loss 0.1";
     let conclusions = &found.summary.conclusions;
     assert!(
         conclusions.iter().any(|it| it == expected),
@@ -824,7 +827,8 @@ fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
     );
     assert_eq!(
         sentence(84.0),
-        "far instead of near: waiting jobs 0 instead of 84, median time to place so far 10 times higher"
+        "far instead of near: waiting jobs 0 instead of 84, median time to place so far 10 times \
+         higher"
     );
 }
 
