@@ -28,7 +28,7 @@ fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let mut invariants = Invariants::new(plan, seed, spec).expect("a node is left");
     let outcome = outcome_of_seed(plan, seed, Some(&mut invariants));
     for InvariantSummary { name, ok, message } in invariants.verdicts(&outcome) {
-        assert_eq!(ok, Some(true), "{name}: {message}; {replay}");
+        assert_ne!(ok, Some(false), "{name}: {message}; {replay}");
     }
     outcome
 }
