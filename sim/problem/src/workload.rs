@@ -264,6 +264,9 @@ pub struct Workload {
     pub breaks_ties_randomly: bool,
     /// Under `central`, only jobs that arrive before this time preempt others; `None` for all.
     pub preempts_before: Option<Nanos>,
+    /// Under `central`, for each job how long after the loss of its node it is submitted again, if
+    /// ever. Without these, all are submitted at once.
+    pub restart_delays: Option<Arc<[Option<Nanos>]>>,
 }
 
 /// One job of a workload.

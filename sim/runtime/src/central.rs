@@ -182,6 +182,8 @@ struct Central {
     next_in_queue: Option<Nanos>,
     /// Jobs that had to leave for others of a higher priority, and have not been placed again yet.
     preempted: Vec<usize>,
+    /// Jobs that have lost their node, by the time at which they are submitted again.
+    restarts: BTreeSet<(Nanos, usize)>,
     truncated_searches: u64,
     frameworks: Arc<Frameworks>,
     /// The schedulers of frameworks whose entries are up.
@@ -258,6 +260,7 @@ impl Central {
             queue: Queue::new(workload.kinds.len()),
             next_in_queue: None,
             preempted: Vec::new(),
+            restarts: BTreeSet::new(),
             truncated_searches: 0,
             framework_tracker: FrameworkTracker::new(&frameworks, timeline.as_ref()),
             schedulers: schedulers.collect(),
@@ -323,12 +326,14 @@ impl Central {
             let framework = self.next_framework();
             let others = framework.map(|(at, _)| at);
             let next_in_queue = self.next_in_queue;
+            let restart = self.restarts.first().copied();
             let times = arrival
                 .into_iter()
                 .chain(end)
                 .chain(step)
                 .chain(others)
-                .chain(next_in_queue);
+                .chain(next_in_queue)
+                .chain(restart.map(|(at, _)| at));
             let Some(now) = times.min() else {
                 // Jobs that no framework takes cause no event, but they still arrive.
                 let last_arrival = self.frameworks.last_arrival();
@@ -361,6 +366,10 @@ impl Central {
                 self.start_next();
                 self.admit_waiting();
                 self.place_preempted();
+            } else if let Some((_, job)) = restart.filter(|(at, _)| *at == now) {
+                self.restarts.pop_first();
+                self.wait(job);
+                self.admit_waiting();
             } else if let Some((_, framework)) = framework.filter(|(at, _)| *at == now) {
                 self.serve(framework);
                 control.report(Progress {
@@ -684,7 +693,16 @@ impl Central {
         }
         leaving.sort();
         self.set_aside_unplaceable();
-        self.place_again(&leaving);
+        if let Some(delays) = &self.workload.restart_delays {
+            let restarts = leaving
+                .iter()
+                .filter_map(|job| Some((now + delays[*job]?, *job)));
+            self.restarts.extend(restarts);
+            // Those that wait already are not delayed.
+            self.place_again(&[]);
+        } else {
+            self.place_again(&leaving);
+        }
         leaving
     }
 
