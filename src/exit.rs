@@ -23,6 +23,8 @@ pub enum Exit {
     BadInput = 2,
     /// The system refused something: disk, permission, port.
     Refused = 3,
+    /// `huddle ask` cannot tell.
+    Undecided = 4,
     /// Interrupted.
     Interrupted = 130,
 }
@@ -35,6 +37,7 @@ impl Exit {
             Self::Unmet,
             Self::BadInput,
             Self::Refused,
+            Self::Undecided,
             Self::Interrupted,
         ];
         all.into_iter()

@@ -22,10 +22,12 @@ mod objects;
 mod owners;
 mod page;
 mod quantity;
+mod quotas;
 mod rules;
 mod selector;
 mod volumes;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
@@ -33,7 +35,7 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
-use crate::directory::{Directory, Owner};
+use crate::directory::{Directory, NodeBoundPods, Owner};
 use cluster::Cluster;
 use huddle_scenario::NO_ATTRIBUTE;
 use huddle_scenario::graph_stitcher::Converted;
@@ -43,6 +45,10 @@ use objects::Objects;
 
 /// The largest file of objects: some 400,000 pods.
 const MAX_FILE_BYTES: u64 = 4 << 30;
+
+/// Without CSINode objects, a node is trusted to attach so many volumes of a driver, or as many as
+/// some node has now.
+const ASSUMED_ATTACH_LIMIT: usize = 8;
 
 /// What a plan is needed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -129,12 +135,18 @@ pub fn read(
     // The answer says which labels are missing.
     plan.warnings
         .retain(|warning| !warning.contains(NO_ATTRIBUTE));
-    plan.warnings.splice(
-        ..0,
-        warnings
-            .into_iter()
-            .filter(|warning| kinds::is_about_pods(warning)),
-    );
+    // Caveats come with the answers to which they apply.
+    let caveats = directory.owners.values().flat_map(|owner| &owner.caveats);
+    let caveats: BTreeSet<&str> = caveats.map(|caveat| caveat.text.as_str()).collect();
+    let is_caveat = |warning: &str| {
+        warning
+            .split_once(": ")
+            .is_some_and(|(_, text)| caveats.contains(text))
+    };
+    let general = warnings
+        .into_iter()
+        .filter(|it| kinds::is_about_pods(it) && !is_caveat(it));
+    plan.warnings.splice(..0, general);
     Ok((plan, directory))
 }
 
@@ -173,6 +185,19 @@ fn convert(
         &rules,
         &mut warnings,
     );
+    let changed_nodes = changed_nodes(&objects, &cluster);
+    let attach_limits = attach_limits(&objects, &cluster);
+    let attached = workload.kinds.iter().flat_map(|kind| {
+        kind.running
+            .iter()
+            .cartesian_product(&kind.owner.csi_drivers)
+    });
+    let most_attached = attached.counts().into_values().max().unwrap_or(0);
+    let node_bound = workload.fixed.iter().map(|(pod, nodes)| NodeBoundPods {
+        namespace: pod.metadata.namespace().to_owned(),
+        labels: pod.metadata.labels.clone(),
+        count: nodes.len(),
+    });
     let bytes = cluster
         .resources
         .into_iter()
@@ -202,7 +227,11 @@ fn convert(
             .into_iter()
             .map(|kind| (kind.name, kind.owner))
             .collect(),
-        missing: objects.missing(),
+        node_bound: node_bound.collect(),
+        changed_nodes,
+        attach_limits,
+        assumed_attach_limit: most_attached.max(ASSUMED_ATTACH_LIMIT),
+        lacks_budgets: objects.budgets.is_empty(),
     };
     if directory.owners.is_empty() {
         directory.owners.insert(
@@ -214,4 +243,38 @@ fn convert(
         );
     }
     Ok((Converted { text, warnings }, directory))
+}
+
+/// See [`Directory::changed_nodes`].
+fn changed_nodes(objects: &Objects, cluster: &Cluster) -> BTreeSet<usize> {
+    // A manifest that is applied over the dump can free capacity anywhere.
+    if objects.controllers.values().any(|it| it.saved.is_some()) {
+        return (0..cluster.nodes.len()).collect();
+    }
+    let nodes = objects.machines.values();
+    let is_dump = nodes.clone().any(|node| !node.metadata.is_written());
+    let added = nodes.positions(|node| is_dump && node.metadata.is_written());
+    let pods = objects.pods.values();
+    let terminating =
+        pods.filter(|pod| pod.metadata.deletion_timestamp.is_some() && !pod.has_ended());
+    added
+        .chain(terminating.filter_map(|pod| cluster.node_of(&pod.spec)))
+        .collect()
+}
+
+/// See [`Directory::attach_limits`].
+fn attach_limits(objects: &Objects, cluster: &Cluster) -> BTreeMap<usize, BTreeMap<String, usize>> {
+    let limits = cluster
+        .nodes
+        .iter()
+        .enumerate()
+        .filter_map(|(position, node)| {
+            let csi_node = objects
+                .csi_nodes
+                .get(&objects::identity("CSINode", "default", node.name))?;
+            let drivers = csi_node.spec.drivers.iter();
+            let limits = drivers.filter_map(|it| Some((it.name.clone(), it.allocatable.count?)));
+            Some((position, limits.collect()))
+        });
+    limits.collect()
 }

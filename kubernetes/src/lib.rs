@@ -13,4 +13,5 @@
 
 pub mod directory;
 pub mod import;
+pub mod page;
 pub mod question;

@@ -35,30 +35,34 @@
 //! let cluster = Cluster::new(plan, directory, &control)?;
 //!
 //! let a = cluster.container().find("a").unwrap();
-//! assert!(!lose(&cluster, &[("node a".to_owned(), vec![a])])?.yes);
+//! let answer = lose(&cluster, &[("node a".to_owned(), vec![a])])?;
+//! assert_eq!(answer.cases[0].numbers["lost"], 1);
 //! assert_eq!(fit(&cluster, 0)?.answer, "No: not one more copy of web fits: there is too little cpu.");
-//! # Ok::<(), std::io::Error>(())
+//! # Ok::<(), huddle_kubernetes::question::Error>(())
 //! ```
 
 mod answer;
+mod caveats;
+mod changes;
+mod drain;
 mod failure;
 mod fit;
 mod lose;
 mod map;
 mod moment;
+mod order;
+mod outage;
 mod pending;
 mod shrink;
-mod upgrade;
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::directory::{Directory, Owner, awaits};
+use crate::directory::{Directory, LookupError, NO_CONTROLLER, Owner, advice, awaits};
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -67,8 +71,8 @@ use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WHOLE, WhenFull, Workload};
-use huddle_runtime::Control;
 use huddle_runtime::central::{self, Snapshot};
+use huddle_runtime::{Control, RuntimeError};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use parking_lot::Mutex;
@@ -76,13 +80,13 @@ use parking_lot::Mutex;
 use huddle_results::parallel::in_order;
 use moment::Moment;
 
-pub use answer::{Answer, Case, Group};
+pub use answer::{Answer, Case, Group, Verdict};
 pub use fit::fit;
 pub use lose::lose;
-pub use map::{Map, NodeUse};
+pub(crate) use map::Map;
+pub use outage::Outage;
 pub use pending::pending;
 pub use shrink::shrink;
-pub use upgrade::upgrade;
 
 /// In so many orders pods are placed. Other orders can end differently.
 pub const ORDERS: u64 = 10;
@@ -90,6 +94,26 @@ pub const ORDERS: u64 = 10;
 /// When something changes, and the time between two changes. The scheduler looks at a thousand pods
 /// a second, so that until then all that can run do.
 const CHANGE: Nanos = 3_600 * SECOND;
+
+/// Why a question has no answer.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The scenario has no jobs that could be placed again.
+    #[error(
+        "questions are about the jobs of a `workload`, in a scenario without `frameworks` or \
+         `entities`"
+    )]
+    NoWorkload,
+    /// The question names something that the cluster does not have.
+    #[error(transparent)]
+    Lookup(#[from] LookupError),
+    /// The scheduler cannot run the plan.
+    #[error(transparent)]
+    Run(#[from] RuntimeError),
+    /// The runs were cancelled through their [`Control`].
+    #[error("interrupted")]
+    Interrupted,
+}
 
 /// A cluster to ask about.
 pub struct Cluster<'a> {
@@ -111,15 +135,17 @@ pub struct Cluster<'a> {
 /// What is different from the cluster as it is, and the order in which its pods are placed.
 #[derive(Clone, Debug, Default)]
 pub struct Variant {
-    /// Nodes that are lost for good all crash at [`CHANGE`], and nothing else changes in such a
-    /// variant.
-    events: Vec<FaultEvent>,
+    /// The nodes that crash at [`CHANGE`].
+    lost: Vec<ContainerId>,
+    /// Nodes that were removed long before, so that their pods have found other nodes by then.
+    removed: Vec<ContainerId>,
     /// Whether nodes that are down stay in the cluster. Otherwise they count as deleted.
     keeps_nodes: bool,
-    /// More copies of a kind. They take nobody's room.
+    /// More copies of a kind.
     more: Option<(usize, u64)>,
-    /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them,
-    /// higher priorities come first.
+    /// Whether these may preempt other pods.
+    more_preempt: bool,
+    /// See [`order`]. All orders but the first also break ties between nodes at random.
     order: u64,
     /// The position in [`Cluster::moments`].
     moment: usize,
@@ -138,22 +164,34 @@ impl Variant {
     /// These nodes are lost.
     fn without(nodes: &[ContainerId]) -> Self {
         Self {
-            events: crash(nodes, CHANGE, None).collect(),
+            lost: nodes.to_vec(),
             ..Self::default()
         }
     }
 
-    /// The nodes that are lost for good.
-    fn lost(&self) -> Vec<ContainerId> {
-        let lost = self.events.iter().filter_map(|event| match event {
-            FaultEvent {
-                fault: Fault::Crash(node),
+    /// The same before the lost nodes are deleted.
+    fn keeping_nodes(&self) -> Self {
+        Self {
+            keeps_nodes: true,
+            ..self.clone()
+        }
+    }
+
+    /// All nodes that are missing in the end.
+    fn all_gone(&self) -> Vec<ContainerId> {
+        [&self.removed[..], &self.lost].concat()
+    }
+
+    fn events(&self) -> Vec<FaultEvent> {
+        let removed = self.removed.iter().map(|node| (CHANGE / 2, node));
+        let crashes = removed.chain(self.lost.iter().map(|node| (CHANGE, node)));
+        crashes
+            .map(|(at, node)| FaultEvent {
+                at,
+                fault: Fault::Crash(*node),
                 lasts: None,
-                ..
-            } => Some(*node),
-            _ => None,
-        });
-        lost.collect()
+            })
+            .collect()
     }
 }
 
@@ -162,15 +200,13 @@ impl<'a> Cluster<'a> {
     /// come and go, questions are about the moments at which they need the most of each resource.
     ///
     /// # Errors
-    /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
-    pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> io::Result<Self> {
+    /// [`Error::NoWorkload`] if the plan has no jobs of its own.
+    pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> Result<Self, Error> {
         let own = plan
             .jobs()
             .filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
         let Some(workload) = own.map(|jobs| &jobs.workload) else {
-            let message = "questions are about the jobs of a `workload`, in a scenario without \
-                           `frameworks` or `entities`";
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+            return Err(Error::NoWorkload);
         };
         let jobs = workload
             .jobs(&plan.instance.container, plan.run.seed)
@@ -241,9 +277,9 @@ impl<'a> Cluster<'a> {
     /// Asks about each moment, and gives the first answer in which most is wrong.
     fn at_worst_moment<W: Ord>(
         &self,
-        ask: impl Fn(&Self) -> io::Result<Answer>,
+        ask: impl Fn(&Self) -> Result<Answer, Error>,
         wrong: impl Fn(&Answer) -> W,
-    ) -> io::Result<Answer> {
+    ) -> Result<Answer, Error> {
         let mut answers: Vec<Answer> = self.moments().map(ask).try_collect()?;
         let moment = worst(&answers, wrong).0 as usize;
         let mut answer = answers.swap_remove(moment);
@@ -268,6 +304,24 @@ impl<'a> Cluster<'a> {
     /// The nodes.
     pub fn container(&self) -> &Container {
         &self.plan.instance.container
+    }
+
+    /// The node with this name.
+    ///
+    /// # Errors
+    /// When there is none.
+    pub fn node(&self, name: &str) -> Result<ContainerId, LookupError> {
+        let container = self.container();
+        container.find(name).ok_or_else(|| {
+            let known = container
+                .nodes()
+                .map(|node| container.name(node).to_owned())
+                .collect_vec();
+            LookupError::UnknownNode {
+                name: name.to_owned(),
+                hint: advice(name, known.iter()),
+            }
+        })
     }
 
     /// What nodes and jobs are called.
@@ -304,7 +358,7 @@ impl<'a> Cluster<'a> {
                 .iter()
                 .any(|kind| kind.held.as_deref() == Some(&*why))
         };
-        let mut deleted = variant.lost();
+        let mut deleted = variant.all_gone();
         deleted.retain(|node| {
             !variant.keeps_nodes
                 && self.directory.not_ready.contains(&node.index())
@@ -315,7 +369,7 @@ impl<'a> Cluster<'a> {
 
     fn plan(&self, variant: &Variant) -> Plan {
         let mut plan = self.plan.clone();
-        plan.faults.events.clone_from(&variant.events);
+        plan.faults.events = variant.events();
         let workload = plan.workload_mut();
         for (number, kind) in workload
             .kinds
@@ -371,8 +425,11 @@ impl<'a> Cluster<'a> {
                 )
             });
         let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
+        if !variant.lost.is_empty() {
+            workload.restart_delays = Some(order::restart_delays(self, &jobs, variant.order));
+        }
         if let Some((kind, copies)) = variant.more {
-            workload.preempts_before = Some(CHANGE);
+            workload.preempts_before = (!variant.more_preempt).then_some(CHANGE);
             let entry = ContainerId(0);
             let more = Job {
                 arrives: CHANGE,
@@ -388,23 +445,23 @@ impl<'a> Cluster<'a> {
         plan
     }
 
-    fn run(&self, variant: &Variant) -> io::Result<JobsOutcome> {
+    fn run(&self, variant: &Variant) -> Result<JobsOutcome, Error> {
         let outcome = match self.snapshot(variant)? {
-            Some(snapshot) => whole(snapshot.without(&variant.lost(), CHANGE, self.control))?,
+            Some(snapshot) => whole(snapshot.without(&variant.lost, CHANGE, self.control))?,
             None => self.simulate(&self.plan(variant), variant.order)?,
         };
         failure::with_failing_jobs(self, variant, outcome)
     }
 
-    fn simulate(&self, plan: &Plan, order: u64) -> io::Result<JobsOutcome> {
+    fn simulate(&self, plan: &Plan, order: u64) -> Result<JobsOutcome, Error> {
         whole(central::run(plan, order, self.control)?)
     }
 
     /// The cluster before the change, if a variant loses nodes. `lose` and `shrink` try thousands
     /// of these. If each run began anew, losing each of 200 nodes would take about four times as
     /// long.
-    fn snapshot(&self, variant: &Variant) -> io::Result<Option<Arc<Snapshot>>> {
-        if variant.lost().is_empty() {
+    fn snapshot(&self, variant: &Variant) -> Result<Option<Arc<Snapshot>>, Error> {
+        if variant.lost.is_empty() || !variant.removed.is_empty() {
             return Ok(None);
         }
         let key = (variant.order, variant.keeps_nodes);
@@ -452,62 +509,59 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Runs a variant in so many orders at once, and returns what was seen in each. Nothing more is
-    /// tried after an order in which `see` gives `None`.
+    /// Runs a variant in so many orders at once, and returns what was observed in each.
     fn in_orders<T: Send>(
         &self,
         orders: u64,
-        variant: impl Fn(u64) -> Variant + Sync,
-        see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
-    ) -> io::Result<Vec<T>> {
-        let run = |&order: &u64| {
-            Ok(see(&self.run(&Variant {
+        variant: &Variant,
+        observe: impl Fn(&JobsOutcome) -> T + Sync,
+    ) -> Result<Vec<T>, Error> {
+        map_while(&(0..orders).collect_vec(), |&order| {
+            let outcome = self.run(&Variant {
                 order,
-                ..variant(order)
-            })?))
-        };
-        map_while(&Vec::from_iter(0..orders), run)
+                ..variant.clone()
+            })?;
+            Ok(Some(observe(&outcome)))
+        })
     }
 
     /// The answer in words with its cases. `alike` tells for each order whether it ends as the
     /// answer says.
     fn answer(
         &self,
-        [question, counted]: [&str; 2],
+        question: &str,
         mut answer: String,
         cases: Vec<Case>,
         alike: &[bool],
-    ) -> io::Result<Answer> {
-        let order = cases
-            .iter()
-            .find_or_first(|case| !case.yes)
-            .map_or(0, |case| case.variant.order);
-        answer.extend(self.preempted_first(order)?);
-        answer.extend(self.moved_volumes(&cases)?);
-        // Of the kinds of objects that the cluster has none of, disruption budgets only matter to
-        // upgrades.
-        let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
+    ) -> Result<Answer, Error> {
+        let worst = cases.iter().min_by_key(|case| Reverse(case.verdict));
+        let verdict = worst.map_or(Verdict::Yes, |case| case.verdict);
+        if verdict != Verdict::CannotTell {
+            answer.extend(self.preempted_first(worst.map_or(0, |case| case.variant.order))?);
+        }
+        // Budgets only matter if pods have to leave their nodes.
+        let lacks_budgets = self.directory.lacks_budgets
+            && cases.iter().any(|case| match question {
+                "lose" => case.verdict == Verdict::Yes && !case.groups.is_empty(),
+                _ => case.verdict == Verdict::Yes && !case.variant.lost.is_empty(),
+            });
         Ok(Answer {
             question: question.to_owned(),
-            yes: cases.iter().all(|case| case.yes),
+            verdict,
             answer,
-            counted: counted.to_owned(),
             cases,
             orders: alike.len() as u64,
             alike: alike.iter().filter(|is_alike| **is_alike).count() as u64,
-            missing: self
-                .directory
-                .missing
-                .iter()
-                .filter(matters)
-                .cloned()
+            missing: lacks_budgets
+                .then(|| "PodDisruptionBudget".to_owned())
+                .into_iter()
                 .collect(),
         })
     }
 
     /// Says so if the answer is not about the cluster as it is, since pods that wait first take the
     /// room of others.
-    fn preempted_first(&self, order: u64) -> io::Result<Option<String>> {
+    fn preempted_first(&self, order: u64) -> Result<Option<String>, Error> {
         if !self.workload().has_priorities()
             || self.jobs.len() == self.settled()
             || self.control.is_cancelled()
@@ -523,7 +577,7 @@ impl<'a> Cluster<'a> {
             .iter()
             .map(|execution| execution.job as usize)
             .filter(|job| *job < self.settled());
-        let groups = self.groups(&outcome, victims.unique());
+        let groups = self.groups(&outcome, victims.unique(), "preempted");
         let Some(first) = groups.first() else {
             return Ok(None);
         };
@@ -554,43 +608,13 @@ impl<'a> Cluster<'a> {
             format!(" In the cluster, {job} then fails: it has too few retries left.")
         });
         Ok(Some(format!(
-            " This assumes that waiting pods of a higher priority first preempt {pods} of \
-             {}{more}.{failure}",
+            " Before that, waiting pods of a higher priority preempt {pods} of {}{more}.{failure}",
             first.of
         )))
     }
 
-    /// Says so if a pod runs again that might not reach its volume from its new node.
-    fn moved_volumes(&self, cases: &[Case]) -> io::Result<Option<String>> {
-        let may_move = self
-            .directory
-            .owners
-            .values()
-            .any(|owner| owner.has_untied_volume);
-        for case in cases
-            .iter()
-            .filter(|case| may_move && !case.variant.events.is_empty())
-        {
-            // An interrupted search still has an answer.
-            if self.control.is_cancelled() {
-                break;
-            }
-            let outcome = self.run(&case.variant)?;
-            let (displaced, gone) = self.displaced(&outcome);
-            let moved = displaced.iter().filter(|job| !gone.contains(job));
-            let mut owners = moved.map(|job| self.owner(outcome.jobs[*job].job.kind as usize));
-            if let Some(owner) = owners.find(|owner| owner.has_untied_volume) {
-                return Ok(Some(format!(
-                    " This assumes that the volumes of {owner} can follow its pods, although most \
-                     disks cannot leave their zone."
-                )));
-            }
-        }
-        Ok(None)
-    }
-
     /// The kinds of other times that fit nowhere without these nodes, even if all others are empty.
-    fn stranded(&self, gone: &[ContainerId]) -> impl Iterator<Item = usize> {
+    fn absent_without(&self, gone: &[ContainerId]) -> impl Iterator<Item = usize> {
         let fits = moment::fits_empty_nodes(&self.plan, gone);
         self.absent.iter().copied().filter(move |kind| !fits(*kind))
     }
@@ -604,16 +628,12 @@ impl<'a> Cluster<'a> {
             .sum()
     }
 
-    /// How many copies each kind has, and for each job which copy of its kind it is.
-    fn copies(&self, outcome: &JobsOutcome) -> (Vec<usize>, Vec<usize>) {
-        let mut copies = vec![0; self.workload().kinds.len()];
-        let mut numbers = Vec::new();
-        for record in &outcome.jobs {
-            let copies = &mut copies[record.job.kind as usize];
-            numbers.push(*copies);
-            *copies += 1;
-        }
-        (copies, numbers)
+    /// For each job, its position among the pods of its kind.
+    fn positions(&self, outcome: &JobsOutcome) -> Vec<usize> {
+        order::positions(
+            outcome.jobs.iter().map(|record| &record.job),
+            self.workload(),
+        )
     }
 
     /// The jobs that lost their place after the change or ended with their Job, and those of them
@@ -632,11 +652,11 @@ impl<'a> Cluster<'a> {
             .map(|execution| execution.job as usize)
             .chain(failed)
             .collect();
-        let gone = displaced
-            .iter()
-            .copied()
-            .filter(|job| outcome.jobs[*job].state != JobState::Running);
-        let numbers = LazyCell::new(|| self.copies(outcome).1);
+        let gone = displaced.iter().copied().filter(|job| {
+            let record = &outcome.jobs[*job];
+            record.state != JobState::Running || self.owner(record.job.kind as usize).is_bare()
+        });
+        let positions = LazyCell::new(|| self.positions(outcome));
         let has_begun = |(job, record): &(usize, &JobRecord)| {
             record.state == JobState::Running
                 && record.started >= Some(CHANGE)
@@ -646,7 +666,7 @@ impl<'a> Cluster<'a> {
             let owner = self.owner(record.job.kind as usize);
             ["deployment", "replicaset"].contains(&&*owner.kind)
                 // The pod of a node that is not ready has a loss of its own to make up for.
-                && owner.homeless.iter().all(|(position, _)| *position != numbers[*job])
+                && !owner.is_stranded(positions[*job])
         };
         let begun = outcome.jobs.iter().enumerate().filter(has_begun);
         let mut spare = begun
@@ -662,10 +682,43 @@ impl<'a> Cluster<'a> {
         (displaced, gone)
     }
 
+    /// `its disk is in zone a`, if all nodes that can use the disk of a pod are gone.
+    fn lost_disk(&self, owner: &Owner, gone: &[ContainerId]) -> Option<String> {
+        let is_gone = |node: &usize| {
+            gone.contains(&ContainerId::at(*node)) || self.directory.not_ready.contains(node)
+        };
+        let disk = owner
+            .disk
+            .as_ref()
+            .filter(|disk| !gone.is_empty() && disk.nodes.iter().all(is_gone))?;
+        Some(format!("its disk is {}", disk.name))
+    }
+
     /// Puts jobs into groups that belong together and have the same trouble, the largest first.
-    fn groups(&self, outcome: &JobsOutcome, jobs: impl IntoIterator<Item = usize>) -> Vec<Group> {
+    fn groups(
+        &self,
+        outcome: &JobsOutcome,
+        jobs: impl IntoIterator<Item = usize>,
+        state: &str,
+    ) -> Vec<Group> {
+        self.groups_without(&[], outcome, jobs, state)
+    }
+
+    /// The same for jobs that have lost these nodes. Where the loss itself is the reason, the
+    /// scheduler's list of what is wrong with each other node would only distract.
+    fn groups_without(
+        &self,
+        gone: &[ContainerId],
+        outcome: &JobsOutcome,
+        jobs: impl IntoIterator<Item = usize>,
+        state: &str,
+    ) -> Vec<Group> {
         let kinds = self.workload().kinds.len();
-        let (copies, numbers) = self.copies(outcome);
+        let copies = outcome
+            .jobs
+            .iter()
+            .counts_by(|record| record.job.kind as usize);
+        let positions = self.positions(outcome);
         let by_kind = jobs
             .into_iter()
             .into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
@@ -673,14 +726,22 @@ impl<'a> Cluster<'a> {
         for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
             let owner = self.owner(kind);
-            let refusal = outcome.refusal(jobs[0]);
-            let why = refusal.map(ToString::to_string).unwrap_or_default();
+            let by_loss = if owner.is_bare() && !gone.is_empty() {
+                Some(NO_CONTROLLER.to_owned())
+            } else {
+                self.lost_disk(owner, gone)
+            };
+            let refusal = outcome.refusal(jobs[0]).filter(|_| by_loss.is_none());
+            let why = by_loss
+                .or(refusal.map(ToString::to_string))
+                .unwrap_or_default();
             let of_owner = (0..kinds).filter(|other| self.owner(*other).is(owner));
             let group = groups
                 .entry((owner.to_string(), why))
                 .or_insert_with_key(|(of, why)| Group {
                     of: of.clone(),
-                    total: of_owner.map(|kind| copies[kind] as u64).sum(),
+                    total: of_owner.filter_map(|kind| copies.get(&kind)).sum::<usize>() as u64,
+                    state: state.to_owned(),
                     why: why.clone(),
                     nearest: refusal
                         .map_or_else(Vec::new, |refusal| answer::nearest(refusal, self)),
@@ -689,7 +750,7 @@ impl<'a> Cluster<'a> {
             group.count += jobs.len() as u64;
             group.names.extend(
                 jobs.iter()
-                    .filter_map(|job| owner.pods.get(numbers[*job]))
+                    .filter_map(|job| owner.pods.get(positions[*job]))
                     .cloned(),
             );
         }
@@ -706,8 +767,8 @@ impl<'a> Cluster<'a> {
 /// Works on items on all cores, and returns the results before the first `None`, in order.
 fn map_while<I: Sync, T: Send>(
     items: &[I],
-    work: impl Fn(&I) -> io::Result<Option<T>> + Sync,
-) -> io::Result<Vec<T>> {
+    work: impl Fn(&I) -> Result<Option<T>, Error> + Sync,
+) -> Result<Vec<T>, Error> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     // Otherwise a thread begins its next run before its result is taken, and all wait for that run.
     // This saves a quarter of `shrink`.
@@ -718,7 +779,7 @@ fn map_while<I: Sync, T: Send>(
         seen
     };
     let mut all = Vec::new();
-    let take = |seen: io::Result<Option<T>>| {
+    let take = |seen: Result<Option<T>, Error>| {
         let goes_on = matches!(seen, Ok(Some(_)));
         all.extend(seen.transpose());
         if goes_on {
@@ -743,9 +804,9 @@ fn in_units(amount: u64) -> f64 {
 }
 
 /// What became of the jobs, unless the run was interrupted.
-fn whole(outcome: Outcome) -> io::Result<JobsOutcome> {
+fn whole(outcome: Outcome) -> Result<JobsOutcome, Error> {
     if outcome.partial {
-        Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"))
+        Err(Error::Interrupted)
     } else {
         Ok(outcome.into_jobs())
     }
@@ -757,17 +818,4 @@ fn worst<T, W: Ord>(seen: &[T], wrong: impl Fn(&T) -> W) -> (u64, &T) {
         .zip(seen)
         .min_by_key(|(_, seen)| Reverse(wrong(seen)))
         .expect("some order was tried")
-}
-
-/// These nodes stop, and come back after a while if they do.
-fn crash(
-    nodes: &[ContainerId],
-    at: Nanos,
-    lasts: Option<Nanos>,
-) -> impl Iterator<Item = FaultEvent> {
-    nodes.iter().map(move |node| FaultEvent {
-        at,
-        fault: Fault::Crash(*node),
-        lasts,
-    })
 }

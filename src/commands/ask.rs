@@ -6,13 +6,13 @@ use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args, Subcommand};
-use huddle_kubernetes::directory::{self, Directory};
+use huddle_kubernetes::directory::{self, Directory, LookupError};
 use huddle_kubernetes::import::{self, Interest, Source};
-use huddle_kubernetes::question::{self, Answer, Cluster};
+use huddle_kubernetes::page::html;
+use huddle_kubernetes::question::{self, Answer, Cluster, Verdict};
 use huddle_sim::Registry;
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::Plan;
-use huddle_sim::report::page::answer::html;
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 
@@ -20,16 +20,16 @@ use super::import::sources;
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
-use crate::options::{Format, positive};
+use crate::options::Format;
 use crate::pipeline::Pipeline;
 use crate::wording::list;
 
 pub const HELP: &str = "\
 Examples:
-  kubectl get no,ns,po,deploy,sts,ds,jobs,hpa,pdb,pvc,pv,sc,pc,quota,limits \\
-      -A -o json > cluster.json
+  kubectl get no,ns,po,deploy,sts,ds,jobs,hpa,pdb,pvc,pv,sc,pc,quota,limits,\\
+csinodes -A -o json > cluster.json
   huddle ask lose --each zone -f cluster.json
-      does everything run again if a zone is lost? Which pods do not, and why?
+      does every workload stay up if a zone is lost? Which do not, and why?
   huddle ask lose node/a node/b -f cluster.json
   huddle ask lose -l zone=b,pool=spot -f cluster.json
       the same for these nodes, and for all with these labels
@@ -39,21 +39,17 @@ Examples:
       how many more copies fit, and what runs out first
   huddle ask shrink --keep zone -f cluster.json
       the fewest nodes on which everything runs, in all zones
-  huddle ask upgrade --at-once 2 -f cluster.json
-      which copies stay up while two nodes at a time are upgraded
   huddle ask lose --each zone -f cluster.json --format json > today.json
   huddle ask lose --each zone -f cluster.json --against yesterday.json
-      what has changed since another answer
+      what has changed; it is a no only if something got worse
 
 Files are what `kubectl get` prints with -o json or -o yaml, manifests, or one
 scenario. Labels can be named by their ends: `zone` is
 topology.kubernetes.io/zone.
 
-The exit code is 0 if all is well, and 1 if a pod does not run again, a pod
-waits, no copy fits, or a disruption budget is broken.";
-
-/// The most cases of which a page shows maps.
-const MAX_MAPS: usize = 20;
+The exit code is 0 if all is well. It is 1 if a workload falls to zero or below
+its disruption budget, a pod waits, or no copy fits. It is 4 if the answer is
+\"Cannot tell\": a rule that is not simulated bears on the pods in question.";
 
 /// Arguments of `huddle ask`.
 #[derive(Debug, Args)]
@@ -67,7 +63,7 @@ pub struct Arguments {
     /// How to print the answer
     #[arg(long, value_enum, default_value_t, global = true)]
     format: Format,
-    /// Also say what has changed since this answer, which --format json printed
+    /// Compare with this answer, which --format json printed: no only if something got worse
     #[arg(long, value_name = "FILE", global = true)]
     against: Option<PathBuf>,
     /// Write a page with the map of all nodes, before and after; replaces an earlier page
@@ -95,7 +91,7 @@ enum Question {
         #[arg(short, long, value_name = "NAME")]
         namespace: Option<String>,
     },
-    /// Does everything run again if nodes are lost?
+    /// Does every workload stay up if nodes are lost?
     #[command(group = ArgGroup::new("lost").required(true))]
     Lose {
         /// The nodes that are lost together, such as node/a
@@ -113,12 +109,6 @@ enum Question {
         /// Keep a node for each value of this label, such as zone
         #[arg(long, value_name = "LABEL")]
         keep: Option<String>,
-    },
-    /// Which copies stay up while all nodes are upgraded?
-    Upgrade {
-        /// So many nodes are down at once
-        #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = positive())]
-        at_once: u32,
     },
 }
 
@@ -139,20 +129,18 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let cluster = Cluster::new(plan, directory, &pipeline.control)?;
-    // The screen shows only the first warnings, so those about the question come first.
-    let warnings = Vec::from_iter(
-        question
-            .left_out(&cluster)
-            .into_iter()
-            .chain(cluster.warnings().to_vec()),
-    );
-    let answer = match question.answer(&cluster).map_err(Failure::Input)? {
-        Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
-        answer => Answer {
-            question: question.as_asked(),
-            ..answer?
-        },
+    let mut answer = match question.answer(&cluster) {
+        Err(question::Error::Interrupted) => return Ok(Exit::Interrupted),
+        answer => answer?,
     };
+    answer.question = question.as_asked();
+    // The screen shows only the first warnings, so those about the question come first.
+    let notes = answer.cases.iter().flat_map(|case| &case.notes).unique();
+    let warnings = question
+        .left_out(&cluster)
+        .into_iter()
+        .chain(notes.chain(cluster.warnings()).cloned())
+        .collect_vec();
     if let Some(other) = earlier
         .as_ref()
         .filter(|earlier| earlier.question != answer.question)
@@ -162,7 +150,10 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
             other.question
         );
     }
-    let changes = earlier.map(|earlier| answer.changes(&earlier));
+    let changes = earlier.as_ref().map(|earlier| answer.changes(earlier));
+    if let Some(earlier) = &earlier {
+        answer.judge_against(earlier);
+    }
     console.result(&match format {
         Format::Json => screen::json_line(&answer, changes.as_deref(), &warnings),
         Format::Text if console.verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
@@ -170,27 +161,28 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     })?;
     let is_interrupted = pipeline.control.is_cancelled();
     if let Some(file) = page.filter(|_| !is_interrupted) {
-        let maps = answer
-            .cases
-            .iter()
-            .take(MAX_MAPS)
-            .map(|case| cluster.before_and_after(&case.variant));
-        let maps = maps.collect::<io::Result<Vec<_>>>()?;
+        let notes = screen::sure(&answer, &warnings);
         files::write(
             &file,
-            html(
-                &answer,
-                &maps,
-                &changes.unwrap_or_default(),
-                &screen::sure(&answer, &warnings),
-            ),
+            html(&cluster, &answer, &changes.unwrap_or_default(), &notes)?,
         )?;
     }
-    Ok(match answer.yes {
+    Ok(match answer.verdict {
         _ if is_interrupted => Exit::Interrupted,
-        true => Exit::Done,
-        false => Exit::Unmet,
+        Verdict::Yes => Exit::Done,
+        Verdict::No => Exit::Unmet,
+        Verdict::CannotTell => Exit::Undecided,
     })
+}
+
+impl From<question::Error> for Failure {
+    fn from(error: question::Error) -> Self {
+        match error {
+            question::Error::NoWorkload | question::Error::Lookup(_) => Self::input(error),
+            question::Error::Run(error) => error.into(),
+            question::Error::Interrupted => Self::system(error),
+        }
+    }
 }
 
 impl Question {
@@ -206,7 +198,7 @@ impl Question {
                     .next_back()
                     .unwrap_or_default(),
             ),
-            Self::Lose { .. } | Self::Shrink { .. } | Self::Upgrade { .. } => Interest::Moves,
+            Self::Lose { .. } | Self::Shrink { .. } => Interest::Moves,
         }
     }
 
@@ -245,7 +237,6 @@ impl Question {
                 format!("lose{}{}", option("-l", selector), option("--each", each))
             }
             Self::Shrink { keep } => format!("shrink{}", option("--keep", keep)),
-            Self::Upgrade { at_once } => format!("upgrade --at-once {at_once}"),
         }
     }
 
@@ -270,31 +261,16 @@ impl Question {
         })
     }
 
-    /// The answer, or why its runs have stopped. The outer error is about names or labels that mean
-    /// nothing here.
-    fn answer(&self, cluster: &Cluster) -> Result<io::Result<Answer>, String> {
+    fn answer(&self, cluster: &Cluster) -> Result<Answer, question::Error> {
         let directory = cluster.directory();
         let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect_vec();
-        Ok(match self {
+        match self {
             Self::Pending {
                 namespace,
                 selector,
             } => {
-                namespace
-                    .iter()
-                    .try_for_each(|name| directory.check_namespace(name))?;
-                let selected = selector
-                    .as_ref()
-                    .map(|selector| directory.kinds_with(selector))
-                    .transpose()?;
-                question::pending(cluster, |kind| {
-                    namespace
-                        .as_ref()
-                        .is_none_or(|namespace| cluster.owner(kind).namespace == *namespace)
-                        && selected
-                            .as_ref()
-                            .is_none_or(|selected| selected.contains(cluster.kind(kind)))
-                })
+                let filter = directory.pod_filter(namespace.as_deref(), selector.as_deref())?;
+                question::pending(cluster, &filter)
             }
             Self::Fit { object, namespace } => {
                 let kinds = directory.kinds_of(&object.join("/"), namespace.as_deref())?;
@@ -306,84 +282,43 @@ impl Question {
             Self::Lose {
                 selector: Some(selector),
                 ..
-            } => question::lose(
-                cluster,
-                &[(selector.clone(), ids(directory.nodes_with(selector)?))],
-            ),
+            } => {
+                let nodes = ids(directory.nodes_with(selector)?);
+                question::lose(cluster, &[(selector.clone(), nodes)])
+            }
             Self::Lose {
                 each: Some(label), ..
             } => {
-                let group = |(value, nodes)| (format!("{label} {value}"), ids(nodes));
-                question::lose(
-                    cluster,
-                    &directory
-                        .nodes_by(label)?
-                        .into_iter()
-                        .map(group)
-                        .collect_vec(),
-                )
+                let domains = directory.nodes_by(label)?.into_iter();
+                let domains =
+                    domains.map(|(value, nodes)| (format!("{label} {value}"), ids(nodes)));
+                question::lose(cluster, &domains.collect_vec())
             }
             Self::Lose { nodes, .. } => question::lose(cluster, &[named(nodes, cluster)?]),
-            Self::Shrink { keep } => {
-                let groups = keep
-                    .as_ref()
-                    .map(|label| directory.nodes_by(label))
-                    .transpose()?;
-                question::shrink(
-                    cluster,
-                    &groups
-                        .into_iter()
-                        .flatten()
-                        .map(|(_, nodes)| ids(nodes))
-                        .collect_vec(),
-                )
+            Self::Shrink { keep: None } => question::shrink(cluster, &[]),
+            Self::Shrink { keep: Some(label) } => {
+                let domains = directory.nodes_by(label)?.into_values().map(ids);
+                question::shrink(cluster, &domains.collect_vec())
             }
-            Self::Upgrade { at_once } => question::upgrade(cluster, *at_once as usize),
-        })
+        }
     }
 }
 
-/// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`.
-fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), String> {
+/// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`, and what to call them.
+fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), LookupError> {
     let is_node = |word: &str| directory::kind(word) == Some("node");
-    let container = cluster.container();
-    let words = if words.len() > 1 && is_node(&words[0]) {
-        &words[1..]
-    } else {
-        words
+    let words = match words {
+        [kind, names @ ..] if is_node(kind) && !names.is_empty() => names,
+        _ => words,
     };
-    let mut names = Vec::new();
-    let mut nodes = Vec::new();
-    for word in words {
-        let name = word
-            .split_once('/')
-            .filter(|(kind, _)| is_node(kind))
-            .map_or(&**word, |(_, name)| name);
-        nodes.push(container.find(name).ok_or_else(|| {
-            let hint = scenario::hint(
-                name,
-                container
-                    .nodes()
-                    .map(|node| container.name(node))
-                    .collect_vec()
-                    .into_iter(),
-            );
-            format!(
-                "there is no node `{name}`{}",
-                hint.map_or(String::new(), |hint| format!("; {hint}"))
-            )
-        })?);
-        names.push(name.to_owned());
-    }
-    let (names, nodes): (Vec<_>, Vec<_>) = names.into_iter().zip(nodes).unique().unzip();
-    Ok((
-        format!(
-            "{} {}",
-            if names.len() == 1 { "node" } else { "nodes" },
-            list(&names)
-        ),
-        nodes,
-    ))
+    let names = words.iter().map(|word| match word.split_once('/') {
+        Some((kind, name)) if is_node(kind) => name.to_owned(),
+        _ => word.clone(),
+    });
+    let names = names.unique().collect_vec();
+    let nodes = names.iter().map(|name| cluster.node(name)).try_collect()?;
+    let noun = if names.len() == 1 { "node" } else { "nodes" };
+    Ok((format!("{noun} {}", list(&names)), nodes))
 }
 
 /// What the files describe: a cluster of Kubernetes, or a scenario.

@@ -11,18 +11,29 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
     let place = Place::with(&[("cluster.yaml", include_str!("../kubernetes/cluster.yaml"))]);
     let asked = place.run("ask lose --each zone -f cluster.yaml --page answer.html");
     let mut tab = browser.open(&place.path("answer.html"));
-    tab.wait_until("document.querySelector('.tiles')");
-    assert_eq!(Some(&*tab.text("h1")), asked.output.lines().next());
-    // Five nodes in three zones, before and after the loss of each zone. The only node of zone c is
-    // not ready, so its loss needs one map.
-    let count = |selector: &str| format!("document.querySelectorAll('{selector}').length");
-    assert_eq!(
-        (
-            tab.value(&count(".tiles i")),
-            tab.value(&count(".tiles .lost"))
-        ),
-        (25.into(), 9.into())
+    tab.wait_until("document.querySelector('.tile')");
+    let verdict = tab.text("#verdict");
+    assert!(
+        asked.output.starts_with(verdict.trim_start_matches("✗ ")),
+        "{verdict}"
     );
-    assert!(tab.text("#cases").contains("statefulset/cache -n shop"));
+    // The worst case is selected: two of the five nodes are in zone b, and one is not ready.
+    let count = |selector: &str| format!("document.querySelectorAll('{selector}').length");
+    let counts = [".tile", ".tile .gone", ".tile .not-ready"].map(|it| tab.value(&count(it)));
+    assert_eq!(counts, [5, 2, 1]);
+    assert!(
+        tab.text("#inspector")
+            .contains("deployment/web -n shop: 0 of 4 pods left")
+    );
+    assert!(tab.text("#groups").contains("statefulset/cache -n shop"));
     assert_accessible(&mut tab);
+
+    tab.value(
+        "{ const it = document.getElementById('case'); it.value = 0; it.dispatchEvent(new \
+         Event('change')); }",
+    );
+    assert!(
+        tab.text("#inspector")
+            .contains("no majority without zone a")
+    );
 }

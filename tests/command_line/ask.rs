@@ -5,6 +5,7 @@ mod incidents;
 mod manifests;
 mod objects;
 mod storage;
+mod verdicts;
 
 use std::path::Path;
 
@@ -107,6 +108,14 @@ fn answer(place: &Place, question: &str) -> (String, Option<i32>) {
     )
 }
 
+/// How many pods do not run again in the first case of `ask lose`.
+fn lost(place: &Place, nodes: &str) -> u64 {
+    let ended = place.run(&format!("ask lose {nodes} -f cluster.json --format json"));
+    ended.json_lines()[0]["cases"][0]["numbers"]["lost"]
+        .as_u64()
+        .unwrap()
+}
+
 /// Two pods of 2 cores fit on a node.
 #[test]
 fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
@@ -128,22 +137,12 @@ fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
         .deploy("web", cores("2"), &nodes)
         .place();
     let (text, code) = answer(&place, "lose --each zone");
-    let expected = "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if \
-                    zone c is, 3 of 3.";
-    assert_eq!((text.as_str(), code), (expected, Some(1)));
-    let (text, code) = answer(&place, "lose node/c-1");
-    assert_eq!(
-        (text.as_str(), code),
-        (
-            "No: if node c-1 is lost, 1 of 1 pod does not run again.",
-            Some(1)
-        )
+    assert!(
+        text.ends_with("Up to 3 pods do not run again.") && code == Some(0),
+        "{text}"
     );
-    let (selected, _) = answer(&place, "lose -l zone=a,pool");
-    assert_eq!(
-        selected,
-        "No: if zone=a,pool is lost, 3 of 4 pods do not run again."
-    );
+    let domains = ["-l zone=a,pool", "-l zone=b", "-l zone=c", "node/c-1"];
+    assert_eq!(domains.map(|nodes| lost(&place, nodes)), [3, 3, 3, 1]);
 }
 
 /// The pod of the StatefulSet is only replaced if its own node is lost.
@@ -173,7 +172,7 @@ fn the_loss_of_a_zone_ends_the_same_whichever_zones_were_tried_before() {
     let each = cases("--each zone");
     assert_eq!(
         each[2]["numbers"],
-        serde_json::json!({"nodes": 1, "pods": 1, "lost": 0})
+        serde_json::json!({"nodes": 1, "pods": 1, "lost": 0, "held_back": 1})
     );
     for (position, zone) in zones.iter().enumerate() {
         assert_eq!(
@@ -261,7 +260,8 @@ fn a_cluster_shrinks_to_the_nodes_that_its_pods_fill() {
     let (text, _) = answer(&place, "shrink");
     assert_eq!(
         text,
-        "3 of 6 nodes can go: everything runs on the other 3. Fewer are not enough."
+        "3 of 6 nodes can go: everything runs on the other 3. Fewer are not enough. Afterwards, \
+         any one zone can still be lost."
     );
     let ended = place.run("ask shrink --keep zone -f cluster.json --format json");
     let names = ended.json_lines()[0]["cases"][0]["groups"][0]["names"].to_string();
@@ -274,54 +274,7 @@ fn a_cluster_shrinks_to_the_nodes_that_its_pods_fill() {
 }
 
 #[test]
-fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
-    let cluster = Cluster::with(&["a"], 3)
-        .deploy("web", cores("1"), &["a-0", "a-1", "a-2"])
-        .with_budget("web", 1);
-    let place = cluster.place();
-    let (text, code) = answer(&place, "upgrade");
-    assert_eq!(
-        (text.as_str(), code),
-        (
-            "Yes: no disruption budget is broken, and every running workload always has a copy up.",
-            Some(0)
-        )
-    );
-    let (text, code) = answer(&place, "upgrade --at-once 2");
-    let expected = "No: the disruption budget of deployment/web -n shop is broken: 0 of 3 copies \
-                    stay up, and it asks for 1.";
-    assert_eq!((text.as_str(), code), (expected, Some(1)));
-}
-
-/// Few orders of a hundred nodes bring two given ones together.
-#[test]
-fn an_upgrade_finds_the_nodes_that_must_not_go_down_together() {
-    for (one, other) in [("a-17", "a-60"), ("a-3", "a-98"), ("a-41", "a-72")] {
-        let cluster = Cluster::with(&["a"], 100).deploy("web", cores("1"), &[one, other]);
-        // Without a budget, a workload that is down for a moment is no reason for a no.
-        let place = cluster
-            .deploy("api", cores("1"), &["a-5", "a-80"])
-            .with_budget("web", 1)
-            .place();
-        let ended = place.run("ask upgrade --at-once 2 -f cluster.json");
-        assert_eq!(ended.code, Some(1), "{ended:?}");
-        assert!(
-            ended
-                .output
-                .contains(&format!("which is broken without {one} and {other}")),
-            "{ended:?}"
-        );
-        assert!(
-            ended
-                .output
-                .contains("deployment/api -n shop: 0 of 2 always up"),
-            "{ended:?}"
-        );
-    }
-}
-
-#[test]
-fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
+fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ() {
     let mut cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1", "a-2"]);
     let pods = cluster
         .items
@@ -330,19 +283,10 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
     for (pod, amount) in pods.zip(["2100m", "2200m", "2300m"]) {
         pod["spec"]["containers"] = cores(amount)["containers"].take();
     }
-    let (text, _) = answer(&cluster.with_budget("db", 2).place(), "upgrade --at-once 2");
+    let (text, _) = answer(&cluster.with_budget("db", 2).place(), "lose a-0 a-1");
     assert!(
-        text.ends_with("is broken: 1 of 3 copies stays up, and it asks for 2."),
+        text.contains("falls to 1 of 3 pods, below its disruption budget of 2"),
         "{text}"
-    );
-
-    // The third copy waits, and takes the place that an upgrade frees.
-    let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1", ""]);
-    let (text, _) = answer(&cluster.place(), "upgrade");
-    assert_eq!(
-        text,
-        "Yes: all pods run again, and every running workload always has a copy up. 1 pod waits \
-         already."
     );
 }
 
@@ -355,22 +299,19 @@ fn answers_speak_of_one_pod_in_the_singular() {
         answer(&place, "lose node/a-0").0,
         "Yes: if node a-0 is lost, 1 pod stops and runs again."
     );
-    assert!(
-        answer(&place, "upgrade")
-            .0
-            .ends_with("1 of 1 workload has no copy up for a moment.")
-    );
+
     let full = Cluster::with(&["a"], 2)
         .deploy("web", cores("3"), &["a-0", "a-1"])
         .place();
     assert_eq!(
         answer(&full, "lose node/a-0").0,
-        "No: if node a-0 is lost, 1 of 1 pod does not run again."
+        "Yes: if node a-0 is lost, no workload falls to zero or below its disruption budget. 1 of \
+         1 pod does not run again."
     );
     let alone = Cluster::with(&["a"], 1)
         .deploy("web", cores("1"), &["a-0", ""])
         .place();
-    let room = "No pod has to wait: there is room for the 1 of 2 that has no node yet.";
+    let room = "No pod has to wait: there is capacity for the 1 of 2 that has no node yet.";
     assert_eq!(answer(&alone, "pending").0, room);
     assert_eq!(
         answer(&alone, "shrink").0,
@@ -394,8 +335,8 @@ fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
         .deploy("low", cores("3"), &["a-0"])
         .deploy("high", high, &[""]);
     let ended = cluster.place().run("ask pending -f cluster.json");
-    let expected = "1 of 2 pods waits. There is room for 1 more without a node yet. This assumes \
-                    that waiting pods of a higher priority first preempt 1 running pod of \
+    let expected = "1 of 2 pods waits. 1 other pod has no node yet, but will get one. Before \
+                    that, waiting pods of a higher priority preempt 1 running pod of \
                     deployment/low -n shop.\n";
     assert!(
         ended.output.starts_with(expected) && !ended.output.contains("deployment/high"),
@@ -500,14 +441,16 @@ fn scenarios_can_be_asked_too_and_a_page_shows_the_nodes() {
 version: 1
 name: two
 resources: {cpu: {}}
-workload: {order: listed, arrivals: {interval: 1ms}, jobs: {web: {replicas: 3, demand: {cpu: 2}}}}
+workload: {order: listed, arrivals: {interval: 1ms}, jobs: {web: {replicas: 3, available: 2, \
+                    demand: {cpu: 2}}}}
 container: {nodes: {A: {cpu: 4, topology.kubernetes.io/zone: a}, B: {cpu: 2, \
                     topology.kubernetes.io/zone: b}}, edges: [[A, B]]}
 events: [{at: 1s, crash: {zone: b}}]
 ";
     let place = Place::with(&[("two.yaml", scenario)]);
     let ended = place.run("ask lose --each zone -f two.yaml --page lost.html");
-    let answer = "No: if zone a is lost, 2 of 2 pods do not run again; if zone b is, 1 of 1.";
+    let answer = "No: if zone a is lost, web falls to 1 of 3 pods, below its disruption budget of \
+                  2 (no node fits: 1 with too little cpu). Up to 2 pods do not run again.";
     assert_eq!(
         (ended.output.lines().next(), ended.code),
         (Some(answer), Some(1)),
@@ -530,7 +473,7 @@ fn names_that_mean_nothing_are_refused_with_those_that_fit() {
         ("lose a-1", "there is no node `a-1`; did you mean `a-0`?"),
         ("lose --each zones", "there is no label `zones`"),
         ("lose -l zone==", "no node has these labels"),
-        ("pending -l app=(web", "is no selector"),
+        ("pending -l app=(web", "invalid selector"),
     ] {
         let Ended { code, error, .. } = place.run(&format!("ask {question} -f cluster.json"));
         assert!(
@@ -559,16 +502,14 @@ fn pods_of_an_owner_without_a_template_keep_their_own_rules() {
     cluster.items.remove(2);
     cluster.items[3]["spec"]["nodeSelector"] =
         serde_json::json!({"topology.kubernetes.io/zone": "b"});
-    let (text, _) = answer(&cluster.place(), "lose --each zone");
-    assert_eq!(
-        text,
-        "No: if zone b is lost, 1 of 1 pod does not run again."
-    );
+    let place = cluster.place();
+    assert_eq!([lost(&place, "a-0"), lost(&place, "b-0")], [0, 1]);
 }
 
 #[test]
 fn new_pods_get_what_the_cluster_has_added_to_all_others_unless_these_are_outdated() {
-    for (updated, code) in [(1, 1), (0, 0)] {
+    // An outdated pod says nothing about its replacement, which may have either rule.
+    for (updated, code) in [(1, 1), (0, 4)] {
         let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["b-0"]);
         cluster.items[2]["status"]["updatedReplicas"] = updated.into();
         cluster.items[3]["spec"]["nodeSelector"] =
@@ -613,7 +554,7 @@ fn a_zone_whose_nodes_are_down_holds_back_pods_that_must_spread_unless_they_hono
         let with =
             |nodes| Cluster::with(&["a", "b", "c"], 1).deploy("web", spreading(policy), nodes);
         let (text, _) = answer(&with(&["a-0", "b-0", "c-0"]).place(), "lose --each zone");
-        assert_eq!(text.ends_with("hold back up to 1 pod."), is_held, "{text}");
+        assert_eq!(text.ends_with("is held back."), is_held, "{text}");
 
         let mut cluster = with(&["a-0", "b-0", ""]);
         let node = &mut cluster.items[2];
@@ -638,14 +579,8 @@ fn a_node_that_is_not_ready_keeps_its_zone_until_it_is_lost_too() {
     cluster.items[5]["status"]["conditions"] =
         serde_json::json!([{"type": "Ready", "status": "False"}]);
     let place = cluster.place();
-    let codes = ["lose node/c-0", "lose node/c-1", "lose -l zone=c"].map(|question| {
-        answer(
-            &place,
-            &question.replace("zone", "topology.kubernetes.io/zone"),
-        )
-        .1
-    });
-    assert_eq!(codes, [Some(1), Some(0), Some(0)]);
+    let domains = ["node/c-0", "node/c-1", "-l topology.kubernetes.io/zone=c"];
+    assert_eq!(domains.map(|nodes| lost(&place, nodes)), [1, 0, 0]);
 }
 
 #[test]
@@ -678,7 +613,7 @@ fn further_copies_are_like_the_template_and_not_like_earlier_pods() {
 
 #[test]
 fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
-    let upgraded = |pods: &[usize], available| {
+    let lose = |pods: &[usize], available| {
         let cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1"]);
         let mut cluster = cluster
             .deploy("web", cores("1"), &["a-0"])
@@ -687,18 +622,18 @@ fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
         for pod in pods {
             cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into();
         }
-        answer(&cluster.place(), "upgrade").0
+        // The other nodes are too small for any pod.
+        for node in &mut cluster.items[1..3] {
+            node["status"]["allocatable"]["cpu"] = "0".into();
+        }
+        let answer = objects::json_about(cluster, "", "lose a-0");
+        let mut outages = answer["cases"][0]["outages"].as_array().unwrap().iter();
+        let of_budget = outages.find(|outage| outage["of"] == "pdb/lead -n shop");
+        of_budget.map(|outage| outage["before"].clone())
     };
-    let broken = "No: the disruption budget pdb/lead -n shop is broken";
-    assert_eq!(
-        upgraded(&[4], 1),
-        format!("{broken}: 0 of 1 copy stays up, and it asks for 1.")
-    );
-    assert_eq!(
-        upgraded(&[4, 7], 1),
-        format!("{broken}: 0 of 2 copies stay up, and it asks for 1.")
-    );
-    assert!(upgraded(&[4, 7], 0).starts_with("Yes"));
+    assert_eq!(lose(&[4], 1), Some(1.into()));
+    assert_eq!(lose(&[4, 7], 1), Some(2.into()));
+    assert_eq!([lose(&[4, 7], 0), lose(&[4, 5], 1)], [None, None]);
 }
 
 #[test]
@@ -758,11 +693,8 @@ fn volumes_keep_pods_in_their_zone_and_are_used_up() {
     let mut two_claims = with("", "ReadWriteOnce", &["", ""]);
     two_claims.items[6]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] =
         "other".into();
-    assert!(
-        answer(&two_claims.place(), "pending")
-            .0
-            .starts_with("1 of 2 pods waits.")
-    );
+    let answer = objects::json_about(two_claims, "", "pending");
+    assert_eq!(answer["cases"][0]["numbers"]["waiting"], 1);
 }
 
 #[test]
@@ -776,7 +708,7 @@ fn pods_of_an_earlier_revision_keep_apart_as_those_of_the_template_do() {
     for pod in &mut cluster.items[3..] {
         pod["metadata"]["labels"]["version"] = "v1".into();
     }
-    assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
+    assert_eq!(lost(&cluster.place(), "node/a-0"), 1);
 }
 
 #[test]
@@ -784,7 +716,7 @@ fn a_cluster_without_pods_can_be_asked_too() {
     let place = Cluster::with(&["a", "b"], 1)
         .deploy("web", cores("1"), &[])
         .place();
-    for question in ["pending", "lose --each zone", "shrink", "upgrade"] {
+    for question in ["pending", "lose --each zone", "shrink"] {
         assert_eq!(answer(&place, question).1, Some(0), "{question}");
     }
     assert_eq!(
@@ -816,21 +748,16 @@ fn an_answer_does_not_rely_on_which_of_equal_nodes_comes_first() {
 
 #[test]
 fn a_budget_counts_only_pods_that_are_ready_and_is_quoted_as_it_is_written() {
-    let upgraded = |ready: &str, available| {
+    let lose = |ready: &str, available| {
         let mut cluster =
             Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"]);
         cluster.items[5]["status"]["conditions"] =
             serde_json::json!([{"type": "Ready", "status": ready}]);
-        answer(&cluster.with_budget("web", available).place(), "upgrade").0
+        answer(&cluster.with_budget("web", available).place(), "lose a-0").0
     };
-    assert!(upgraded("True", 2).starts_with("Yes"));
-    let end = "1 of 2 copies stays up, and it asks for 2. 1 pod is not ready, and does not count.";
-    assert!(
-        upgraded("False", 2).ends_with(end),
-        "{}",
-        upgraded("False", 2)
-    );
-    assert!(upgraded("True", 5).ends_with("2 of 3 copies stay up, and it asks for 5."));
+    assert!(lose("True", 2).starts_with("Yes"));
+    assert!(lose("False", 2).contains("1 of 2 pods, below its disruption budget of 2"));
+    assert!(lose("True", 5).contains("2 of 3 pods, below its disruption budget of 5"));
 }
 
 #[test]
@@ -886,7 +813,11 @@ fn answers_say_which_nodes_are_not_tried_and_when_the_control_plane_loses_its_ma
             .run("ask lose --each zone -f cluster.json")
             .output
     };
-    assert!(lose(&[0, 2, 3]).contains("it has no majority without zone b."));
+    let text = lose(&[0, 2, 3]);
+    assert!(
+        text.starts_with("Cannot tell") && text.contains("no majority without zone b"),
+        "{text}"
+    );
     let spread = lose(&[0, 2, 4]);
     assert!(
         !spread.contains("majority") && spread.contains("the node d-1 has no label zone"),
@@ -947,52 +878,6 @@ fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
         answer(&place, "shrink")
             .0
             .starts_with("2 of 3 nodes can go")
-    );
-}
-
-#[test]
-fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours_taints() {
-    for (policy, code) in [("Ignore", 0), ("Honor", 1)] {
-        let mut spec = spreading(policy);
-        // This one never binds.
-        let mut of_hosts = spreading("Ignore")["topologySpreadConstraints"][0].take();
-        of_hosts["topologyKey"] = "kubernetes.io/hostname".into();
-        of_hosts["maxSkew"] = 5.into();
-        spec["topologySpreadConstraints"]
-            .as_array_mut()
-            .expect("a list")
-            .push(of_hosts);
-        let cluster = Cluster::with(&["a", "b"], 1).deploy("web", spec, &["a-0", "b-0"]);
-        assert_eq!(
-            answer(&cluster.with_budget("web", 1).place(), "upgrade").1,
-            Some(code),
-            "{policy}"
-        );
-    }
-}
-
-/// The pod that waits takes the first node that comes back. Which pod then has no node depends on
-/// the order.
-#[test]
-fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
-    let mut large = cores("4");
-    large["priority"] = 5.into();
-    large["preemptionPolicy"] = "Never".into();
-    let cluster = Cluster::with(&["a"], 2)
-        .deploy("one", cores("4"), &["a-0"])
-        .deploy("two", cores("2"), &["a-1"]);
-    let ended = cluster
-        .deploy("large", large, &[""])
-        .place()
-        .run("ask upgrade -f cluster.json");
-    assert!(
-        ended.output.starts_with("No: 1 pod does not run again."),
-        "{ended:?}"
-    );
-    assert_eq!(
-        ended.output.matches("1 does not run again").count(),
-        1,
-        "{ended:?}"
     );
 }
 
@@ -1059,7 +944,7 @@ fn the_order_of_nodes_does_not_decide_who_is_preempted() {
 }
 
 #[test]
-fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
+fn changes_name_other_nodes_that_can_go() {
     let with = |name, node| {
         Cluster::with(&["a"], 2)
             .deploy(name, cores("1"), &[node])
@@ -1067,17 +952,10 @@ fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
     };
     let before = with("web", "a-0");
     let now = with("pay", "a-1");
-    for (question, line) in [
-        ("shrink", "node a-0 can go now"),
-        ("upgrade", "deployment/pay -n shop, always up absent → 0"),
-    ] {
-        let earlier = before.run(&format!("ask {question} -f cluster.json --format json"));
-        std::fs::write(now.path("earlier.json"), &earlier.output).unwrap();
-        let ended = now.run(&format!(
-            "ask {question} -f cluster.json --against earlier.json"
-        ));
-        assert!(ended.output.contains(line), "{ended:?}");
-    }
+    let earlier = before.run("ask shrink -f cluster.json --format json");
+    std::fs::write(now.path("earlier.json"), &earlier.output).unwrap();
+    let ended = now.run("ask shrink -f cluster.json --against earlier.json");
+    assert!(ended.output.contains("node a-0 can go now"), "{ended:?}");
 }
 
 #[test]
@@ -1124,7 +1002,7 @@ fn all_questions_try_the_peak_of_each_resource() {
         ("lose B", 1, "when jobs need the most cpu"),
         (
             "lose C --page lost.html",
-            1,
+            0,
             "when jobs need the most memory",
         ),
         ("lose --each name", 1, "peaks of different resources"),
@@ -1173,12 +1051,12 @@ fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
         workload: {order: listed, arrivals: {interval: 10s}, jobs: {
         huge: {demand: {cpu: 7}, lifetime: 1s}, web: {demand: {cpu: 3}, replicas: 2}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
-    for (question, named) in [("lose B", "web"), ("pending", "huge")] {
+    for (question, named) in [
+        ("lose B", "web: 1 of 2 lost"),
+        ("pending", "huge: 1 of 1 waiting"),
+    ] {
         let ended = place.run(&format!("ask {question} -f it.yaml"));
-        assert!(
-            ended.code == Some(1) && ended.output.contains(named),
-            "{ended:?}"
-        );
+        assert!(ended.output.contains(named), "{ended:?}");
     }
 }
 
@@ -1272,7 +1150,7 @@ fn a_pod_of_a_stateful_set_waits_for_its_node_until_that_is_deleted() {
         ended.code == Some(1) && ended.output.contains("is not replaced"),
         "{ended:?}"
     );
-    assert_eq!(place.run("ask lose a-1 -f cluster.json").code, Some(0));
+    assert_eq!(lost(&place, "a-1"), 0);
 }
 
 #[test]
@@ -1356,7 +1234,7 @@ fn slips_in_amounts_budgets_and_selectors_are_refused() {
             "zone=a",
             "expected a number of pods",
         ),
-        (cluster.to_owned(), "!zone=b", "is no selector"),
+        (cluster.to_owned(), "!zone=b", "invalid selector"),
     ] {
         let ended =
             Place::with(&[("it.yaml", &text)]).run(&format!("ask lose -f it.yaml -l {selector}"));

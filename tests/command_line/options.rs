@@ -706,7 +706,6 @@ fn options_of_ask() {
         ],
     );
     ask("ask shrink", "", &[("-f few.yaml +--keep zone", Changes)]);
-    ask("ask upgrade", "", &[("-f few.yaml +--at-once 2", Changes)]);
 }
 
 #[test]

@@ -120,7 +120,9 @@ class Case:
             if node.name != name:
                 after.place(pod, after.nodes[node.name])
         lost = [pod for pod, node in before.placed if node.name == name]
-        return sum(pod in lost for pod in start(after, waiting + lost, self.draw))
+        bare = {item["metadata"]["name"] for item in self.pods if not item["metadata"].get("ownerReferences")}
+        recreated = [pod for pod in lost if pod.name not in bare]
+        return len(lost) - len(recreated) + sum(pod in lost for pod in start(after, waiting + recreated, self.draw))
 
     def fit(self, workload):
         cluster, template, copies = self.started()[0], as_pod(pods_of(workload)[0]), 0
@@ -148,7 +150,7 @@ def main():
             case = Case(seed, folder)
             for question, number, attempt in case.questions():
                 asked = subprocess.run([huddle, "ask", *question.split(), "-f", case.file, "--format", "json"], capture_output=True, text=True)
-                if asked.returncode not in (0, 1):
+                if asked.returncode not in (0, 1, 4):
                     sys.exit(f"seed {seed}, {question}: {asked.stderr}")
                 found, possible = number(json.loads(asked.stdout)), {attempt() for _ in range(ATTEMPTS)}
                 tried = ATTEMPTS

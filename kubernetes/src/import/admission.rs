@@ -12,6 +12,7 @@ use super::object::*;
 use super::objects::{Objects, identity};
 use super::owners::{Family, families};
 use super::quantity::Amounts;
+use crate::directory::{Caveat, Doubt};
 
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
@@ -94,11 +95,20 @@ pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
         merge_spread_keys(pod);
         if !pod.spec.is_bound() {
             set_requests(pod, objects);
-            let unknown = chain(
-                set_priority(&mut pod.spec, objects),
-                set_runtime(&mut pod.spec, objects),
-            );
-            warnings.extend(unknown.map(|warning| format!("{}: {warning}", pod.place)));
+            let unknown = [
+                (set_priority(&mut pod.spec, objects), Doubt::IfPending),
+                (set_runtime(&mut pod.spec, objects), Doubt::IfPlaced),
+            ];
+            for (text, doubt) in unknown {
+                let Some(text) = text else { continue };
+                let caveat = Caveat {
+                    place: pod.place.clone(),
+                    text,
+                    doubt: Some(doubt),
+                };
+                warnings.push(caveat.to_string());
+                pod.spec.caveats.push(caveat);
+            }
         }
     }
     objects.pods = pods;

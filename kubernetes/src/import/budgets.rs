@@ -11,7 +11,7 @@ use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
 use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
 use super::objects::{Objects, identity};
-use crate::directory::Owner;
+use crate::directory::{Caveat, Owner};
 
 /// The first words of the reason if the cluster does not create a pod.
 const NOT_MADE: &str = "is not made";
@@ -110,16 +110,24 @@ pub(super) fn keep(
             .filter(|_| pods > 0);
         let spare = pods.saturating_sub(wanted);
         let remarks = remarks(budget, &covered, blocks, spare);
-        warnings.extend(
-            remarks.map(|remark| format!("{place}: the budget {} {remark}", metadata.name)),
-        );
+        let remarks = remarks.map(|remark| Caveat {
+            place: place.clone(),
+            text: format!("the budget {} {remark}", metadata.name),
+            doubt: None,
+        });
+        let remarks = remarks.collect_vec();
+        warnings.extend(remarks.iter().map(ToString::to_string));
         let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")
             && selected.iter().any(|pod| is_unhealthy(pod));
         for kind in covered {
+            let of_interest = remarks.iter().filter(|it| !it.text.contains(SPLIT));
+            kind.owner.caveats.extend(of_interest.cloned());
             let known = kind.owner.budgets.entry(about.clone()).or_default();
-            known.least = known
-                .least
-                .max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
+            let has_minimum = spec.min_available.is_some() || spec.max_unavailable.is_some();
+            if has_minimum {
+                known.min_available = known.min_available.max(wanted as u64);
+            }
+            known.blocks_evictions |= blocks.is_some();
             known.keeps_unhealthy |= keeps_unhealthy;
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }

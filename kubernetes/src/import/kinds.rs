@@ -14,15 +14,14 @@ use itertools::Itertools;
 use super::Interest;
 use super::budgets;
 use super::cluster::{Cluster, NOT_READY, UNREACHABLE};
-use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, Taint};
-use super::objects::{Identity, Objects, identity};
-use super::owners::{
-    self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash,
-};
+use super::object::{Claim, Object, PORT, Pod, PodSpec, StatusCondition, Taint};
+use super::objects::{self, Identity, Objects, identity};
+use super::owners::{self, Family, families, is_ordered, misplaced, without_effect, without_hash};
 use super::quantity::{Amounts, Quantity, combined};
+use super::quotas::{self, Quotas};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
-use crate::directory::{Owner, awaits};
-use differences::{about_template, differences, displaced};
+use crate::directory::{NO_CONTROLLER, Owner, awaits, ordinal};
+use differences::{about_template, differences, displaced, unsimulated_control, unsimulated_needs};
 use fixed::{add_missing, is_fixed, keep_running};
 use restart::restart;
 
@@ -33,12 +32,24 @@ const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
 
 const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
 
-/// Whether a warning matters to those who never see the scenario.
+const NO_GANGS: &str =
+    "follow the rules of the default scheduler here, which knows no gangs or queues";
+
+/// Whether a warning matters to those who never see the scenario. Of the rules that are not
+/// simulated, answers only name those that bear on the pods in question.
 pub(super) fn is_about_pods(warning: &str) -> bool {
-    !warning.ends_with(DIFFER)
-        && !warning.ends_with(GOES_ON)
-        && !warning.ends_with("stands in for them")
-        && !warning.contains(SPLIT)
+    let endings = [
+        DIFFER,
+        GOES_ON,
+        RETURN,
+        NO_GANGS,
+        "stands in for them",
+        objects::UNLIMITED_STORAGE,
+        objects::UNLIMITED_ATTACHMENTS,
+        objects::UNCOUNTED_DEVICES,
+        objects::DEFAULT_SCORES,
+    ];
+    !endings.iter().any(|ending| warning.ends_with(ending)) && !warning.contains(SPLIT)
 }
 
 /// All pods.
@@ -150,6 +161,14 @@ pub(super) fn gather<'o>(
             .collect_vec()
     });
     let mut volumes = Volumes::new(&running, &replaced, objects);
+    let staying = families
+        .values()
+        .filter(|it| !it.is_replaced)
+        .flat_map(|it| &it.pods);
+    let staying: BTreeSet<usize> = staying.map(|pod| pod.number).collect();
+    let mut quotas = Quotas::new(objects, |pod| !staying.contains(&pod.number));
+    // The kinds of which more copies are asked for, with what each copy is charged.
+    let mut growing = Vec::new();
     let Workload { kinds, fixed, .. } = &mut workload;
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
@@ -203,7 +222,14 @@ pub(super) fn gather<'o>(
                 .pods
                 .iter()
                 .any(|pod| interest == Interest::More(&pod.metadata.name));
-        let mut replicas = replicas((owner, &family), with_next, objects, cluster, &mut volumes);
+        let mut replicas = replicas(
+            (owner, &family),
+            with_next,
+            objects,
+            cluster,
+            &mut volumes,
+            &mut quotas,
+        );
         // Other questions are about what happens once such a node is gone, unless the cluster has
         // tried to replace the pod.
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
@@ -219,6 +245,11 @@ pub(super) fn gather<'o>(
         for it in replicas.iter_mut().filter(is_held) {
             it.reach.held = Some(awaits(&it.pod.spec.node_name));
         }
+        if kind == "Pod" && interest == Interest::Moves {
+            for it in replicas.iter_mut().filter(|it| it.pod.spec.is_bound()) {
+                it.reach.held = Some(NO_CONTROLLER.to_owned());
+            }
+        }
         // Without a template, more pods are like the one that is named.
         let is_named = |it: &Replica| {
             family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name)
@@ -226,7 +257,7 @@ pub(super) fn gather<'o>(
         for it in &mut replicas {
             it.is_model |= is_named(it);
         }
-        let made = kinds_of(
+        let mut made = kinds_of(
             &family,
             owner,
             (number, scale),
@@ -234,10 +265,26 @@ pub(super) fn gather<'o>(
             &selected,
             cluster,
         );
-        warnings.extend(differences(
-            &family, owner, with_next, &made, &selected, cluster,
+        let (general, mut caveats) =
+            differences(&family, owner, with_next, &made, &selected, cluster);
+        if !is_fixed(kind) {
+            caveats.extend(unsimulated_needs(&family, name));
+        }
+        warnings.extend(caveats.iter().map(ToString::to_string).chain(general));
+        caveats.extend(unsimulated_control(
+            &family, owner, interest, objects, &quotas,
         ));
+        for (position, it) in (kinds.len()..).zip(&mut made) {
+            it.owner.caveats.extend(caveats.iter().cloned());
+            if with_next {
+                let usage = quota_usage(&family, kind, it.spec, &it.requests, |_| true);
+                growing.push((position, family.model(), usage));
+            }
+        }
         kinds.extend(made);
+    }
+    for (position, model, usage) in growing {
+        kinds[position].owner.quota = quotas.headroom(model, &usage);
     }
     volumes.finish(cluster, warnings);
     // Ports that only pods on each node need are taken, and nobody else asks for them.
@@ -450,6 +497,7 @@ fn replicas<'o>(
     objects: &Objects,
     cluster: &Cluster,
     volumes: &mut Volumes,
+    quotas: &mut Quotas,
 ) -> Vec<Replica<'o>> {
     let pods = &family.pods;
     let wanted = family.wanted;
@@ -554,9 +602,49 @@ fn replicas<'o>(
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| ordinal(&name) < Some(first));
         missing.requests = combined(missing.requests, &next, i128::max);
+        if state == State::Wanted && missing.reach.held.is_none() {
+            let is_new = |claim: &Claim| {
+                let claim = format!("{}-{name}", claim.metadata.name);
+                let namespace = model.metadata.namespace();
+                !objects
+                    .claims
+                    .contains_key(&identity("PersistentVolumeClaim", namespace, &claim))
+            };
+            let usage = quota_usage(family, kind, &model.spec, &missing.requests, is_new);
+            missing.reach.held = quotas
+                .admit(model, &usage)
+                .map(|why| format!("is not made: {why}"));
+        }
         replicas.push(missing);
     }
     replicas
+}
+
+/// What quotas charge for a new pod, with those claims of its StatefulSet for which `is_new` holds.
+fn quota_usage(
+    family: &Family,
+    kind: &str,
+    spec: &PodSpec,
+    requests: &Amounts,
+    is_new: impl Fn(&Claim) -> bool,
+) -> Amounts {
+    let of_set = family
+        .controller
+        .iter()
+        .flat_map(|it| &it.spec.volume_claim_templates);
+    let ephemeral = spec.volumes.iter().flat_map(|volume| &volume.ephemeral);
+    let claims = of_set
+        .filter(|claim| is_new(claim))
+        .chain(ephemeral.map(|it| &it.volume_claim_template))
+        .collect_vec();
+    let usage = quotas::usage(spec, requests, &claims);
+    // The limits of injected sidecars only show in pods that are up to date.
+    let is_current =
+        family.controller.is_some() && !family.has_outdated_pods(kind) && !family.is_replaced;
+    match family.pods.last().filter(|_| is_current) {
+        Some(pod) => combined(usage, &quotas::usage(&pod.spec, requests, &[]), i128::max),
+        None => usage,
+    }
 }
 
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers,
@@ -581,13 +669,17 @@ fn is_never_evicted(pod: &Pod, objects: &Objects) -> bool {
         Some("False") => NOT_READY,
         Some(_) => UNREACHABLE,
     };
+    tolerates_for_ever(&pod.spec, key)
+}
+
+/// Whether a pod is never evicted from a node with this `NoExecute` taint.
+fn tolerates_for_ever(pod: &PodSpec, key: &str) -> bool {
     let taint = Taint {
         key: key.to_owned(),
         effect: "NoExecute".to_owned(),
         ..Taint::default()
     };
-    pod.spec
-        .toleration(&taint)
+    pod.toleration(&taint)
         .is_some_and(|it| it.toleration_seconds.is_none())
 }
 
@@ -676,7 +768,7 @@ fn kinds_of<'o>(
         // Without a template, each pod has its own rules.
         let is_alike = |other: &Replica<'o>| {
             other.requests == replica.requests
-                && other.reach == replica.reach
+                && other.reach.is_like(&replica.reach)
                 && other.budgets == replica.budgets
                 && told(other.pod) == told(replica.pod)
                 && (family.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
@@ -722,7 +814,7 @@ fn kinds_of<'o>(
                 .filter(|spread| spread.is_hard());
             let (counting, honouring): (Vec<_>, Vec<_>) =
                 spreads.partition(|spread| spread.counts_tainted_nodes());
-            let homeless = made.clone().enumerate().filter(|(_, it)| {
+            let stranded = made.clone().enumerate().filter(|(_, it)| {
                 it.pod.spec.is_bound() && cluster.node_of(&it.pod.spec).is_none()
             });
             let owner = Owner {
@@ -747,15 +839,31 @@ fn kinds_of<'o>(
                     .collect(),
                 unschedulable: replicas
                     .iter()
-                    .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
+                    .enumerate()
+                    .filter(|(_, it)| it.node.is_none())
+                    .filter_map(|(position, it)| {
+                        Some((position, it.pod.unschedulable()?.to_owned()))
+                    })
                     .collect(),
-                homeless: homeless
+                stranded: stranded
                     .map(|(position, it)| (position, it.pod.spec.node_name.clone()))
                     .collect(),
                 budgets: BTreeMap::new(),
                 retries: family.retries(kind),
                 is_planned: count == 0,
-                has_untied_volume: replicas[0].reach.is_untied,
+                disk: replicas[0].reach.location(cluster),
+                csi_drivers: replicas[0].reach.csi_drivers.clone(),
+                quota: None,
+                caveats: replicas
+                    .iter()
+                    .flat_map(|it| &it.reach.caveats)
+                    .dedup()
+                    .cloned()
+                    .collect(),
+                awaits_node_deletion: kind == "StatefulSet"
+                    || family.waits_for_old_pods(kind)
+                    || tolerates_for_ever(&replicas[0].pod.spec, UNREACHABLE),
+                is_ordered: family.controller.is_some_and(|it| is_ordered(kind, it)),
                 counts_lost_nodes: !counting.is_empty(),
                 honours_taints: honouring
                     .iter()

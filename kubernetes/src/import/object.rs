@@ -4,6 +4,7 @@ use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 
 use super::quantity::{Amounts, Quantity, combined};
+use crate::directory::Caveat;
 pub(super) use crate::directory::Labels;
 
 /// The beginning of the resources that stand for ports of a node.
@@ -50,6 +51,7 @@ pub(super) type Controller = Object<ControllerSpec, ControllerStatus>;
 pub(super) type Volume = Object<VolumeSpec, Phase>;
 /// A PersistentVolumeClaim.
 pub(super) type Claim = Object<ClaimSpec, Phase>;
+pub(super) type ResourceQuota = Object<QuotaSpec, QuotaStatus>;
 
 objects! {
     Object<Spec, Status> {
@@ -112,6 +114,10 @@ objects! {
         host_network: bool,
         volumes: Vec<PodVolume>,
         resource_claims: Vec<Reference>,
+        restart_policy: String,
+        active_deadline_seconds: Option<i64>,
+        /// What admission had to assume about it.
+        #[serde(skip)] caveats: Vec<Caveat>,
         /// Why the API server would not accept it.
         #[serde(skip)] rejected: Option<String>,
         /// The same pod with the present defaults of its namespace and the present overhead of its
@@ -120,7 +126,14 @@ objects! {
     }
     PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
     Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
-    PodVolume { name: String, persistent_volume_claim: Option<ClaimName>, ephemeral: Option<Ephemeral> }
+    PodVolume {
+        name: String,
+        persistent_volume_claim: Option<ClaimName>,
+        ephemeral: Option<Ephemeral>,
+        /// A disk that the pod names without a claim.
+        #[serde(alias = "rbd", alias = "gcePersistentDisk", alias = "awsElasticBlockStore", alias = "azureDisk")]
+        iscsi: Option<IgnoredAny>,
+    }
     ClaimName { claim_name: String }
     Ephemeral { volume_claim_template: Claim }
     Resources { requests: Amounts, limits: Amounts }
@@ -228,6 +241,10 @@ objects! {
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
     LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }
+    QuotaSpec { hard: Amounts, scopes: Vec<String>, scope_selector: ScopeSelector }
+    QuotaStatus { hard: Amounts, used: Amounts }
+    ScopeSelector { match_expressions: Vec<ScopeRequirement> }
+    ScopeRequirement { scope_name: String, operator: String, values: Vec<String> }
     RuntimeClass { overhead: Overhead, scheduling: RuntimeScheduling }
     Overhead { pod_fixed: Amounts }
     RuntimeScheduling { node_selector: Labels, tolerations: Vec<Toleration> }
@@ -248,7 +265,12 @@ objects! {
         claim_ref: Option<Metadata>,
         persistent_volume_reclaim_policy: String,
         node_affinity: VolumeNodes,
+        csi: CsiVolume,
     }
+    CsiVolume { driver: String }
+    CsiNode { drivers: Vec<CsiDriver> }
+    CsiDriver { name: String, allocatable: AttachLimit }
+    AttachLimit { count: Option<usize> }
     VolumeNodes { required: Option<NodeTerms> }
     StorageClass { provisioner: String, volume_binding_mode: String, allowed_topologies: Vec<Topology> }
     Topology { match_label_expressions: Vec<Expression> }
@@ -410,12 +432,15 @@ impl Taint {
 }
 
 impl Pod {
-    /// Whether the scheduler has looked at it, and found no node.
-    pub fn is_unschedulable(&self) -> bool {
+    /// The message of the scheduler if that has found no node for it, not even by preemption.
+    pub fn unschedulable(&self) -> Option<&str> {
+        let mut conditions = self.status.conditions.iter();
+        let found =
+            conditions.find(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")?;
         self.status
-            .conditions
-            .iter()
-            .any(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")
+            .nominated_node_name
+            .is_empty()
+            .then_some(&found.message)
     }
 
     /// Whether it has a node, has started there, and does not say that it is not ready.
@@ -453,6 +478,22 @@ impl PodSpec {
         let mut requests = self.requests_with(&[]);
         requests.extend(self.host_ports().map(|port| (port, Quantity::ONE)));
         requests
+    }
+
+    /// The limits of the whole pod, added up as its requests are.
+    pub fn limits(&self) -> Amounts {
+        let mut without_requests = self.clone();
+        let Self {
+            containers,
+            init_containers,
+            resources,
+            ..
+        } = &mut without_requests;
+        for container in containers.iter_mut().chain(init_containers) {
+            container.resources.requests.clear();
+        }
+        resources.requests = resources.limits.clone();
+        without_requests.requests_with(&[])
     }
 
     /// The pod that the cluster would make now in place of this one, from the same template.

@@ -18,6 +18,13 @@ use super::volumes::IS_DEFAULT;
 /// The label that each namespace has.
 pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
 
+// What it means that objects of some kind are left out.
+pub(super) const UNLIMITED_STORAGE: &str = "storage capacity is unlimited here";
+pub(super) const UNLIMITED_ATTACHMENTS: &str = "a node can attach any number of volumes here";
+pub(super) const UNCOUNTED_DEVICES: &str = "devices that pods claim are not counted here";
+pub(super) const DEFAULT_SCORES: &str =
+    "nodes are scored by the default plugins here; `credits: most_allocated` packs them instead";
+
 /// How objects are told apart: by kind, namespace and name.
 pub(super) type Identity = [String; 3];
 
@@ -44,6 +51,8 @@ pub(super) struct Objects {
     pub claims: IndexMap<Identity, Claim>,
     pub volumes: IndexMap<Identity, Volume>,
     pub storage: IndexMap<Identity, Plain<StorageClass>>,
+    pub csi_nodes: IndexMap<Identity, Plain<CsiNode>>,
+    pub quotas: IndexMap<Identity, ResourceQuota>,
     /// The namespaces that are being deleted, and since when.
     leaving: BTreeMap<String, String>,
     /// How many there are of all kinds.
@@ -227,7 +236,7 @@ impl Objects {
     /// Only reads them.
     pub fn as_written(sources: &[Source]) -> Result<Self, Vec<Diagnostic>> {
         let mut objects = Self::default();
-        let mut context = Vec::new();
+        let mut diagnostics = Vec::new();
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
             for Mismatch {
@@ -237,7 +246,7 @@ impl Objects {
             } in document::visit(text, |document| objects.add(document, &shown, text.len()))
             {
                 let field = field.trim_start_matches('.').to_owned();
-                context.push(Diagnostic {
+                diagnostics.push(Diagnostic {
                     file: file.clone(),
                     place,
                     field,
@@ -246,10 +255,10 @@ impl Objects {
                 });
             }
         }
-        if context.is_empty() {
+        if diagnostics.is_empty() {
             Ok(objects)
         } else {
-            Err(context)
+            Err(diagnostics)
         }
     }
 
@@ -275,6 +284,8 @@ impl Objects {
             ("", "Node") => new.keep(document.read()?, &mut self.machines),
             ("", "Pod") => new.keep(document.read()?, &mut self.pods),
             ("", "Service") => new.keep(document.read()?, &mut self.services),
+            ("", "ResourceQuota") => new.keep(document.read()?, &mut self.quotas),
+            ("storage.k8s.io", "CSINode") => new.keep(document.read()?, &mut self.csi_nodes),
             ("", "LimitRange") => new.keep(document.read()?, &mut self.limits),
             ("", "PersistentVolumeClaim") => {
                 let claim: Claim = document.read()?;
@@ -449,26 +460,9 @@ impl Objects {
         all
     }
 
-    /// Kinds that would matter, but of which there are none. Whoever leaves them out of
-    /// `kubectl get` may not know.
-    pub fn missing(&self) -> Vec<String> {
-        let has_claims = self
-            .pods_and_templates()
-            .any(|pod| pod.spec.claims().next().is_some());
-        let terms = self
-            .pods_and_templates()
-            .flat_map(|pod| pod.spec.pod_terms());
-        let mut labels = terms
-            .flat_map(|term| &term.namespace_selector)
-            .flat_map(Selector::labels);
-        let selects_namespaces = labels.any(|(label, _)| label != NAMESPACE_NAME);
-        let missing = [
-            (selects_namespaces && self.namespaces.is_empty()).then_some("Namespace"),
-            self.budgets.is_empty().then_some("PodDisruptionBudget"),
-            (has_claims && self.claims.is_empty()).then_some("PersistentVolumeClaim"),
-            (has_claims && self.volumes.is_empty()).then_some("PersistentVolume"),
-        ];
-        missing.into_iter().flatten().map(str::to_owned).collect()
+    /// Whether there are objects of a kind that is not read.
+    pub fn has_other(&self, kind: &str) -> bool {
+        self.others.contains_key(kind)
     }
 
     /// What was left out and what that changes, except for objects that have nothing to do with
@@ -481,14 +475,11 @@ impl Objects {
                 String::new()
             };
             let consequence = match kind.as_str() {
-                "ResourceQuota" => "a quota can keep pods from being made; here, all are",
-                "CSINode" => "the number of volumes that a node can attach is not limited here",
-                "CSIStorageCapacity" => "volumes find room everywhere here",
-                "ResourceSlice" => "devices that pods claim are not counted here",
-                "KubeSchedulerConfiguration" => {
-                    "nodes get points by the default rules here; `credits: most_allocated` fills \
-                     them up instead"
+                "CSIStorageCapacity" => UNLIMITED_STORAGE,
+                "DeviceClass" | "ResourceClaim" | "ResourceClaimTemplate" | "ResourceSlice" => {
+                    UNCOUNTED_DEVICES
                 }
+                "KubeSchedulerConfiguration" => DEFAULT_SCORES,
                 _ if *count == 1 => "if it starts pods, import these",
                 _ => {
                     return format!(
@@ -501,7 +492,20 @@ impl Objects {
         let leaving = self.leaving.keys().map(|name| {
             format!("the namespace {name} is being deleted, so all that is in it is left out")
         });
-        chain!(warnings, leaving, left_out(self), self.one_namespace()).collect()
+        let attach_limits = self.csi_nodes.values().next().map(|first| {
+            format!(
+                "{}: CSINode objects are left out: {UNLIMITED_ATTACHMENTS}",
+                first.place
+            )
+        });
+        chain!(
+            warnings,
+            attach_limits,
+            leaving,
+            left_out(self),
+            self.one_namespace()
+        )
+        .collect()
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.

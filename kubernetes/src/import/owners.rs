@@ -13,7 +13,7 @@ use super::object::{
 };
 use super::objects::{Identity, Objects, identity};
 use super::quantity::{Amounts, exceeds};
-use crate::directory::Retries;
+use crate::directory::{Retries, ordinal};
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
 #[derive(Default)]
@@ -437,11 +437,6 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
 pub(super) fn without_hash<'n>(name: &'n str, pod: &Pod) -> Option<&'n str> {
     name.strip_suffix(pod.metadata.labels.get(HASH)?)?
         .strip_suffix('-')
-}
-
-/// The number at the end of the name of a StatefulSet's pod.
-pub(super) fn ordinal(name: &str) -> Option<u64> {
-    name.rsplit('-').next()?.parse().ok()
 }
 
 /// The Deployment of a ReplicaSet, or the CronJob of a Job unless that is suspended; otherwise the

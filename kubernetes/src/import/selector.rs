@@ -2,10 +2,10 @@
 
 use std::sync::LazyLock;
 
-use huddle_problem::diagnostic::quoted;
 use regex::{Captures, Regex};
 
 use super::object::{Expression, Selector};
+use crate::directory::LookupError;
 
 /// One requirement: a label that must be there or not, one of some values, or one value.
 static REQUIREMENT: LazyLock<Regex> = LazyLock::new(|| {
@@ -17,8 +17,8 @@ impl Selector {
     /// Reads a selector; `label` says which label a name stands for.
     pub fn parse(
         text: &str,
-        label: impl Fn(&str) -> Result<String, String>,
-    ) -> Result<Self, String> {
+        label: impl Fn(&str) -> Result<String, LookupError>,
+    ) -> Result<Self, LookupError> {
         let mut rest = text;
         let mut match_expressions = Vec::new();
         while !rest.trim().is_empty() {
@@ -27,11 +27,7 @@ impl Selector {
                 found.get(1).is_none() || found.get(3).or(found.get(5)).is_none()
             };
             let Some(found) = REQUIREMENT.captures(rest).filter(is_sound) else {
-                let text = quoted(text);
-                return Err(format!(
-                    "{text} is no selector; `zone=b`, `zone!=b`, `zone in (a, b)`, `gpu` and \
-                     `!gpu` are"
-                ));
+                return Err(LookupError::InvalidSelector(text.to_owned()));
             };
             let group = |number| found.get(number).map(|group| group.as_str());
             let values = group(4)

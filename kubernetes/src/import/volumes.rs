@@ -18,6 +18,7 @@ use super::cluster::{Cluster, Node, REGION, ZONE, current};
 use super::object::{Claim, Expression, Object, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
+use crate::directory::{Caveat, DiskLocation, Doubt};
 
 /// What is assumed of a claim that gets its volume when its pod starts.
 const UNTIED: &str = "claims without a volume do not tie their pods to a place here; in the \
@@ -46,7 +47,7 @@ const OLD_CLASS: &str = "volume.beta.kubernetes.io/storage-class";
 const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 
 /// What claims of volumes mean for a pod.
-#[derive(Clone, PartialEq, Default)]
+#[derive(Clone, Default)]
 pub(super) struct Reach {
     /// Whether each node can use all of its volumes; empty if all can.
     pub nodes: Vec<bool>,
@@ -57,9 +58,33 @@ pub(super) struct Reach {
     pub takes: Vec<String>,
     /// Whether it has a disk of its own, and nothing says where that is.
     pub is_untied: bool,
+    /// The CSI driver of each volume that has to be attached to its node.
+    pub csi_drivers: Vec<String>,
+    pub caveats: Vec<Caveat>,
 }
 
 impl Reach {
+    /// Whether the pods of both can be of one kind. Caveats name claims, so they do not count.
+    pub fn is_like(&self, other: &Self) -> bool {
+        (&self.nodes, &self.held, &self.takes, self.is_untied)
+            == (&other.nodes, &other.held, &other.takes, other.is_untied)
+    }
+
+    /// The zone or the node to which the volumes are tied, if there is one.
+    pub fn location(&self, cluster: &Cluster) -> Option<DiskLocation> {
+        let nodes = self.nodes.iter().positions(|it| *it).collect_vec();
+        let first = &cluster.nodes[*nodes.first()?];
+        let zone = first
+            .place(ZONE)
+            .filter(|zone| self.nodes == cluster.which(|node| node.place(ZONE) == Some(zone)));
+        let name = match zone {
+            Some(zone) => format!("in zone {zone}"),
+            None if nodes.len() == 1 => format!("on node {}", first.name),
+            None => return None,
+        };
+        Some(DiskLocation { name, nodes })
+    }
+
     fn restrict(&mut self, cluster: &Cluster, holds: impl Fn(&Node) -> bool) {
         let nodes = cluster.which(holds);
         if nodes.contains(&false) {
@@ -71,12 +96,15 @@ impl Reach {
     }
 }
 
+/// What had to be assumed about a claim, and when that makes an answer doubtful.
+type Assumption = (String, Option<Doubt>);
+
 /// A pod whose claims are resolved.
 pub(super) struct Claimant<'c> {
     /// The pod or its template.
     pub pod: &'c Pod,
     pub name: &'c str,
-    /// The place that notices name.
+    /// The place that warnings name.
     pub place: &'c str,
     pub runs: bool,
     /// Whether it is made, but has no node here.
@@ -102,6 +130,8 @@ pub(super) struct Volumes {
     /// The volumes of their ephemeral claims, by their numbers, unless they are retained. New pods
     /// can have them.
     freed: BTreeSet<usize>,
+    /// Claims that several running pods name.
+    shared: BTreeSet<Identity>,
     /// Claims that a pod has named so far.
     named: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
@@ -142,7 +172,11 @@ impl Volumes {
             ["Delete", "Recycle"].contains(&&*it.spec.persistent_volume_reclaim_policy)
         });
         let freed = freed.map(|volume| volume.number).collect();
+        let claims = running
+            .iter()
+            .flat_map(|pod| pod.spec.claims().unique().map(|name| claim(pod, name)));
         Self {
+            shared: claims.duplicates().collect(),
             used,
             released,
             freed,
@@ -237,6 +271,7 @@ impl Volumes {
                     .any(|mode| mode.contains("Once"))
             });
             let mut assumed = None;
+            let mut untied = None;
             match (claim, volume) {
                 (None, _) if !is_excused => {
                     reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"));
@@ -252,7 +287,8 @@ impl Volumes {
                     let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
                         && reach.held.is_none();
                     reach.is_untied |= lasts && is_for_one;
-                    assumed = assumed.or_else(|| (lasts && !is_planned).then(|| UNTIED.to_owned()));
+                    untied = (lasts && !is_planned)
+                        .then(|| (UNTIED.to_owned(), is_for_one.then_some(Doubt::IfMoved)));
                 }
                 (Some(claim), Some(volume))
                     if claim.status.phase != "Bound" && !runs && is_of_another(volume, &key) =>
@@ -263,15 +299,24 @@ impl Volumes {
                          had"
                     ));
                 }
-                (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
+                (_, Some(volume)) => {
+                    reach.restrict(cluster, |node| reaches(node, volume));
+                    let driver = &volume.spec.csi.driver;
+                    // Volumes for many nodes are file systems, which are mounted but not attached.
+                    if !driver.is_empty() && !is_for_many(&volume.spec.access_modes) {
+                        reach.csi_drivers.push(driver.clone());
+                    }
+                }
                 _ => {
-                    assumed = Some(format!(
-                        "the volume of the claim {name} is in no file: its pods can use it on any \
-                         node"
-                    ));
+                    let text = format!(
+                        "the volume of the claim {name} is in no file (add `pvc,pv` to `kubectl \
+                         get`): here, its pods can use it on any node"
+                    );
+                    assumed = Some((text, Some(Doubt::IfPlaced)));
                 }
             }
-            let is_shared = template.is_none() && (!self.named.insert(key) || is_planned);
+            let is_shared = template.is_none()
+                && (self.shared.contains(&key) || !self.named.insert(key) || is_planned);
             let has_one_node = reach.nodes.iter().filter(|is_reached| **is_reached).count() == 1;
             let shared =
                 (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
@@ -287,10 +332,16 @@ impl Volumes {
                      run where its volume is"
                 )
             });
-            for assumed in chain!(assumed, shared, retained) {
+            let shared = shared.map(|text| (text, Some(Doubt::IfPlaced)));
+            let retained = retained
+                .filter(|_| !reach.nodes.is_empty())
+                .map(|text| (text, Some(Doubt::IfPending)));
+            for (text, doubt) in chain!(assumed, untied, shared, retained) {
                 self.assumed
-                    .entry(assumed)
+                    .entry(text.clone())
                     .or_insert_with(|| place.to_owned());
+                let place = place.to_owned();
+                reach.caveats.push(Caveat { place, text, doubt });
             }
         }
         if let Some(before) = before {
@@ -307,7 +358,7 @@ impl Volumes {
         reach: &mut Reach,
         objects: &Objects,
         cluster: &Cluster,
-    ) -> Option<String> {
+    ) -> Option<Assumption> {
         let annotation = |key: &str| claim.metadata.annotations.get(key);
         let wanted = annotation(OLD_CLASS)
             .or(claim.spec.storage_class_name.as_ref())
@@ -384,6 +435,13 @@ impl Volumes {
             class.spec.provisioner != NO_PROVISIONER
         }) && wanted != Some("");
         let is_made = can_make && (waits || claim.status.phase != "Pending");
+        // Where a new volume is provisioned only matters if there are several zones.
+        let has_zones = !cluster
+            .nodes
+            .iter()
+            .map(|node| node.place(ZONE))
+            .all_equal();
+        let in_any_zone = has_zones.then_some(Doubt::IfPlaced);
         match class {
             _ if !free.is_empty() && (!can_make || has_reserved) => {
                 reach.restrict(cluster, |node| {
@@ -396,21 +454,21 @@ impl Volumes {
                         .or_default()
                         .extend(local);
                     reach.takes.push(resource);
-                    return (class.is_none() && !class_name.is_empty()).then(|| {
-                        format!(
-                            "the StorageClass {class_name} is in no file: here, it makes no new \
-                             volumes"
-                        )
-                    });
+                    let text = format!(
+                        "the StorageClass {class_name} is in no file: here, it provisions no \
+                         volumes"
+                    );
+                    return (class.is_none() && !class_name.is_empty())
+                        .then_some((text, Some(Doubt::IfPending)));
                 } else if runs
                     || free
                         .iter()
                         .any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
                 {
                     let consequence = "they are not counted by zone, nor for further copies";
-                    return Some(format!(
-                        "pods take free volumes of the class {class_name}: {consequence}"
-                    ));
+                    let text =
+                        format!("pods take free volumes of the class {class_name}: {consequence}");
+                    return Some((text, Some(Doubt::IfPlaced)));
                 } else {
                     reach.held = Some(format!(
                         "no volume is left for the PersistentVolumeClaim {name}"
@@ -432,9 +490,9 @@ impl Volumes {
                 let class = wanted.map_or("the default StorageClass".to_owned(), |name| {
                     format!("the StorageClass {name}")
                 });
-                return Some(format!(
-                    "{class} is in no file: its new volumes can be used on any node"
-                ));
+                let text =
+                    format!("{class} is in no file: its new volumes can be used on any node");
+                return Some((text, in_any_zone));
             }
             Some(Object { spec, .. }) => {
                 reach.restrict(cluster, |node| {
@@ -452,13 +510,21 @@ impl Volumes {
                             .iter()
                             .any(|volume| is_available(volume, key) && reaches(node, volume))
                 });
-                let consequence = "here, the pods may run in all of them";
-                return (!waits).then(|| {
-                    format!(
-                        "volumes of the class {class_name} are made before their pods, in any \
-                         zone: {consequence}"
-                    )
-                });
+                if !is_for_many(&claim.spec.access_modes) {
+                    reach.csi_drivers.push(spec.provisioner.clone());
+                }
+                if objects.has_other("CSIStorageCapacity") {
+                    let text = format!(
+                        "the storage capacity for new volumes of the class {class_name} is not \
+                         simulated"
+                    );
+                    return Some((text, Some(Doubt::IfPlaced)));
+                }
+                let text = format!(
+                    "volumes of the class {class_name} are provisioned before their pods, in any \
+                     zone: here, the pods may run in all of them"
+                );
+                return (!waits).then_some((text, in_any_zone));
             }
         }
         None
@@ -502,6 +568,11 @@ pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
         ));
         !is_gone(claim) && volume.is_none_or(|volume| reaches(node, volume))
     })
+}
+
+/// Whether several nodes can mount a volume with these access modes at once.
+fn is_for_many(access_modes: &[String]) -> bool {
+    access_modes.iter().any(|mode| mode == "ReadWriteMany")
 }
 
 /// Whether a claim is being deleted, or has lost its volume.

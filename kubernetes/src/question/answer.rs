@@ -1,186 +1,135 @@
 //! Answers, for people and for scripts.
 
-use std::collections::BTreeSet;
-
 use huddle_problem::workload::refusal::{Filter, NearMiss, Refusal};
 use indexmap::IndexMap;
-use itertools::{Itertools, chain};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use super::in_units;
-use super::{Cluster, Variant};
+use super::caveats::Caveats;
+use super::{Cluster, Outage, Variant, in_units};
+
+/// Whether all is well, from the best to the worst. In JSON, it is `true`, `null` or `false`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(from = "Option<bool>", into = "Option<bool>")]
+pub enum Verdict {
+    /// All is well in every order that was tried.
+    Yes,
+    /// A rule that is not simulated bears on the pods in question, or the cluster contradicts the
+    /// simulation.
+    CannotTell,
+    /// Something is wrong in at least one order.
+    No,
+}
+
+impl From<Option<bool>> for Verdict {
+    fn from(yes: Option<bool>) -> Self {
+        match yes {
+            Some(true) => Self::Yes,
+            None => Self::CannotTell,
+            Some(false) => Self::No,
+        }
+    }
+}
+
+impl From<Verdict> for Option<bool> {
+    fn from(verdict: Verdict) -> Self {
+        (verdict != Verdict::CannotTell).then_some(verdict == Verdict::Yes)
+    }
+}
 
 /// The answer to a question.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Answer {
     /// The question, such as `lose --each zone`.
     pub question: String,
-    /// Whether all is well.
-    pub yes: bool,
+    /// The worst verdict of all cases.
+    #[serde(rename = "yes")]
+    pub verdict: Verdict,
     /// The answer in words.
     pub answer: String,
-    /// What the counts of groups mean, such as `lost`.
-    pub counted: String,
     /// One case for each thing that was tried.
     pub cases: Vec<Case>,
     /// In how many orders pods were placed.
     pub orders: u64,
     /// How many of them end as the answer says. The answer is that of the worst one.
     pub alike: u64,
-    /// What could change the answer, but is not known.
+    /// Kinds of objects that could change the answer, but of which the files have none.
     pub missing: Vec<String>,
 }
 
 /// One thing that was tried, such as the loss of one zone.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Case {
-    /// What it is about.
+    /// Such as `zone a`.
     pub about: String,
-    /// Whether all is well.
-    pub yes: bool,
-    /// How many there are of what.
+    /// If it is [`Verdict::CannotTell`], numbers and groups leave out what the doubts name.
+    #[serde(rename = "yes")]
+    pub verdict: Verdict,
+    /// Counts of nodes and pods, by name.
     pub numbers: IndexMap<String, u64>,
-    /// The pods that matter.
+    /// The workloads that a loss takes down.
+    #[serde(default)]
+    pub outages: Vec<Outage>,
+    /// In how many orders a loss takes some workload down.
+    #[serde(default)]
+    pub failing_orders: u64,
+    /// The pods or nodes that matter.
     pub groups: Vec<Group>,
+    /// What is not simulated, although it bears on this case.
+    #[serde(default)]
+    pub doubts: Vec<String>,
+    /// What was assumed about the pods in question.
+    #[serde(skip)]
+    pub notes: Vec<String>,
     /// What was different, in the order that ended worst.
     #[serde(skip)]
     pub variant: Variant,
 }
 
-/// How many there are of what.
-type Numbers = [(&'static str, usize)];
-
 impl Case {
     pub(super) fn new(
         about: &str,
-        yes: bool,
-        numbers: &Numbers,
+        verdict: Verdict,
+        numbers: &[(&str, usize)],
         groups: Vec<Group>,
+        caveats: Caveats,
         variant: Variant,
     ) -> Self {
         let numbers = numbers
             .iter()
-            .map(|(name, number)| ((*name).to_owned(), *number as u64))
-            .collect();
+            .map(|(name, number)| ((*name).to_owned(), *number as u64));
         Self {
             about: about.to_owned(),
-            yes,
-            numbers,
+            verdict,
+            numbers: numbers.collect(),
+            outages: Vec::new(),
+            failing_orders: 0,
             groups,
+            doubts: caveats.doubts.into_iter().collect(),
+            notes: caveats.notes.into_iter().collect(),
             variant,
         }
     }
 }
 
-/// Pods that belong together.
+/// Pods of one workload, or nodes of one node group, that are in the same state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Group {
     /// What they belong to.
     pub of: String,
     /// How many there are.
     pub count: u64,
-    /// Of so many.
+    /// How many pods the workload has, or how many nodes the group.
     pub total: u64,
+    /// Such as `lost`, `held back` or `not needed`.
+    #[serde(default)]
+    pub state: String,
     /// The reason.
     pub why: String,
     /// The nodes that almost take them, and what they lack.
     pub nearest: Vec<String>,
     /// Their names, as far as they have any.
     pub names: Vec<String>,
-}
-
-impl Answer {
-    /// What is different from an earlier answer to the same question, one line each.
-    pub fn changes(&self, earlier: &Self) -> Vec<String> {
-        let [before, now] = [earlier, self].map(Self::figures);
-        let known = now.keys().chain(before.keys()).unique();
-        // Only an upgrade lists all workloads. Other answers leave out those without trouble.
-        let absent = if self.question.starts_with("upgrade") {
-            "absent"
-        } else {
-            "0"
-        };
-        let change = |key: &String| {
-            let [before, now] = [&before, &now]
-                .map(|figures| figures.get(key).map_or(absent.to_owned(), u64::to_string));
-            (before != now).then(|| format!("{key} {before} → {now}"))
-        };
-        let answer = (self.answer != earlier.answer).then(|| format!("before: {}", earlier.answer));
-        let [spare_before, spare] = [earlier, self].map(Self::spare_nodes);
-        let needed = spare_before
-            .difference(&spare)
-            .map(|node| format!("node {node} is no longer among those that can go"));
-        let freed = spare
-            .difference(&spare_before)
-            .map(|node| format!("node {node} can go now"));
-        let [troubled_before, troubled] = [earlier, self].map(Self::troubled_by_upgrade);
-        let begun = troubled
-            .iter()
-            .filter(|(of, _)| !troubled_before.contains_key(*of));
-        let begun = begun.map(|(of, why)| format!("{of} is in trouble now: {why}"));
-        let ended = troubled_before
-            .keys()
-            .filter(|of| !troubled.contains_key(*of));
-        let ended = ended.map(|of| format!("{of} is no longer in trouble"));
-        chain!(
-            answer,
-            begun,
-            ended,
-            known.filter_map(change),
-            needed,
-            freed
-        )
-        .collect()
-    }
-
-    /// What makes the answer about an upgrade a no, with the reasons. A budget can break although
-    /// as many copies stay up as before.
-    fn troubled_by_upgrade(&self) -> IndexMap<&String, &String> {
-        let groups = self
-            .groups_of("upgrade")
-            .filter(|group| !group.why.is_empty());
-        groups.map(|group| (&group.of, &group.why)).collect()
-    }
-
-    /// The groups of all cases, if this question was asked.
-    fn groups_of(&self, question: &str) -> impl Iterator<Item = &Group> {
-        self.cases
-            .iter()
-            .filter(move |_| self.question.starts_with(question))
-            .flat_map(|case| &case.groups)
-    }
-
-    /// The nodes that can go, if that was asked. Pods get new names all the time, so those say
-    /// nothing.
-    fn spare_nodes(&self) -> BTreeSet<&String> {
-        self.groups_of("shrink")
-            .flat_map(|group| &group.names)
-            .collect()
-    }
-
-    /// All numbers, by what they say.
-    fn figures(&self) -> IndexMap<String, u64> {
-        let mut figures = IndexMap::new();
-        for Case {
-            about,
-            numbers,
-            groups,
-            ..
-        } in &self.cases
-        {
-            figures.extend(
-                numbers
-                    .iter()
-                    .map(|(name, number)| (format!("{about}: {name}"), *number)),
-            );
-            for Group { of, count, .. } in groups {
-                *figures
-                    .entry(format!("{about}: {of}, {}", self.counted))
-                    .or_default() += count;
-            }
-        }
-        figures
-    }
 }
 
 /// The nodes that come closest, as far as something can be done about them.

@@ -9,7 +9,6 @@
 //! end when the nodes are lost.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 
 use crate::directory::Owner;
 use huddle_problem::workload::Job;
@@ -17,23 +16,22 @@ use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::Refusal;
 use itertools::Itertools;
 
-use super::{CHANGE, Cluster, Variant};
+use super::{CHANGE, Cluster, Error, Variant};
 
 /// The kinds of Jobs that fail, each with the reason why its pods do not run.
 type Failed = BTreeMap<usize, String>;
 
 /// Simulates a variant again until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran
-/// before the change. Only nodes that are lost for good count: `upgrade` counts the losses of a Job
-/// without ending it.
+/// before the change.
 pub(super) fn with_failing_jobs(
     cluster: &Cluster,
     variant: &Variant,
     mut outcome: JobsOutcome,
-) -> io::Result<JobsOutcome> {
+) -> Result<JobsOutcome, Error> {
     let lost = variant
-        .lost()
-        .into_iter()
-        .map(|node| cluster.container().name(node))
+        .lost
+        .iter()
+        .map(|node| cluster.container().name(*node))
         .collect_vec();
     if lost.is_empty()
         || cluster
@@ -114,7 +112,7 @@ fn failing(
         .into_group_map();
     let is_stranded = |owner: &Owner| {
         owner
-            .homeless
+            .stranded
             .iter()
             .any(|(_, node)| lost.contains(&&**node))
     };

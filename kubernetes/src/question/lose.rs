@@ -1,200 +1,326 @@
-//! Does everything run again without some nodes?
+//! Does every workload stay up without some nodes?
+//!
+//! A lost node goes through two phases. While it is unreachable, it still counts for topology
+//! spread constraints, and its StatefulSet pods are not replaced: such pods are *held back*. Once
+//! it is deleted, whatever still has no node is *lost*. An [`Outage`] in either phase is a no.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::io;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::wording::counted;
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
-use itertools::Itertools;
+use huddle_problem::wording::{counted, list};
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use itertools::{Itertools, chain};
 
-use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
+use super::caveats::Caveats;
+use super::outage::{AWAITS_DELETION, Loss};
+use super::{
+    Answer, CHANGE, Case, Cluster, Error, Group, ORDERS, Outage, Variant, Verdict, map_while, worst,
+};
 
-/// Takes the nodes of one place after the other away, such as those of each zone, and sees which
-/// pods do not run again. Pods that waited before do not count, but those on a lost node that was
-/// not ready do. Lost nodes count as deleted; the answer also says what waits until they are.
+const LOST: &str = "lost";
+const HELD_BACK: &str = "held_back";
+
+/// The most failure domains that a sentence names besides the worst one.
+const MAX_NAMED: usize = 3;
+
+/// Takes away one failure domain after the other, such as the nodes of each zone. Pods that were
+/// pending before do not count, but those on a lost node that was not ready do.
 ///
 /// # Errors
 /// When the question was interrupted.
-pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Result<Answer> {
-    // The orders that end alike are those of the place with the fewest.
+pub fn lose(cluster: &Cluster, domains: &[(String, Vec<ContainerId>)]) -> Result<Answer, Error> {
+    let before = cluster.run(&Variant::default())?;
     let mut cases = Vec::new();
+    // The orders that end alike are those of the domain with the fewest.
     let mut alike = vec![true; ORDERS as usize];
-    let mut most_preempted = 0;
-    for (name, nodes) in places {
-        let try_at = |(moment, cluster)| try_without(cluster, moment, name, nodes);
-        let mut tried: Vec<_> = cluster.moments().enumerate().map(try_at).try_collect()?;
-        let moment = worst(&tried, |(case, ..)| case.numbers["lost"]).0;
-        let (case, here, preempted) = tried.swap_remove(moment as usize);
-        most_preempted = most_preempted.max(preempted);
-        alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
-        cases.push(case);
+    let mut preempted = 0;
+    for (name, nodes) in domains {
+        let trial = try_loss(cluster, &before, name, &Variant::without(nodes))?;
+        preempted = preempted.max(trial.preempted);
+        alike = std::cmp::min_by_key(alike, trial.alike, |it| it.iter().filter(|is| **is).count());
+        cases.push(trial.case);
     }
-    let first_named = cases
+    let mut sentence = verdict_in_words(&cases);
+    if cases.iter().all(|case| case.doubts.is_empty()) {
+        sentence += &consequences(&cases, preempted);
+    }
+    let stranded: BTreeSet<usize> = domains
         .iter()
-        .min_by_key(|case| Reverse(case.numbers["lost"]));
-    let cluster = cluster.at(first_named.map_or(0, |case| case.variant.moment));
-    let mut sentence = sentence(&cases);
-    if cluster.jobs.len() > cluster.settled() {
-        let before = cluster.run(&Variant::default())?;
-        let counted: BTreeSet<_> = places
-            .iter()
-            .flat_map(|(_, nodes)| homeless(cluster, &before, nodes))
-            .collect();
-        let waiting = before
-            .jobs
-            .iter()
-            .positions(|record| record.state != JobState::Running)
-            .filter(|job| !counted.contains(job));
-        sentence += &match waiting.count() {
-            0 => String::new(),
-            1 => " 1 pod waits already, and does not count.".to_owned(),
-            pods => format!(" {pods} pods wait already, and do not count."),
-        };
-    }
-    if most_preempted > 0 {
-        let up_to = if cases.len() > 1 { "up to " } else { "" };
-        sentence += &format!(
-            " Pods of a higher priority preempt {up_to}{} on the other nodes.",
-            counted(most_preempted, "pod")
-        );
-    }
-    if let Some(most @ 1..) = cases
+        .flat_map(|(_, nodes)| stranded(cluster, &before, nodes))
+        .collect();
+    let pending = before
+        .jobs
         .iter()
-        .filter_map(|case| case.numbers.get(HELD).copied())
-        .max()
-    {
-        let pods = counted(
-            most,
-            if cases.iter().all(|case| case.yes) {
-                "pod"
-            } else {
-                "more pod"
-            },
-        );
-        sentence += &format!(
-            " Until the lost nodes are deleted, topology spread constraints hold back up to \
-             {pods}."
-        );
-    }
+        .enumerate()
+        .filter(|(job, record)| record.state != JobState::Running && !stranded.contains(job));
+    sentence += &match pending.count() {
+        0 => String::new(),
+        1 => " 1 pod waits already, and does not count.".to_owned(),
+        pods => format!(" {pods} pods wait already, and do not count."),
+    };
     sentence.extend(
-        places
-            .iter()
-            .find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)),
-    );
-    sentence.extend(
-        places
+        domains
             .iter()
             .find_map(|(name, nodes)| without_daemons(cluster, name, nodes)),
     );
-    let mut moments = cases
+    let moments = cases
         .iter()
-        .filter(|case| !case.yes)
-        .map(|case| case.variant.moment)
-        .unique();
-    match (moments.next(), moments.next()) {
-        (None, _) => {}
-        (Some(_), None) => sentence.extend(cluster.when.as_deref()),
-        (Some(_), Some(_)) => sentence += " These are at the peaks of different resources.",
+        .filter(|case| case.numbers[LOST] > 0)
+        .map(|case| case.variant.moment);
+    match moments.unique().collect_vec()[..] {
+        [] => {}
+        [moment] => sentence.extend(cluster.at(moment).when.as_deref()),
+        _ => sentence += " These are at the peaks of different resources.",
     }
-    cluster.answer(["lose", "lost"], sentence, cases, &alike)
+    cluster.answer("lose", sentence, cases, &alike)
 }
 
-/// The case of one place at one moment. With it come the orders that end alike, and how many pods
-/// are preempted.
-fn try_without(
+/// The loss of one failure domain, in all orders.
+pub(super) struct Trial {
+    /// The order that ended worst.
+    pub case: Case,
+    /// Whether each order ends like it.
+    alike: Vec<bool>,
+    preempted: usize,
+}
+
+/// Tries a loss at each moment, and returns the worst. `before` is a run without any change.
+pub(super) fn try_loss(
     cluster: &Cluster,
-    moment: usize,
+    before: &JobsOutcome,
     name: &str,
-    nodes: &[ContainerId],
-) -> io::Result<(Case, Vec<bool>, u64)> {
-    let see = |outcome: &JobsOutcome| {
-        let (mut displaced, mut gone) = cluster.displaced(outcome);
-        for job in homeless(cluster, outcome, nodes) {
-            if displaced.insert(job) && outcome.jobs[job].state != JobState::Running {
-                gone.push(job);
+    variant: &Variant,
+) -> Result<Trial, Error> {
+    let mut doubts = Caveats::default();
+    doubts.doubts.extend(chain(
+        without_control_plane(cluster, name, &variant.lost),
+        cluster.contradiction(before, |_| true),
+    ));
+    let mut trials = Vec::new();
+    for (moment, cluster) in cluster.moments().enumerate() {
+        let variant = Variant {
+            moment,
+            ..variant.clone()
+        };
+        trials.push(try_orders(cluster, name, variant, doubts.clone())?);
+    }
+    let severity = |Trial { case, .. }: &Trial| (case.outages.len(), case.numbers[LOST]);
+    let moment = worst(&trials, severity).0;
+    Ok(trials.swap_remove(moment as usize))
+}
+
+fn try_orders(
+    cluster: &Cluster,
+    name: &str,
+    variant: Variant,
+    mut caveats: Caveats,
+) -> Result<Trial, Error> {
+    let in_order = |order| Variant {
+        order,
+        ..variant.clone()
+    };
+    let orders = (0..ORDERS).collect_vec();
+    let impacts = map_while(&orders, |order| {
+        Impact::of(cluster, &in_order(*order)).map(Some)
+    })?;
+    let severity = |impact: &Impact| (impact.outages.len(), impact.lost, impact.held_back);
+    let certain = |impact: &Impact| impact.outages.iter().any(|it| it.is_certain);
+    let (order, impact) = worst(&impacts, |impact| (certain(impact), severity(impact)));
+    for impact in &impacts {
+        caveats.extend(&impact.caveats);
+    }
+    let mut outages = impact.outages.clone();
+    let mut groups = impact.groups.clone();
+    // One job stands for each kind of a scenario that comes at another time.
+    let absent = cluster.absent_without(&variant.all_gone()).collect_vec();
+    for kind in &absent {
+        let of = cluster.owner(*kind).to_string();
+        let why = "comes at another time, and does not fit on the remaining nodes".to_owned();
+        outages.push(Outage {
+            of: of.clone(),
+            before: 1,
+            left: 0,
+            budget: None,
+            cause: why.clone(),
+            until_deleted: false,
+            is_certain: true,
+        });
+        groups.push(Group {
+            of,
+            count: 1,
+            total: 1,
+            state: LOST.to_owned(),
+            why,
+            ..Group::default()
+        });
+    }
+    let verdict = caveats.verdict(outages.is_empty(), outages.iter().any(|it| it.is_certain));
+    if !caveats.doubts.is_empty() {
+        outages.retain(|outage| outage.is_certain);
+    }
+    groups.sort_by_key(|group| outages.iter().all(|outage| outage.of != group.of));
+    let numbers = [
+        ("nodes", variant.lost.len()),
+        ("pods", impact.displaced + absent.len()),
+        (LOST, impact.lost + absent.len()),
+        (HELD_BACK, impact.held_back),
+    ];
+    let failing = impacts.iter().filter(|it| !it.outages.is_empty()).count();
+    let case = Case {
+        outages,
+        failing_orders: if absent.is_empty() {
+            failing as u64
+        } else {
+            ORDERS
+        },
+        ..Case::new(name, verdict, &numbers, groups, caveats, in_order(order))
+    };
+    Ok(Trial {
+        case,
+        alike: impacts
+            .iter()
+            .map(|other| severity(other) == severity(impact))
+            .collect(),
+        preempted: impact.preempted,
+    })
+}
+
+/// What a loss does in one order.
+struct Impact {
+    /// The pods that have lost their node or were preempted.
+    displaced: usize,
+    lost: usize,
+    held_back: usize,
+    preempted: usize,
+    groups: Vec<Group>,
+    outages: Vec<Outage>,
+    caveats: Caveats,
+}
+
+impl Impact {
+    fn of(cluster: &Cluster, variant: &Variant) -> Result<Self, Error> {
+        let nodes = &variant.all_gone();
+        let outcome = &cluster.run(variant)?;
+        let owner_of = |job: &usize| cluster.owner(outcome.jobs[*job].job.kind as usize);
+        let stranded = &stranded(cluster, outcome, &variant.lost);
+        let (mut displaced, mut lost) = cluster.displaced(outcome);
+        for job in stranded {
+            if displaced.insert(*job) && outcome.jobs[*job].state != JobState::Running {
+                lost.push(*job);
             }
         }
-        let preempted = outcome
+        let (preempted, evicted): (Vec<_>, Vec<_>) = outcome
             .interrupted
             .iter()
-            .filter(|execution| execution.is_preempted && execution.ended >= CHANGE);
-        Some((
-            gone.len(),
-            displaced.len(),
-            preempted.unique_by(|execution| execution.job).count(),
-            cluster.groups(outcome, gone),
-        ))
-    };
-    let variant = Variant {
-        moment,
-        ..Variant::without(nodes)
-    };
-    let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
-    let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
-    let alike = seen.iter().map(|(other, ..)| other == gone).collect();
-    // One job stands for each kind that comes at another time.
-    let stranded = cluster.stranded(nodes).map(|kind| Group {
-        of: cluster.owner(kind).to_string(),
-        count: 1,
-        total: 1,
-        why: "comes at another time, and does not fit on the remaining nodes".to_owned(),
-        ..Group::default()
-    });
-    let stranded = stranded.collect_vec();
-    let pods = displaced + stranded.len();
-    let lost = gone + stranded.len();
-    let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
-    if cluster
-        .directory()
-        .owners
-        .values()
-        .any(|owner| owner.counts_lost_nodes)
-    {
-        numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
+            .filter(|execution| execution.ended >= CHANGE)
+            .partition(|execution| execution.is_preempted);
+
+        let deleted = Loss {
+            cluster,
+            outcome,
+            nodes,
+            stranded,
+            held: &BTreeSet::new(),
+        };
+        let mut outages = deleted.outages();
+        let groups = cluster.groups_without(nodes, outcome, lost.iter().copied(), LOST);
+
+        // The phase before the nodes are deleted only needs a run of its own for spread constraints.
+        let spread = displaced.iter().any(|job| owner_of(job).counts_lost_nodes);
+        let kept = spread
+            .then(|| cluster.run(&variant.keeping_nodes()))
+            .transpose()?;
+        let on_lost_nodes = evicted.iter().map(|execution| execution.job as usize);
+        let held: BTreeSet<usize> = chain(on_lost_nodes, stranded.iter().copied())
+            .filter(|job| owner_of(job).awaits_node_deletion && !lost.contains(job))
+            .collect();
+        let mut held_groups = cluster.groups(outcome, held.iter().copied(), "held back");
+        for group in &mut held_groups {
+            group.why = format!("{AWAITS_DELETION} until that node is deleted");
+        }
+        if let Some(kept) = &kept {
+            let accounted = chain(&lost, &held).copied().collect_vec();
+            held_groups.extend(held_by_spread(cluster, kept, &accounted));
+        }
+        if !held_groups.is_empty() {
+            let unreachable = Loss {
+                outcome: kept.as_ref().unwrap_or(outcome),
+                held: &held,
+                ..deleted
+            };
+            for outage in unreachable.outages() {
+                if outages.iter().all(|known| known.of != outage.of) {
+                    outages.push(Outage {
+                        until_deleted: true,
+                        ..outage
+                    });
+                }
+            }
+        }
+
+        // A pod that only the simulation has placed may really start on one of the lost nodes.
+        let started = (cluster.settled()..outcome.jobs.len())
+            .filter(|job| outcome.jobs[*job].state == JobState::Running);
+        let mut caveats = cluster.caveats(outcome, displaced.iter().copied());
+        caveats.extend(&cluster.caveats(outcome, started));
+        Ok(Self {
+            displaced: displaced.len(),
+            lost: lost.len(),
+            held_back: held_groups.iter().map(|it| it.count as usize).sum(),
+            preempted: preempted
+                .iter()
+                .unique_by(|execution| execution.job)
+                .count(),
+            groups: [groups, held_groups].concat(),
+            outages,
+            caveats,
+        })
     }
-    let groups = [groups.clone(), stranded].concat();
-    Ok((
-        Case::new(
-            name,
-            lost == 0,
-            &numbers,
-            groups,
-            Variant { order, ..variant },
-        ),
-        alike,
-        *preempted as u64,
-    ))
+}
+
+/// The pods that topology spread constraints hold back in a run that has `kept` the lost nodes.
+/// Replicas are interchangeable, so of each workload as many are left out as are `accounted` for.
+pub(super) fn held_by_spread(
+    cluster: &Cluster,
+    kept: &JobsOutcome,
+    accounted: &[usize],
+) -> Vec<Group> {
+    let owner_of = |job: &usize| cluster.owner(kept.jobs[*job].job.kind as usize);
+    let mut pending = cluster.displaced(kept).1;
+    pending.retain(|job| owner_of(job).counts_lost_nodes);
+    for job in accounted {
+        let own = pending.iter().position(|other| other == job);
+        let replica = || pending.iter().position(|it| owner_of(it).is(owner_of(job)));
+        if let Some(position) = own.or_else(replica) {
+            pending.remove(position);
+        }
+    }
+    let mut groups = cluster.groups(kept, pending, "held back");
+    for group in &mut groups {
+        "its topology spread constraint counts the lost nodes until they are deleted"
+            .clone_into(&mut group.why);
+        group.nearest.clear();
+    }
+    groups
 }
 
 /// The jobs of pods that are bound to those of these nodes that are not ready.
-fn homeless(cluster: &Cluster, outcome: &JobsOutcome, nodes: &[ContainerId]) -> Vec<usize> {
-    let is_lost = |name: &str| {
-        cluster
-            .container()
-            .find(name)
-            .is_some_and(|node| nodes.contains(&node))
-    };
-    let is_homeless = |(record, number): (&JobRecord, usize)| {
-        let owner = cluster.owner(record.job.kind as usize);
-        owner
-            .homeless
-            .iter()
-            .any(|(position, node)| *position == number && is_lost(node))
-    };
-    if !nodes
+fn stranded(cluster: &Cluster, outcome: &JobsOutcome, nodes: &[ContainerId]) -> Vec<usize> {
+    let names = nodes
         .iter()
-        .any(|node| cluster.directory.not_ready.contains(&node.index()))
-    {
+        .filter(|node| cluster.directory.not_ready.contains(&node.index()))
+        .map(|node| cluster.container().name(*node))
+        .collect_vec();
+    if names.is_empty() {
         return Vec::new();
     }
-    outcome
-        .jobs
-        .iter()
-        .zip(cluster.copies(outcome).1)
-        .positions(is_homeless)
-        .collect()
+    let jobs = outcome.jobs.iter().zip(cluster.positions(outcome));
+    jobs.positions(|(record, position)| {
+        let mut stranded = cluster.owner(record.job.kind as usize).stranded.iter();
+        stranded.any(|(own, node)| *own == position && names.contains(&node.as_str()))
+    })
+    .collect()
 }
 
 /// Says so if some DaemonSet has all its pods on these nodes.
@@ -219,114 +345,138 @@ pub(super) fn without_daemons(
 
 /// Says so if the control plane stops without these nodes.
 fn without_control_plane(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
-    cluster
-        .directory
-        .lacks_without(&nodes.iter().map(|node| node.index()).collect_vec())
-        .map(|what| {
-            format!(
-                " This assumes that the control plane still works, although it has no {what} \
-                 without {name}."
-            )
-        })
+    let nodes = nodes.iter().map(|node| node.index()).collect_vec();
+    let what = cluster.directory.lacks_without(&nodes)?;
+    Some(format!(
+        "the control plane has no {what} without {name}, and replaces no pod until it is restored"
+    ))
 }
 
-/// The name of the number that [`held_back`] finds.
-const HELD: &str = "held_back";
-
-/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread
-/// constraint counts their places as empty ones.
-pub(super) fn held_back(
-    cluster: &Cluster,
-    nodes: &[ContainerId],
-    order: u64,
-    lost: &[Group],
-) -> io::Result<usize> {
-    let outcome = cluster.run(&Variant {
-        keeps_nodes: true,
-        order,
-        ..Variant::without(nodes)
-    })?;
-    let owners = cluster
-        .displaced(&outcome)
-        .1
-        .into_iter()
-        .map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
-    let waiting = owners
-        .filter(|owner| owner.counts_lost_nodes)
-        .map(ToString::to_string)
-        .counts();
-    let lost = |of: &String| {
-        lost.iter()
-            .filter(|it| it.of == *of)
-            .map(|it| it.count as usize)
-            .sum()
-    };
-    Ok(waiting
-        .iter()
-        .map(|(of, count)| count.saturating_sub(lost(of)))
-        .sum())
+/// `if zone a is lost`.
+fn if_lost(case: &Case) -> String {
+    let is_plural = case.about.starts_with("nodes ");
+    let verb = if is_plural { "are" } else { "is" };
+    format!("if {} {verb} lost", case.about)
 }
 
-/// The most places that are named in a sentence.
-const MAX_PLACES: usize = 3;
-
-fn sentence(cases: &[Case]) -> String {
-    let bad = cases
-        .iter()
-        .filter(|case| !case.yes)
-        .sorted_by_key(|case| Reverse(case.numbers["lost"]));
-    let is_lost = |case: &Case| {
-        let verb = if case.about.starts_with("nodes ") {
-            "are"
-        } else {
-            "is"
-        };
-        format!("if {} {verb} lost", case.about)
-    };
-    let Some((worst, others)) = bad.as_slice().split_first() else {
-        return match cases {
-            [case] if case.numbers["pods"] == 0 => {
-                format!("Yes: {}, no pod has to move.", is_lost(case))
-            }
-            [case] if case.numbers["pods"] == 1 => {
-                format!("Yes: {}, 1 pod stops and runs again.", is_lost(case))
-            }
-            [case] => format!(
-                "Yes: {}, all {} pods run again.",
-                is_lost(case),
-                case.numbers["pods"]
-            ),
-            [case, ..] => {
-                let label = case.about.split(' ').next().unwrap_or_default();
-                format!("Yes: whichever {label} is lost, all pods run again.")
-            }
-            [] => "Yes: nothing is lost.".to_owned(),
-        };
-    };
-    let counts = |case: &Case| format!("{} of {}", case.numbers["lost"], case.numbers["pods"]);
-    let pods = if worst.numbers["pods"] == 1 {
-        "pod"
-    } else {
-        "pods"
-    };
-    let verb = if worst.numbers["lost"] == 1 {
-        "does"
-    } else {
-        "do"
-    };
-    let mut sentence = format!(
-        "No: {}, {} {pods} {verb} not run again",
-        is_lost(worst),
-        counts(worst)
-    );
-    for case in others.iter().take(MAX_PLACES - 1) {
-        sentence += &format!("; if {} is, {}", case.about, counts(case));
+/// The names of some cases, of which there may be hundreds.
+fn named(cases: &[&Case]) -> String {
+    let mut names = cases.iter().map(|case| case.about.clone()).collect_vec();
+    if names.len() > MAX_NAMED + 1 {
+        names.truncate(MAX_NAMED);
+        names.push(format!("{} more", cases.len() - MAX_NAMED));
     }
-    if others.len() >= MAX_PLACES {
-        sentence += &format!(
-            "; and {} more are not safe to lose",
-            others.len() + 1 - MAX_PLACES
+    list(&names)
+}
+
+/// What a case does to the first of some of its outages.
+pub(super) fn outage_in_words(case: &Case, outages: &[Outage]) -> String {
+    let mut words = if_lost(case) + ", ";
+    if case.failing_orders < ORDERS {
+        words += &format!("in {} of {ORDERS} orders ", case.failing_orders);
+    }
+    words.extend(outages.first().map(ToString::to_string));
+    match outages {
+        [] | [_] => words,
+        [_, other] => format!("{words}; {other}"),
+        [_, others @ ..] => format!(
+            "{words}; {} more workloads fall to zero or below their budget",
+            others.len()
+        ),
+    }
+}
+
+/// Says of the first undecided case why it is, and names the others.
+pub(super) fn undecided_in_words(cases: &[Case]) -> Option<String> {
+    let undecided = cases
+        .iter()
+        .filter(|case| case.verdict == Verdict::CannotTell)
+        .collect_vec();
+    let (first, others) = undecided.split_first()?;
+    let mut words = format!(
+        "Cannot tell what happens {}: {}.",
+        if_lost(first),
+        first.doubts[0]
+    );
+    if !others.is_empty() {
+        words += &format!(" Also undecided: {}.", named(others));
+    }
+    Some(words)
+}
+
+fn verdict_in_words(cases: &[Case]) -> String {
+    let failing = cases
+        .iter()
+        .filter(|case| case.verdict == Verdict::No)
+        .sorted_by_key(|case| Reverse((case.outages.len(), case.numbers[LOST])))
+        .collect_vec();
+    let undecided = undecided_in_words(cases);
+    if let [worst, others @ ..] = &failing[..] {
+        let mut words = format!("No: {}.", outage_in_words(worst, &worst.outages));
+        if !others.is_empty() {
+            words += &format!(" Also not safe to lose: {}.", named(others));
+        }
+        return chain([words], undecided).join(" ");
+    }
+    if let Some(undecided) = undecided {
+        return undecided;
+    }
+    let condition = match cases {
+        [] => return "Yes: nothing is lost.".to_owned(),
+        [case] => if_lost(case),
+        [case, ..] => {
+            let label = case.about.split(' ').next().unwrap_or_default();
+            format!("whichever {label} is lost")
+        }
+    };
+    let is_hit = |case: &Case| case.numbers[LOST] + case.numbers[HELD_BACK] > 0;
+    let result = match cases {
+        _ if cases.iter().any(is_hit) => {
+            "no workload falls to zero or below its disruption budget".to_owned()
+        }
+        [case] => match case.numbers["pods"] {
+            0 => "no pod has to move".to_owned(),
+            1 => "1 pod stops and runs again".to_owned(),
+            pods => format!("all {pods} pods run again"),
+        },
+        _ => "all pods run again".to_owned(),
+    };
+    format!("Yes: {condition}, {result}.")
+}
+
+/// How many pods are lost, preempted and held back.
+fn consequences(cases: &[Case], preempted: usize) -> String {
+    let up_to = if cases.len() > 1 { "up to " } else { "" };
+    let most = |key: &str| {
+        let case = cases.iter().min_by_key(|case| Reverse(case.numbers[key]));
+        case.filter(|case| case.numbers[key] > 0)
+    };
+    let mut words = String::new();
+    if let Some(case) = most(LOST) {
+        let lost = case.numbers[LOST];
+        let verb = if lost == 1 { "does" } else { "do" };
+        let pods = if cases.len() > 1 {
+            format!("Up to {}", counted(lost, "pod"))
+        } else {
+            format!("{lost} of {}", counted(case.numbers["pods"], "pod"))
+        };
+        words += &format!(" {pods} {verb} not run again.");
+    }
+    if preempted > 0 {
+        let pods = counted(preempted as u64, "pod");
+        words += &format!(" Pods of a higher priority preempt {up_to}{pods} on the other nodes.");
+    }
+    if let Some(case) = most(HELD_BACK) {
+        let held = case.numbers[HELD_BACK];
+        let verb = if held == 1 { "is" } else { "are" };
+        let groups = case.groups.iter().filter(|group| group.state != LOST);
+        let owners = groups.map(|group| &group.of).unique().collect_vec();
+        let more = if owners.len() > 1 { " and others" } else { "" };
+        words += &format!(
+            " Until the lost nodes are deleted, {up_to}{} of {}{more} {verb} held back.",
+            counted(held, "pod"),
+            owners[0]
         );
     }
-    sentence + "."
+    words
 }

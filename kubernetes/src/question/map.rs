@@ -1,96 +1,101 @@
-//! How full all nodes are, by zone.
-
-use std::collections::BTreeSet;
-use std::io;
+//! How full all nodes are before and after a change, by zone.
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::workload::outcome::JobsOutcome;
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::in_units;
-use super::{Cluster, Variant};
+use super::{Cluster, Error, Variant, in_units};
 
-/// All nodes at one moment.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Map {
-    /// The names of resources.
-    pub resources: Vec<String>,
-    /// The nodes of each zone, or all if they have none.
-    pub zones: Vec<(String, Vec<NodeUse>)>,
+/// All nodes of a cluster.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Map {
+    resources: Vec<String>,
+    zones: Vec<Zone>,
 }
 
-/// What pods use of a node.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct NodeUse {
-    /// Its name.
-    pub name: String,
-    /// Whether it was lost, or was not ready to begin with.
-    pub is_lost: bool,
-    /// Of each resource, what pods use and what they can use. What those of DaemonSets take is left
-    /// out.
-    pub amounts: Vec<(f64, f64)>,
+#[derive(Clone, Debug, Serialize)]
+struct Zone {
+    /// Such as `zone a`, or `all nodes` if there are no zones.
+    name: String,
+    nodes: Vec<Node>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct Node {
+    name: String,
+    is_ready: bool,
+    /// Whether the change takes it away.
+    is_gone: bool,
+    /// In the order of [`Map::resources`].
+    usage: Vec<Usage>,
+}
+
+/// What pods request of one resource. What DaemonSets take is left out of all three amounts.
+#[derive(Clone, Debug, Serialize)]
+struct Usage {
+    allocatable: f64,
+    before: f64,
+    after: f64,
 }
 
 impl Cluster<'_> {
-    /// How full all nodes are before and after a change.
-    ///
-    /// # Errors
-    /// When it was interrupted.
-    pub fn before_and_after(&self, variant: &Variant) -> io::Result<[Map; 2]> {
-        let before = Variant {
+    /// The nodes in a variant, and without its change.
+    pub(crate) fn map(&self, variant: &Variant) -> Result<Map, Error> {
+        let cluster = self.at(variant.moment);
+        let workload = cluster.workload();
+        let container = cluster.container();
+        let before = cluster.run(&Variant {
             order: variant.order,
             ..Variant::default()
-        };
-        let cluster = self.at(variant.moment);
-        Ok([cluster.map(&before)?, cluster.map(variant)?])
-    }
-
-    fn map(&self, variant: &Variant) -> io::Result<Map> {
-        let workload = self.workload();
-        let container = self.container();
-        let rooms = self.run(variant)?.free_capacities;
-        let lost = variant.lost();
-        let node = |node: usize| {
-            let id = ContainerId::at(node);
-            let amounts = (0..workload.resources.len()).map(|resource| {
-                let has = workload.amount(resource, container, id);
-                (
-                    in_units(has.saturating_sub(rooms[node].amount(resource))),
-                    in_units(has),
-                )
+        })?;
+        let after = cluster.run(variant)?;
+        let node = |position: usize| {
+            let id = ContainerId::at(position);
+            let usage = (0..workload.resources.len()).map(|resource| {
+                let allocatable = workload.amount(resource, container, id);
+                let used = |outcome: &JobsOutcome| {
+                    in_units(allocatable.saturating_sub(outcome.free_capacities[position].amount(resource)))
+                };
+                Usage {
+                    allocatable: in_units(allocatable),
+                    before: used(&before),
+                    after: used(&after),
+                }
             });
-            let is_lost = self.directory.not_ready.contains(&node) || lost.contains(&id);
-            NodeUse {
+            Node {
                 name: container.name(id).to_owned(),
-                is_lost,
-                amounts: amounts.collect(),
+                is_ready: !self.directory.not_ready.contains(&position),
+                is_gone: variant.lost.contains(&id),
+                usage: usage.collect(),
             }
         };
         let mut zones = Vec::new();
-        let mut others = BTreeSet::from_iter(0..container.len());
-        for (zone, nodes) in self.directory.nodes_by("zone").into_iter().flatten() {
-            for node in &nodes {
-                others.remove(node);
+        let mut has_zone = vec![false; container.len()];
+        for (zone, nodes) in self.directory.nodes_by("zone").unwrap_or_default() {
+            for position in &nodes {
+                has_zone[*position] = true;
             }
-            zones.push((
-                format!("zone {zone}"),
-                nodes.into_iter().map(node).collect_vec(),
-            ));
+            zones.push(Zone {
+                name: format!("zone {zone}"),
+                nodes: nodes.into_iter().map(node).collect(),
+            });
         }
+        let others = has_zone.iter().positions(|it| !it).map(node).collect_vec();
         if !others.is_empty() {
             let name = if zones.is_empty() {
                 "all nodes"
             } else {
                 "no zone"
             };
-            zones.push((name.to_owned(), others.into_iter().map(node).collect()));
+            zones.push(Zone {
+                name: name.to_owned(),
+                nodes: others,
+            });
         }
+        let resources = workload.resources.iter().map(|it| it.name.to_string());
         Ok(Map {
-            resources: workload
-                .resources
-                .iter()
-                .map(|it| it.name.to_string())
-                .collect(),
+            resources: resources.collect(),
             zones,
         })
     }

@@ -1,93 +1,130 @@
-//! Which pods wait, and why?
+//! Which pods are pending, and why?
 
-use std::io;
-
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Variant, worst};
+use super::caveats::Caveats;
+use super::{Answer, Case, Cluster, Error, Group, Variant, Verdict, moment, worst};
+use crate::directory::PodFilter;
 
-/// Finds the pods that have no place, each with the reason. `is_meant` says which owners were asked
-/// about.
+/// Finds the selected pods that get no node, each with the reason.
 ///
 /// # Errors
 /// When the question was interrupted.
-pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io::Result<Answer> {
+pub fn pending(cluster: &Cluster, filter: &PodFilter) -> Result<Answer, Error> {
     let waiting = |answer: &Answer| answer.cases[0].numbers["waiting"];
-    cluster.at_worst_moment(|cluster| at_one_moment(cluster, &is_meant), waiting)
+    cluster.at_worst_moment(|cluster| at_one_moment(cluster, filter), waiting)
 }
 
-fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io::Result<Answer> {
-    let settled = cluster.settled();
+/// The selected pods in one order.
+struct Observed {
+    waiting: usize,
+    running: usize,
+    /// Those of the running ones that have no node in the cluster yet.
+    starting: usize,
+    /// Whether some pod waits, whatever is not simulated.
+    is_certain: bool,
+    groups: Vec<Group>,
+    caveats: Caveats,
+}
+
+fn at_one_moment(cluster: &Cluster, filter: &PodFilter) -> Result<Answer, Error> {
     let orders = cluster.orders(&cluster.run(&Variant::default())?);
-    let see = |outcome: &JobsOutcome| {
-        let meant = outcome
-            .jobs
-            .iter()
-            .positions(|record| is_meant(record.job.kind as usize));
-        let (running, waiting): (Vec<_>, Vec<_>) =
-            meant.partition(|job| outcome.jobs[*job].state == JobState::Running);
-        let starts = running.iter().filter(|job| **job >= settled);
-        let numbers = cluster.copies(outcome).1;
-        let refused = starts.clone().find_map(|job| {
-            let owner = cluster.owner(outcome.jobs[*job].job.kind as usize);
-            let number = numbers[*job];
-            let name = owner
-                .pods
-                .get(number)
-                .filter(|_| owner.unschedulable.contains(&number))?;
-            Some(format!("{name} -n {}", owner.namespace))
-        });
-        Some((
-            waiting.len(),
-            running.len(),
-            starts.count(),
-            cluster.groups(outcome, waiting),
-            refused,
-        ))
-    };
-    let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
-    let (order, &(waiting, running, starts, ref groups, ref refused)) =
-        worst(&seen, |(waiting, ..)| *waiting);
-    let all = waiting + running;
-    let mut sentence = match (waiting, starts) {
-        (0, 0) if all == 0 => "No pod waits: none needs a node.".to_owned(),
-        (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
-        (0, 0) => format!("No pod waits: all {all} have a node."),
-        (0, _) => {
-            let verb = if starts == 1 { "has" } else { "have" };
-            format!(
-                "No pod has to wait: there is room for the {starts} of {all} that {verb} no node \
-                 yet."
-            )
-        }
-        (waiting, starts) => {
-            let verb = if waiting == 1 { "waits" } else { "wait" };
-            let pods = if all == 1 { "pod" } else { "pods" };
-            let others = format!(" There is room for {starts} more without a node yet.");
-            format!(
-                "{waiting} of {all} {pods} {verb}.{}",
-                if starts == 0 { "" } else { &others }
-            )
-        }
-    };
-    // Either nodes were added to the files, or the real scheduler has a reason that is not
-    // simulated.
-    sentence.extend(refused.iter().map(|pod| {
+    let observe = |outcome: &JobsOutcome| observe(cluster, outcome, filter);
+    let observed = cluster.in_orders(orders, &Variant::default(), observe)?;
+    let (order, worst) = worst(&observed, |it| it.waiting);
+    let mut caveats = Caveats::default();
+    for order in &observed {
+        caveats.extend(&order.caveats);
+    }
+    // Pods of DaemonSets that have a node are no jobs, but belong to the totals.
+    let directory = cluster.directory();
+    let daemon_pods: usize = directory
+        .node_bound
+        .iter()
+        .filter(|pods| filter.matches(&pods.namespace, &pods.labels))
+        .map(|pods| pods.count)
+        .sum();
+    let mut groups = worst.groups.clone();
+    for group in &mut groups {
+        group.total += directory.daemons.get(&group.of).map_or(0, |it| it.len()) as u64;
+    }
+    let all = worst.waiting + worst.running + daemon_pods;
+    let verdict = caveats.verdict(worst.waiting == 0, worst.is_certain);
+    let sentence = if verdict == Verdict::CannotTell {
+        format!("Cannot tell whether pods wait: {}.", caveats.reason())
+    } else if caveats.doubts.is_empty() {
+        sentence(worst.waiting, worst.starting, all)
+    } else {
         format!(
-            " In the cluster, the scheduler found no node for a pod that has room here: see \
-             `kubectl describe pod {pod}`."
+            "Pods wait, but it is unclear how many: {}.",
+            caveats.reason()
         )
-    }));
-    let numbers = [("all", all), ("waiting", waiting)];
+    };
+    let numbers = [("all", all), ("waiting", worst.waiting)];
     let variant = Variant {
         order,
         ..Variant::default()
     };
-    let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
-    let alike = seen
+    let case = Case::new("pods", verdict, &numbers, groups, caveats, variant);
+    let alike = observed.iter().map(|it| it.waiting == worst.waiting);
+    cluster.answer("pending", sentence, vec![case], &alike.collect_vec())
+}
+
+fn observe(cluster: &Cluster, outcome: &JobsOutcome, filter: &PodFilter) -> Observed {
+    let kind_of = |job: usize| outcome.jobs[job].job.kind as usize;
+    let is_selected = |kind: usize| {
+        let owner = cluster.owner(kind);
+        filter.matches(&owner.namespace, &owner.labels)
+    };
+    let (running, waiting): (Vec<_>, Vec<_>) = (0..outcome.jobs.len())
+        .filter(|job| is_selected(kind_of(*job)))
+        .partition(|job| outcome.jobs[*job].state == JobState::Running);
+    let settled = cluster.settled();
+    let starting = running.iter().filter(|job| **job >= settled).collect_vec();
+    let needing_a_node = starting.iter().copied().chain(&waiting).copied();
+    let mut caveats = cluster.caveats(outcome, needing_a_node);
+    caveats
+        .doubts
+        .extend(cluster.contradiction(outcome, is_selected));
+    let fits = moment::fits_empty_nodes(&cluster.plan, &[]);
+    let is_certain = waiting
         .iter()
-        .map(|(count, ..)| *count == waiting)
-        .collect_vec();
-    cluster.answer(["pending", "waiting"], sentence, vec![case], &alike)
+        .map(|job| kind_of(*job))
+        .unique()
+        .any(|kind| {
+            !cluster.owner(kind).unschedulable.is_empty()
+                || cluster.is_hopeless(outcome, kind, &fits)
+        });
+    Observed {
+        waiting: waiting.len(),
+        running: running.len(),
+        starting: starting.len(),
+        is_certain,
+        groups: cluster.groups(outcome, waiting, "waiting"),
+        caveats,
+    }
+}
+
+fn sentence(waiting: usize, starting: usize, all: usize) -> String {
+    let has = if starting == 1 { "has" } else { "have" };
+    match (waiting, starting) {
+        (0, 0) if all == 0 => "No pod waits: none needs a node.".to_owned(),
+        (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
+        (0, 0) => format!("No pod waits: all {all} have a node."),
+        (0, _) => format!(
+            "No pod has to wait: there is capacity for the {starting} of {all} that {has} no node \
+             yet."
+        ),
+        _ => {
+            let verb = if waiting == 1 { "waits" } else { "wait" };
+            let mut sentence = format!("{waiting} of {} {verb}.", counted(all as u64, "pod"));
+            if starting > 0 {
+                let others = counted(starting as u64, "other pod");
+                sentence += &format!(" {others} {has} no node yet, but will get one.");
+            }
+            sentence
+        }
+    }
 }

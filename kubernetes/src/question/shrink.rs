@@ -5,18 +5,26 @@
 //! not be. So the answer also says how many nodes any solution needs.
 
 use std::cmp::Reverse;
-use std::io;
+use std::collections::BTreeMap;
 
 use crate::directory::Directory;
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::TAINT;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Group, ORDERS, Variant, map_while};
+use super::drain::{self, Blocker};
+use super::outage::Loss;
+use super::{Answer, Case, Cluster, Error, Group, ORDERS, Variant, Verdict, lose, map_while};
+
+/// The state of the nodes that can go.
+pub(super) const NOT_NEEDED: &str = "not needed";
+
+/// The most node groups that the sentence names.
+const MAX_GROUPS: usize = 4;
 
 /// In so many more orders the result of the search is tried.
 const FRESH_ORDERS: u64 = 40;
@@ -26,22 +34,29 @@ const FRESH_ORDERS: u64 = 40;
 const FIRST_ORDERS: usize = 2;
 
 /// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible
-/// one without a taint. So does the control plane. If the search is interrupted, the answer has the
-/// nodes that were found until then.
+/// one without a taint. So do the control plane and the nodes that cannot be drained. If the search
+/// is interrupted, the answer has the nodes that were found until then.
 ///
 /// # Errors
 /// When the question was interrupted before or after the search.
-pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer> {
+pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> Result<Answer, Error> {
     let before = cluster.run(&Variant::default())?;
     let keep = &keep
         .iter()
         .map(|place| without_taints(cluster, place))
         .collect_vec();
-    let needs = Needs::new(cluster, &before);
+    let blockers = drain::blockers(cluster, &before);
+    let control_plane =
+        (0..cluster.container().len()).filter(|node| cluster.directory.is_control_plane(*node));
+    let stay: FixedBitSet = control_plane
+        .clone()
+        .chain(blockers.keys().map(|node| node.index()))
+        .collect();
+    let needs = Needs::new(cluster, &before, &stay);
     let needs_at = |moment: &Cluster| {
         moment
             .run(&Variant::default())
-            .map(|before| Needs::new(moment, &before))
+            .map(|before| Needs::new(moment, &before, &stay))
     };
     let other_needs: Vec<Needs> = cluster.other_moments.iter().map(needs_at).try_collect()?;
     let all_needs = || std::iter::once(&needs).chain(&other_needs);
@@ -62,91 +77,246 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let is_alive =
         |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
-    let least =
-        (needs.stay.count_ones(..) + all_needs().map(Needs::least).fold(places, Ord::max)).max(1);
+    let least = (stay.count_ones(..) + all_needs().map(Needs::least).fold(places, Ord::max)).max(1);
     let all = cluster.container().len();
     let may_go = |tried: &[ContainerId]| {
         tried.len() < all
             && all_needs().all(|needs| needs.fit_without(tried, keep))
-            && cluster.stranded(tried).next().is_none()
+            && cluster.absent_without(tried).next().is_none()
     };
     let (gone, alike) = confirmed(cluster, nodes.collect(), may_go)?;
-    let left = all - gone.len();
-    let mut sentence = match gone.len() {
-        0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
-        0 if least < all => "The search found no node that can go.".to_owned(),
-        0 => format!("No node can go: all {all} are needed."),
-        1 => format!("1 of {all} nodes can go: everything runs on the other {left}."),
-        gone => format!("{gone} of {all} nodes can go: everything runs on the other {left}."),
+    let is_interrupted = cluster.control.is_cancelled();
+    let variant = Variant::without(&gone);
+
+    let outcome = if is_interrupted || gone.is_empty() {
+        None
+    } else {
+        Some(cluster.run(&variant)?)
     };
-    sentence += &match left.saturating_sub(least) {
-        0 => " Fewer are not enough.".to_owned(),
-        more => {
-            let verb = if least == 1 { "is" } else { "are" };
-            format!(" At least {least} {verb} needed, so at best {more} more could go.")
+    let moved = outcome
+        .as_ref()
+        .map(|it| cluster.caveats(it, cluster.displaced(it).0));
+    let mut caveats = moved.unwrap_or_default();
+    caveats
+        .doubts
+        .extend(cluster.contradiction(&before, |_| true));
+    let doubtful = blockers.values().filter_map(|blocker| match blocker {
+        Blocker::Doubtful(why) => Some(why.clone()),
+        Blocker::Undrainable(_) => None,
+    });
+    // Nodes with doubtful pods stay, so what was found holds. But if nothing was, they may be why.
+    caveats.doubts.extend(doubtful.filter(|_| gone.is_empty()));
+    let verdict = caveats.verdict(true, false);
+
+    let mut groups = by_node_group(cluster, &gone);
+    let mut sentence = format!("Cannot tell which nodes can go: {}.", caveats.reason());
+    if verdict == Verdict::Yes {
+        sentence = result_in_words(all, &groups, least, blockers.len());
+        if is_interrupted {
+            sentence += " The search was interrupted.";
+        } else if !gone.is_empty() {
+            sentence.extend(zone_loss(cluster, &before, &gone)?);
+            sentence.extend(held_back(cluster, &variant)?);
+        }
+        sentence += &remarks(cluster, &before, &gone, &stay);
+        if let nodes @ 1.. = control_plane.count() as u64 {
+            sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
+        }
+    }
+    groups.extend(blocked_nodes(cluster, &blockers));
+    let numbers = [
+        ("nodes", all),
+        ("needed", all - gone.len()),
+        ("bound", least),
+    ];
+    let case = Case::new("cluster", verdict, &numbers, groups, caveats, variant);
+    cluster.answer("shrink", sentence, vec![case], &alike)
+}
+
+/// The nodes that can go, by node group. Without any, there is one empty group.
+fn by_node_group(cluster: &Cluster, gone: &[ContainerId]) -> Vec<Group> {
+    let container = cluster.container();
+    let mut groups = BTreeMap::<Option<&str>, Group>::new();
+    for node in container.nodes() {
+        let name = cluster
+            .directory
+            .node_group(node.index())
+            .filter(|_| !gone.is_empty());
+        let group = groups.entry(name).or_insert_with(|| Group {
+            of: name.map_or("nodes".to_owned(), |name| format!("node group {name}")),
+            state: NOT_NEEDED.to_owned(),
+            ..Group::default()
+        });
+        group.total += 1;
+        if gone.contains(&node) {
+            group.count += 1;
+            group.names.push(container.name(node).to_owned());
+        }
+    }
+    let mut groups = groups.into_values().collect_vec();
+    groups.retain(|group| group.count > 0 || gone.is_empty());
+    groups.sort_by_key(|group| Reverse(group.count));
+    for group in &mut groups {
+        group.names.sort();
+    }
+    groups
+}
+
+/// The nodes that have to stay, by reason.
+fn blocked_nodes(cluster: &Cluster, blockers: &BTreeMap<ContainerId, Blocker>) -> Vec<Group> {
+    let container = cluster.container();
+    let by_reason = blockers
+        .iter()
+        .map(|(node, blocker)| (blocker, container.name(*node).to_owned()))
+        .into_group_map();
+    let groups = by_reason.into_iter().sorted().map(|(blocker, names)| {
+        let (state, why) = match blocker {
+            Blocker::Undrainable(why) => ("cannot be drained", why),
+            Blocker::Doubtful(why) => ("not tried", why),
+        };
+        Group {
+            of: "nodes".to_owned(),
+            count: names.len() as u64,
+            total: container.len() as u64,
+            state: state.to_owned(),
+            why: why.clone(),
+            nearest: Vec::new(),
+            names,
+        }
+    });
+    groups.collect()
+}
+
+/// How many nodes can go, and how far that may be from the `least` that any solution needs.
+fn result_in_words(all: usize, groups: &[Group], least: usize, blocked: usize) -> String {
+    let gone: usize = groups.iter().map(|group| group.count as usize).sum();
+    let left = all - gone;
+    let mut words = match gone {
+        0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
+        0 if least < all || blocked > 0 => "The search found no node that can go.".to_owned(),
+        0 => format!("No node can go: all {all} are needed."),
+        _ => {
+            let shares = groups
+                .iter()
+                .map(|it| format!("{} of {} in {}", it.count, it.total, it.of));
+            let is_telling = groups.len() <= MAX_GROUPS && groups[0].total < all as u64;
+            let shares = if is_telling {
+                format!(" ({})", list(&shares.collect_vec()))
+            } else {
+                String::new()
+            };
+            format!("{gone} of {all} nodes can go{shares}: everything runs on the other {left}.")
         }
     };
-    if cluster.control.is_cancelled() {
-        sentence += " The search was interrupted.";
+    if blocked > 0 {
+        let nodes = counted(blocked as u64, "node");
+        words += &format!(" This skips {nodes} that cannot safely be drained.");
     }
-    if !gone.is_empty()
-        && !cluster.control.is_cancelled()
-        && cluster
-            .directory()
-            .owners
-            .values()
-            .any(|owner| owner.counts_lost_nodes)
-        && let pods @ 1.. = super::lose::held_back(cluster, &gone, 0, &[])?
-    {
-        let pods = counted(pods as u64, "pod");
-        sentence += &format!(
-            " Until these nodes are deleted, topology spread constraints hold back {pods}, so a \
-             drain may get stuck."
-        );
+    match left.saturating_sub(least) {
+        // The bound counts the nodes that were skipped, so it does not show that they are needed.
+        0 if blocked > 0 => {}
+        0 => words += " Fewer are not enough.",
+        more => {
+            let verb = if least == 1 { "is" } else { "are" };
+            words += &format!(" At least {least} {verb} needed, so at best {more} more could go.");
+        }
     }
-    sentence.extend(super::lose::without_daemons(cluster, "these nodes", &gone));
-    let stays =
-        |node: &&usize| !gone.contains(&ContainerId::at(**node)) && !needs.stay.contains(**node);
-    if let nodes @ 1.. = cordoned.iter().filter(stays).count() as u64
-        && !gone.is_empty()
+    words
+}
+
+/// Whether a zone can still be lost once these nodes are gone; `None` if there are no zones.
+fn zone_loss(
+    cluster: &Cluster,
+    before: &JobsOutcome,
+    gone: &[ContainerId],
+) -> Result<Option<String>, Error> {
+    let zones = cluster.directory.nodes_by("zone").unwrap_or_default();
+    if zones.len() < 2 {
+        return Ok(None);
+    }
+    let mut undecided = None;
+    for (zone, nodes) in zones {
+        let left = nodes
+            .into_iter()
+            .map(ContainerId::at)
+            .filter(|node| !gone.contains(node));
+        let variant = Variant {
+            lost: left.collect(),
+            removed: gone.to_vec(),
+            ..Variant::default()
+        };
+        if variant.lost.is_empty() {
+            continue;
+        }
+        let case = lose::try_loss(cluster, before, &format!("zone {zone}"), &variant)?.case;
+        match case.verdict {
+            Verdict::No => {
+                let outage = lose::outage_in_words(&case, &case.outages);
+                return Ok(Some(format!(
+                    " Afterwards, a zone cannot be lost: {outage}."
+                )));
+            }
+            Verdict::CannotTell => undecided = undecided.or(case.doubts.into_iter().next()),
+            Verdict::Yes => {}
+        }
+    }
+    Ok(Some(match undecided {
+        Some(why) => format!(" Whether a zone can be lost afterwards is undecided: {why}."),
+        None => " Afterwards, any one zone can still be lost.".to_owned(),
+    }))
+}
+
+/// Says so if pods stay pending while the drained nodes are still in the cluster.
+fn held_back(cluster: &Cluster, variant: &Variant) -> Result<Option<String>, Error> {
+    if !cluster
+        .directory
+        .owners
+        .values()
+        .any(|it| it.counts_lost_nodes)
     {
-        sentence += &format!(" This keeps {}.", counted(nodes, "cordoned node"));
+        return Ok(None);
+    }
+    let groups = lose::held_by_spread(cluster, &cluster.run(&variant.keeping_nodes())?, &[]);
+    let pods = counted(groups.iter().map(|group| group.count).sum(), "pod");
+    let owners = groups
+        .iter()
+        .map(|group| group.of.clone())
+        .unique()
+        .collect_vec();
+    Ok(owners.first().map(|first| {
+        let more = if owners.len() > 1 { " and others" } else { "" };
+        format!(
+            " Until these nodes are deleted, topology spread constraints hold back {pods} of \
+             {first}{more}."
+        )
+    }))
+}
+
+/// What else one should know before these nodes go.
+fn remarks(
+    cluster: &Cluster,
+    before: &JobsOutcome,
+    gone: &[ContainerId],
+    stay: &FixedBitSet,
+) -> String {
+    if gone.is_empty() {
+        return String::new();
+    }
+    let mut words = lose::without_daemons(cluster, "these nodes", gone).unwrap_or_default();
+    let is_kept =
+        |node: &&usize| !gone.contains(&ContainerId::at(**node)) && !stay.contains(**node);
+    if let nodes @ 1.. = cluster.directory.cordoned.iter().filter(is_kept).count() as u64 {
+        words += &format!(" This keeps {}.", counted(nodes, "cordoned node"));
     }
     let waiting = before
         .jobs
         .iter()
-        .filter(|record| record.state != JobState::Running)
-        .count();
-    if waiting > 0 && !gone.is_empty() {
-        let pods = counted(waiting as u64, "waiting pod");
-        sentence += &format!(" This leaves out {pods}, which may need some of these nodes.");
+        .filter(|record| record.state != JobState::Running);
+    if let pods @ 1.. = waiting.count() as u64 {
+        let pods = counted(pods, "waiting pod");
+        words += &format!(" This leaves out {pods}, which may need some of these nodes.");
     }
-    if let nodes @ 1.. = needs.stay.count_ones(..) as u64 {
-        sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
-    }
-    let names = gone
-        .iter()
-        .map(|node| cluster.container().name(*node).to_owned())
-        .sorted()
-        .collect();
-    let count = gone.len() as u64;
-    let total = all as u64;
-    let group = Group {
-        of: "nodes".to_owned(),
-        count,
-        total,
-        names,
-        ..Group::default()
-    };
-    let numbers = [("nodes", all), ("needed", left), ("bound", least)];
-    let case = Case::new(
-        "cluster",
-        true,
-        &numbers,
-        vec![group],
-        Variant::without(&gone),
-    );
-    cluster.answer(["shrink", "not needed"], sentence, vec![case], &alike)
+    words
 }
 
 /// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
@@ -178,7 +348,7 @@ fn confirmed(
     cluster: &Cluster,
     mut gone: Vec<ContainerId>,
     may_go: impl Fn(&[ContainerId]) -> bool + Sync,
-) -> io::Result<(Vec<ContainerId>, Vec<bool>)> {
+) -> Result<(Vec<ContainerId>, Vec<bool>), Error> {
     let mut orders = Vec::from_iter(0..ORDERS);
     let mut next = ORDERS;
     loop {
@@ -211,7 +381,7 @@ fn search(
     nodes: &[ContainerId],
     orders: &[u64],
     may_go: impl Fn(&[ContainerId]) -> bool + Sync,
-) -> io::Result<Vec<ContainerId>> {
+) -> Result<Vec<ContainerId>, Error> {
     let mut gone = Vec::new();
     let mut blocks = &with_halves(nodes)[..];
     let (first_orders, other_orders) = orders.split_at(FIRST_ORDERS);
@@ -247,14 +417,15 @@ fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
 
 /// Whether all pods of these nodes run again, in all of these orders and at all moments. It tries
 /// them on one thread.
-fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<bool> {
+fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> Result<bool, Error> {
     for moment in cluster.moments() {
         for &order in orders {
-            let outcome = moment.run(&Variant {
+            let variant = Variant {
                 order,
                 ..Variant::without(gone)
-            })?;
-            if !moment.displaced(&outcome).1.is_empty() {
+            };
+            let outcome = moment.run(&variant)?;
+            if !moment.displaced(&outcome).1.is_empty() || gets_stuck(moment, &variant)? {
                 return Ok(false);
             }
         }
@@ -262,12 +433,35 @@ fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Re
     Ok(true)
 }
 
+/// Whether a drain takes a workload down or waits for its budget for ever. Cordoned nodes still
+/// count for topology spread constraints, so the replacements of evicted pods may stay pending.
+fn gets_stuck(cluster: &Cluster, variant: &Variant) -> Result<bool, Error> {
+    // One order is enough, since the skew hardly depends on it.
+    if variant.order > 0
+        || !cluster
+            .directory
+            .owners
+            .values()
+            .any(|it| it.counts_lost_nodes)
+    {
+        return Ok(false);
+    }
+    let loss = Loss {
+        cluster,
+        outcome: &cluster.run(&variant.keeping_nodes())?,
+        nodes: &variant.lost,
+        stranded: &[],
+        held: &Default::default(),
+    };
+    Ok(!loss.outages().is_empty())
+}
+
 /// The first of some orders of pods in which not everything runs without these nodes.
 fn first_failure(
     cluster: &Cluster,
     gone: &[ContainerId],
     orders: &[u64],
-) -> io::Result<Option<u64>> {
+) -> Result<Option<u64>, Error> {
     let passed = map_while(orders, |order| {
         Ok(all_run_in(cluster, gone, &[*order])?.then_some(()))
     })?;
@@ -286,7 +480,7 @@ struct Needs {
 }
 
 impl Needs {
-    fn new(cluster: &Cluster, before: &JobsOutcome) -> Self {
+    fn new(cluster: &Cluster, before: &JobsOutcome, stay: &FixedBitSet) -> Self {
         let workload = cluster.workload();
         let container = cluster.container();
         let resources = 0..workload.resources.len();
@@ -335,12 +529,9 @@ impl Needs {
                 .max(1);
             }
         }
-        let stay = (0..container.len())
-            .filter(|node| cluster.directory.is_control_plane(*node))
-            .collect();
         Self {
             amounts: container.nodes().map(amounts).collect(),
-            stay,
+            stay: stay.clone(),
             sets,
         }
     }

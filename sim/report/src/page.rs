@@ -24,7 +24,6 @@ use crate::style;
 
 pub use modules::Module;
 
-pub mod answer;
 pub mod comparison;
 pub mod profile;
 pub mod study;
@@ -246,6 +245,11 @@ pub struct Sheet<'a> {
 
 /// The rule of a page that may send requests to its own server.
 const CONNECT: &str = " connect-src 'self';";
+
+/// A self-contained page in the same style. Its script gets `data` from `readData()`.
+pub fn standalone(sheet: &Sheet<'_>, data: &impl Serialize) -> String {
+    composed(sheet, data, "")
+}
 
 /// A page for a server, in the same style. It may only send requests to that server.
 pub fn served(sheet: &Sheet<'_>, data: &impl Serialize) -> String {

@@ -1,7 +1,7 @@
 //! Prints answers: the sentence, then the details, then how sure it is.
 
-use huddle_kubernetes::question::{Answer, Case, Group};
-use itertools::chain;
+use huddle_kubernetes::question::{Answer, Case, Group, Verdict};
+use itertools::{Itertools, chain};
 
 use crate::console::{FAINT, GOOD, STRONG, WRONG, printable, styled, styled_name};
 use crate::table::aligned;
@@ -9,7 +9,7 @@ use crate::wording::{at_most, count, counted, list, only_if, wrapped};
 
 /// The most groups of pods of a case, and the most names of a group: of several cases, of one, and
 /// of one with a single group.
-const MOST: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
+const MAX_GROUPS_AND_NAMES: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
 const MAX_WARNINGS: usize = 5;
 
 /// The answer as one line of JSON.
@@ -25,49 +25,59 @@ pub fn json_line(answer: &Answer, changes: Option<&[String]>, warnings: &[String
 
 /// The answer in one sentence.
 pub fn sentence(answer: &Answer) -> String {
-    styled_name(if answer.yes { GOOD } else { WRONG }, &answer.answer)
+    let style = match answer.verdict {
+        Verdict::Yes => GOOD,
+        Verdict::CannotTell => STRONG,
+        Verdict::No => WRONG,
+    };
+    styled_name(style, &answer.answer)
 }
 
 /// The answer with everything that is behind it.
 pub fn whole(answer: &Answer, changes: Option<&[String]>, warnings: &[String]) -> String {
     let mut text = format!("{}\n", sentence(answer));
     let (most_groups, most_names) = match &answer.cases[..] {
-        [case] => MOST[if case.groups.len() == 1 { 2 } else { 1 }],
-        _ => MOST[0],
+        [case] => MAX_GROUPS_AND_NAMES[if case.groups.len() == 1 { 2 } else { 1 }],
+        _ => MAX_GROUPS_AND_NAMES[0],
     };
-    if let [first, _, ..] = &answer.cases[..] {
-        let head = chain([String::new()], first.numbers.keys().cloned()).collect();
-        let row = |case: &Case| {
-            chain(
-                [printable(&case.about)],
-                case.numbers.values().copied().map(count),
-            )
-            .collect()
-        };
-        text += &format!(
-            "\n{}",
-            aligned(
-                &Vec::from_iter(chain([head], answer.cases.iter().map(row))),
-                1
-            )
-        );
+    if answer.cases.len() > 1 {
+        text += &format!("\n{}", overview(&answer.cases));
     }
-    for case in answer.cases.iter().filter(|case| !case.groups.is_empty()) {
+    for case in &answer.cases {
+        // What was simulated despite a doubt is not established, so it is not shown.
+        if case.groups.is_empty() || case.verdict == Verdict::CannotTell {
+            continue;
+        }
         let about = only_if(
             answer.cases.len() > 1,
             format!("  {}\n", styled_name(STRONG, &case.about)),
         );
-        let groups = case
-            .groups
-            .iter()
-            .map(|found| group(found, &answer.counted, most_names));
+        let groups = case.groups.iter().map(|found| group(found, most_names));
         let rest = |more| {
             format!(
                 "  and {} more: --page and --format json have all\n",
                 count(more)
             )
         };
-        text += &format!("\n{about}{}", at_most(most_groups, groups, rest).concat());
+        let outages = case.outages.iter().map(|outage| {
+            let lines = wrapped(&printable(&outage.to_string()));
+            lines
+                .iter()
+                .map(|line| format!("  {}\n", styled(WRONG, line)))
+                .collect::<String>()
+        });
+        // The first line has named those of a single case, unless they are many.
+        let is_named = answer.cases.len() == 1 && case.outages.len() <= 2;
+        let outages = at_most(
+            most_groups,
+            outages.take(if is_named { 0 } else { usize::MAX }),
+            rest,
+        )
+        .concat();
+        text += &format!(
+            "\n{about}{outages}{}",
+            at_most(most_groups, groups, rest).concat()
+        );
     }
     if let Some(changes) = changes {
         let head = if changes.is_empty() {
@@ -92,17 +102,43 @@ pub fn whole(answer: &Answer, changes: Option<&[String]>, warnings: &[String]) -
     let sure = sure(answer, &warnings)
         .into_iter()
         .flat_map(|line| wrapped(&printable(&line)));
-    text + "\n"
-        + &sure
-            .map(|line| format!("  {}\n", styled(FAINT, line)))
-            .collect::<String>()
+    let sure: String = sure
+        .map(|line| format!("  {}\n", styled(FAINT, line)))
+        .collect();
+    text + &only_if(!sure.is_empty(), format!("\n{sure}"))
 }
 
-fn group(group: &Group, counted: &str, most_names: usize) -> String {
+/// A table with a row for each case.
+fn overview(cases: &[Case]) -> String {
+    let head = [String::new(), "safe".to_owned()];
+    let names = cases[0].numbers.keys().map(|name| name.replace('_', " "));
+    let rows = cases.iter().map(|case| {
+        let verdict = match case.verdict {
+            Verdict::Yes => "yes",
+            Verdict::CannotTell => "?",
+            Verdict::No => "no",
+        };
+        let numbers = case.numbers.iter().map(|(name, number)| {
+            if case.verdict == Verdict::CannotTell && name != "nodes" {
+                "?".to_owned()
+            } else {
+                count(*number)
+            }
+        });
+        chain([printable(&case.about), verdict.to_owned()], numbers).collect()
+    });
+    aligned(
+        &chain([chain(head, names).collect()], rows).collect_vec(),
+        1,
+    )
+}
+
+fn group(group: &Group, most_names: usize) -> String {
     let Group {
         of,
         count: number,
         total,
+        state,
         why,
         nearest,
         names,
@@ -124,7 +160,7 @@ fn group(group: &Group, counted: &str, most_names: usize) -> String {
         .filter(|detail| !detail.is_empty())
         .flat_map(|detail| wrapped(detail));
     let head = format!(
-        "  {}: {} of {} {counted}\n",
+        "  {}: {} of {} {state}\n",
         styled_name(STRONG, of),
         count(*number),
         count(*total)
@@ -139,7 +175,9 @@ pub fn sure(
         orders,
         alike,
         missing,
-        ..
+        cases,
+        verdict,
+        answer,
     }: &Answer,
     warnings: &[String],
 ) -> Vec<String> {
@@ -162,6 +200,17 @@ pub fn sure(
             )
         }
     }];
+    if *verdict == Verdict::CannotTell {
+        lines.clear();
+    }
+    let doubts = cases.iter().flat_map(|case| &case.doubts).unique();
+    let doubts = doubts.filter(|doubt| !answer.contains(*doubt));
+    let doubts = doubts
+        .map(|doubt| format!("In doubt: {doubt}."))
+        .collect_vec();
+    lines.extend(at_most(MAX_WARNINGS, doubts.into_iter(), |more| {
+        format!("{} more: --format json has all.", counted(more, "doubt"))
+    }));
     if !missing.is_empty() {
         let kinds = list(missing);
         lines.push(format!(

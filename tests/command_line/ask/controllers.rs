@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::objects::{ask_about, object};
+use super::objects::{ask_about, json_about, object};
 use super::{Cluster, answer, cores};
 
 /// A controller whose pods have the label `app: NAME` and one container, with more fields of its
@@ -24,7 +24,7 @@ pub fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str;
 
 /// Whether `ask pending` finds room for all pods.
 pub fn all_fit(cluster: Cluster, objects: &[&str]) -> bool {
-    ask_about(cluster, &objects.concat(), "pending").1 == Some(0)
+    json_about(cluster, &objects.concat(), "pending")["cases"][0]["numbers"]["waiting"] == 0
 }
 
 #[test]
@@ -279,14 +279,14 @@ fn a_job_of_a_cronjob_keeps_its_progress() {
 }
 
 #[test]
-fn another_scheduler_places_pods_again_that_it_has_placed_before() {
+fn what_another_scheduler_will_do_is_open_but_its_pending_pods_wait() {
     let mut spec = cores("1");
     spec["schedulerName"] = "volcano".into();
     let cluster = |nodes: &[&str]| Cluster::with(&["a"], 2).deploy("train", spec.clone(), nodes);
     let other = object("v1", "ConfigMap", "nothing", "");
     let (text, code) = ask_about(cluster(&["a-0"]), &other, "lose a-0");
     assert!(
-        code == Some(0) && text.contains("scheduler volcano"),
+        code == Some(4) && text.contains("scheduler volcano"),
         "{text}"
     );
     let (text, code) = ask_about(cluster(&["a-0", ""]), &other, "pending");
@@ -538,7 +538,7 @@ fn a_statefulset_leaves_new_pods_to_the_scheduler_of_its_template() {
     let objects = set + &pod("db-0", ("StatefulSet", "db"), (1, "a-0"), RUNS);
     let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects, "lose a-0");
     assert!(
-        code == Some(1) && text.contains("left to the scheduler volcano"),
+        code == Some(4) && text.contains("left to the scheduler volcano"),
         "{text}"
     );
 }

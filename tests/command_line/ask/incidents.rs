@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::Cluster;
 use super::controllers::{DELETED, RUNS, all_fit, controller, pod, saved, web_on};
-use super::objects::{ask_about, object};
+use super::objects::{Drain, ask_about, drain, lost_with, object};
 
 /// Three nodes of a zone, of which the first is not ready.
 fn with_a_silent_node() -> Cluster {
@@ -16,7 +16,7 @@ fn with_a_silent_node() -> Cluster {
 #[test]
 fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again_only_if_that_is_lost()
  {
-    let ask = |cores: u32, question| {
+    let ask = |cores: u32, node| {
         let set = saved(&controller(
             "StatefulSet",
             "db",
@@ -25,13 +25,10 @@ fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again
         ));
         let db = |name, place, state| pod(name, ("StatefulSet", "db"), place, state);
         let pods = db("db-0", (cores, "a-0"), [DELETED, "Running"]) + &db("db-1", (3, "a-1"), RUNS);
-        ask_about(with_a_silent_node(), &(set + &pods), question).1
+        lost_with(with_a_silent_node(), &(set + &pods), node)
     };
-    assert_eq!(
-        [ask(5, "lose node/a-0"), ask(3, "lose node/a-0")],
-        [Some(1), Some(0)]
-    );
-    assert_eq!([ask(3, "lose node/a-1"), ask(3, "upgrade")], [Some(0); 2]);
+    assert_eq!([ask(5, "node/a-0"), ask(3, "node/a-0")], [1, 0]);
+    assert_eq!(ask(3, "node/a-1"), 0);
 }
 
 #[test]
@@ -52,10 +49,7 @@ fn the_loss_of_one_silent_node_does_not_free_the_pod_of_another() {
     });
     let mut cluster = with_a_silent_node();
     cluster.items[1]["status"] = cluster.items[0]["status"].clone();
-    assert_eq!(
-        ask_about(cluster, &(set + &pods.concat()), "lose node/a-1").1,
-        Some(0)
-    );
+    assert_eq!(lost_with(cluster, &(set + &pods.concat()), "a-1"), 0);
 }
 
 #[test]
@@ -117,9 +111,12 @@ fn a_pod_that_has_not_started_on_its_node_does_not_count_for_a_budget() {
     );
     let code = |phase| {
         let pods = web_on(&["a-0", "a-1"]).replacen("Running", phase, 1);
-        ask_about(Cluster::with(&["a"], 3), &(pods + &budget), "upgrade").1
+        drain(Cluster::with(&["a"], 3), &(pods + &budget))
     };
-    assert_eq!(["Running", "Pending"].map(code), [Some(0), Some(1)]);
+    assert_eq!(
+        ["Running", "Pending"].map(code),
+        [Drain::Allowed, Drain::Blocked]
+    );
 }
 
 #[test]

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::Cluster;
 use super::controllers::{RUNS, all_fit, controller, job, pod, saved, web_on};
-use super::objects::{ask_about, object};
+use super::objects::{Drain, ask_about, drain, object};
 
 /// A saved Deployment `web` with two pods of one core each.
 fn saved_web() -> String {
@@ -70,7 +70,8 @@ fn a_manifest_starts_a_finished_job_again_only_as_a_hook_of_helm() {
 #[test]
 fn a_replaced_pod_leaves_its_volume_and_its_room_and_can_still_be_named() {
     let claim = "spec: {accessModes: [ReadWriteOncePod], volumeName: disk}";
-    let claim = object("v1", "PersistentVolumeClaim", "data", claim);
+    let disk = "---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}}\n";
+    let claim = object("v1", "PersistentVolumeClaim", "data", claim) + disk;
     let volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
     let web = |requests, own| controller("Deployment", "web", requests, [own, volumes]);
     let old = pod("old", ("Deployment", "web"), (4, "a-0"), RUNS)
@@ -1001,16 +1002,14 @@ fn a_budget_that_cannot_count_its_pods_needs_a_manifest_with_a_minimum() {
             "status: {conditions: [{reason: SyncFailed}]}",
         ));
     let code = |spec| {
-        ask_about(
+        drain(
             Cluster::with(&["a"], 3),
             &(before.clone() + &budget(spec, "")),
-            "upgrade",
         )
-        .1
     };
     assert_eq!(
         [code("maxUnavailable: 2"), code("minAvailable: 1")],
-        [Some(1), Some(0)]
+        [Drain::Blocked, Drain::Allowed]
     );
 }
 

@@ -63,10 +63,7 @@ fn workloads_that_fit_the_same_nodes_share_one_attribute() {
         [3, 2, 0],
         "{scenario}"
     );
-    assert_eq!(
-        answer(&place, "lose node/a-0").0,
-        "No: if node a-0 is lost, 2 of 2 pods do not run again."
-    );
+    assert_eq!(super::lost(&place, "node/a-0"), 2);
 }
 
 #[test]
@@ -173,12 +170,12 @@ fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
     );
     assert_eq!(
         pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0,
-        "1 of 1 pod waits."
+        "1 of 3 pods waits."
     );
     let (line, _) = pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1"));
     assert_eq!(
         line,
-        "2 of 3 pods wait. There is room for 1 more without a node yet."
+        "2 of 3 pods wait. 1 other pod has no node yet, but will get one."
     );
 }
 
@@ -212,9 +209,42 @@ pub(super) fn object(version: &str, kind: &str, name: &str, fields: &str) -> Str
 pub(super) fn ask_about(cluster: Cluster, objects: &str, question: &str) -> (String, Option<i32>) {
     let place = cluster.place();
     std::fs::write(place.path("more.yaml"), objects).unwrap();
-    let ended = place.run(&format!("ask {question} -f cluster.json -f more.yaml"));
+    let more = if objects.is_empty() {
+        ""
+    } else {
+        " -f more.yaml"
+    };
+    let ended = place.run(&format!("ask {question} -f cluster.json{more}"));
     assert!(ended.error.is_empty(), "{ended:?}");
     (ended.output, ended.code)
+}
+
+/// The same answer in JSON.
+pub(super) fn json_about(cluster: Cluster, objects: &str, question: &str) -> Value {
+    let (line, _) = ask_about(cluster, objects, &format!("{question} --format json"));
+    serde_json::from_str(&line).unwrap()
+}
+
+/// How many pods do not run again if these nodes are lost.
+pub(super) fn lost_with(cluster: Cluster, objects: &str, nodes: &str) -> u64 {
+    let answer = json_about(cluster, objects, &format!("lose {nodes}"));
+    answer["cases"][0]["numbers"]["lost"].as_u64().unwrap()
+}
+
+/// Whether disruption budgets let every node be drained.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Drain {
+    Allowed,
+    Blocked,
+}
+
+pub(super) fn drain(cluster: Cluster, objects: &str) -> Drain {
+    let groups = json_about(cluster, objects, "shrink")["cases"][0]["groups"].to_string();
+    if groups.contains("allows no eviction") {
+        Drain::Blocked
+    } else {
+        Drain::Allowed
+    }
 }
 
 #[test]
@@ -293,7 +323,7 @@ fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it
             ),
         );
         let pod = made_pod(
-            "name: db",
+            "name: db, ownerReferences: [{kind: Database, name: db, controller: true}]",
             1,
             &format!("nodeName: a-0, volumes: [{{name: v, {volume}}}]"),
             "",
@@ -341,8 +371,8 @@ fn a_stateful_set_can_grow_although_kubectl_prints_its_template_of_claims_as_pen
 }
 
 #[test]
-fn budgets_that_allow_no_eviction_stop_an_upgrade() {
-    let upgrade = |bound: &str, has_other| {
+fn budgets_that_allow_no_eviction_block_a_drain() {
+    let with = |bound: &str, has_other| {
         let cluster = Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0", "a-1", "a-2"]);
         let budget = format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {bound}}}");
         let cluster = if has_other {
@@ -350,22 +380,20 @@ fn budgets_that_allow_no_eviction_stop_an_upgrade() {
         } else {
             cluster
         };
-        let (text, code) = ask_about(
+        drain(
             cluster,
             &object("policy/v1", "PodDisruptionBudget", "more", &budget),
-            "upgrade",
-        );
-        (text.contains("allows no eviction"), code)
+        )
     };
-    assert_eq!(upgrade("minAvailable: 1", false), (false, Some(0)));
+    assert_eq!(with("minAvailable: 1", false), Drain::Allowed);
     assert_eq!(
-        [upgrade("minAvailable: 1", true), upgrade("", false)],
-        [(true, Some(1)); 2]
+        [with("minAvailable: 1", true), with("", false)],
+        [Drain::Blocked; 2]
     );
 }
 
 /// A budget for the pods of `web`, with these fields.
-fn budget_of_web(fields: &str) -> String {
+pub(super) fn budget_of_web(fields: &str) -> String {
     object(
         "policy/v1",
         "PodDisruptionBudget",
@@ -391,29 +419,28 @@ fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
             "nodeName: a-0",
             &format!("phase: {phase}"),
         );
-        ask_about(
-            one_on_each_node(),
-            &(pod + &budget_of_web(bound)),
-            "upgrade",
-        )
-        .1
+        drain(one_on_each_node(), &(pod + &budget_of_web(bound)))
     };
-    assert_eq!(code("Job", "Succeeded", "maxUnavailable: 1"), Some(1));
-    assert_eq!(code("DaemonSet", "Running", "maxUnavailable: 1"), Some(1));
-    assert_eq!(code("Job", "Succeeded", "minAvailable: 2"), Some(0));
+    assert_eq!(
+        code("Job", "Succeeded", "maxUnavailable: 1"),
+        Drain::Blocked
+    );
+    assert_eq!(
+        code("DaemonSet", "Running", "maxUnavailable: 1"),
+        Drain::Blocked
+    );
+    assert_eq!(code("Job", "Succeeded", "minAvailable: 2"), Drain::Allowed);
 }
 
 #[test]
 fn a_relative_budget_refers_to_what_controllers_ask_for() {
     let single = made_pod("name: debug, labels: {app: web}", 1, "nodeName: a-0", "");
     assert_eq!(
-        ask_about(
+        drain(
             one_on_each_node(),
-            &(single + &budget_of_web("maxUnavailable: 1")),
-            "upgrade"
-        )
-        .1,
-        Some(0)
+            &(single + &budget_of_web("maxUnavailable: 1"))
+        ),
+        Drain::Allowed
     );
 
     let mut cluster = one_on_each_node();
@@ -424,10 +451,10 @@ fn a_relative_budget_refers_to_what_controllers_ask_for() {
     let (text, _) = ask_about(
         cluster,
         &budget_of_web("maxUnavailable: 1").replace("app: web", "role: replica"),
-        "upgrade",
+        "lose a-1",
     );
     assert!(
-        text.contains("1 of 2 copies stays up, and it asks for 2"),
+        text.contains("1 of 2 pods, below its disruption budget of 2"),
         "{text}"
     );
 }
@@ -442,10 +469,8 @@ fn the_pod_of_a_suspended_job_does_not_block_a_budget() {
         ["labels: {app: web},", "Running"],
     );
     let dump = saved(&job(["", "", ""])) + &running + &budget_of_web("maxUnavailable: 1");
-    let blocks = |manifest: &str| {
-        let (text, _) = ask_about(one_on_each_node(), &(dump.clone() + manifest), "upgrade");
-        text.contains("allows no eviction")
-    };
+    let blocks =
+        |manifest: &str| drain(one_on_each_node(), &(dump.clone() + manifest)) == Drain::Blocked;
     assert!(blocks("") && !blocks(&job(["", "suspend: true", ""])));
 }
 
@@ -453,49 +478,36 @@ fn the_pod_of_a_suspended_job_does_not_block_a_budget() {
 fn a_budget_covers_pods_by_their_hash_but_no_cron_job_between_its_runs() {
     let budget = budget_of_web("minAvailable: 3");
     let by_hash = |hash| {
-        ask_about(
+        drain(
             one_on_each_node(),
             &budget.replace("app: web", &format!("pod-template-hash: {hash}")),
-            "upgrade",
         )
-        .1
     };
-    assert_eq!([by_hash("5d"), by_hash("6e")], [Some(1), Some(0)]);
+    assert_eq!(
+        [by_hash("5d"), by_hash("6e")],
+        [Drain::Blocked, Drain::Allowed]
+    );
 
     let template = "spec: {jobTemplate: {spec: {template: {metadata: {labels: {app: report}}}}}}";
     let objects = object("batch/v1", "CronJob", "report", template)
         + &budget.replace("app: web", "app: report");
-    assert_eq!(
-        ask_about(one_on_each_node(), &objects, "upgrade").1,
-        Some(0)
-    );
+    assert_eq!(drain(one_on_each_node(), &objects), Drain::Allowed);
 }
 
 #[test]
-fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go() {
-    let upgrade = |policy: &str| {
+fn pods_of_which_none_is_ready_block_a_drain_unless_their_budget_lets_them_go() {
+    let with = |policy: &str| {
         let mut cluster = one_on_each_node();
         let status = serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
         for pod in &mut cluster.items[4..] {
             pod["status"] = status.clone();
         }
-        ask_about(
-            cluster,
-            &budget_of_web(&format!(
-                "maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}"
-            )),
-            "upgrade",
-        )
+        let fields = format!("maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}");
+        drain(cluster, &budget_of_web(&fields))
     };
-    let kept = upgrade("IfHealthyBudget");
-    let gone = upgrade("AlwaysAllow");
-    assert!(
-        kept.0.contains("no copy is ready") && kept.1 == Some(1),
-        "{kept:?}"
-    );
-    assert!(
-        gone.0.contains("3 pods are not ready") && gone.1 == Some(0),
-        "{gone:?}"
+    assert_eq!(
+        ["IfHealthyBudget", "AlwaysAllow"].map(with),
+        [Drain::Blocked, Drain::Allowed]
     );
 }
 
@@ -504,8 +516,8 @@ fn a_manifest_without_replicas_does_not_loosen_a_budget() {
     let mut cluster = one_on_each_node();
     cluster.items[3]["spec"]["replicas"] = Value::Null;
     assert_eq!(
-        ask_about(cluster, &budget_of_web("maxUnavailable: 0"), "upgrade").1,
-        Some(1)
+        drain(cluster, &budget_of_web("maxUnavailable: 0")),
+        Drain::Blocked
     );
 }
 
@@ -553,11 +565,6 @@ fn a_job_fails_if_it_loses_more_pods_than_it_has_retries() {
         )
     };
     let lose = |spec| ask(spec, "lose node/a-0");
-    // They move to the other node, and stop again when that is upgraded.
-    assert_eq!(
-        ["backoffLimit: 5", "backoffLimit: 6"].map(|it| ask(it, "upgrade").1),
-        [Some(1), Some(0)]
-    );
     let (text, code) = lose("backoffLimit: 2");
     assert!(
         code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"),
@@ -662,19 +669,14 @@ fn the_next_pod_has_the_requests_of_its_template_and_what_was_added_to_the_newes
 fn what_the_cluster_says_of_a_budget_or_of_a_pod_is_not_passed_over() {
     let failed = budget_of_web("maxUnavailable: 1}, status: {conditions: [{reason: SyncFailed}]");
     assert_eq!(
-        ask_about(
-            one_on_each_node(),
-            &budget_of_web("maxUnavailable: 1"),
-            "upgrade"
-        )
-        .1,
-        Some(0)
+        drain(one_on_each_node(), &budget_of_web("maxUnavailable: 1")),
+        Drain::Allowed
     );
-    assert_eq!(ask_about(one_on_each_node(), &failed, "upgrade").1, Some(1));
+    assert_eq!(drain(one_on_each_node(), &failed), Drain::Blocked);
     let status = "conditions: [{type: PodScheduled, status: 'False', reason: Unschedulable}]";
     let (line, _) = pending_with(one_on_each_node(), &made_pod("name: stuck", 1, "", status));
     assert!(
-        line.ends_with("see `kubectl describe pod stuck -n shop`."),
+        line.starts_with("Cannot tell") && line.contains("pod/stuck -n shop"),
         "{line}"
     );
 }
@@ -705,24 +707,16 @@ fn of_a_key_that_a_manifest_repeats_the_last_one_counts() {
 
 #[test]
 fn fit_says_that_more_copies_could_preempt_others() {
-    let mut cluster = one_on_each_node().deploy("pause", cores("1"), &["a-0"]);
-    assert!(
-        !answer(
-            &Cluster {
-                items: cluster.items.clone()
-            }
-            .place(),
-            "fit deploy/web"
-        )
-        .0
-        .contains("preempting")
-    );
-    cluster.items[7]["spec"]["template"]["spec"]["priority"] = (-10).into();
-    assert!(
-        answer(&cluster.place(), "fit deploy/web")
-            .0
-            .ends_with("by preempting pods of a lower priority.")
-    );
+    let fit = |priority: i32| {
+        let mut pause = cores("2");
+        pause["priority"] = priority.into();
+        let cluster = Cluster::with(&["a"], 3)
+            .deploy("web", cores("3"), &["a-0"])
+            .deploy("pause", pause, &["a-1"]);
+        answer(&cluster.place(), "fit deploy/web").0
+    };
+    assert!(!fit(0).contains("preempting"));
+    assert!(fit(-10).ends_with("More may fit by preempting pods of a lower priority."));
 }
 
 #[test]
@@ -734,7 +728,7 @@ fn a_zone_of_which_only_a_tainted_node_is_left_holds_back_pods_that_must_spread(
     );
     cluster.items[3]["spec"] =
         serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
-    assert_eq!(answer(&cluster.place(), "lose node/b-0").1, Some(1));
+    assert_eq!(lost_with(cluster, "", "node/b-0"), 2);
 }
 
 #[test]
@@ -811,29 +805,30 @@ fn a_manifest_of_a_bound_claim_leaves_it_its_volume() {
         ),
     ];
     let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0");
-    assert!(code == Some(1) && text.contains("volumes"), "{text}");
+    assert!(
+        code == Some(1) && text.contains("its disk is on node a-0"),
+        "{text}"
+    );
 }
 
 #[test]
-fn an_answer_says_if_it_moves_pods_whose_disks_are_not_made_yet() {
-    let is_said = |mode: &str, question: &str| {
+fn whether_pods_can_move_whose_disks_are_not_provisioned_yet_is_open() {
+    let is_open = |mode: &str, question: &str| {
         let claim = format!("{{metadata: {{name: data}}, spec: {{accessModes: [{mode}]}}}}");
         let spec = format!(
             "spec: {{replicas: 2, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}",
             cores("1")
         );
-        let (text, _) = ask_about(
+        let (_, code) = ask_about(
             Cluster::with(&["a", "b"], 1),
-            &object("apps/v1", "StatefulSet", "db", &spec),
+            &(object("apps/v1", "StatefulSet", "db", &spec)
+                + &default_class("a, b", 2025).replace("in-a, b", "any")),
             question,
         );
-        text.lines()
-            .next()
-            .unwrap()
-            .contains("assumes that the volumes of statefulset/db -n shop can follow")
+        code == Some(4)
     };
-    assert!(is_said("ReadWriteOnce", "lose --each zone") && is_said("ReadWriteOnce", "shrink"));
-    assert!(!is_said("ReadWriteMany", "lose --each zone") && !is_said("ReadWriteOnce", "pending"));
+    assert!(is_open("ReadWriteOnce", "lose --each zone") && is_open("ReadWriteOnce", "shrink"));
+    assert!(!is_open("ReadWriteMany", "lose --each zone") && !is_open("ReadWriteOnce", "pending"));
 }
 
 #[test]
@@ -1036,8 +1031,8 @@ fn a_pod_that_was_made_larger_than_its_template_is_reported() {
         cluster.items[3]["spec"]["containers"] = cores(has)["containers"].take();
         cluster
             .place()
-            .run("ask lose node/a-0 -f cluster.json")
-            .output
+            .run("import cluster.json")
+            .error
             .contains("request more than its")
     };
     assert_eq!([is_reported("1"), is_reported("3")], [false, true]);
@@ -1120,21 +1115,21 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
         let objects = object("apps/v1", "StatefulSet", "db", &spec)
             + &budget_of_web(&format!("minAvailable: {available}"))
             + &pods.iter().enumerate().map(pod).collect::<String>();
-        ask_about(cluster, &objects, "upgrade").1
+        drain(cluster, &objects)
     };
     let first = ("a-1", "True");
     let second = ("a-2", "True");
     assert_eq!(
         code(&[first, second, ("a-3", "True")], 2, "Parallel"),
-        Some(0)
+        Drain::Allowed
     );
     assert_eq!(
         code(&[first, second, ("a-0", "False")], 2, "Parallel"),
-        Some(1)
+        Drain::Blocked
     );
     assert_eq!(
         ["Parallel", "OrderedReady"].map(|policy| code(&[first, ("a-2", "False")], 1, policy)),
-        [Some(0), Some(1)]
+        [Drain::Allowed, Drain::Blocked]
     );
 }
 
@@ -1147,7 +1142,7 @@ fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
         );
         let objects =
             object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
-        ask_about(one_on_each_node(), &objects, "upgrade").1
+        drain(one_on_each_node(), &objects)
     };
     assert_eq!(
         [
@@ -1155,47 +1150,7 @@ fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
             code("web", "all"),
             code("web", "none")
         ],
-        [Some(0), Some(1), Some(0)]
-    );
-}
-
-#[test]
-fn an_upgrade_says_how_many_pods_wait_already() {
-    let cluster = one_on_each_node().deploy("large", cores("5"), &["", ""]);
-    let (text, _) = answer(&cluster.place(), "upgrade");
-    assert!(text.ends_with(" 2 pods wait already."), "{text}");
-}
-
-#[test]
-fn a_budget_that_breaks_in_place_of_another_is_a_change() {
-    let place = |strict: &str| {
-        let deploy = |cluster: Cluster, (name, nodes): &(&str, [&str; 2])| {
-            let available = if ["first", strict].contains(name) {
-                2
-            } else {
-                1
-            };
-            cluster
-                .deploy(name, cores("3"), nodes)
-                .with_budget(name, available)
-        };
-        let all = [
-            ("first", ["a-0", "a-1"]),
-            ("second", ["a-2", "a-3"]),
-            ("third", ["a-4", "a-5"]),
-        ];
-        all.iter().fold(Cluster::with(&["a"], 6), deploy).place()
-    };
-    let earlier = place("second").run("ask upgrade -f cluster.json --format json");
-    let now = place("third");
-    std::fs::write(now.path("earlier.json"), earlier.output).unwrap();
-    let text = now
-        .run("ask upgrade -f cluster.json --against earlier.json")
-        .output;
-    assert!(
-        text.contains("third -n shop is in trouble now")
-            && text.contains("second -n shop is no longer"),
-        "{text}"
+        [Drain::Allowed, Drain::Blocked, Drain::Allowed]
     );
 }
 
@@ -1249,29 +1204,17 @@ fn during_a_rollout_each_version_counts_for_its_own_budget() {
                 &format!("spec: {{{selector}, minAvailable: {least}}}"),
             )
         };
-        ask_about(
-            rolling_out(5),
-            &(budget("old", old) + &budget("new", 1)),
-            "upgrade",
-        )
-        .1
+        drain(rolling_out(5), &(budget("old", old) + &budget("new", 1)))
     };
-    assert_eq!([code(2), code(3)], [Some(0), Some(1)]);
+    assert_eq!([code(2), code(3)], [Drain::Allowed, Drain::Blocked]);
 }
 
 #[test]
 fn the_extra_pods_of_a_paused_rollout_do_not_raise_what_a_budget_asks_for() {
     let mut cluster = rolling_out(4);
     cluster.items[5]["spec"]["paused"] = true.into();
-    assert_eq!(
-        ask_about(
-            cluster,
-            &budget_of_web("maxUnavailable: 1"),
-            "upgrade --at-once 2"
-        )
-        .1,
-        Some(0)
-    );
+    let (text, code) = ask_about(cluster, &budget_of_web("maxUnavailable: 1"), "lose a-0 a-1");
+    assert_eq!(code, Some(0), "{text}");
 }
 
 #[test]
@@ -1279,7 +1222,7 @@ fn a_budget_covers_all_pods_of_a_manifest_that_gives_them_its_label() {
     let mut cluster = rolling_out(5);
     cluster.items[5]["metadata"]["creationTimestamp"].take();
     let budget = budget_of_web("minAvailable: 4").replace("app: web", "version: new");
-    assert_eq!(ask_about(cluster, &budget, "upgrade").1, Some(0));
+    assert_eq!(drain(cluster, &budget), Drain::Allowed);
 }
 
 #[test]
@@ -1306,7 +1249,7 @@ fn a_statefulset_whose_new_revision_is_not_ready_is_pointed_out() {
         let (text, _) = ask_about(
             Cluster::with(&["a"], 2),
             &(set + &pod(0, "True") + &pod(1, ready)),
-            "upgrade",
+            "lose a-0",
         );
         text.contains("no pod of the new revision of db is ready")
     };

@@ -8,13 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_stuck, next_requests};
+use super::{DIFFER, GOES_ON, Kind, NO_GANGS, is_on_silent_node, is_stuck, next_requests};
+use crate::directory::{Caveat, Doubt};
+use crate::import::Interest;
 use crate::import::admission::{HASH, REVISION};
 use crate::import::cluster::Cluster;
-use crate::import::object::{Object, Pod, PodSpec, is_not_ready, named};
+use crate::import::object::{Object, Pod, PodSpec, Selector, is_not_ready, named};
+use crate::import::objects::NAMESPACE_NAME;
 use crate::import::objects::{Identity, Objects, identity};
 use crate::import::owners::{Family, is_ordered, is_refused};
 use crate::import::quantity::exceeds;
+use crate::import::quotas::Quotas;
 
 /// The labels that tell the pods of a StatefulSet apart.
 const POD_NAMES: [&str; 2] = [
@@ -58,11 +62,9 @@ pub(super) fn displaced(
          }| {
             let name = &metadata.name;
             let other = spec.other_scheduler()?;
-            let consequence =
-                "follow the rules of the default scheduler here, which knows no gangs or queues";
+
             Some(format!(
-                "{place}: pods that the scheduler {other} has placed, such as {name}, \
-                 {consequence}"
+                "{place}: pods that the scheduler {other} has placed, such as {name}, {NO_GANGS}"
             ))
         },
     );
@@ -140,14 +142,9 @@ fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
         .map(|it| &*it.name)
 }
 
-/// What becomes of the pods that a manifest changes, and of needs that are not simulated. This also
-/// holds for DaemonSets.
+/// What becomes of the pods that a manifest changes. This also holds for DaemonSets.
 pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
     let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
-    let mut ports = specs
-        .clone()
-        .flat_map(|spec| &spec.containers)
-        .flat_map(|container| &container.ports);
     let warnings = [
         family
             .controller
@@ -206,25 +203,12 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
                  although a webhook may change that"
             )
         }),
-        specs
-            .clone()
-            .any(|spec| !spec.resource_claims.is_empty())
-            .then(|| {
-                format!("{name} claims devices, which are not counted here: it may run on any node")
-            }),
-        ports
-            .any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()))
-            .then(|| {
-                format!(
-                    "{name} needs ports of one address of its node; here, they are taken for all \
-                     addresses"
-                )
-            }),
     ];
     warnings.into_iter().flatten()
 }
 
-/// Warnings on what is not as the objects say.
+/// What is not as the objects say: warnings that bear on all answers, and caveats that only matter if
+/// these pods need a node.
 pub(super) fn differences(
     family: &Family,
     [kind, _, name]: &Identity,
@@ -232,7 +216,7 @@ pub(super) fn differences(
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
-) -> Vec<String> {
+) -> (Vec<String>, Vec<Caveat>) {
     let is_controlled = family.controller.is_some();
     let pods = family.pods.len();
     let wanted = family.wanted;
@@ -314,109 +298,155 @@ pub(super) fn differences(
         && outdated
             .iter()
             .any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
+    let caveats = [
+        (
+            None,
+            (is_sick && !outdated.is_empty()).then(|| {
+                format!(
+                    "no pod of the new revision of {name} is ready; in the cluster, its other \
+                     pods may start again with that revision, but here they are ready"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPending),
+            has_shrunk.then(|| {
+                format!(
+                    "old pods of {name} request more than its template; here, they keep their \
+                     requests if they start again, and new pods follow the template whatever the \
+                     `partition`"
+                )
+            }),
+        ),
+        (
+            None,
+            family
+                .pods
+                .iter()
+                .copied()
+                .chain(family.terminating())
+                .any(holds_up)
+                .then(|| {
+                    format!(
+                        "a pod of {name} is not ready, so in the cluster none with a higher \
+                         number is made again (OrderedReady); here, all are"
+                    )
+                }),
+        ),
+        (
+            Some(Doubt::IfMoved),
+            (is_rolled_out && !family.is_replaced).then(|| {
+                format!(
+                    "{name} is being rolled out, and its template selects or tolerates other \
+                     nodes than some of its pods; here, all follow the template if they start \
+                     again"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPlaced),
+            (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
+                format!(
+                    "only some pods of {name} have a node selector or a toleration that its \
+                     template lacks, as if the cluster adds it; here, none has it when it starts \
+                     again"
+                )
+            }),
+        ),
+        (
+            None,
+            made.clone()
+                .any(|own| {
+                    own.priority
+                        .is_some_and(|own| own != spec.priority.unwrap_or(0))
+                })
+                .then(|| {
+                    format!(
+                        "pods of {name} have another priority than new ones would get; here, all \
+                         have that of new ones"
+                    )
+                }),
+        ),
+        (
+            None,
+            doubtful_container(family, kind)
+                .filter(|_| makes_pods || family.is_replaced)
+                .map(|container| {
+                    format!(
+                        "the old pods of {name} have a container {container}, which its template \
+                         lacks; here, new pods get it too, as if the cluster adds it"
+                    )
+                }),
+        ),
+        (
+            None,
+            is_lowered.then(|| {
+                format!(
+                    "the template of {name} requests less than its pods, and so do new pods here; \
+                     if a VPA raises their requests, fewer fit"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPlaced),
+            has_more_rules.then(|| {
+                format!(
+                    "pods of {name} have more affinities or spread constraints than its template, \
+                     as if a webhook adds them; here, only those of the template hold"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPlaced),
+            (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
+                format!(
+                    "pods of {name} that are not made yet have no labels with their names or \
+                     numbers here, so rules that select by these miss them"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPending),
+            (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
+                format!(
+                    "the rules of {name} compare the names or numbers of pods; here, they hold \
+                     for pods with any name or number, so other pods may wait"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPending),
+            (family.has_outdated_pods(kind) && tells_revisions && !family.is_replaced).then(|| {
+                format!(
+                    "{name} is being rolled out, and its rules tell revisions apart; here, all \
+                     its pods count as one revision, so too many may wait"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfMoved),
+            (family.asks_for_more() && !family.is_replaced).then(|| {
+                format!(
+                    "pods of {name} request less than its template; here, they still do if they \
+                     start again"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPending),
+            (is_raised && !is_lowered).then(|| {
+                format!(
+                    "pods of {name} request more than its template, as after a resize; here, they \
+                     still do if they start again"
+                )
+            }),
+        ),
+    ];
     let warnings = [
-        (is_sick && !outdated.is_empty()).then(|| {
-            format!(
-                "no pod of the new revision of {name} is ready; in the cluster, its other pods \
-                 may start again with that revision, but here they are ready"
-            )
-        }),
-        has_shrunk.then(|| {
-            format!(
-                "old pods of {name} request more than its template; here, they keep their \
-                 requests if they start again, and new pods follow the template whatever the \
-                 `partition`"
-            )
-        }),
-        family
-            .pods
-            .iter()
-            .copied()
-            .chain(family.terminating())
-            .any(holds_up)
-            .then(|| {
-                format!(
-                    "a pod of {name} is not ready, so in the cluster none with a higher number is \
-                     made again (OrderedReady); here, all are"
-                )
-            }),
-        (is_rolled_out && !family.is_replaced).then(|| {
-            format!(
-                "{name} is being rolled out, and its template selects or tolerates other nodes \
-                 than some of its pods; here, all follow the template if they start again"
-            )
-        }),
-        (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
-            format!(
-                "only some pods of {name} have a node selector or a toleration that its template \
-                 lacks, as if the cluster adds it; here, none has it when it starts again"
-            )
-        }),
-        made.clone()
-            .any(|own| {
-                own.priority
-                    .is_some_and(|own| own != spec.priority.unwrap_or(0))
-            })
-            .then(|| {
-                format!(
-                    "pods of {name} have another priority than new ones would get; here, all have \
-                     that of new ones"
-                )
-            }),
-        doubtful_container(family, kind)
-            .filter(|_| makes_pods || family.is_replaced)
-            .map(|container| {
-                format!(
-                    "the old pods of {name} have a container {container}, which its template \
-                     lacks; here, new pods get it too, as if the cluster adds it"
-                )
-            }),
-        is_lowered.then(|| {
-            format!(
-                "the template of {name} requests less than its pods, and so do new pods here; if \
-                 a VPA raises their requests, fewer fit"
-            )
-        }),
         gains_rules.then(|| {
             format!(
                 "{name} is being rolled out, and its new pods have more affinities or spread \
                  constraints; the rollout may need more nodes than its pods do here"
-            )
-        }),
-        has_more_rules.then(|| {
-            format!(
-                "pods of {name} have more affinities or spread constraints than its template, as \
-                 if a webhook adds them; here, only those of the template hold"
-            )
-        }),
-        (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
-            format!(
-                "pods of {name} that are not made yet have no labels with their names or numbers \
-                 here, so rules that select by these miss them"
-            )
-        }),
-        (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
-            format!(
-                "the rules of {name} compare the names or numbers of pods; here, they hold for \
-                 pods with any name or number, so other pods may wait"
-            )
-        }),
-        (family.has_outdated_pods(kind) && tells_revisions && !family.is_replaced).then(|| {
-            format!(
-                "{name} is being rolled out, and its rules tell revisions apart; here, all its \
-                 pods count as one revision, so too many may wait"
-            )
-        }),
-        (family.asks_for_more() && !family.is_replaced).then(|| {
-            format!(
-                "pods of {name} request less than its template; here, they still do if they start \
-                 again"
-            )
-        }),
-        (is_raised && !is_lowered).then(|| {
-            format!(
-                "pods of {name} request more than its template, as after a resize; here, they \
-                 still do if they start again"
             )
         }),
         (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
@@ -430,9 +460,131 @@ pub(super) fn differences(
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
     ];
-    warnings
-        .into_iter()
-        .flatten()
-        .map(|warning| format!("{}: {warning}", family.model().place))
-        .collect()
+    let place = &family.model().place;
+    let warnings = warnings.into_iter().flatten();
+    (
+        warnings
+            .map(|warning| format!("{place}: {warning}"))
+            .collect(),
+        located(place, caveats),
+    )
+}
+
+/// The caveats that have a text.
+fn located(
+    place: &str,
+    caveats: impl IntoIterator<Item = (Option<Doubt>, Option<String>)>,
+) -> Vec<Caveat> {
+    let caveats = caveats.into_iter().filter_map(|(doubt, text)| {
+        Some(Caveat {
+            place: place.to_owned(),
+            text: text?,
+            doubt,
+        })
+    });
+    caveats.collect()
+}
+
+/// What pods need of a node, but is not simulated. This also holds for DaemonSets.
+pub(super) fn unsimulated_needs(family: &Family, name: &str) -> Vec<Caveat> {
+    let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
+    let has_devices = specs.clone().any(|spec| !spec.resource_claims.is_empty());
+    let mut volumes = specs.clone().flat_map(|spec| &spec.volumes);
+    let has_inline_disk = volumes.any(|volume| volume.iscsi.is_some());
+    let mut ports = specs
+        .flat_map(|spec| &spec.containers)
+        .flat_map(|it| &it.ports);
+    let has_host_ip = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
+    let caveats = [
+        (
+            Some(Doubt::IfPlaced),
+            has_devices.then(|| format!("{name} claims devices, which are not simulated")),
+        ),
+        (
+            Some(Doubt::IfPlaced),
+            has_inline_disk.then(|| {
+                format!(
+                    "{name} names a disk without a claim, whose zone and conflicts are not \
+                     simulated"
+                )
+            }),
+        ),
+        (
+            Some(Doubt::IfPending),
+            has_host_ip.then(|| {
+                format!(
+                    "{name} needs ports of one address of its node; here, they are taken for all \
+                     addresses"
+                )
+            }),
+        ),
+    ];
+    located(&family.model().place, caveats)
+}
+
+/// Doubts about whether pods are created and scheduled as they are here. The import has its own
+/// warnings about these, one for the whole cluster.
+pub(super) fn unsimulated_control(
+    family: &Family,
+    [kind, _, name]: &Identity,
+    interest: Interest,
+    objects: &Objects,
+    quotas: &Quotas,
+) -> Vec<Caveat> {
+    let model = family.model();
+    let scheduler = model.spec.other_scheduler().map(|scheduler| {
+        format!("{name} is left to the scheduler {scheduler}, which is not simulated")
+    });
+    let is_configured = objects.has_other("KubeSchedulerConfiguration");
+    let configuration =
+        is_configured.then(|| "the KubeSchedulerConfiguration is not simulated".to_owned());
+    // Operators keep their services running, but pods that run to completion may be left failed.
+    let is_custom =
+        family.controller.is_none() && kind != "Pod" && crate::directory::kind(kind).is_none();
+    let runs_once = ["Never", "OnFailure"].contains(&model.spec.restart_policy.as_str());
+    let controller = (is_custom && runs_once)
+        .then(|| format!("whether the {kind} {name} recreates a lost pod is up to its operator"));
+    let quota = family
+        .pods
+        .first()
+        .and_then(|pod| quotas.exceeded_by(pod))
+        .map(|quota| {
+            format!(
+                "the ResourceQuota {quota} is violated already, and may reject new pods of {name}"
+            )
+        });
+    let namespace_selectors = model
+        .spec
+        .pod_terms()
+        .flat_map(|term| &term.namespace_selector);
+    let mut labels = namespace_selectors.flat_map(Selector::labels);
+    let namespaces = (objects.namespaces.is_empty()
+        && labels.any(|(label, _)| label != NAMESPACE_NAME))
+    .then(|| {
+        format!("{name} selects namespaces by their labels (add `namespaces` to `kubectl get`)")
+    });
+    // A pod that another scheduler has not placed yet does wait, whatever its reasons are.
+    let is_about_now = matches!(interest, Interest::Waiting(_));
+    let caveats = [
+        (
+            Some(Doubt::IfPending),
+            scheduler.clone().filter(|_| !is_about_now),
+        ),
+        (Some(Doubt::IfPlaced), scheduler),
+        (Some(Doubt::IfPlaced), configuration),
+        (Some(Doubt::IfMoved), controller),
+        (Some(Doubt::IfMoved), quota),
+        (Some(Doubt::IfPlaced), namespaces.clone()),
+        (Some(Doubt::IfPending), namespaces),
+    ];
+    let mut caveats = located(&model.place, caveats);
+    for caveat in &model.spec.caveats {
+        // Running pods show what their RuntimeClass adds.
+        let is_shown = caveat.doubt == Some(Doubt::IfPlaced) && !family.pods.is_empty();
+        caveats.push(Caveat {
+            doubt: caveat.doubt.filter(|_| !is_shown),
+            ..caveat.clone()
+        });
+    }
+    caveats
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap};
 use huddle_problem::wording::counted;
 use itertools::Itertools;
 
-use super::differences::about_template;
+use super::differences::{about_template, unsimulated_needs};
 use super::{Replica, State, demand, held, next_requests};
 use crate::import::cluster::{Cluster, Node};
 use crate::import::object::{Affinity, PORT, Pod, PodSpec, Taint};
@@ -155,7 +155,13 @@ pub(super) fn add_missing<'o>(
             format!("pods of {name} request less than its template; here, they keep what they have")
         }),
     ];
-    let remarks = about_template(family, name).chain(remarks.into_iter().flatten());
+    let remarks = about_template(family, name)
+        .chain(
+            unsimulated_needs(family, name)
+                .into_iter()
+                .map(|it| it.text),
+        )
+        .chain(remarks.into_iter().flatten());
     warnings.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
     let waiting = full.iter().map(|_| Replica {
         pod: template,

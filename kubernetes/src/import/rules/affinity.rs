@@ -25,7 +25,7 @@ impl Writer<'_, '_> {
             };
             self.marked("beside", &nodes, None);
             if !kinds.is_empty() {
-                self.warning(
+                self.warn(
                     "pods of a DaemonSet count as those that it has to run near, and the others \
                      that do are left out",
                 );
@@ -61,7 +61,7 @@ impl Writer<'_, '_> {
             {
                 let (kinds, fixed) = self.selected(&[term], term);
                 if fixed.is_some() {
-                    self.warning("what it prefers about pods of a DaemonSet is left out");
+                    self.warn("what it prefers about pods of a DaemonSet is left out");
                 }
                 self.relate(is_near, term, &kinds, Some(*weight));
             }
@@ -76,7 +76,7 @@ impl Writer<'_, '_> {
         );
     }
 
-    pub(super) fn warning(&mut self, sentence: &str) {
+    pub(super) fn warn(&mut self, sentence: &str) {
         let warning = format!("{}: {}: {sentence}", self.kind.place, self.kind.name);
         if self.warnings.last() != Some(&warning) {
             self.warnings.push(warning);
@@ -120,7 +120,7 @@ impl Writer<'_, '_> {
             .enumerate()
             .any(|(node, is_near)| *is_near && !own.contains(&node))
         {
-            self.warning(&format!(
+            self.warn(&format!(
                 "its place depends on pods of a DaemonSet in the same {}; here, they still count \
                  after their nodes are lost",
                 short(label)

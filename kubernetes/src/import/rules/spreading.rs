@@ -49,7 +49,7 @@ impl Writer<'_, '_> {
                 });
                 let mut fixed = self.workload.fixed.iter().map(|(pod, _)| &pod.metadata);
                 if fixed.any(|pod| pod.namespace() == owner.namespace && selects(&pod.labels)) {
-                    self.warning(
+                    self.warn(
                         "its topology spread constraint also counts pods of a DaemonSet; here, \
                          they are left out",
                     );

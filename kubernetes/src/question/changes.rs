@@ -1,0 +1,114 @@
+//! Compares an answer with an earlier one to the same question.
+
+use std::collections::BTreeSet;
+
+use indexmap::IndexMap;
+use itertools::{Itertools, chain};
+
+use super::shrink::NOT_NEEDED;
+use super::{Answer, Case, Outage, Verdict, lose};
+
+impl Answer {
+    /// What is different from an earlier answer, one line each.
+    pub fn changes(&self, earlier: &Self) -> Vec<String> {
+        let answer = (self.answer != earlier.answer).then(|| format!("before: {}", earlier.answer));
+        let counts_before = earlier.counts();
+        let counts = self.counts();
+        let changed = chain(counts.keys(), counts_before.keys())
+            .unique()
+            .filter_map(|key| {
+                let before = counts_before.get(key).unwrap_or(&0);
+                let now = counts.get(key).unwrap_or(&0);
+                (before != now).then(|| format!("{key} {before} → {now}"))
+            });
+        let spare_before = earlier.spare_nodes();
+        let spare = self.spare_nodes();
+        let needed = spare_before
+            .difference(&spare)
+            .map(|node| format!("node {node} is no longer among those that can go"));
+        let freed = spare
+            .difference(&spare_before)
+            .map(|node| format!("node {node} can go now"));
+        chain!(answer, changed, needed, freed).collect()
+    }
+
+    /// Makes a no relative to an earlier answer: it stays one only if something got worse. The
+    /// cases keep their own verdicts, so that the result can be the next baseline.
+    pub fn judge_against(&mut self, earlier: &Self) {
+        if self.verdict != Verdict::No {
+            return;
+        }
+        let regression = self.cases.iter().find_map(|case| {
+            let worse = case
+                .outages
+                .iter()
+                .filter(|it| self.is_worse(case, it, earlier));
+            let worse = worse.cloned().collect_vec();
+            (!worse.is_empty()).then(|| lose::outage_in_words(case, &worse))
+        });
+        let has_outages = self.cases.iter().any(|case| !case.outages.is_empty());
+        if let Some(regression) = regression {
+            self.answer = format!("No, worse than before: {regression}.");
+        } else if !has_outages && (earlier.verdict != Verdict::No || self.more_wait(earlier)) {
+            // `pending` and `fit` say what is wrong already.
+        } else if let Some(undecided) = lose::undecided_in_words(&self.cases) {
+            self.verdict = Verdict::CannotTell;
+            self.answer = undecided;
+        } else {
+            self.verdict = Verdict::Yes;
+            let known = self.answer.trim_start_matches("No: ");
+            self.answer = format!("Yes: nothing got worse. As before, {known}");
+        }
+    }
+
+    /// Whether an outage is deeper than any that its workload had before, or one more than it had.
+    /// Pods move all the time, so one that has only moved to another case is no news.
+    fn is_worse(&self, case: &Case, outage: &Outage, earlier: &Self) -> bool {
+        let depth = |outage: &Outage| (outage.left, outage.until_deleted);
+        let before = earlier.outages_of(&outage.of);
+        let is_deeper = before.iter().all(|(_, known)| depth(outage) < depth(known));
+        let is_new = before.iter().all(|(known, _)| known.about != case.about);
+        is_deeper || is_new && self.outages_of(&outage.of).len() > before.len()
+    }
+
+    fn outages_of(&self, workload: &str) -> Vec<(&Case, &Outage)> {
+        let all = self
+            .cases
+            .iter()
+            .flat_map(|case| case.outages.iter().map(move |outage| (case, outage)));
+        all.filter(|(_, outage)| outage.of == workload).collect()
+    }
+
+    /// Whether some workload has more pods waiting than before.
+    fn more_wait(&self, earlier: &Self) -> bool {
+        let before = earlier.counts();
+        self.counts()
+            .iter()
+            .any(|(key, count)| key.ends_with(", waiting") && count > before.get(key).unwrap_or(&0))
+    }
+
+    /// The nodes that can go, if that was asked. Pods get new names all the time, so those say
+    /// nothing.
+    fn spare_nodes(&self) -> BTreeSet<&String> {
+        let groups = self.cases.iter().flat_map(|case| &case.groups);
+        groups
+            .filter(|group| group.state == NOT_NEEDED)
+            .flat_map(|group| &group.names)
+            .collect()
+    }
+
+    /// All numbers, by what they count.
+    fn counts(&self) -> IndexMap<String, u64> {
+        let mut counts = IndexMap::new();
+        for case in &self.cases {
+            for (name, number) in &case.numbers {
+                counts.insert(format!("{}: {name}", case.about), *number);
+            }
+            for group in &case.groups {
+                let key = format!("{}: {}, {}", case.about, group.of, group.state);
+                *counts.entry(key).or_default() += group.count;
+            }
+        }
+        counts
+    }
+}
