@@ -187,7 +187,7 @@ pub struct Owner {
     pub disk: Option<DiskLocation>,
     /// The CSI driver of each volume that one of these pods attaches to its node.
     pub csi_drivers: Vec<String>,
-    /// How many more of them quotas admit. Only known for [`Interest::More`](crate::import::Interest).
+    /// How many more of them quotas admit. Only known for the workload that `fit` is about.
     pub quota: Option<QuotaHeadroom>,
     /// What is not simulated for them.
     pub caveats: Vec<Caveat>,
@@ -387,8 +387,8 @@ impl Directory {
         let servers = with(&SERVER_ROLES);
         let etcd = with(&[ETCD]);
         let members = if etcd.is_empty() { &servers } else { &etcd };
-        let majority = fails(members, members.len() / 2 + 1).then_some("majority");
-        majority.or(fails(&servers, 1).then_some("API server"))
+        let quorum = fails(members, members.len() / 2 + 1).then_some("etcd quorum");
+        quorum.or(fails(&servers, 1).then_some("API server"))
     }
 
     fn has_role(&self, node: usize, roles: &[&str]) -> bool {

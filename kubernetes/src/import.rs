@@ -2,8 +2,10 @@
 //! pods run on them.
 //!
 //! ```text
-//! files ──▶ documents ──▶ objects ──▶ admission ──┬──▶ cluster (nodes, labels, taints)       ──┬──▶ rules ──▶ page ──▶ text ──▶ read back
-//!                                                 └──▶ kinds (controllers, pods and volumes) ──┘
+//! files ──▶ documents ──▶ objects ──▶ admission ──┬──▶ cluster (nodes, labels, taints)
+//!                                                 └──▶ workloads ──▶ kinds (with volumes, quotas)
+//!                                                                      │
+//!                                     plan ◀── scenario text ◀── rules ◀┘
 //! ```
 //!
 //! Objects are those that `kubectl get -o json` or `-o yaml` prints, and manifests. Selectors of
@@ -11,21 +13,21 @@
 //! scenario cannot express becomes a warning.
 
 mod admission;
+mod api;
 mod budgets;
 mod cluster;
 mod document;
 mod kinds;
 mod manifest;
 mod network;
-mod object;
 mod objects;
-mod owners;
-mod page;
 mod quantity;
 mod quotas;
 mod rules;
+mod scenario;
 mod selector;
 mod volumes;
+mod workloads;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -36,11 +38,11 @@ use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
 use crate::directory::{Directory, NodeBoundPods, Owner};
+pub(crate) use api::Selector;
 use cluster::Cluster;
 use huddle_scenario::NO_ATTRIBUTE;
 use huddle_scenario::graph_stitcher::Converted;
 use huddle_scenario::{source, writing};
-pub(crate) use object::Selector;
 use objects::Objects;
 
 /// The largest file of objects: some 400,000 pods.
@@ -50,7 +52,8 @@ const MAX_FILE_BYTES: u64 = 4 << 30;
 /// some node has now.
 const ASSUMED_ATTACH_LIMIT: usize = 8;
 
-/// What a plan is needed for.
+/// What a plan is needed for. It decides whether manifests replace running pods, and which pods
+/// count as alike.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Interest<'a> {
     /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too. Pods are of
@@ -175,29 +178,32 @@ fn convert(
             Some(hint),
         )]));
     }
-    let workload = kinds::gather(&objects, interest, &mut cluster, &mut warnings);
-    let rules = rules::of_all(&workload, &mut cluster, &objects, &mut warnings);
-    let text = page::write(
+    let all_pods = kinds::gather(&objects, interest, &mut cluster, &mut warnings);
+    let rules = rules::of_all(&all_pods, &mut cluster, &objects, &mut warnings);
+    let text = scenario::write(
         name,
         sources,
         &cluster,
-        &workload.kinds,
+        &all_pods.kinds,
         &rules,
         &mut warnings,
     );
     let changed_nodes = changed_nodes(&objects, &cluster);
     let attach_limits = attach_limits(&objects, &cluster);
-    let attached = workload.kinds.iter().flat_map(|kind| {
+    let attached = all_pods.kinds.iter().flat_map(|kind| {
         kind.running
             .iter()
             .cartesian_product(&kind.owner.csi_drivers)
     });
     let most_attached = attached.counts().into_values().max().unwrap_or(0);
-    let node_bound = workload.fixed.iter().map(|(pod, nodes)| NodeBoundPods {
-        namespace: pod.metadata.namespace().to_owned(),
-        labels: pod.metadata.labels.clone(),
-        count: nodes.len(),
-    });
+    let node_bound = all_pods
+        .node_bound
+        .iter()
+        .map(|(pod, nodes)| NodeBoundPods {
+            namespace: pod.metadata.namespace().to_owned(),
+            labels: pod.metadata.labels.clone(),
+            count: nodes.len(),
+        });
     let bytes = cluster
         .resources
         .into_iter()
@@ -220,9 +226,9 @@ fn convert(
             .iter()
             .positions(cluster::Node::is_cordoned)
             .collect(),
-        daemons: workload.daemons,
+        daemons: all_pods.daemons,
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
-        owners: workload
+        owners: all_pods
             .kinds
             .into_iter()
             .map(|kind| (kind.name, kind.owner))
@@ -235,7 +241,7 @@ fn convert(
     };
     if directory.owners.is_empty() {
         directory.owners.insert(
-            page::EXAMPLE.to_owned(),
+            scenario::EXAMPLE.to_owned(),
             Owner {
                 is_planned: true,
                 ..Owner::default()
@@ -251,9 +257,9 @@ fn changed_nodes(objects: &Objects, cluster: &Cluster) -> BTreeSet<usize> {
     if objects.controllers.values().any(|it| it.saved.is_some()) {
         return (0..cluster.nodes.len()).collect();
     }
-    let nodes = objects.machines.values();
-    let is_dump = nodes.clone().any(|node| !node.metadata.is_written());
-    let added = nodes.positions(|node| is_dump && node.metadata.is_written());
+    let nodes = objects.nodes.values();
+    let is_dump = nodes.clone().any(|node| !node.metadata.is_manifest());
+    let added = nodes.positions(|node| is_dump && node.metadata.is_manifest());
     let pods = objects.pods.values();
     let terminating =
         pods.filter(|pod| pod.metadata.deletion_timestamp.is_some() && !pod.has_ended());

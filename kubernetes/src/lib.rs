@@ -2,8 +2,8 @@
 //! it.
 //!
 //! ```text
-//! kubectl get -o json ──▶ import ──┬──▶ scenario text                  (huddle import)
-//!                                  └──▶ plan + directory ──▶ question  (huddle ask)
+//! kubectl get ──▶ import ──┬──▶ scenario text                           (huddle import)
+//!                          └──▶ plan, directory ──▶ question ──▶ page   (huddle ask)
 //! ```
 //!
 //! [`import`] translates API objects into a scenario. The [`directory`] keeps what a scenario does

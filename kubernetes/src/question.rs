@@ -2,8 +2,11 @@
 //! without.
 //!
 //! ```text
-//! plan ──▶ change (nodes lost, copies added) ──▶ runs of `central`, each in another order ──▶ Answer
+//! plan ──▶ variant (nodes lost, copies added) ──▶ runs of `central` in several orders ──▶ Answer
 //! ```
+//!
+//! An answer says only what was established. If a rule that is not simulated bears on the pods in
+//! question, its [`Verdict`] is "Cannot tell".
 //!
 //! Each question is a function. All of them let one scheduler place the jobs again, with the
 //! credits of the plan:
@@ -155,7 +158,7 @@ pub struct Variant {
 struct Start {
     /// See [`Cluster::awaited`].
     awaited: Vec<ContainerId>,
-    /// It is made when the start is needed for the second time: many never are, and a snapshot is
+    /// It is taken when the start is needed for the second time: many never are, and a snapshot is
     /// large.
     snapshot: Mutex<Option<Arc<Snapshot>>>,
 }
@@ -396,7 +399,7 @@ impl<'a> Cluster<'a> {
                 kind.held.take_if(|held| **held == *why);
             }
         }
-        // Those that run already come first, so that others can take their room.
+        // Those that run already come first, so that others can preempt them.
         let mut running = workload
             .kinds
             .iter()
@@ -559,8 +562,8 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// Says so if the answer is not about the cluster as it is, since pods that wait first take the
-    /// room of others.
+    /// Says so if the answer is not about the cluster as it is, since pods that wait first preempt
+    /// others.
     fn preempted_first(&self, order: u64) -> Result<Option<String>, Error> {
         if !self.workload().has_priorities()
             || self.jobs.len() == self.settled()

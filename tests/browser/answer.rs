@@ -34,6 +34,6 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
     );
     assert!(
         tab.text("#inspector")
-            .contains("no majority without zone a")
+            .contains("no etcd quorum without zone a")
     );
 }

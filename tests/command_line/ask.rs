@@ -596,7 +596,7 @@ fn a_server_that_is_not_ready_is_missing_from_the_majority() {
         }
         answer(&cluster.place(), "lose node/a-0")
             .0
-            .contains("no majority")
+            .contains("no etcd quorum")
     };
     assert_eq!([lose(&[4]), lose(&[3, 4])], [false, true]);
 }
@@ -815,7 +815,7 @@ fn answers_say_which_nodes_are_not_tried_and_when_the_control_plane_loses_its_ma
     };
     let text = lose(&[0, 2, 3]);
     assert!(
-        text.starts_with("Cannot tell") && text.contains("no majority without zone b"),
+        text.starts_with("Cannot tell") && text.contains("no etcd quorum without zone b"),
         "{text}"
     );
     let spread = lose(&[0, 2, 4]);
@@ -848,7 +848,7 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
         pending("1", host)
     );
     assert!(pending("1", zone).contains("pods of a DaemonSet in the same zone"));
-    assert!(pending("5", host).contains("agent has no room on the node a-0"));
+    assert!(pending("5", host).contains("agent does not fit on the node a-0"));
 }
 
 #[test]

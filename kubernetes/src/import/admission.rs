@@ -1,4 +1,4 @@
-//! What the API server fills in when pods are made, so that manifests become what
+//! What the API server fills in when pods are created, so that manifests become what
 //! `kubectl get pods` would print: defaults of a namespace (`LimitRange`), of a class
 //! (`PriorityClass`, `RuntimeClass`), and selectors that depend on the labels of the pod itself.
 //!
@@ -8,10 +8,10 @@ use std::collections::{HashMap, HashSet};
 
 use itertools::{Itertools, chain};
 
-use super::object::*;
+use super::api::*;
 use super::objects::{Objects, identity};
-use super::owners::{Family, families};
 use super::quantity::Amounts;
+use super::workloads::{Workload, workloads};
 use crate::directory::{Caveat, Doubt};
 
 /// The label that tells the revisions of a Deployment apart.
@@ -28,8 +28,8 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// Those that tell Jobs apart, also of the same name.
 const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
-/// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get
-/// the namespace and the place of their controllers.
+/// Fills in what is missing in all templates, and in pods that nobody has created yet. Templates
+/// get the namespace and the place of their controllers.
 pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
     learn_templates(objects);
     follow_resizing(objects);
@@ -86,7 +86,7 @@ pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
         });
     let (made, written): (Vec<_>, Vec<_>) = pods
         .values_mut()
-        .partition(|pod| !pod.metadata.is_written());
+        .partition(|pod| !pod.metadata.is_manifest());
     for pod in made {
         merge_spread_keys(pod);
     }
@@ -117,7 +117,7 @@ pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
     select_os(objects);
 }
 
-/// Enters what the pods of controllers would request if they were made again: defaults and overhead
+/// Enters what the pods of controllers would request if they were recreated: defaults and overhead
 /// may have changed since.
 fn renew_pods(objects: &mut Objects) {
     let limited: HashSet<&str> = objects
@@ -142,15 +142,15 @@ fn renew_pods(objects: &mut Objects) {
         return;
     }
     let mut renewed = HashMap::new();
-    for family in families(objects)
+    for workload in workloads(objects)
         .values()
-        .filter(|family| family.controller.is_some())
+        .filter(|workload| workload.controller.is_some())
     {
         renewed.extend(
-            family
+            workload
                 .pods
                 .iter()
-                .filter_map(|pod| renew(pod, &family.origin().spec)),
+                .filter_map(|pod| renew(pod, &workload.origin().spec)),
         );
     }
     for pod in objects.pods.values_mut() {
@@ -162,7 +162,7 @@ fn renew_pods(objects: &mut Objects) {
 /// names them: `LimitRanger plugin set: cpu, memory request for container web; cpu limit for
 /// container web`.
 fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, objects: &Objects) {
-    let Some(told) = metadata.annotations.get("kubernetes.io/limit-ranger") else {
+    let Some(annotation) = metadata.annotations.get("kubernetes.io/limit-ranger") else {
         return;
     };
     let ranges = objects.limit_ranges(metadata.namespace());
@@ -171,12 +171,12 @@ fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, ob
         .flat_map(|it| &it.spec.limits);
     let defaults =
         limits.flat_map(|limit| chain(limit.default.keys(), limit.default_request.keys()));
-    for PodContainer {
+    for Container {
         name, resources, ..
     } in chain(&mut spec.containers, &mut spec.init_containers)
     {
         let written = named(&origin.containers, name).or(named(&origin.init_containers, name));
-        let parts = told
+        let parts = annotation
             .split("; ")
             .filter(|part| written.is_some() || part.ends_with(&format!(" {name}")));
         // The annotation only names the defaults that were set last. Others count, too, unless the
@@ -207,13 +207,13 @@ fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, ob
 /// The scheduler does not look at `os`, but a node with another one rejects the pod.
 fn select_os(
     Objects {
-        machines,
+        nodes,
         pods,
         controllers,
         ..
     }: &mut Objects,
 ) {
-    let systems = machines
+    let systems = nodes
         .values()
         .filter_map(|node| Some((node.metadata.labels.get(OS)?, &node.spec.taints)));
     let systems = systems.dedup().collect_vec();
@@ -238,12 +238,12 @@ fn select_os(
 /// them from being scheduled.
 fn pin(spec: &mut PodSpec) {
     if spec.is_bound() {
-        let name = Expression::new("metadata.name", "In", [std::mem::take(&mut spec.node_name)]);
-        let node_selector_terms = vec![NodeTerm {
+        let name = Requirement::new("metadata.name", "In", [std::mem::take(&mut spec.node_name)]);
+        let node_selector_terms = vec![NodeSelectorTerm {
             match_fields: vec![name],
-            ..NodeTerm::default()
+            ..NodeSelectorTerm::default()
         }];
-        spec.affinity.node_affinity.required = Some(NodeTerms {
+        spec.affinity.node_affinity.required = Some(NodeSelector {
             node_selector_terms,
         });
         let operator = "Exists".to_owned();
@@ -258,10 +258,10 @@ fn pin(spec: &mut PodSpec) {
 
 /// Enters what only the pods of a controller tell about its template.
 fn learn_templates(objects: &mut Objects) {
-    let known = families(objects).into_iter().map(|(id, family)| {
+    let known = workloads(objects).into_iter().map(|(id, workload)| {
         (
-            priority_of_pods(&id[0], &family, objects),
-            hash_of_pods(&id[0], &family),
+            priority_of_pods(&id[0], &workload, objects),
+            hash_of_pods(&id[0], &workload),
             id,
         )
     });
@@ -281,11 +281,11 @@ fn learn_templates(objects: &mut Objects) {
 
 /// If the class of a template is not in the files, its pods tell the priority and the policy for
 /// preemption.
-fn priority_of_pods(kind: &str, family: &Family, objects: &Objects) -> Option<(i64, String)> {
-    let class = &family.controller?.spec.template.spec.priority_class_name;
+fn priority_of_pods(kind: &str, workload: &Workload, objects: &Objects) -> Option<(i64, String)> {
+    let class = &workload.controller?.spec.template.spec.priority_class_name;
     // Pods name the default class, although their template does not.
-    let is_default = class.is_empty() && !family.has_outdated_pods(kind);
-    let pod = family
+    let is_default = class.is_empty() && !workload.has_outdated_pods(kind);
+    let pod = workload
         .pods
         .iter()
         .find(|pod| is_default || pod.spec.priority_class_name == *class)?;
@@ -297,20 +297,20 @@ fn priority_of_pods(kind: &str, family: &Family, objects: &Objects) -> Option<(i
 }
 
 /// A Deployment does not tell the hash of its template, but its pods do if all are up to date.
-fn hash_of_pods(kind: &str, family: &Family) -> Option<String> {
-    family
+fn hash_of_pods(kind: &str, workload: &Workload) -> Option<String> {
+    workload
         .controller
-        .filter(|_| kind == "Deployment" && !family.has_outdated_pods(kind))?;
-    family.pods.first()?.metadata.labels.get(HASH).cloned()
+        .filter(|_| kind == "Deployment" && !workload.has_outdated_pods(kind))?;
+    workload.pods.first()?.metadata.labels.get(HASH).cloned()
 }
 
 /// While a pod is resized, the scheduler counts the larger of what it has and what it asks for;
 /// only what it has if its node has refused. (`determineEffectiveRequests` of
 /// k8s.io/component-helpers.) What it has too much is taken off its node, since it would not move
 /// with the pod.
-fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
+fn follow_resizing(Objects { pods, nodes, .. }: &mut Objects) {
     for Object { spec, status, .. } in pods.values_mut() {
-        let has = |container: &PodContainer| {
+        let has = |container: &Container| {
             let mut all = chain(&status.container_statuses, &status.init_container_statuses);
             let has = &all
                 .find(|actual| actual.name == container.name)?
@@ -336,7 +336,7 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
             .any(|it| it.r#type == "PodResizePending" && it.reason == "Infeasible")
         {
             *spec = actual;
-        } else if let Some(node) = machines.get_mut(&identity("Node", "default", &spec.node_name)) {
+        } else if let Some(node) = nodes.get_mut(&identity("Node", "default", &spec.node_name)) {
             let has = actual.requests();
             let wants = spec.requests();
             for (resource, free) in &mut node.status.allocatable {
@@ -351,17 +351,17 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
 /// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a
 /// controller have there, its next ones get, too.
 fn learn_from_pods(objects: &mut Objects) {
-    let shared = families(objects).into_iter().filter_map(|(id, family)| {
+    let shared = workloads(objects).into_iter().filter_map(|(id, workload)| {
         // Pods of an earlier revision say nothing about the next ones.
-        family.controller.filter(|_| {
-            !family.has_outdated_pods(&id[0]) || family.was_rolled_out() == Some(true)
+        workload.controller.filter(|_| {
+            !workload.has_outdated_pods(&id[0]) || workload.was_rolled_out() == Some(true)
         })?;
-        let origin = &family.origin().spec;
+        let origin = &workload.origin().spec;
         // A RuntimeClass adds some, too.
-        let (first, others) = family
+        let (first, others) = workload
             .pods
             .split_first()
-            .filter(|_| origin.runtime_class_name == family.model().spec.runtime_class_name)?;
+            .filter(|_| origin.runtime_class_name == workload.model().spec.runtime_class_name)?;
         let mut tolerations = first.spec.tolerations.clone();
         let mut selector = first.spec.node_selector.clone();
         for Object { spec, .. } in others {
@@ -451,8 +451,9 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
         let limits = overlaid(&[&whole.requests(), &spec.resources.limits]);
         broken.extend(out_of_bounds(&Resources { requests, limits }, limit));
     }
-    let why =
-        |resource| format!("is not made: the LimitRange of its namespace rejects its {resource}");
+    let why = |resource| {
+        format!("is not created: the LimitRange of its namespace rejects its {resource}")
+    };
     spec.rejected = spec.rejected.take().or(broken.first().map(why));
 }
 
@@ -468,7 +469,7 @@ fn above(low: &Amounts, high: &Amounts) -> Option<String> {
 /// needs a request.
 fn out_of_bounds(
     Resources { requests, limits }: &Resources,
-    Limit { min, max, .. }: &Limit,
+    LimitRangeItem { min, max, .. }: &LimitRangeItem,
 ) -> Option<String> {
     let missing =
         |bound: &Amounts, own: &Amounts| bound.keys().find(|it| !own.contains_key(*it)).cloned();
@@ -501,7 +502,7 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
                 && Objects::are_all_listed(&objects.priorities) =>
         {
             spec.rejected
-                .get_or_insert(format!("is not made: there is no PriorityClass {name}"));
+                .get_or_insert(format!("is not created: there is no PriorityClass {name}"));
         }
         _ if spec.priority.is_some() => {}
         (Some(class), _) => {
@@ -516,7 +517,7 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
         (None, "system-cluster-critical") => spec.priority = Some(2_000_000_000),
         (None, "") => {}
         (None, _) => {
-            let consequence = "its pods have the priority 0 and take nobody's room";
+            let consequence = "its pods have the priority 0 and preempt none";
             return Some(format!(
                 "the PriorityClass {name} is not in these files: {consequence}"
             ));
@@ -538,7 +539,7 @@ fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let Some(class) = runtime_class(name, objects) else {
         if Objects::are_all_listed(&objects.runtimes) {
             spec.rejected
-                .get_or_insert(format!("is not made: there is no RuntimeClass {name}"));
+                .get_or_insert(format!("is not created: there is no RuntimeClass {name}"));
             return None;
         }
         let consequence = "what it adds to requests, and the nodes that it needs, count only if \
@@ -599,7 +600,7 @@ fn merge_spread_keys(Object { metadata, spec, .. }: &mut Pod) {
 
 fn merge(selector: &mut Option<Selector>, keys: &[String], operator: &str, labels: &Labels) {
     let Some(selector) = selector else { return };
-    let expression = |key: &String| Some(Expression::new(key, operator, [labels.get(key)?]));
+    let expression = |key: &String| Some(Requirement::new(key, operator, [labels.get(key)?]));
     selector
         .match_expressions
         .extend(keys.iter().filter_map(expression));

@@ -8,13 +8,13 @@ use std::collections::HashSet;
 use itertools::Itertools;
 
 use super::admission::{HASH, REVISION};
+use super::api::{Budget, BudgetStatus, IntOrPercent, Object, Pod, Selector, is_not_ready};
 use super::kinds::{Kind, SPLIT};
-use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
 use super::objects::{Objects, identity};
 use crate::directory::{Caveat, Owner};
 
 /// The first words of the reason if the cluster does not create a pod.
-const NOT_MADE: &str = "is not made";
+const NOT_CREATED: &str = "is not created";
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
 const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
@@ -31,11 +31,12 @@ pub(super) fn selects(
             .is_some_and(|selector| selector.matches(&pod.metadata.labels))
 }
 
-/// Enters what the budgets say about each kind. `fixed` are the pods that never leave their nodes.
+/// Enters what the budgets say about each kind. `node_bound` are the pods that never leave their
+/// nodes.
 pub(super) fn keep(
     objects: &Objects,
     kinds: &mut [Kind],
-    fixed: &[(&Pod, Vec<usize>)],
+    node_bound: &[(&Pod, Vec<usize>)],
     warnings: &mut Vec<String>,
 ) {
     let staying = objects
@@ -46,7 +47,7 @@ pub(super) fn keep(
     let replaced =
         kinds
             .iter()
-            .filter(|kind| kind.is_written)
+            .filter(|kind| kind.is_manifest)
             .flat_map(|Kind { owner, .. }| {
                 owner
                     .pods
@@ -97,14 +98,14 @@ pub(super) fn keep(
         let live = selected
             .iter()
             .filter(|pod| !pod.has_ended() && !replaced.contains(&pod.number));
-        let is_to_come = |kind: &Kind| kind.is_written || kind.owner.pods.len() < kind.replicas;
+        let is_to_come = |kind: &Kind| kind.is_manifest || kind.owner.pods.len() < kind.replicas;
         let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
             || covered
                 .iter()
                 .any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         let wanted = wanted(spec, &covered).unwrap_or(pods);
-        let blocks = why_blocked(budget, &covered, &selected, fixed);
+        let blocks = why_blocked(budget, &covered, &selected, node_bound);
         let blocks = blocks
             .or(is_shared.then_some("another budget covers the same pods"))
             .filter(|_| pods > 0);
@@ -156,13 +157,13 @@ fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
         kind.reach
             .held
             .as_ref()
-            .is_some_and(|why| why.starts_with(NOT_MADE))
+            .is_some_and(|why| why.starts_with(NOT_CREATED))
     };
     let known = covered
         .iter()
         .filter(|kind| !kind.owner.pods.is_empty() || !is_refused(kind));
     let scale: usize = known
-        .unique_by(|kind| kind.family)
+        .unique_by(|kind| kind.workload)
         .map(|kind| kind.scale)
         .sum();
     let least = budget.min_available.as_ref().map(|least| least.of(scale));
@@ -179,7 +180,7 @@ fn remarks(
     blocks: Option<&str>,
     spare: usize,
 ) -> impl Iterator<Item = String> {
-    let was_used_up = !metadata.is_written() && status.disruptions_allowed == Some(0);
+    let was_used_up = !metadata.is_manifest() && status.disruptions_allowed == Some(0);
     let no_eviction = blocks
         .map(|why| format!("allows no eviction at all: {why}"))
         .or_else(|| {
@@ -190,7 +191,7 @@ fn remarks(
                 )
             })
         });
-    let is_split = covered.iter().map(|kind| kind.family).all_equal();
+    let is_split = covered.iter().map(|kind| kind.workload).all_equal();
     let covers = if is_split {
         SPLIT
     } else {
@@ -198,8 +199,8 @@ fn remarks(
     };
     let several = (covered.len() > 1).then(|| {
         format!(
-            "{covers}; where pods take the room of others, and in an imported scenario, each kind \
-             alone can spare {spare}"
+            "{covers}; where pods preempt others, and in an imported scenario, each kind alone \
+             can spare {spare}"
         )
     });
     no_eviction.into_iter().chain(several)
@@ -213,12 +214,12 @@ fn is_unhealthy(pod: &Pod) -> bool {
 }
 
 /// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches.
-/// Pods that are yet to be made or replaced go by their template, but only the pods themselves know
-/// its hash.
+/// Pods that are yet to be created or replaced go by their template, but only the pods themselves
+/// know its hash.
 fn covers(
     selector: &Selector,
     Kind {
-        owner, is_written, ..
+        owner, is_manifest, ..
     }: &Kind,
     names: &HashSet<&String>,
 ) -> bool {
@@ -227,7 +228,7 @@ fn covers(
             .labels()
             .any(|(label, _)| label == HASH || label == REVISION)
     };
-    if !owner.pods.is_empty() && (!is_written || has_hash()) {
+    if !owner.pods.is_empty() && (!is_manifest || has_hash()) {
         return owner.pods.iter().any(|name| names.contains(name));
     }
     let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();
@@ -240,16 +241,16 @@ fn why_blocked(
     budget @ Object { spec, status, .. }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
     selected: &[&Pod],
-    fixed: &[(&Pod, Vec<usize>)],
+    node_bound: &[(&Pod, Vec<usize>)],
 ) -> Option<&'static str> {
     let mut owners = selected.iter().filter_map(|pod| pod.metadata.controller());
     let has_no_scale = owners.any(|owner| WITHOUT_SCALE.contains(&&*owner.kind))
-        || fixed.iter().any(|(pod, _)| selects(budget, pod))
+        || node_bound.iter().any(|(pod, _)| selects(budget, pod))
         || covered.iter().any(|kind| kind.owner.kind == "job")
         || covered.iter().all(|kind| kind.owner.kind == "pod");
     if spec.min_available.is_none() && spec.max_unavailable.is_none() {
         Some("it says neither `minAvailable` nor `maxUnavailable`")
-    } else if has_no_scale && !matches!(spec.min_available, Some(Share::Number(_))) {
+    } else if has_no_scale && !matches!(spec.min_available, Some(IntOrPercent::Number(_))) {
         Some(
             "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also \
              after they have ended",

@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::object::{
-    Labels, Machine, NodeTerm, NodeTerms, Object, PORT, Pod, PodSpec, Taint, has_all, is_not_ready,
+use super::api::{
+    Labels, NodeObject, NodeSelector, NodeSelectorTerm, Object, PORT, Pod, PodSpec, Taint, has_all,
+    is_not_ready,
 };
 use super::objects::Objects;
 use super::quantity::{Amounts, Quantity, is_bytes};
@@ -16,7 +17,7 @@ pub(super) const ZONE: &str = "topology.kubernetes.io/zone";
 pub(super) const REGION: &str = "topology.kubernetes.io/region";
 
 /// The resources that always count, in the order in which people read them.
-pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
+pub(super) const STANDARD_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
 pub(super) const NOT_READY: &str = "node.kubernetes.io/not-ready";
@@ -50,7 +51,7 @@ impl<'o> Node<'o> {
             spec,
             status,
             ..
-        }: &'o Machine,
+        }: &'o NodeObject,
     ) -> Self {
         let mut labels = metadata.labels.clone();
         labels
@@ -60,7 +61,7 @@ impl<'o> Node<'o> {
         let is_ready = !is_not_ready(&status.conditions);
         // The cluster adds these taints by itself, but a file may lack them.
         let has = |key: &str| spec.taints.iter().any(|taint| taint.key == key);
-        // A node that is being deleted offers no room for long.
+        // A node that is being deleted will not keep new pods.
         let is_closed = spec.unschedulable || metadata.deletion_timestamp.is_some();
         let implied = [
             (UNSCHEDULABLE, is_closed),
@@ -131,10 +132,10 @@ impl<'o> Node<'o> {
     /// Whether it meets all of a term. A term without any demand fits no node.
     pub fn meets(
         &self,
-        NodeTerm {
+        NodeSelectorTerm {
             match_expressions,
             match_fields,
-        }: &NodeTerm,
+        }: &NodeSelectorTerm,
     ) -> bool {
         let fields = || Labels::from([("metadata.name".to_owned(), self.name.to_owned())]);
         !(match_expressions.is_empty() && match_fields.is_empty())
@@ -147,7 +148,7 @@ impl<'o> Node<'o> {
     }
 
     /// Whether it meets one of the terms, if any are required.
-    pub fn meets_any(&self, required: &Option<NodeTerms>) -> bool {
+    pub fn meets_any(&self, required: &Option<NodeSelector>) -> bool {
         required.as_ref().is_none_or(|terms| {
             terms
                 .node_selector_terms
@@ -179,7 +180,7 @@ pub(super) struct Cluster<'o> {
     pub nodes: Vec<Node<'o>>,
     /// The position of each node that is ready, by name.
     positions: BTreeMap<&'o str, usize>,
-    /// The pods that have lost their room to one of a DaemonSet, by their numbers.
+    /// The pods that a DaemonSet has preempted, by their numbers.
     pub preempted: BTreeSet<usize>,
     /// The labels that become attributes, with their names as such.
     pub labels: BTreeMap<String, String>,
@@ -196,9 +197,9 @@ pub(super) struct Cluster<'o> {
 impl<'o> Cluster<'o> {
     pub fn new(objects: &'o Objects, warnings: &mut Vec<String>) -> Self {
         let not_ready = objects
-            .machines
+            .nodes
             .values()
-            .filter(|machine| is_not_ready(&machine.status.conditions));
+            .filter(|node| is_not_ready(&node.status.conditions));
         if let [
             Object {
                 metadata, place, ..
@@ -217,9 +218,9 @@ impl<'o> Cluster<'o> {
             ));
         }
         let leaving = objects
-            .machines
+            .nodes
             .values()
-            .find(|machine| machine.metadata.deletion_timestamp.is_some());
+            .find(|node| node.metadata.deletion_timestamp.is_some());
         warnings.extend(leaving.map(
             |Object {
                  metadata, place, ..
@@ -231,14 +232,14 @@ impl<'o> Cluster<'o> {
             },
         ));
         let mut cluster = Self {
-            nodes: objects.machines.values().map(Node::new).collect(),
+            nodes: objects.nodes.values().map(Node::new).collect(),
             ..Self::default()
         };
         let hosts = cluster
             .nodes
             .iter()
             .map(|node| &node.labels[HOSTNAME])
-            .zip(objects.machines.values());
+            .zip(objects.nodes.values());
         warnings.extend(hosts.duplicates_by(|(host, _)| *host).next().map(
             |(host, Object { place, .. })| {
                 format!(
@@ -251,14 +252,14 @@ impl<'o> Cluster<'o> {
         let requests = objects
             .pods_and_templates()
             .flat_map(|pod| pod.spec.requests());
-        let most_requested = Amounts::from_iter(requests.into_grouping_map().max());
+        let max_requested = Amounts::from_iter(requests.into_grouping_map().max());
         for (position, node) in cluster
             .nodes
             .iter_mut()
             .enumerate()
             .filter(|(_, node)| node.is_ready)
         {
-            let ports = most_requested
+            let ports = max_requested
                 .keys()
                 .filter(|resource| resource.starts_with(PORT));
             node.amounts
@@ -273,17 +274,17 @@ impl<'o> Cluster<'o> {
             .flat_map(|node| node.amounts.keys())
             .unique();
         let offered = offered.filter(|name| {
-            USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
+            STANDARD_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
         });
         cluster.resources = names(
             offered
-                .chain(most_requested.keys())
+                .chain(max_requested.keys())
                 .map(String::as_str)
                 .collect(),
             &[],
         );
         // A request may be a typo, so it counts only for what no node has.
-        let only_requested = most_requested
+        let only_requested = max_requested
             .iter()
             .filter(|(resource, _)| !cluster.has(resource));
         let amounts = cluster
@@ -394,7 +395,7 @@ impl<'o> Cluster<'o> {
         self.positions.get(&*pod.node_name).copied()
     }
 
-    /// The same, unless the pod has lost its room there.
+    /// The same, unless the pod was preempted there.
     pub fn runs(&self, pod: &Pod) -> Option<usize> {
         self.node_of(&pod.spec)
             .filter(|_| !self.preempted.contains(&pod.number))

@@ -19,7 +19,7 @@ use huddle_scenario::tree::{self, Content, Node, SyntaxError};
 /// A value that does not fit.
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
-pub(super) struct Mismatch {
+pub(super) struct DecodeError {
     /// Where it stands; `None` until the error has left the value.
     pub place: Option<TextPosition>,
     /// The path of the field, such as `.spec.containers[0].resources`.
@@ -27,7 +27,7 @@ pub(super) struct Mismatch {
     pub message: String,
 }
 
-impl Mismatch {
+impl DecodeError {
     pub fn new(place: Option<TextPosition>, message: String) -> Self {
         Self {
             place,
@@ -37,7 +37,7 @@ impl Mismatch {
     }
 }
 
-impl de::Error for Mismatch {
+impl de::Error for DecodeError {
     fn custom<T: Display>(message: T) -> Self {
         Self::new(None, message.to_string())
     }
@@ -99,7 +99,7 @@ enum Body<'t> {
 
 impl Document<'_> {
     /// The object that it describes. Keys without a value count as missing.
-    pub fn read<T: DeserializeOwned>(&self) -> Result<T, Mismatch> {
+    pub fn read<T: DeserializeOwned>(&self) -> Result<T, DecodeError> {
         let text = match self.body {
             Body::Tree(node) => {
                 return T::deserialize(Located {
@@ -112,10 +112,10 @@ impl Document<'_> {
         // Only the tree knows where a mistake is.
         serde_json::from_str(text).or_else(|_| {
             let nodes = tree::parse_all(text)
-                .map_err(|error| Mismatch::new(Some(self.place), error.message))?;
+                .map_err(|error| DecodeError::new(Some(self.place), error.message))?;
             let node = nodes
                 .first()
-                .ok_or_else(|| Mismatch::new(Some(self.place), "this is empty".to_owned()))?;
+                .ok_or_else(|| DecodeError::new(Some(self.place), "this is empty".to_owned()))?;
             let in_file = |TextPosition { line, column }| TextPosition {
                 line: line + self.place.line - 1,
                 column: if line == 1 {
@@ -128,7 +128,7 @@ impl Document<'_> {
                 node,
                 step: String::new(),
             });
-            read.map_err(|mismatch| Mismatch {
+            read.map_err(|mismatch| DecodeError {
                 place: mismatch.place.map(in_file),
                 ..mismatch
             })
@@ -139,8 +139,8 @@ impl Document<'_> {
 /// Calls `keep` for each object of a text, and returns all that is wrong.
 pub(super) fn visit(
     text: &str,
-    mut keep: impl FnMut(Document) -> Result<(), Mismatch>,
-) -> Vec<Mismatch> {
+    mut keep: impl FnMut(Document) -> Result<(), DecodeError>,
+) -> Vec<DecodeError> {
     if let Some(documents) = in_json(text) {
         return documents
             .into_iter()
@@ -155,17 +155,17 @@ pub(super) fn visit(
                 .collect()
         }
         Err(SyntaxError { place, message }) if message.starts_with(tree::TOO_LARGE) => {
-            vec![Mismatch::new(
+            vec![DecodeError::new(
                 place,
                 format!("{message}; what `kubectl get -o json` prints may be much larger"),
             )]
         }
-        Err(SyntaxError { place, message }) => vec![Mismatch::new(place, message)],
+        Err(SyntaxError { place, message }) => vec![DecodeError::new(place, message)],
     }
 }
 
 /// An object, or those of a list. For `of_list`, see [`Head::of_items`].
-fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mismatch>> {
+fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, DecodeError>> {
     let value = |key| node.get(key).map(|value| &value.content);
     let text = |key, otherwise| {
         if let Some(Content::Text(text)) = value(key) {
@@ -189,14 +189,14 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
             let message = "a second `kind` follows in the same document; put a line `---` between \
                            two objects or lists"
                 .to_owned();
-            vec![Err(Mismatch::new(Some(second.mark.place()), message))]
+            vec![Err(DecodeError::new(Some(second.mark.place()), message))]
         }
         _ if head.kind.is_empty() => {
             let message = format!(
                 "expected a Kubernetes object with a `kind`, found {}",
                 node.describe()
             );
-            vec![Err(Mismatch::new(Some(node.mark.place()), message))]
+            vec![Err(DecodeError::new(Some(node.mark.place()), message))]
         }
         (Some(of_list), Some(Content::List(items))) => items
             .iter()
@@ -280,7 +280,7 @@ struct Located<'n> {
     step: String,
 }
 
-impl<'n> IntoDeserializer<'n, Mismatch> for Located<'n> {
+impl<'n> IntoDeserializer<'n, DecodeError> for Located<'n> {
     type Deserializer = Self;
 
     fn into_deserializer(self) -> Self {
@@ -292,9 +292,9 @@ impl<'n> IntoDeserializer<'n, Mismatch> for Located<'n> {
 const MAX_FIELDS: usize = 64;
 
 impl<'n> Deserializer<'n> for Located<'n> {
-    type Error = Mismatch;
+    type Error = DecodeError;
 
-    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
+    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DecodeError> {
         let read = match &self.node.content {
             Content::Null => visitor.visit_unit(),
             Content::Boolean(flag) => visitor.visit_bool(*flag),
@@ -344,13 +344,13 @@ impl<'n> Deserializer<'n> for Located<'n> {
             }
         };
         read.map_err(
-            |Mismatch {
+            |DecodeError {
                  place,
                  field,
                  message,
              }| {
                 let place = place.or(Some(self.node.mark.place()));
-                Mismatch {
+                DecodeError {
                     place,
                     field: self.step + &field,
                     message,
@@ -360,7 +360,7 @@ impl<'n> Deserializer<'n> for Located<'n> {
     }
 
     /// `kubectl` reads YAML 1.1, which has more words for these.
-    fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
+    fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DecodeError> {
         match self.node.text().map(str::to_lowercase).as_deref() {
             Some("yes" | "y" | "on") => visitor.visit_bool(true),
             Some("no" | "n" | "off") => visitor.visit_bool(false),
@@ -368,11 +368,11 @@ impl<'n> Deserializer<'n> for Located<'n> {
         }
     }
 
-    fn deserialize_option<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
+    fn deserialize_option<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DecodeError> {
         visitor.visit_some(self)
     }
 
-    fn deserialize_ignored_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
+    fn deserialize_ignored_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DecodeError> {
         visitor.visit_unit()
     }
 

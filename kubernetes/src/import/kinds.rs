@@ -1,7 +1,7 @@
 //! What runs: each controller, and each pod without one, becomes a kind of job.
 
 mod differences;
-mod fixed;
+mod node_bound;
 mod restart;
 
 use std::cmp::Reverse;
@@ -12,20 +12,23 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::Interest;
+use super::api::{Claim, Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::budgets;
 use super::cluster::{Cluster, NOT_READY, UNREACHABLE};
-use super::object::{Claim, Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::objects::{self, Identity, Objects, identity};
-use super::owners::{self, Family, families, is_ordered, misplaced, without_effect, without_hash};
 use super::quantity::{Amounts, Quantity, combined};
 use super::quotas::{self, Quotas};
-use super::volumes::{Claimant, DISK, Reach, Volumes};
+use super::volumes::{Claimant, DISK, VolumeConstraints, Volumes};
+use super::workloads::{
+    self, Workload, is_ordered, misplaced, without_effect, without_hash, workloads,
+};
 use crate::directory::{NO_CONTROLLER, Owner, awaits, ordinal};
 use differences::{about_template, differences, displaced, unsimulated_control, unsimulated_needs};
-use fixed::{add_missing, is_fixed, keep_running};
+use node_bound::{add_missing, is_node_bound, keep_running};
 use restart::restart;
 
-/// Warnings for those who run the scenario. They say nothing about where the pods of the cluster go.
+/// Warnings for those who run the scenario. They say nothing about where the pods of the cluster
+/// go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
 pub(super) const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
@@ -54,11 +57,11 @@ pub(super) fn is_about_pods(warning: &str) -> bool {
 
 /// All pods.
 #[derive(Default)]
-pub(super) struct Workload<'o> {
+pub(super) struct Pods<'o> {
     pub kinds: Vec<Kind<'o>>,
     /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort,
     /// and the nodes with such pods.
-    pub fixed: Vec<(&'o Pod, Vec<usize>)>,
+    pub node_bound: Vec<(&'o Pod, Vec<usize>)>,
     /// See [`Directory::daemons`](crate::directory::Directory).
     pub daemons: BTreeMap<String, BTreeSet<usize>>,
 }
@@ -76,26 +79,26 @@ pub(super) struct Kind<'o> {
     /// The positions of the nodes on which copies run.
     pub running: Vec<usize>,
     /// Kinds with the same number are pods of one controller.
-    pub family: usize,
+    pub workload: usize,
     /// How many pods that controller asks for; 0 for a single pod.
     pub scale: usize,
-    pub reach: Reach,
+    pub reach: VolumeConstraints,
     /// Whether they will be replaced by those of a manifest.
-    pub is_written: bool,
-    /// So many copies should keep running when others need their room.
+    pub is_manifest: bool,
+    /// So many copies should keep running when others preempt them.
     pub available: usize,
     /// Where it is described.
     pub place: &'o str,
 }
 
-/// A pod that runs, waits, or has not been made yet.
+/// A pod that runs, waits, or has not been created yet.
 struct Replica<'o> {
-    /// The pod, or the template if it has not been made.
+    /// The pod, or the template if it has not been created.
     pod: &'o Pod,
     state: State,
     requests: Amounts,
     node: Option<usize>,
-    reach: Reach,
+    reach: VolumeConstraints,
     /// Whether it is ready when it has a node here.
     is_ready: bool,
     /// During a rollout, the positions of the budgets that select it. They go by its own labels,
@@ -107,9 +110,9 @@ struct Replica<'o> {
 
 #[derive(Clone, Copy, PartialEq)]
 enum State {
-    Made,
+    Exists,
     Wanted,
-    /// It would be made if one more were wanted.
+    /// It would be created if one more were wanted.
     Next,
 }
 
@@ -119,39 +122,46 @@ pub(super) fn gather<'o>(
     interest: Interest,
     cluster: &mut Cluster,
     warnings: &mut Vec<String>,
-) -> Workload<'o> {
-    let mut families = families(objects);
+) -> Pods<'o> {
+    let mut workloads = workloads(objects);
     let selected = selected_labels(objects, interest);
     let scaled = autoscalers(objects);
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
-    for it in families.values_mut() {
+    for it in workloads.values_mut() {
         it.is_replaced = it.is_changed() && interest != Interest::Moves;
     }
-    for (owner, family) in &mut families {
-        settle_number(owner, family, scaled.get(owner), objects, cluster, warnings);
+    for (owner, workload) in &mut workloads {
+        apply_scale(
+            owner,
+            workload,
+            scaled.get(owner),
+            objects,
+            cluster,
+            warnings,
+        );
     }
     if interest != Interest::Moves {
-        restart(&mut families, objects, cluster, warnings);
+        restart(&mut workloads, objects, cluster, warnings);
     }
     warnings.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     warnings.extend(displaced(objects, cluster));
-    let is_single = |([kind, ..], family): &(&Identity, &Family)| {
-        kind == "Pod" && family.model().spec.is_bound()
+    let is_single = |([kind, ..], workload): &(&Identity, &Workload)| {
+        kind == "Pod" && workload.model().spec.is_bound()
     };
-    if let Some(([.., name], family)) = families.iter().find(is_single) {
+    if let Some(([.., name], workload)) = workloads.iter().find(is_single) {
         warnings.push(format!(
             "{}: pods without a controller, such as {name}, {RETURN}",
-            family.model().place
+            workload.model().place
         ));
     }
-    let mut workload = Workload::default();
-    let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, warnings);
+    let mut all_pods = Pods::default();
+    let mut unplaced = place_node_bound(&workloads, objects, cluster, &mut all_pods, warnings);
     let [running, replaced] = [false, true].map(|is_replaced| {
-        let pods = families
+        let pods = workloads
             .values()
             .filter(|it| it.is_replaced == is_replaced)
             .flat_map(|it| &it.pods);
-        let moved = families
+        let moved = workloads
             .values()
             .filter(|_| is_replaced)
             .flat_map(|it| &it.moved);
@@ -161,7 +171,7 @@ pub(super) fn gather<'o>(
             .collect_vec()
     });
     let mut volumes = Volumes::new(&running, &replaced, objects);
-    let staying = families
+    let staying = workloads
         .values()
         .filter(|it| !it.is_replaced)
         .flat_map(|it| &it.pods);
@@ -169,16 +179,18 @@ pub(super) fn gather<'o>(
     let mut quotas = Quotas::new(objects, |pod| !staying.contains(&pod.number));
     // The kinds of which more copies are asked for, with what each copy is charged.
     let mut growing = Vec::new();
-    let Workload { kinds, fixed, .. } = &mut workload;
-    for (number, (owner, mut family)) in families.into_iter().enumerate() {
+    let Pods {
+        kinds, node_bound, ..
+    } = &mut all_pods;
+    for (number, (owner, mut workload)) in workloads.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
-        if is_fixed(kind) {
+        if is_node_bound(kind) {
             if !matches!(interest, Interest::Waiting(_)) {
                 continue;
             }
             let unplaced = unplaced.remove(owner).unwrap_or_default();
             kinds.extend(kinds_of(
-                &family,
+                &workload,
                 owner,
                 (number, 0),
                 unplaced,
@@ -186,44 +198,47 @@ pub(super) fn gather<'o>(
                 cluster,
             ));
             // Those that wait are like any other pods. Their affinity names their node.
-            family
+            workload
                 .pods
-                .retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
-            family.controller = None;
-            family.wanted = 0;
-            if family.pods.is_empty() {
+                .retain(|pod| !pod.spec.is_bound() && !workload.is_replaced);
+            workload.controller = None;
+            workload.wanted = 0;
+            if workload.pods.is_empty() {
                 continue;
             }
         }
-        enter_losses(owner, &mut family, objects, cluster);
-        let wanted = family.wanted;
+        count_uncounted_failures(owner, &mut workload, objects, cluster);
+        let wanted = workload.wanted;
         // Without `replicas`, something else may have scaled it.
-        let is_given = family
+        let is_given = workload
             .controller
             .is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" {
             wanted
         } else {
-            wanted.max(family.pods.len())
+            wanted.max(workload.pods.len())
         };
-        if !is_fixed(kind) {
+        if !is_node_bound(kind) {
             warnings.extend(
-                about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)),
+                about_template(&workload, name)
+                    .map(|it| format!("{}: {it}", workload.model().place)),
             );
         }
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the
         // template says.
-        if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
-            family.controller.take_if(|it| it.spec.paused == Some(true));
+        if workload.has_outdated_pods(kind) && wanted <= workload.pods.len() {
+            workload
+                .controller
+                .take_if(|it| it.spec.paused == Some(true));
         }
         let with_next = interest
-            == Interest::More(without_hash(name, family.model()).unwrap_or(name))
-            || family
+            == Interest::More(without_hash(name, workload.model()).unwrap_or(name))
+            || workload
                 .pods
                 .iter()
                 .any(|pod| interest == Interest::More(&pod.metadata.name));
         let mut replicas = replicas(
-            (owner, &family),
+            (owner, &workload),
             with_next,
             objects,
             cluster,
@@ -233,12 +248,12 @@ pub(super) fn gather<'o>(
         // Other questions are about what happens once such a node is gone, unless the cluster has
         // tried to replace the pod.
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
-            _ if *state != State::Made => false,
+            _ if *state != State::Exists => false,
             Interest::Waiting(_) => {
                 (kind == "StatefulSet"
-                    || family.waits_for_old_pods(kind)
+                    || workload.waits_for_old_pods(kind)
                     || is_never_evicted(pod, objects))
-                    && is_on_silent_node(pod, objects, cluster)
+                    && is_on_unready_node(pod, objects, cluster)
             }
             _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
         };
@@ -252,13 +267,13 @@ pub(super) fn gather<'o>(
         }
         // Without a template, more pods are like the one that is named.
         let is_named = |it: &Replica| {
-            family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name)
+            workload.controller.is_none() && interest == Interest::More(&it.pod.metadata.name)
         };
         for it in &mut replicas {
             it.is_model |= is_named(it);
         }
         let mut made = kinds_of(
-            &family,
+            &workload,
             owner,
             (number, scale),
             replicas,
@@ -266,19 +281,19 @@ pub(super) fn gather<'o>(
             cluster,
         );
         let (general, mut caveats) =
-            differences(&family, owner, with_next, &made, &selected, cluster);
-        if !is_fixed(kind) {
-            caveats.extend(unsimulated_needs(&family, name));
+            differences(&workload, owner, with_next, &made, &selected, cluster);
+        if !is_node_bound(kind) {
+            caveats.extend(unsimulated_needs(&workload, name));
         }
         warnings.extend(caveats.iter().map(ToString::to_string).chain(general));
         caveats.extend(unsimulated_control(
-            &family, owner, interest, objects, &quotas,
+            &workload, owner, interest, objects, &quotas,
         ));
         for (position, it) in (kinds.len()..).zip(&mut made) {
             it.owner.caveats.extend(caveats.iter().cloned());
             if with_next {
-                let usage = quota_usage(&family, kind, it.spec, &it.requests, |_| true);
-                growing.push((position, family.model(), usage));
+                let usage = quota_usage(&workload, kind, it.spec, &it.requests, |_| true);
+                growing.push((position, workload.model(), usage));
             }
         }
         kinds.extend(made);
@@ -296,23 +311,28 @@ pub(super) fn gather<'o>(
     cluster
         .resources
         .retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
-    budgets::keep(objects, kinds, fixed, warnings);
-    warnings.extend(make_room(kinds, cluster));
-    name_apart(kinds);
-    workload
+    budgets::keep(objects, kinds, node_bound, warnings);
+    warnings.extend(fit_nodes_to_their_pods(kinds, cluster));
+    disambiguate_names(kinds);
+    all_pods
 }
 
-/// Enters the pods that never leave their nodes. Returns those that are yet to be made and cannot
-/// start, for each family of such pods.
-fn place_fixed<'o>(
-    families: &IndexMap<Identity, Family<'o>>,
+/// Enters the pods that never leave their nodes. Returns those that are yet to be created and
+/// cannot start, for each workload of such pods.
+fn place_node_bound<'o>(
+    workloads: &IndexMap<Identity, Workload<'o>>,
     objects: &Objects,
     cluster: &mut Cluster,
-    Workload { fixed, daemons, .. }: &mut Workload<'o>,
+    Pods {
+        node_bound,
+        daemons,
+        ..
+    }: &mut Pods<'o>,
     warnings: &mut Vec<String>,
 ) -> HashMap<Identity, Vec<Replica<'o>>> {
-    let (on_each_node, movable): (Vec<_>, Vec<_>) =
-        families.iter().partition(|([kind, ..], _)| is_fixed(kind));
+    let (on_each_node, movable): (Vec<_>, Vec<_>) = workloads
+        .iter()
+        .partition(|([kind, ..], _)| is_node_bound(kind));
     let movable = movable
         .iter()
         .filter(|(_, it)| !it.is_replaced)
@@ -324,16 +344,17 @@ fn place_fixed<'o>(
     for node in bound.filter_map(|pod| cluster.node_of(&pod.spec)) {
         others.entry(node).or_default();
     }
-    // Those that run keep their room. Where it is short, those of a higher priority get the rest.
+    // Those that run keep their requests. Where it is short, those of a higher priority get the
+    // rest.
     let mut all = on_each_node
         .into_iter()
         .map(|(owner, it)| (owner, it, keep_running(it, cluster)))
         .collect_vec();
-    all.sort_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
+    all.sort_by_key(|(_, workload, _)| Reverse(workload.model().spec.priority.unwrap_or(0)));
     let mut waiting = HashMap::new();
-    for (owner @ [kind, namespace, name], family, mut placed) in all {
-        let (open, unplaced) = add_missing((owner, family), &others, objects, cluster, warnings);
-        placed.extend(open.into_iter().map(|node| (family.model(), node)));
+    for (owner @ [kind, namespace, name], workload, mut placed) in all {
+        let (open, unplaced) = add_missing((owner, workload), &others, objects, cluster, warnings);
+        placed.extend(open.into_iter().map(|node| (workload.model(), node)));
         if kind == "DaemonSet" && !placed.is_empty() {
             daemons.insert(
                 format!("daemonset/{name} -n {namespace}"),
@@ -342,86 +363,88 @@ fn place_fixed<'o>(
         }
         let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
         let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
-        fixed.extend(runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())));
+        node_bound.extend(runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())));
         waiting.insert(owner.clone(), unplaced);
     }
     waiting
 }
 
-/// Enters how many pods a family wants, within the `limits` of its autoscaler. If that is fewer
+/// Enters how many pods a workload wants, within the `limits` of its autoscaler. If that is fewer
 /// than before, it deletes the others.
-fn settle_number(
+fn apply_scale(
     [kind, _, name]: &Identity,
-    family: &mut Family,
+    workload: &mut Workload,
     limits: Option<&(usize, usize, bool)>,
     objects: &Objects,
     cluster: &Cluster,
     warnings: &mut Vec<String>,
 ) {
-    let own = family.asks_for(kind);
-    let place = &family.model().place;
+    let own = workload.asks_for(kind);
+    let place = &workload.model().place;
     // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the
     // target that a manifest brings.
-    let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
+    let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || workload.is_manifest()));
     // After a manifest, it goes back to as many pods as there are now.
-    let needed = if family.saved.is_some() {
-        own.max(family.pods.len())
+    let needed = if workload.saved.is_some() {
+        own.max(workload.pods.len())
     } else {
         own
     };
-    family.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
-    if family.wanted != own && !family.is_written() {
-        let wanted = family.wanted;
+    workload.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
+    if workload.wanted != own && !workload.is_manifest() {
+        let wanted = workload.wanted;
         warnings.push(format!(
             "{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its \
              HorizontalPodAutoscaler says"
         ));
     }
-    let before = family
+    let before = workload
         .saved
         .filter(|_| kind != "CronJob")
-        .map_or(own, |saved| owners::wanted(kind, saved));
-    if family.wanted < before && !family.is_replaced {
-        let surplus = family.surplus(kind, before, |pod| is_on_silent_node(pod, objects, cluster));
+        .map_or(own, |saved| workloads::wanted(kind, saved));
+    if workload.wanted < before && !workload.is_replaced {
+        let surplus = workload.surplus(kind, before, |pod| {
+            is_on_unready_node(pod, objects, cluster)
+        });
         warnings.extend(surplus.first().map(|first| {
             let pods = counted(surplus.len() as u64, "pod");
             let first = &first.metadata.name;
             format!("{place}: {name} is scaled down; here, it deletes {pods}, such as {first}")
         }));
         let surplus = BTreeSet::from_iter(surplus.iter().map(|pod| pod.number));
-        family.pods.retain(|pod| !surplus.contains(&pod.number));
+        workload.pods.retain(|pod| !surplus.contains(&pod.number));
     }
 }
 
-/// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost
-/// but not yet counted.
-fn enter_losses<'o>(
+/// Gives a workload back the stuck pods that it cannot replace, and enters how many pods it has
+/// lost but not yet counted.
+fn count_uncounted_failures<'o>(
     [kind, namespace, name]: &Identity,
-    family: &mut Family<'o>,
+    workload: &mut Workload<'o>,
     objects: &'o Objects,
     cluster: &Cluster,
 ) {
-    let waits_for_old_pods = family.waits_for_old_pods(kind);
-    // A StatefulSet cannot make a pod while another one has its name.
+    let waits_for_old_pods = workload.waits_for_old_pods(kind);
+    // A StatefulSet cannot create a pod while another one has its name.
     let numbers = if kind == "StatefulSet" {
-        family.ordinals()
+        workload.ordinals()
     } else {
         0..0
     };
-    let namesakes = numbers.filter_map(|it| {
+    let duplicates = numbers.filter_map(|it| {
         objects
             .pods
             .get(&identity("Pod", namespace, &format!("{name}-{it}")))
     });
-    family
+    workload
         .pods
-        .extend(namesakes.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
+        .extend(duplicates.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
     // A Job that waits for its old pods counts them only when they have ended.
-    let awaited = family.terminating().filter(|_| waits_for_old_pods);
+    let awaited = workload.terminating().filter(|_| waits_for_old_pods);
     let (stuck, ending): (Vec<_>, Vec<_>) =
         awaited.partition(|pod| is_stuck(pod, objects, cluster));
-    family.pods.extend(stuck);
-    family.stranded = family
+    workload.pods.extend(stuck);
+    workload.stranded = workload
         .pods
         .iter()
         .filter(|pod| is_stranded(pod, cluster))
@@ -492,22 +515,22 @@ fn demand(pod: &Pod) -> Amounts {
 /// All pods: those that there are, and as many more as are wanted. These request what
 /// [`next_requests`] says, if that is more than the template does.
 fn replicas<'o>(
-    ([kind, _, name], family): (&Identity, &Family<'o>),
+    ([kind, _, name], workload): (&Identity, &Workload<'o>),
     with_next: bool,
     objects: &Objects,
     cluster: &Cluster,
     volumes: &mut Volumes,
     quotas: &mut Quotas,
 ) -> Vec<Replica<'o>> {
-    let pods = &family.pods;
-    let wanted = family.wanted;
-    let model = family.model();
-    let claims = family.controller.map_or(&[][..], |controller| {
+    let pods = &workload.pods;
+    let wanted = workload.wanted;
+    let model = workload.model();
+    let claims = workload.controller.map_or(&[][..], |controller| {
         &controller.spec.volume_claim_templates
     });
-    let bound = family.all_pods().filter(|pod| pod.spec.is_bound());
+    let bound = workload.all_pods().filter(|pod| pod.spec.is_bound());
     let some_run = bound.clone().next().is_some();
-    let no_replacement = family.no_replacement(kind);
+    let no_replacement = workload.no_replacement(kind);
     let serving: BTreeSet<_> = bound.filter_map(|pod| pod.spec.other_scheduler()).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.runs(pod);
@@ -516,24 +539,24 @@ fn replicas<'o>(
             name,
             place: &model.place,
             runs: node.is_some(),
-            lacks_node: state == State::Made && node.is_none(),
+            lacks_node: state == State::Exists && node.is_none(),
             some_run,
             is_planned: state == State::Next,
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if is_stranded(pod, cluster) => no_replacement(pod, 0),
-            State::Made if pod.spec.is_bound() => no_replacement(pod, 1),
-            State::Made => pod.spec.rejected.clone(),
+            State::Exists if is_stranded(pod, cluster) => no_replacement(pod, 0),
+            State::Exists if pod.spec.is_bound() => no_replacement(pod, 1),
+            State::Exists => pod.spec.rejected.clone(),
             State::Wanted | State::Next => {
-                pod.spec.rejected.clone().or_else(|| family.no_more(kind))
+                pod.spec.rejected.clone().or_else(|| workload.no_more(kind))
             }
         };
         // Another scheduler that has placed some of these pods will place more, but it has its
         // reasons for those that wait.
-        let waits = state == State::Made && !pod.spec.is_bound();
-        // A StatefulSet makes each pod again from its template.
-        let next = if kind == "StatefulSet" && family.controller.is_some() && !waits {
+        let waits = state == State::Exists && !pod.spec.is_bound();
+        // A StatefulSet recreates each pod from its template.
+        let next = if kind == "StatefulSet" && workload.controller.is_some() && !waits {
             model
         } else {
             pod
@@ -552,7 +575,7 @@ fn replicas<'o>(
             || (kind == "StatefulSet" && pod.spec.is_bound())
             || is_never_evicted(pod, objects);
         let is_ready = !stays || pod.is_ready();
-        let budgets = if family.has_outdated_pods(kind) && !family.is_written() {
+        let budgets = if workload.has_outdated_pods(kind) && !workload.is_manifest() {
             objects
                 .budgets
                 .values()
@@ -572,26 +595,26 @@ fn replicas<'o>(
             is_model: state == State::Next,
         }
     };
-    let is_in_order = family
+    let is_in_order = workload
         .controller
         .is_some_and(|controller| is_ordered(kind, controller));
-    let is_awaited = |pod: &Pod| is_in_order || family.wants(pod);
+    let is_awaited = |pod: &Pod| is_in_order || workload.wants(pod);
     // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also
     // waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
-        !family.is_replaced
-            || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_awaited(pod)
+        !workload.is_replaced
+            || kind == "StatefulSet" && is_on_unready_node(pod, objects, cluster) && is_awaited(pod)
     };
     let pods = pods.iter().copied().filter(stays).collect_vec();
     let mut replicas = pods
         .iter()
-        .map(|pod| replica(pod, &pod.metadata.name, State::Made))
+        .map(|pod| replica(pod, &pod.metadata.name, State::Exists))
         .collect_vec();
-    if family.controller.is_none() {
+    if workload.controller.is_none() {
         return replicas;
     }
-    let next = next_requests(family, kind).unwrap_or_default();
-    let names = (family.ordinals().start..).map(|number| format!("{name}-{number}"));
+    let next = next_requests(workload, kind).unwrap_or_default();
+    let names = (workload.ordinals().start..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_in_order);
@@ -610,10 +633,10 @@ fn replicas<'o>(
                     .claims
                     .contains_key(&identity("PersistentVolumeClaim", namespace, &claim))
             };
-            let usage = quota_usage(family, kind, &model.spec, &missing.requests, is_new);
+            let usage = quota_usage(workload, kind, &model.spec, &missing.requests, is_new);
             missing.reach.held = quotas
                 .admit(model, &usage)
-                .map(|why| format!("is not made: {why}"));
+                .map(|why| format!("is not created: {why}"));
         }
         replicas.push(missing);
     }
@@ -622,13 +645,13 @@ fn replicas<'o>(
 
 /// What quotas charge for a new pod, with those claims of its StatefulSet for which `is_new` holds.
 fn quota_usage(
-    family: &Family,
+    workload: &Workload,
     kind: &str,
     spec: &PodSpec,
     requests: &Amounts,
     is_new: impl Fn(&Claim) -> bool,
 ) -> Amounts {
-    let of_set = family
+    let of_set = workload
         .controller
         .iter()
         .flat_map(|it| &it.spec.volume_claim_templates);
@@ -640,8 +663,8 @@ fn quota_usage(
     let usage = quotas::usage(spec, requests, &claims);
     // The limits of injected sidecars only show in pods that are up to date.
     let is_current =
-        family.controller.is_some() && !family.has_outdated_pods(kind) && !family.is_replaced;
-    match family.pods.last().filter(|_| is_current) {
+        workload.controller.is_some() && !workload.has_outdated_pods(kind) && !workload.is_replaced;
+    match workload.pods.last().filter(|_| is_current) {
         Some(pod) => combined(usage, &quotas::usage(&pod.spec, requests, &[]), i128::max),
         None => usage,
     }
@@ -650,13 +673,13 @@ fn quota_usage(
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers,
 /// or is deleted itself.
 fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
-    pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
+    pod.metadata.deletion_timestamp.is_some() && is_on_unready_node(pod, objects, cluster)
 }
 
 /// Whether a pod is on a node that is not ready, and tolerates that without a limit.
 fn is_never_evicted(pod: &Pod, objects: &Objects) -> bool {
     let node = objects
-        .machines
+        .nodes
         .get(&identity("Node", "default", &pod.spec.node_name));
     let ready = node.and_then(|node| {
         node.status
@@ -690,28 +713,28 @@ fn is_stranded(pod: &Pod, cluster: &Cluster) -> bool {
 }
 
 /// Whether the node of a pod is there, but not ready.
-fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
+fn is_on_unready_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     cluster.node_of(spec).is_none()
         && objects
-            .machines
+            .nodes
             .contains_key(&identity("Node", "default", &spec.node_name))
 }
 
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what
 /// it added to the newest one. If all are up to date and none is like that or like the template, it
 /// changes amounts too, and most of them show how.
-fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
-    let newest = family
+fn next_requests(workload: &Workload, kind: &str) -> Option<Amounts> {
+    let newest = workload
         .all_pods()
         .max_by_key(|pod| &pod.metadata.creation_timestamp)?;
-    let template = &family.model().spec;
-    let counts = family
+    let template = &workload.model().spec;
+    let counts = workload
         .all_pods()
         .map(|pod| pod.spec.renewed().requests())
         .counts();
-    let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
+    let is_new = workload.has_outdated_pods(kind) && !workload.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
-    let like = family.requests_like(newest).filter(is_known);
+    let like = workload.requests_like(newest).filter(is_known);
     let is_changed = !is_new && !counts.contains_key(&template.requests());
     let usual = counts
         .into_iter()
@@ -733,14 +756,14 @@ fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
 /// template, then the most. No selector may tell them apart: `selected` has the labels and values
 /// that selectors name.
 fn kinds_of<'o>(
-    family: &Family<'o>,
+    workload: &Workload<'o>,
     [kind, _, name]: &Identity,
     (number, scale): (usize, usize),
     replicas: Vec<Replica<'o>>,
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> Vec<Kind<'o>> {
-    let template = family
+    let template = workload
         .controller
         .map(|controller| &controller.spec.template);
     // Pods of an earlier revision count as those of the present one, so they only add labels to the
@@ -753,13 +776,13 @@ fn kinds_of<'o>(
             .filter(|(key, _)| selected.contains_key(key));
         let mut labels = BTreeMap::from_iter(&template.unwrap_or(pod).metadata.labels);
         for (key, value) in own {
-            if !(family.has_outdated_pods(kind) && labels.contains_key(key)) {
+            if !(workload.has_outdated_pods(kind) && labels.contains_key(key)) {
                 labels.insert(key, value);
             }
         }
         labels
     };
-    let told = |pod: &'o Pod| {
+    let selected_labels_of = |pod: &'o Pod| {
         let named = |(key, value)| Some((key, selected.get(key)?.get(value)));
         labels(pod).into_iter().filter_map(named).collect_vec()
     };
@@ -770,8 +793,8 @@ fn kinds_of<'o>(
             other.requests == replica.requests
                 && other.reach.is_like(&replica.reach)
                 && other.budgets == replica.budgets
-                && told(other.pod) == told(replica.pod)
-                && (family.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
+                && selected_labels_of(other.pod) == selected_labels_of(replica.pod)
+                && (workload.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
         };
         match alike.iter_mut().find(|replicas| is_alike(&replicas[0])) {
             Some(replicas) => replicas.push(replica),
@@ -801,7 +824,7 @@ fn kinds_of<'o>(
             };
             let made = replicas
                 .iter()
-                .filter(|replica| replica.state == State::Made);
+                .filter(|replica| replica.state == State::Exists);
             let count = replicas
                 .iter()
                 .filter(|replica| replica.state != State::Next)
@@ -819,7 +842,7 @@ fn kinds_of<'o>(
             });
             let owner = Owner {
                 kind: kind.to_lowercase(),
-                namespace: family.model().metadata.namespace().to_owned(),
+                namespace: workload.model().metadata.namespace().to_owned(),
                 name: name.to_owned(),
                 labels: labels
                     .map(|(key, value)| (key.clone(), value.clone()))
@@ -827,10 +850,10 @@ fn kinds_of<'o>(
                 pods: made
                     .map(|replica| replica.pod.metadata.name.clone())
                     .collect(),
-                replaced: family
+                replaced: workload
                     .pods
                     .iter()
-                    .filter(|_| family.is_replaced)
+                    .filter(|_| workload.is_replaced)
                     .map(|pod| pod.metadata.name.clone())
                     .collect(),
                 not_ready: replicas
@@ -849,7 +872,7 @@ fn kinds_of<'o>(
                     .map(|(position, it)| (position, it.pod.spec.node_name.clone()))
                     .collect(),
                 budgets: BTreeMap::new(),
-                retries: family.retries(kind),
+                retries: workload.retries(kind),
                 is_planned: count == 0,
                 disk: replicas[0].reach.location(cluster),
                 csi_drivers: replicas[0].reach.csi_drivers.clone(),
@@ -861,9 +884,9 @@ fn kinds_of<'o>(
                     .cloned()
                     .collect(),
                 awaits_node_deletion: kind == "StatefulSet"
-                    || family.waits_for_old_pods(kind)
+                    || workload.waits_for_old_pods(kind)
                     || tolerates_for_ever(&replicas[0].pod.spec, UNREACHABLE),
-                is_ordered: family.controller.is_some_and(|it| is_ordered(kind, it)),
+                is_ordered: workload.controller.is_some_and(|it| is_ordered(kind, it)),
                 counts_lost_nodes: !counting.is_empty(),
                 honours_taints: honouring
                     .iter()
@@ -894,20 +917,20 @@ fn kinds_of<'o>(
                 requests: replicas[0].requests.clone(),
                 replicas: count,
                 running: replicas.iter().filter_map(|replica| replica.node).collect(),
-                family: number,
+                workload: number,
                 scale,
                 reach: replicas[0].reach.clone(),
-                is_written: family.is_written(),
+                is_manifest: workload.is_manifest(),
                 available: 0,
-                place: &family.model().place,
+                place: &workload.model().place,
             }
         });
     kinds.collect()
 }
 
-/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a warning
-/// about the first such node.
-fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
+/// Running pods must fit: where the amounts say otherwise, the node has shrunk since. Returns a
+/// warning about the first such node.
+fn fit_nodes_to_their_pods(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
     let mut used = HashMap::<(usize, &String), i128>::new();
     let mut first = None;
     for kind in kinds {
@@ -938,20 +961,22 @@ fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
 }
 
 /// Adds the namespace to names that several kinds have, and a number where that is not enough.
-fn name_apart(kinds: &mut [Kind]) {
-    for (_, kind) in namesakes(kinds) {
+fn disambiguate_names(kinds: &mut [Kind]) {
+    for (_, kind) in duplicates(kinds) {
         kind.name = format!("{}.{}", kind.name, kind.owner.namespace);
     }
     // With its number, a name may be that of a kind in another namespace.
-    while namesakes(kinds).next().is_some() {
-        for (number, kind) in namesakes(kinds) {
+    while duplicates(kinds).next().is_some() {
+        for (number, kind) in duplicates(kinds) {
             kind.name = format!("{}-{number}", kind.name);
         }
     }
 }
 
 /// The kinds that share their name with another, each with its number among them, from 1.
-fn namesakes<'k, 'o>(kinds: &'k mut [Kind<'o>]) -> impl Iterator<Item = (usize, &'k mut Kind<'o>)> {
+fn duplicates<'k, 'o>(
+    kinds: &'k mut [Kind<'o>],
+) -> impl Iterator<Item = (usize, &'k mut Kind<'o>)> {
     let by_name = kinds.iter_mut().into_group_map_by(|kind| kind.name.clone());
     by_name
         .into_values()

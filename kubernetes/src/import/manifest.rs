@@ -10,13 +10,13 @@ use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
 use super::Source;
-use super::object::{
-    Budget, BudgetStatus, ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod,
-    PodContainer, PodSpec, Share, has_all, named,
+use super::api::{
+    Budget, BudgetStatus, ClaimSpec, Container, Controller, ControllerSpec, HOOK, IntOrPercent,
+    Labels, Object, Pod, PodSpec, has_all, named,
 };
 use super::objects::Objects;
-use super::owners::wanted;
 use super::quantity::{Amounts, combined, exceeds};
+use super::workloads::wanted;
 
 /// The annotation in which `kubectl apply` keeps the previous manifest.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -56,7 +56,7 @@ pub(super) fn apply(
     let has_revisions = ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
     let is_due = (is_changed || was_held_up) && has_revisions;
     manifest.status.replaces_pods = is_due && rolls(&manifest.spec);
-    manifest.status.is_held_up = is_due && !rolls(&manifest.spec);
+    manifest.status.is_rollout_held = is_due && !rolls(&manifest.spec);
     let last = last.as_ref().map(|it| &it.template);
     let is_released = is_new_release(&manifest.spec.template, &saved.spec.template, last);
     manifest.status.restarts_pods = has_revisions && rolls(&manifest.spec) && is_released;
@@ -66,7 +66,7 @@ pub(super) fn apply(
         .status
         .conditions
         .iter()
-        .filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
+        .filter(|it| !has_new_defaults && is_still_over_quota(&it.message, new, old));
     manifest.status.conditions.extend(refusals.cloned());
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
@@ -99,7 +99,8 @@ pub(super) fn apply_budget(
             &String::new(),
         );
     }
-    if spec.selector == saved.spec.selector && !matches!(spec.min_available, Some(Share::Number(_)))
+    if spec.selector == saved.spec.selector
+        && !matches!(spec.min_available, Some(IntOrPercent::Number(_)))
     {
         status.conditions.clone_from(&saved.status.conditions);
     }
@@ -154,7 +155,7 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
             .sorted_by_key(|it| it.name.clone())
             .collect_vec()
     };
-    let is_same = |(new, old): (&PodContainer, &PodContainer)| {
+    let is_same = |(new, old): (&Container, &Container)| {
         let limits = &new.resources.limits;
         let before = &old.resources.limits;
         (&new.name, &new.image) == (&old.name, &old.image)
@@ -173,7 +174,7 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
 
 /// Whether a quota that has refused the old pods with this message refuses the new ones, too. A
 /// manifest may fix any other refusal.
-fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
+fn is_still_over_quota(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
     let all = |pod: &PodSpec| {
         chain(&pod.containers, &pod.init_containers)
             .map(|it| it.resources.clone())
@@ -243,7 +244,8 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
             $(keep(&mut $new.$($field).+, &$saved.$($field).+, &$last.$($field).+);)+
         };
     }
-    keep!(new, saved, last: replicas, parallelism, completions, backoff_limit, ordinals, paused, suspend);
+    keep!(new, saved, last: replicas, parallelism, completions, backoff_limit);
+    keep!(new, saved, last: ordinals, paused, suspend);
     if !is_dropped(&new.update_strategy, &last.update_strategy) {
         keep!(new, saved, last: update_strategy.r#type, update_strategy.rolling_update.partition);
     }
@@ -264,8 +266,10 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
         let new = &mut new.affinity;
         let saved = &saved.affinity;
         let last = &last.affinity;
-        keep!(new, saved, last: node_affinity.required, pod_affinity.required, pod_anti_affinity.required);
-        keep!(new, saved, last: node_affinity.preferred, pod_affinity.preferred, pod_anti_affinity.preferred);
+        keep!(new, saved, last: node_affinity.required, pod_affinity.required);
+        keep!(new, saved, last: pod_anti_affinity.required);
+        keep!(new, saved, last: node_affinity.preferred, pod_affinity.preferred);
+        keep!(new, saved, last: pod_anti_affinity.preferred);
     }
     keep_entries(
         &mut new.node_selector,
@@ -326,10 +330,10 @@ fn keep_items<T: Clone + PartialEq>(
     }
 }
 
-fn keep_containers(new: &mut Vec<PodContainer>, saved: &[PodContainer], last: &[PodContainer]) {
+fn keep_containers(new: &mut Vec<Container>, saved: &[Container], last: &[Container]) {
     for (
         position,
-        container @ PodContainer {
+        container @ Container {
             name,
             image,
             resources,

@@ -17,7 +17,7 @@ const BETWEEN_REGIONS: &str = "30ms";
 const DEGREE: u32 = 4;
 
 /// Links between two zones, as far as they have nodes.
-const BETWEEN: usize = 3;
+const LINKS_BETWEEN_ZONES: usize = 3;
 
 /// Zones of which every two are linked. More are linked as nodes are.
 const LINKED_ZONES: u32 = 6;
@@ -42,8 +42,8 @@ pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
         } else {
             BETWEEN_REGIONS
         };
-        let count = BETWEEN.min(from.len()).min(to.len());
-        // Spread over both zones, so that no single node holds them together.
+        let count = LINKS_BETWEEN_ZONES.min(from.len()).min(to.len());
+        // TopologySpreadConstraint over both zones, so that no single node holds them together.
         let ends = |number| [from, to].map(|nodes| nodes[number * nodes.len() / count]);
         links.extend((0..count).map(|number| (ends(number), Some(latency))));
     }

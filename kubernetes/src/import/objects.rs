@@ -9,11 +9,11 @@ use serde::de::IgnoredAny;
 
 use super::Source;
 use super::admission::HASH;
-use super::document::{self, Document, Head, Mismatch};
+use super::api::*;
+use super::document::{self, DecodeError, Document, Head};
 use super::manifest::{apply, apply_budget, keeps_requests};
-use super::object::*;
-use super::owners::{left_out, wanted};
 use super::volumes::IS_DEFAULT;
+use super::workloads::{left_out, wanted};
 
 /// The label that each namespace has.
 pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
@@ -37,12 +37,12 @@ pub(super) fn identity(kind: &str, namespace: &str, name: &str) -> Identity {
 /// or a claim.
 #[derive(Default)]
 pub(super) struct Objects {
-    pub machines: IndexMap<Identity, Machine>,
+    pub nodes: IndexMap<Identity, NodeObject>,
     pub pods: IndexMap<Identity, Pod>,
     pub controllers: IndexMap<Identity, Controller>,
     /// The labels of namespaces.
     pub namespaces: BTreeMap<String, Labels>,
-    pub autoscalers: IndexMap<Identity, Object<Autoscaler, Phase>>,
+    pub autoscalers: IndexMap<Identity, Object<Autoscaler, PhaseStatus>>,
     pub services: IndexMap<Identity, Plain<Service>>,
     pub budgets: IndexMap<Identity, Object<Budget, BudgetStatus>>,
     pub priorities: IndexMap<Identity, Plain<PriorityClass>>,
@@ -77,7 +77,7 @@ impl Incoming<'_> {
         earlier: &mut Object<Spec, Status>,
         own: &mut Object<Spec, Status>,
     ) {
-        let are_saved = !earlier.metadata.is_written() && !own.metadata.is_written();
+        let are_saved = !earlier.metadata.is_manifest() && !own.metadata.is_manifest();
         let is_default = |it: &Object<Spec, Status>| {
             IS_DEFAULT.map(|key| it.metadata.annotations.get(key).cloned())
         };
@@ -97,14 +97,14 @@ impl Incoming<'_> {
         self,
         mut object: Object<Spec, Status>,
         kept: &mut IndexMap<Identity, Object<Spec, Status>>,
-    ) -> Result<(), Mismatch> {
+    ) -> Result<(), DecodeError> {
         let kind = self.document.head.kind;
         let metadata = &mut object.metadata;
         if metadata.name.is_empty() && !metadata.generate_name.is_empty() {
             metadata.name = format!("{}{}", metadata.generate_name, self.number);
         }
         if metadata.name.is_empty() {
-            return Err(Mismatch::new(
+            return Err(DecodeError::new(
                 Some(self.document.place),
                 format!("this {kind} has no `metadata.name`"),
             ));
@@ -114,7 +114,10 @@ impl Incoming<'_> {
             && !["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim"].contains(&kind)
         {
             self.recognise_edit(earlier, &mut object);
-            match (earlier.metadata.is_written(), object.metadata.is_written()) {
+            match (
+                earlier.metadata.is_manifest(),
+                object.metadata.is_manifest(),
+            ) {
                 (true, false) => {
                     earlier.saved = Some(Box::new(object));
                     return Ok(());
@@ -141,7 +144,7 @@ impl Incoming<'_> {
         self,
         mut controller: Controller,
         objects: &mut Objects,
-    ) -> Result<(), Mismatch> {
+    ) -> Result<(), DecodeError> {
         let Document {
             head: Head { kind, .. },
             place,
@@ -153,7 +156,7 @@ impl Incoming<'_> {
             let message = format!(
                 "the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit"
             );
-            return Err(Mismatch::new(Some(place), message));
+            return Err(DecodeError::new(Some(place), message));
         }
         let id = identity(
             kind,
@@ -162,7 +165,7 @@ impl Incoming<'_> {
         );
         if let Some(earlier) = objects.controllers.get_mut(&id) {
             self.recognise_edit(earlier, &mut controller);
-            if earlier.metadata.is_written() == controller.metadata.is_written() {
+            if earlier.metadata.is_manifest() == controller.metadata.is_manifest() {
                 controller.status.keeps_requests = keeps_requests(kind, &controller, earlier);
             }
         }
@@ -171,7 +174,7 @@ impl Incoming<'_> {
 }
 
 /// Reads a class, which has its fields beside `metadata` and not under `spec`.
-fn read_class<Spec: Field>(document: &Document) -> Result<Plain<Spec>, Mismatch> {
+fn read_class<Spec: Field>(document: &Document) -> Result<Plain<Spec>, DecodeError> {
     let Object { metadata, .. }: Plain<IgnoredAny> = document.read()?;
     Ok(Object {
         metadata,
@@ -211,8 +214,8 @@ impl Objects {
             let mut classes = objects.runtimes.values().map(|class| &class.metadata);
             let own_class = &manifest.spec.template.spec.runtime_class_name;
             let has_new_defaults = ranges
-                .any(|range| range.is_written() && range.namespace() == id[1])
-                || classes.any(|class| class.is_written() && class.name == *own_class);
+                .any(|range| range.is_manifest() && range.namespace() == id[1])
+                || classes.any(|class| class.is_manifest() && class.name == *own_class);
             apply(&id[0], manifest, &saved, has_new_defaults, &selected);
             manifest.saved = Some(saved);
         }
@@ -239,7 +242,7 @@ impl Objects {
         let mut diagnostics = Vec::new();
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
-            for Mismatch {
+            for DecodeError {
                 place,
                 field,
                 message,
@@ -262,7 +265,12 @@ impl Objects {
         }
     }
 
-    fn add(&mut self, document: Document, file: &str, file_bytes: usize) -> Result<(), Mismatch> {
+    fn add(
+        &mut self,
+        document: Document,
+        file: &str,
+        file_bytes: usize,
+    ) -> Result<(), DecodeError> {
         self.count += 1;
         let Head { version, kind } = document.head;
         // Without its group, a Deployment would be left out as an unknown kind.
@@ -272,7 +280,7 @@ impl Objects {
                  for a Deployment",
                 escaped(kind)
             );
-            return Err(Mismatch::new(Some(document.place), message));
+            return Err(DecodeError::new(Some(document.place), message));
         }
         let new = Incoming {
             document: &document,
@@ -281,7 +289,7 @@ impl Objects {
             file_bytes,
         };
         match (version.split_once('/').map_or("", |(group, _)| group), kind) {
-            ("", "Node") => new.keep(document.read()?, &mut self.machines),
+            ("", "Node") => new.keep(document.read()?, &mut self.nodes),
             ("", "Pod") => new.keep(document.read()?, &mut self.pods),
             ("", "Service") => new.keep(document.read()?, &mut self.services),
             ("", "ResourceQuota") => new.keep(document.read()?, &mut self.quotas),
@@ -366,7 +374,7 @@ impl Objects {
                         // A manifest adds to the saved labels, whichever comes first.
                         let labels = self.namespaces.entry(metadata.name.clone()).or_default();
                         let mut added = metadata.labels.clone();
-                        added.retain(|key, _| metadata.is_written() || !labels.contains_key(key));
+                        added.retain(|key, _| metadata.is_manifest() || !labels.contains_key(key));
                         labels.extend(added);
                         self.leaving.extend(
                             metadata
@@ -391,7 +399,7 @@ impl Objects {
     pub fn are_all_listed<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
         classes
             .values()
-            .any(|class| !class.metadata.is_written() || class.saved.is_some())
+            .any(|class| !class.metadata.is_manifest() || class.saved.is_some())
     }
 
     /// The LimitRanges of a namespace.
@@ -406,7 +414,13 @@ impl Objects {
 
     /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these
     /// labels.
-    pub fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
+    pub fn selects(
+        &self,
+        term: &PodAffinityTerm,
+        own: &str,
+        namespace: &str,
+        labels: &Labels,
+    ) -> bool {
         let by_label = |selector: &Selector| {
             let mut labels = self.namespaces.get(namespace).cloned().unwrap_or_default();
             labels.insert(NAMESPACE_NAME.to_owned(), namespace.to_owned());
@@ -510,7 +524,7 @@ impl Objects {
 
     /// Says so if the files look like those of `kubectl get` without `-A`.
     fn one_namespace(&self) -> Option<String> {
-        self.machines
+        self.nodes
             .values()
             .next()?
             .metadata

@@ -5,7 +5,7 @@
 
 use itertools::{Itertools, chain};
 
-use super::object::{Claim, Expression, Labels, Pod, PodSpec, ResourceQuota};
+use super::api::{Claim, Labels, Pod, PodSpec, Requirement, ResourceQuota};
 use super::objects::Objects;
 use super::quantity::{Amounts, Quantity, combined};
 use crate::directory::QuotaHeadroom;
@@ -214,7 +214,7 @@ fn covers(quota: &ResourceQuota, pod: &Pod) -> bool {
                     .map(|it| (scope.to_owned(), it.clone()))
                     .into_iter()
                     .collect();
-                Expression::new(scope, operator, values).matches(&labels)
+                Requirement::new(scope, operator, values).matches(&labels)
             }
             _ => false,
         }

@@ -12,9 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
 use itertools::Itertools;
 
+use super::api::{NodeSelectorTerm, PreferredSchedulingTerm, Requirement, Taint};
 use super::cluster::{Cluster, HOSTNAME, ZONE, names};
-use super::kinds::{Kind, Workload};
-use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
+use super::kinds::{Kind, Pods};
 use super::objects::Objects;
 use huddle_scenario::writing::{braces, brackets, text, texts};
 
@@ -31,7 +31,7 @@ pub(super) struct Rules {
 
 /// The conditions of all kinds.
 pub(super) fn of_all(
-    workload: &Workload,
+    all_pods: &Pods,
     cluster: &mut Cluster,
     objects: &Objects,
     warnings: &mut Vec<String>,
@@ -55,7 +55,7 @@ pub(super) fn of_all(
         .filter(is_common)
         .cloned()
         .collect();
-    let rules = workload.kinds.iter().enumerate().map(|(own, kind)| {
+    let rules = all_pods.kinds.iter().enumerate().map(|(own, kind)| {
         let asks = (
             &kind.spec.node_selector,
             &kind.spec.affinity.node_affinity.required,
@@ -77,7 +77,7 @@ pub(super) fn of_all(
         let mut writer = Writer {
             own,
             kind,
-            workload,
+            all_pods,
             objects,
             common,
             selected,
@@ -122,10 +122,10 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
         .into_iter()
         .map(|(key, name)| {
             let name = format!("{}{name}", if is_hard { TAINT } else { "avoid:" });
-            let is_meant = |taint: &&Taint| taint.key == key && taint.is_hard() == is_hard;
+            let is_selected = |taint: &&Taint| taint.key == key && taint.is_hard() == is_hard;
             let has_one_effect = all
                 .iter()
-                .filter(is_meant)
+                .filter(is_selected)
                 .map(|taint| &taint.effect)
                 .all_equal();
             // The effect stands for a missing value, and beside the value where the key occurs with
@@ -137,7 +137,12 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
             };
             let mut values = Vec::new();
             for node in &mut cluster.nodes {
-                let taints = node.taints.iter().filter(is_meant).cloned().collect_vec();
+                let taints = node
+                    .taints
+                    .iter()
+                    .filter(is_selected)
+                    .cloned()
+                    .collect_vec();
                 let Some(first) = taints.first() else {
                     continue;
                 };
@@ -167,7 +172,7 @@ struct Writer<'w, 'c> {
     /// The position of the kind.
     own: usize,
     kind: &'w Kind<'w>,
-    workload: &'w Workload<'w>,
+    all_pods: &'w Pods<'w>,
     objects: &'w Objects,
     /// The labels that all nodes have.
     common: &'w BTreeSet<String>,
@@ -248,7 +253,7 @@ impl Writer<'_, '_> {
         let Kind { spec, reach, .. } = self.kind;
         let affinity = &spec.affinity.node_affinity;
         for (key, value) in &spec.node_selector {
-            self.label(&Expression::new(key, "In", [value]), None);
+            self.label(&Requirement::new(key, "In", [value]), None);
         }
         match affinity
             .required
@@ -258,7 +263,7 @@ impl Writer<'_, '_> {
             None => {}
             Some(
                 [
-                    NodeTerm {
+                    NodeSelectorTerm {
                         match_expressions,
                         match_fields,
                     },
@@ -276,7 +281,7 @@ impl Writer<'_, '_> {
                 None,
             ),
         }
-        for PreferredNodes { weight, preference } in &affinity.preferred {
+        for PreferredSchedulingTerm { weight, preference } in &affinity.preferred {
             match (
                 &preference.match_expressions[..],
                 &preference.match_fields[..],
@@ -334,11 +339,11 @@ impl Writer<'_, '_> {
     /// A condition on a label.
     fn label(
         &mut self,
-        expression @ Expression {
+        expression @ Requirement {
             key,
             operator,
             values,
-        }: &Expression,
+        }: &Requirement,
         weight: Option<f64>,
     ) {
         if key == HOSTNAME {
@@ -402,13 +407,13 @@ impl Writer<'_, '_> {
 
     /// The positions of the kinds for which something holds.
     fn kinds_where(&self, holds: impl Fn(&Kind) -> bool) -> Vec<usize> {
-        self.workload.kinds.iter().positions(holds).collect()
+        self.all_pods.kinds.iter().positions(holds).collect()
     }
 
     /// The fields that say which pods count and by which label. `jobs` is left out where it names
     /// this kind alone and need not be there.
     fn scope(&self, kinds: &[usize], needs_jobs: bool, label: &str) -> Vec<String> {
-        let names = kinds.iter().map(|kind| &self.workload.kinds[*kind].name);
+        let names = kinds.iter().map(|kind| &self.all_pods.kinds[*kind].name);
         let jobs = (needs_jobs || kinds != [self.own]).then(|| format!("jobs: {}", texts(names)));
         jobs.into_iter()
             .chain(

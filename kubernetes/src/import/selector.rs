@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use regex::{Captures, Regex};
 
-use super::object::{Expression, Selector};
+use super::api::{Requirement, Selector};
 use crate::directory::LookupError;
 
 /// One requirement: a label that must be there or not, one of some values, or one value.
@@ -40,7 +40,7 @@ impl Selector {
                 (None, Some("notin" | "!=")) => "NotIn",
                 _ => "In",
             };
-            match_expressions.push(Expression::new(
+            match_expressions.push(Requirement::new(
                 &label(&found[2])?,
                 operator,
                 values.map(str::trim),

@@ -4,7 +4,7 @@
 //! | the claim | the pod runs |
 //! |---|---|
 //! | has a volume | where the `nodeAffinity` of the volume and its labels allow it |
-//! | waits for the first pod (`WaitForFirstConsumer`) | where its class can make a volume (`allowedTopologies`), or has one that is free |
+//! | waits for the first pod (`WaitForFirstConsumer`) | where its class can provision a volume (`allowedTopologies`), or has one that is free |
 //! | is in no file | nowhere, unless pods with it run already, or the files have no claims at all |
 //! | is being deleted, has lost its volume, or names one that another claim has or had | nowhere |
 //! | is for one pod at a time (`ReadWriteOncePod`) | nowhere, if another pod has it |
@@ -14,24 +14,24 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, chain};
 
+use super::api::{Claim, Object, Pod, Requirement, Volume};
 use super::cluster::{Cluster, Node, REGION, ZONE, current};
-use super::object::{Claim, Expression, Object, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
 use crate::directory::{Caveat, DiskLocation, Doubt};
 
 /// What is assumed of a claim that gets its volume when its pod starts.
-const UNTIED: &str = "claims without a volume do not tie their pods to a place here; in the \
-                      cluster, a pod that has started can only move to nodes that reach its \
-                      volume, such as those of its zone";
+const UNPROVISIONED: &str = "claims without a volume do not tie their pods to a place here; in \
+                             the cluster, a pod that has started can only move to nodes that \
+                             reach its volume, such as those of its zone";
 
-/// The provisioner of volumes that somebody else makes.
+/// The provisioner of volumes that are provisioned by hand.
 const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
 
 /// The beginning of the resources that stand for the free volumes of a node.
 pub(super) const DISK: &str = "disk:";
 
-/// The annotation of volumes that a provisioner has made.
+/// The annotation of volumes that a provisioner has created.
 const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
 /// The annotations of the class of claims that name none.
@@ -43,12 +43,12 @@ pub(super) const IS_DEFAULT: [&str; 2] = [
 /// The annotation that older claims and volumes have in place of `storageClassName`.
 const OLD_CLASS: &str = "volume.beta.kubernetes.io/storage-class";
 
-/// The annotation that names the node for which the volume of a claim is being made.
+/// The annotation that names the node for which the volume of a claim is being provisioned.
 const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 
 /// What claims of volumes mean for a pod.
 #[derive(Clone, Default)]
-pub(super) struct Reach {
+pub(super) struct VolumeConstraints {
     /// Whether each node can use all of its volumes; empty if all can.
     pub nodes: Vec<bool>,
     /// Why it cannot start anywhere.
@@ -57,17 +57,22 @@ pub(super) struct Reach {
     /// class.
     pub takes: Vec<String>,
     /// Whether it has a disk of its own, and nothing says where that is.
-    pub is_untied: bool,
+    pub is_unprovisioned: bool,
     /// The CSI driver of each volume that has to be attached to its node.
     pub csi_drivers: Vec<String>,
     pub caveats: Vec<Caveat>,
 }
 
-impl Reach {
+impl VolumeConstraints {
     /// Whether the pods of both can be of one kind. Caveats name claims, so they do not count.
     pub fn is_like(&self, other: &Self) -> bool {
-        (&self.nodes, &self.held, &self.takes, self.is_untied)
-            == (&other.nodes, &other.held, &other.takes, other.is_untied)
+        (&self.nodes, &self.held, &self.takes, self.is_unprovisioned)
+            == (
+                &other.nodes,
+                &other.held,
+                &other.takes,
+                other.is_unprovisioned,
+            )
     }
 
     /// The zone or the node to which the volumes are tied, if there is one.
@@ -111,7 +116,7 @@ pub(super) struct Claimant<'c> {
     pub lacks_node: bool,
     /// Whether it runs, or another pod of its controller.
     pub some_run: bool,
-    /// Whether it only stands for a pod that might be made, and so takes nothing from others.
+    /// Whether it only stands for a pod that might be created, and so takes nothing from others.
     pub is_planned: bool,
 }
 
@@ -184,14 +189,14 @@ impl Volumes {
         }
     }
 
-    /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
+    /// Resolves the claims of a pod. `of_set` are those that its StatefulSet creates for it.
     pub fn reach(
         &mut self,
         claimant: &Claimant,
         of_set: &[Claim],
         objects: &Objects,
         cluster: &Cluster,
-    ) -> Reach {
+    ) -> VolumeConstraints {
         let Claimant {
             pod,
             name: pod_name,
@@ -231,7 +236,7 @@ impl Volumes {
                 false,
             )
         });
-        let mut reach = Reach::default();
+        let mut reach = VolumeConstraints::default();
         for (name, template, is_renewed) in made.chain(own) {
             let key = identity("PersistentVolumeClaim", pod.metadata.namespace(), &name);
             let known = objects.claims.get(&key);
@@ -263,7 +268,7 @@ impl Volumes {
                     &claim.spec.volume_name,
                 ))
             });
-            let is_for_one = claim.is_some_and(|claim| {
+            let is_read_write_once = claim.is_some_and(|claim| {
                 claim
                     .spec
                     .access_modes
@@ -286,9 +291,13 @@ impl Volumes {
                     // Only the template of an ephemeral claim has no name.
                     let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
                         && reach.held.is_none();
-                    reach.is_untied |= lasts && is_for_one;
-                    untied = (lasts && !is_planned)
-                        .then(|| (UNTIED.to_owned(), is_for_one.then_some(Doubt::IfMoved)));
+                    reach.is_unprovisioned |= lasts && is_read_write_once;
+                    untied = (lasts && !is_planned).then(|| {
+                        (
+                            UNPROVISIONED.to_owned(),
+                            is_read_write_once.then_some(Doubt::IfMoved),
+                        )
+                    });
                 }
                 (Some(claim), Some(volume))
                     if claim.status.phase != "Bound" && !runs && is_of_another(volume, &key) =>
@@ -318,8 +327,8 @@ impl Volumes {
             let is_shared = template.is_none()
                 && (self.shared.contains(&key) || !self.named.insert(key) || is_planned);
             let has_one_node = reach.nodes.iter().filter(|is_reached| **is_reached).count() == 1;
-            let shared =
-                (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
+            let shared = (is_shared && is_read_write_once && !has_one_node && reach.held.is_none())
+                .then(|| {
                     format!(
                         "the volume of {name} can be attached to one node only: here, pods that \
                          share it may run on several"
@@ -355,7 +364,7 @@ impl Volumes {
         &mut self,
         (key @ [_, _, name], claim): (&Identity, &Claim),
         runs: bool,
-        reach: &mut Reach,
+        reach: &mut VolumeConstraints,
         objects: &Objects,
         cluster: &Cluster,
     ) -> Option<Assumption> {
@@ -431,10 +440,10 @@ impl Volumes {
         let is_provisioned = !is_missing
             && (free.is_empty()
                 || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED)));
-        let can_make = class.map_or(is_provisioned, |class| {
+        let can_provision = class.map_or(is_provisioned, |class| {
             class.spec.provisioner != NO_PROVISIONER
         }) && wanted != Some("");
-        let is_made = can_make && (waits || claim.status.phase != "Pending");
+        let will_be_provisioned = can_provision && (waits || claim.status.phase != "Pending");
         // Where a new volume is provisioned only matters if there are several zones.
         let has_zones = !cluster
             .nodes
@@ -443,7 +452,7 @@ impl Volumes {
             .all_equal();
         let in_any_zone = has_zones.then_some(Doubt::IfPlaced);
         match class {
-            _ if !free.is_empty() && (!can_make || has_reserved) => {
+            _ if !free.is_empty() && (!can_provision || has_reserved) => {
                 reach.restrict(cluster, |node| {
                     free.iter().any(|volume| reaches(node, volume))
                 });
@@ -483,7 +492,7 @@ impl Volumes {
                     "the PersistentVolumeClaim {name} has no volume, and there is no {class}"
                 ));
             }
-            _ if !is_made => {
+            _ if !will_be_provisioned => {
                 reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume"));
             }
             None => {
@@ -496,7 +505,7 @@ impl Volumes {
             }
             Some(Object { spec, .. }) => {
                 reach.restrict(cluster, |node| {
-                    let holds = |test: &Expression| {
+                    let holds = |test: &Requirement| {
                         node.labels
                             .get(&test.key)
                             .is_some_and(|value| test.values.contains(value))

@@ -1,7 +1,7 @@
 //! A Job of Kubernetes that loses more pods than it has retries fails, and ends all its other pods.
 //!
 //! ```text
-//! node a (lost)   train-0  web        web takes the room of train-1,
+//! node a (lost)   train-0  web        web takes the place of train-1,
 //! node b          train-1             which ends together with train-0
 //! ```
 //!
@@ -65,8 +65,8 @@ pub(super) fn with_failing_jobs(
             .as_ref()
             .map(|jobs| jobs.iter().map(end).collect());
         outcome = cluster.simulate(&plan, variant.order)?;
-        // Pods that these Jobs had yet to start now never do. Others that take their room before
-        // the change still count as waiting.
+        // Pods that these Jobs had yet to start now never do. Others that take their capacity
+        // before the change still count as waiting.
         outcome.interrupted.retain(|execution| {
             execution.started >= CHANGE || ran.contains(&(execution.job as usize))
         });
@@ -85,8 +85,8 @@ pub(super) fn with_failing_jobs(
 }
 
 /// The next Jobs that fail, if any do. These are the ones that lose too many pods with their nodes,
-/// or else the most important ones that are preempted too often: the room that they leave may spare
-/// the others.
+/// or else the most important ones that are preempted too often: the capacity that they release may
+/// spare the others.
 fn failing(
     cluster: &Cluster,
     outcome: &JobsOutcome,

@@ -226,7 +226,8 @@ impl Impact {
         let mut outages = deleted.outages();
         let groups = cluster.groups_without(nodes, outcome, lost.iter().copied(), LOST);
 
-        // The phase before the nodes are deleted only needs a run of its own for spread constraints.
+        // The phase before the nodes are deleted only needs a run of its own for spread
+        // constraints.
         let spread = displaced.iter().any(|job| owner_of(job).counts_lost_nodes);
         let kept = spread
             .then(|| cluster.run(&variant.keeping_nodes()))

@@ -140,7 +140,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     if peaks.is_empty() {
         peaks.push((
             placed.last().map_or(0, |job| job.arrives),
-            "room".to_owned(),
+            "capacity".to_owned(),
         ));
     }
     let mut moments = Vec::new();

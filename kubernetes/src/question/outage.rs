@@ -111,10 +111,12 @@ impl Loss<'_> {
             ran[execution.job as usize] |= execution.started < CHANGE && execution.ended >= CHANGE;
         }
         let displaced = cluster.displaced(outcome).0;
-        let mut tallies = vec![Tally::default(); cluster.workload().kinds.len()];
+        let kinds = 0..cluster.workload().kinds.len();
+        let owners = kinds.map(|kind| cluster.owner(kind)).collect_vec();
+        let mut tallies = vec![Tally::default(); owners.len()];
         for (job, position) in cluster.positions(outcome).into_iter().enumerate() {
             let record = &outcome.jobs[job];
-            let owner = cluster.owner(record.job.kind as usize);
+            let owner = owners[record.job.kind as usize];
             // The loss of a node that is not ready is charged with the pods that it had.
             let is_stranded = self.stranded.contains(&job);
             if owner.not_ready.contains(&position) && !is_stranded {

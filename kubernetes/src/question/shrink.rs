@@ -349,7 +349,7 @@ fn confirmed(
     mut gone: Vec<ContainerId>,
     may_go: impl Fn(&[ContainerId]) -> bool + Sync,
 ) -> Result<(Vec<ContainerId>, Vec<bool>), Error> {
-    let mut orders = Vec::from_iter(0..ORDERS);
+    let mut orders = (0..ORDERS).collect_vec();
     let mut next = ORDERS;
     loop {
         let found = search(cluster, &gone, &orders, &may_go);
@@ -361,7 +361,7 @@ fn confirmed(
         if gone.is_empty() {
             return Ok((gone, vec![true; ORDERS as usize]));
         }
-        let fresh = Vec::from_iter(next..next + FRESH_ORDERS);
+        let fresh = (next..next + FRESH_ORDERS).collect_vec();
         match first_failure(cluster, &gone, &fresh) {
             Ok(None) => return Ok((gone, vec![true; orders.len() + fresh.len()])),
             Ok(Some(order)) => orders.insert(0, order),
@@ -540,10 +540,10 @@ impl Needs {
     /// take most.
     fn used(&self, before: &JobsOutcome, node: ContainerId) -> u64 {
         let amounts = &self.amounts[node.index()];
-        let room = &before.free_capacities[node.index()];
+        let free = &before.free_capacities[node.index()];
         let used = |(resource, amount): (usize, &u64)| {
             let all = self.total(0..self.amounts.len(), resource);
-            u128::from(amount.saturating_sub(room.amount(resource))) * 1_000_000_000 / all.max(1)
+            u128::from(amount.saturating_sub(free.amount(resource))) * 1_000_000_000 / all.max(1)
         };
         amounts.iter().enumerate().map(used).max().unwrap_or(0) as u64
     }

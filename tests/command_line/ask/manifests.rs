@@ -87,7 +87,7 @@ fn a_replaced_pod_leaves_its_volume_and_its_room_and_can_still_be_named() {
     .concat();
     let (text, code) = ask_about(Cluster::with(&["a"], 1), &objects, "pending");
     assert!(
-        code == Some(0) && text.contains("changes the pods") && !text.contains("has no room"),
+        code == Some(0) && text.contains("changes the pods") && !text.contains("does not fit on"),
         "{text}"
     );
     assert_eq!(

@@ -689,7 +689,7 @@ fn a_new_daemon_set_has_no_room_where_other_pods_hold_it() {
         &object("apps/v1", "DaemonSet", "agent", &fields),
     );
     assert!(
-        all.contains("has no room on the node a-0 (too little cpu), nor on 2 other nodes"),
+        all.contains("does not fit on the node a-0 (too little cpu), nor on 2 other nodes"),
         "{all}"
     );
 }
@@ -960,7 +960,7 @@ fn the_daemon_set_of_the_higher_priority_gets_the_room() {
         &(set("low", "3", 0) + &set("high", "2", 9)),
     );
     assert!(
-        all.contains("low has no room") && !all.contains("high has no room"),
+        all.contains("low does not fit") && !all.contains("high does not fit"),
         "{all}"
     );
 }
@@ -1173,7 +1173,9 @@ fn nodes_that_only_run_etcd_stay_and_decide_about_the_majority() {
             .into_iter()
             .all(|node| !stops(node).contains("control plane"))
     );
-    assert!(stops("a-0 a-1").contains("no majority") && stops("a-3 a-4").contains("no API server"));
+    assert!(
+        stops("a-0 a-1").contains("no etcd quorum") && stops("a-3 a-4").contains("no API server")
+    );
 }
 
 /// Three pods of `web` have the old version, and two have the new one of the template.

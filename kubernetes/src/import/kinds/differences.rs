@@ -1,24 +1,23 @@
 //! Warnings on pods that fare otherwise here than in their cluster.
 //!
-//! Each says what is found, and what becomes of it: "web is a CronJob: one run of it takes its
-//! room".
+//! Each says what is found, and what becomes of it: "web is a CronJob: one run of it is counted".
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, NO_GANGS, is_on_silent_node, is_stuck, next_requests};
+use super::{DIFFER, GOES_ON, Kind, NO_GANGS, is_on_unready_node, is_stuck, next_requests};
 use crate::directory::{Caveat, Doubt};
 use crate::import::Interest;
 use crate::import::admission::{HASH, REVISION};
+use crate::import::api::{Object, Pod, PodSpec, Selector, is_not_ready, named};
 use crate::import::cluster::Cluster;
-use crate::import::object::{Object, Pod, PodSpec, Selector, is_not_ready, named};
 use crate::import::objects::NAMESPACE_NAME;
 use crate::import::objects::{Identity, Objects, identity};
-use crate::import::owners::{Family, is_ordered, is_refused};
 use crate::import::quantity::exceeds;
 use crate::import::quotas::Quotas;
+use crate::import::workloads::{Workload, is_ordered, is_refused};
 
 /// The labels that tell the pods of a StatefulSet apart.
 const POD_NAMES: [&str; 2] = [
@@ -38,7 +37,7 @@ pub(super) fn displaced(
         .filter(|pod| pod.spec.is_bound() && !pod.has_ended());
     let is_away = |pod: &&Pod| {
         !objects
-            .machines
+            .nodes
             .contains_key(&identity("Node", "default", &pod.spec.node_name))
     };
     let away = bound.clone().find(is_away).map(
@@ -91,14 +90,14 @@ pub(super) fn displaced(
         );
     let leaving = bound
         .find(|pod| {
-            pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster)
+            pod.metadata.deletion_timestamp.is_some() && !is_on_unready_node(pod, objects, cluster)
         })
         .map(
             |Object {
                  place, metadata, ..
              }| {
                 let consequence =
-                    "count as gone; in the cluster they keep their room until they are";
+                    "count as gone; in the cluster they keep their requests until they are";
                 format!(
                     "{place}: pods that are being deleted, such as {}, {consequence}",
                     metadata.name
@@ -112,7 +111,7 @@ pub(super) fn displaced(
              place, metadata, ..
          }| {
             let consequence =
-                "may go to any node here; in the cluster, their room is kept for them";
+                "may go to any node here; in the cluster, capacity is reserved for them";
             format!(
                 "{place}: pods that are nominated for a node, such as {}, {consequence}",
                 metadata.name
@@ -124,38 +123,41 @@ pub(super) fn displaced(
 
 /// If no pod is of the saved template, a container that only the pods have. A webhook may have
 /// added it, or the template has dropped it.
-fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
-    let saved = family
+fn doubtful_container<'o>(workload: &Workload<'o>, kind: &str) -> Option<&'o str> {
+    let saved = workload
         .saved
-        .or(family.controller)
-        .filter(|it| !it.metadata.is_written())?;
+        .or(workload.controller)
+        .filter(|it| !it.metadata.is_manifest())?;
     let is_unused =
         ["Deployment", "StatefulSet"].contains(&kind) && saved.status.updated_replicas == 0;
-    let mut containers = family
+    let mut containers = workload
         .pods
         .iter()
         .filter(|_| is_unused)
         .flat_map(|pod| &pod.spec.containers);
     let lacks = |template: &Pod, name| named(&template.spec.containers, name).is_none();
     containers
-        .find(|it| lacks(family.origin(), &it.name) && lacks(family.model(), &it.name))
+        .find(|it| lacks(workload.origin(), &it.name) && lacks(workload.model(), &it.name))
         .map(|it| &*it.name)
 }
 
 /// What becomes of the pods that a manifest changes. This also holds for DaemonSets.
-pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
-    let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
+pub(super) fn about_template(
+    workload: &Workload,
+    name: &str,
+) -> impl Iterator<Item = String> + use<> {
+    let specs = chain(workload.pods.iter().copied(), [workload.model()]).map(|pod| &pod.spec);
     let warnings = [
-        family
+        workload
             .controller
-            .is_some_and(|it| it.status.is_held_up && !family.pods.is_empty())
+            .is_some_and(|it| it.status.is_rollout_held && !workload.pods.is_empty())
             .then(|| {
                 format!(
                     "the pods of {name} are not as its manifest says; here, they all stay, since \
                      it has `paused`, a `partition` or `OnDelete`"
                 )
             }),
-        family
+        workload
             .controller
             .is_some_and(|it| it.status.is_forbidden)
             .then(|| {
@@ -164,16 +166,15 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
                      cannot be changed; here, it is left out"
                 )
             }),
-        (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(
-            || {
+        (workload.saved.is_some_and(is_refused) && !workload.controller.is_some_and(is_refused))
+            .then(|| {
                 format!(
                     "the cluster has refused pods of {name} (ReplicaFailure); here, it accepts \
                      those of the manifest"
                 )
-            },
-        ),
-        family.is_changed().then(|| {
-            if family.is_replaced {
+            }),
+        workload.is_changed().then(|| {
+            if workload.is_replaced {
                 format!(
                     "the manifest changes the pods of {name}; here, they are all replaced at once"
                 )
@@ -184,17 +185,17 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
                 )
             }
         }),
-        family
+        workload
             .controller
-            .is_some_and(|it| it.status.is_guessed && family.is_changed())
+            .is_some_and(|it| it.status.is_guessed && workload.is_changed())
             .then(|| {
                 format!(
                     "what the manifest of {name} leaves out is removed here, as Helm does it; if \
-                     `kubectl create` has made {name}, `kubectl apply` keeps that"
+                     `kubectl create` has created {name}, `kubectl apply` keeps that"
                 )
             }),
         (specs.clone().any(|spec| spec.renewed.is_some())
-            && !family
+            && !workload
                 .controller
                 .is_some_and(|it| it.status.has_new_defaults))
         .then(|| {
@@ -207,25 +208,25 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
     warnings.into_iter().flatten()
 }
 
-/// What is not as the objects say: warnings that bear on all answers, and caveats that only matter if
-/// these pods need a node.
+/// What is not as the objects say: warnings that bear on all answers, and caveats that only matter
+/// if these pods need a node.
 pub(super) fn differences(
-    family: &Family,
+    workload: &Workload,
     [kind, _, name]: &Identity,
     has_next: bool,
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> (Vec<String>, Vec<Caveat>) {
-    let is_controlled = family.controller.is_some();
-    let pods = family.pods.len();
-    let wanted = family.wanted;
-    let spec = &family.model().spec;
+    let is_controlled = workload.controller.is_some();
+    let pods = workload.pods.len();
+    let wanted = workload.wanted;
+    let spec = &workload.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
-    let made = family
+    let made = workload
         .pods
         .iter()
-        .filter(|pod| is_controlled && !pod.metadata.is_written());
+        .filter(|pod| is_controlled && !pod.metadata.is_manifest());
     let made = made
         .map(|pod| &pod.spec)
         .dedup_by(|one, other| one.has_rules_of(other));
@@ -241,7 +242,7 @@ pub(super) fn differences(
             .any(|(key, value)| other.node_selector.get(key) != Some(value))
             || tolerates_more(one, other)
     };
-    let is_rolled_out = (family.has_outdated_pods(kind) || kind == "ReplicaSet")
+    let is_rolled_out = (workload.has_outdated_pods(kind) || kind == "ReplicaSet")
         && made.clone().any(|own| {
             has_more(own, spec)
                 || has_more(spec, own)
@@ -252,56 +253,62 @@ pub(super) fn differences(
         spec.pod_terms().count() + spec.topology_spread_constraints.len() + of_nodes
     };
     let has_more_rules = is_controlled
-        && !family.has_outdated_pods(kind)
-        && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
-    let gains_rules = family.has_outdated_pods(kind)
-        && !family.is_written()
-        && family.pods.iter().any(|pod| rules(&pod.spec) < rules(spec));
+        && !workload.has_outdated_pods(kind)
+        && workload
+            .pods
+            .iter()
+            .any(|pod| rules(&pod.spec) > rules(spec));
+    let gains_rules = workload.has_outdated_pods(kind)
+        && !workload.is_manifest()
+        && workload
+            .pods
+            .iter()
+            .any(|pod| rules(&pod.spec) < rules(spec));
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
-        && !family.is_replaced
-        && next_requests(family, kind).is_some_and(|next| {
-            family
+        && !workload.is_replaced
+        && next_requests(workload, kind).is_some_and(|next| {
+            workload
                 .all_pods()
                 .all(|pod| exceeds(&pod.spec.requests(), &next))
         });
     let has_grown = |pod: &&Pod| {
-        family
+        workload
             .requests_like(pod)
             .is_some_and(|like| exceeds(&pod.spec.renewed().requests(), &like))
     };
     let is_raised =
-        is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
+        is_controlled && !workload.has_outdated_pods(kind) && workload.pods.iter().any(has_grown);
     let names_pods = selected
         .keys()
         .any(|label| POD_NAMES.contains(&label.as_str()));
-    let ordered = family.controller.filter(|it| is_ordered(kind, it));
-    let last = ordered.map(|_| format!("{name}-{}", family.ordinals().end.saturating_sub(1)));
+    let ordered = workload.controller.filter(|it| is_ordered(kind, it));
+    let last = ordered.map(|_| format!("{name}-{}", workload.ordinals().end.saturating_sub(1)));
     let holds_up = |pod: &Pod| {
         last.as_ref()
             .is_some_and(|last| *last != pod.metadata.name || has_next)
             && (!pod.is_ready() || pod.metadata.deletion_timestamp.is_some())
     };
-    let revision = family
+    let revision = workload
         .controller
         .and_then(|it| it.status.update_revision.as_ref());
-    let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
+    let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = workload
         .pods
         .iter()
         .filter(|_| revision.is_some())
         .partition(|pod| pod.metadata.labels.get(REVISION) == revision);
-    let is_sick = !updated.is_empty()
+    let is_unready = !updated.is_empty()
         && updated
             .iter()
             .all(|pod| is_not_ready(&pod.status.conditions));
-    let has_shrunk = family.has_outdated_pods(kind)
+    let has_shrunk = workload.has_outdated_pods(kind)
         && outdated
             .iter()
             .any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let caveats = [
         (
             None,
-            (is_sick && !outdated.is_empty()).then(|| {
+            (is_unready && !outdated.is_empty()).then(|| {
                 format!(
                     "no pod of the new revision of {name} is ready; in the cluster, its other \
                      pods may start again with that revision, but here they are ready"
@@ -320,22 +327,22 @@ pub(super) fn differences(
         ),
         (
             None,
-            family
+            workload
                 .pods
                 .iter()
                 .copied()
-                .chain(family.terminating())
+                .chain(workload.terminating())
                 .any(holds_up)
                 .then(|| {
                     format!(
                         "a pod of {name} is not ready, so in the cluster none with a higher \
-                         number is made again (OrderedReady); here, all are"
+                         number is recreated (OrderedReady); here, all are"
                     )
                 }),
         ),
         (
             Some(Doubt::IfMoved),
-            (is_rolled_out && !family.is_replaced).then(|| {
+            (is_rolled_out && !workload.is_replaced).then(|| {
                 format!(
                     "{name} is being rolled out, and its template selects or tolerates other \
                      nodes than some of its pods; here, all follow the template if they start \
@@ -369,8 +376,8 @@ pub(super) fn differences(
         ),
         (
             None,
-            doubtful_container(family, kind)
-                .filter(|_| makes_pods || family.is_replaced)
+            doubtful_container(workload, kind)
+                .filter(|_| makes_pods || workload.is_replaced)
                 .map(|container| {
                     format!(
                         "the old pods of {name} have a container {container}, which its template \
@@ -400,7 +407,7 @@ pub(super) fn differences(
             Some(Doubt::IfPlaced),
             (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
                 format!(
-                    "pods of {name} that are not made yet have no labels with their names or \
+                    "pods of {name} that are not created yet have no labels with their names or \
                      numbers here, so rules that select by these miss them"
                 )
             }),
@@ -416,16 +423,18 @@ pub(super) fn differences(
         ),
         (
             Some(Doubt::IfPending),
-            (family.has_outdated_pods(kind) && tells_revisions && !family.is_replaced).then(|| {
-                format!(
-                    "{name} is being rolled out, and its rules tell revisions apart; here, all \
-                     its pods count as one revision, so too many may wait"
-                )
-            }),
+            (workload.has_outdated_pods(kind) && tells_revisions && !workload.is_replaced).then(
+                || {
+                    format!(
+                        "{name} is being rolled out, and its rules tell revisions apart; here, \
+                         all its pods count as one revision, so too many may wait"
+                    )
+                },
+            ),
         ),
         (
             Some(Doubt::IfMoved),
-            (family.asks_for_more() && !family.is_replaced).then(|| {
+            (workload.asks_for_more() && !workload.is_replaced).then(|| {
                 format!(
                     "pods of {name} request less than its template; here, they still do if they \
                      start again"
@@ -449,9 +458,9 @@ pub(super) fn differences(
                  constraints; the rollout may need more nodes than its pods do here"
             )
         }),
-        (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
-            .then(|| format!("{name} is a CronJob: one run of it takes its room")),
-        (is_controlled && pods > wanted && !family.is_replaced).then(|| {
+        (kind == "CronJob" && pods == 0 && workload.jobs.is_empty())
+            .then(|| format!("{name} is a CronJob: one run of it is counted")),
+        (is_controlled && pods > wanted && !workload.is_replaced).then(|| {
             format!(
                 "{name} asks for {} and has {pods}: all are imported",
                 counted(wanted as u64, "pod")
@@ -460,7 +469,7 @@ pub(super) fn differences(
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
     ];
-    let place = &family.model().place;
+    let place = &workload.model().place;
     let warnings = warnings.into_iter().flatten();
     (
         warnings
@@ -486,11 +495,11 @@ fn located(
 }
 
 /// What pods need of a node, but is not simulated. This also holds for DaemonSets.
-pub(super) fn unsimulated_needs(family: &Family, name: &str) -> Vec<Caveat> {
-    let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
+pub(super) fn unsimulated_needs(workload: &Workload, name: &str) -> Vec<Caveat> {
+    let specs = chain(workload.pods.iter().copied(), [workload.model()]).map(|pod| &pod.spec);
     let has_devices = specs.clone().any(|spec| !spec.resource_claims.is_empty());
     let mut volumes = specs.clone().flat_map(|spec| &spec.volumes);
-    let has_inline_disk = volumes.any(|volume| volume.iscsi.is_some());
+    let has_inline_disk = volumes.any(|volume| volume.inline_disk.is_some());
     let mut ports = specs
         .flat_map(|spec| &spec.containers)
         .flat_map(|it| &it.ports);
@@ -519,19 +528,19 @@ pub(super) fn unsimulated_needs(family: &Family, name: &str) -> Vec<Caveat> {
             }),
         ),
     ];
-    located(&family.model().place, caveats)
+    located(&workload.model().place, caveats)
 }
 
 /// Doubts about whether pods are created and scheduled as they are here. The import has its own
 /// warnings about these, one for the whole cluster.
 pub(super) fn unsimulated_control(
-    family: &Family,
+    workload: &Workload,
     [kind, _, name]: &Identity,
     interest: Interest,
     objects: &Objects,
     quotas: &Quotas,
 ) -> Vec<Caveat> {
-    let model = family.model();
+    let model = workload.model();
     let scheduler = model.spec.other_scheduler().map(|scheduler| {
         format!("{name} is left to the scheduler {scheduler}, which is not simulated")
     });
@@ -540,11 +549,11 @@ pub(super) fn unsimulated_control(
         is_configured.then(|| "the KubeSchedulerConfiguration is not simulated".to_owned());
     // Operators keep their services running, but pods that run to completion may be left failed.
     let is_custom =
-        family.controller.is_none() && kind != "Pod" && crate::directory::kind(kind).is_none();
+        workload.controller.is_none() && kind != "Pod" && crate::directory::kind(kind).is_none();
     let runs_once = ["Never", "OnFailure"].contains(&model.spec.restart_policy.as_str());
     let controller = (is_custom && runs_once)
         .then(|| format!("whether the {kind} {name} recreates a lost pod is up to its operator"));
-    let quota = family
+    let quota = workload
         .pods
         .first()
         .and_then(|pod| quotas.exceeded_by(pod))
@@ -580,7 +589,7 @@ pub(super) fn unsimulated_control(
     let mut caveats = located(&model.place, caveats);
     for caveat in &model.spec.caveats {
         // Running pods show what their RuntimeClass adds.
-        let is_shown = caveat.doubt == Some(Doubt::IfPlaced) && !family.pods.is_empty();
+        let is_shown = caveat.doubt == Some(Doubt::IfPlaced) && !workload.pods.is_empty();
         caveats.push(Caveat {
             doubt: caveat.doubt.filter(|_| !is_shown),
             ..caveat.clone()

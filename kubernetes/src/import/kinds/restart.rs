@@ -8,12 +8,12 @@ use huddle_problem::wording::counted;
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
-use super::fixed::is_fixed;
+use super::node_bound::is_node_bound;
+use crate::import::api::{Affinity, Pod, PodAffinityTerm};
 use crate::import::cluster::Cluster;
-use crate::import::object::{Affinity, Pod, PodTerm};
 use crate::import::objects::{Identity, Objects};
-use crate::import::owners::Family;
 use crate::import::volumes::claims_allow;
+use crate::import::workloads::Workload;
 
 /// A pod, and the position of its node.
 type Placed<'o> = (&'o Pod, usize);
@@ -21,13 +21,13 @@ type Placed<'o> = (&'o Pod, usize);
 /// Removes the restarted pods that cannot return to their nodes, and says so. New ones then look
 /// for a node.
 pub(super) fn restart(
-    families: &mut IndexMap<Identity, Family>,
+    workloads: &mut IndexMap<Identity, Workload>,
     objects: &Objects,
     cluster: &Cluster,
     warnings: &mut Vec<String>,
 ) {
     let [staying, replaced] = [false, true].map(|is_replaced| {
-        let pods = families
+        let pods = workloads
             .values()
             .filter(|it| it.is_replaced == is_replaced)
             .flat_map(|it| &it.pods);
@@ -40,13 +40,13 @@ pub(super) fn restart(
         objects,
         cluster,
     };
-    for ([kind, _, name], family) in families.iter_mut().filter(|(_, it)| it.is_restarted()) {
-        let Some(controller) = family.controller.filter(|_| !is_fixed(kind)) else {
+    for ([kind, _, name], workload) in workloads.iter_mut().filter(|(_, it)| it.is_restarted()) {
+        let Some(controller) = workload.controller.filter(|_| !is_node_bound(kind)) else {
             continue;
         };
         let template = &controller.spec.template;
         let neighbours_allow = neighbours.allow(template);
-        (family.pods, family.moved) = family.pods.iter().partition(|pod| {
+        (workload.pods, workload.moved) = workload.pods.iter().partition(|pod| {
             cluster.node_of(&pod.spec).is_none_or(|position| {
                 let node = &cluster.nodes[position];
                 node.is_open_to(&template.spec)
@@ -54,9 +54,9 @@ pub(super) fn restart(
                     && neighbours_allow((pod, position))
             })
         });
-        if !family.moved.is_empty() {
+        if !workload.moved.is_empty() {
             let place = &template.place;
-            let pods = counted(family.moved.len() as u64, "pod");
+            let pods = counted(workload.moved.len() as u64, "pod");
             warnings.push(format!(
                 "{place}: the manifest restarts {name}, and {pods} cannot return to the same node"
             ));
@@ -98,7 +98,7 @@ impl<'p> Neighbours<'p> {
             objects,
             cluster,
         } = self;
-        let selects = |term: &PodTerm, owner: &Pod, pod: &Pod| {
+        let selects = |term: &PodAffinityTerm, owner: &Pod, pod: &Pod| {
             objects.selects(
                 term,
                 owner.metadata.namespace(),
@@ -132,8 +132,9 @@ impl<'p> Neighbours<'p> {
         let excluded = excluded.collect_vec();
         let needs_its_like = is_needed(new);
         move |(old, node)| {
-            let domain =
-                |term: &PodTerm, node: usize| cluster.nodes[node].labels.get(&term.topology_key);
+            let domain = |term: &PodAffinityTerm, node: usize| {
+                cluster.nodes[node].labels.get(&term.topology_key)
+            };
             let is_near = |term, &(pod, at): &Placed| {
                 pod.number != old.number
                     && domain(term, node).is_some_and(|own| Some(own) == domain(term, at))

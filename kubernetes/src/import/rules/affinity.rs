@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::{Writer, condition};
 use crate::directory::Owner;
+use crate::import::api::{Affinity, Labels, PodAffinityTerm, WeightedPodAffinityTerm};
 use crate::import::cluster::{HOSTNAME, short};
-use crate::import::object::{Affinity, Labels, PodTerm, PreferredPods};
 
 impl Writer<'_, '_> {
     /// Affinity to pods, and against them.
@@ -16,10 +16,10 @@ impl Writer<'_, '_> {
             ..
         } = &self.kind.spec.affinity;
         // Only pods that all terms select count for any of them.
-        let all: Vec<&PodTerm> = near.required.iter().collect();
+        let all: Vec<&PodAffinityTerm> = near.required.iter().collect();
         for term in &near.required {
-            let (kinds, fixed) = self.selected(&all, term);
-            let Some(nodes) = fixed else {
+            let (kinds, node_bound) = self.selected(&all, term);
+            let Some(nodes) = node_bound else {
                 self.relate(true, term, &kinds, None);
                 continue;
             };
@@ -32,8 +32,8 @@ impl Writer<'_, '_> {
             }
         }
         for term in &apart.required {
-            let (kinds, fixed) = self.selected(&[term], term);
-            if let Some(nodes) = fixed {
+            let (kinds, node_bound) = self.selected(&[term], term);
+            if let Some(nodes) = node_bound {
                 self.keep_from(&nodes);
             }
             self.relate(false, term, &kinds, None);
@@ -42,7 +42,7 @@ impl Writer<'_, '_> {
         let Owner {
             namespace, labels, ..
         } = &self.kind.owner;
-        for (pod, nodes) in &self.workload.fixed {
+        for (pod, nodes) in &self.all_pods.node_bound {
             for term in &pod.spec.affinity.pod_anti_affinity.required {
                 if self
                     .objects
@@ -54,13 +54,13 @@ impl Writer<'_, '_> {
             }
         }
         for (is_near, terms) in [(true, near), (false, apart)] {
-            for PreferredPods {
+            for WeightedPodAffinityTerm {
                 weight,
                 pod_affinity_term: term,
             } in &terms.preferred
             {
-                let (kinds, fixed) = self.selected(&[term], term);
-                if fixed.is_some() {
+                let (kinds, node_bound) = self.selected(&[term], term);
+                if node_bound.is_some() {
                     self.warn("what it prefers about pods of a DaemonSet is left out");
                 }
                 self.relate(is_near, term, &kinds, Some(*weight));
@@ -85,22 +85,26 @@ impl Writer<'_, '_> {
 
     /// The kinds that all of these terms select. If they also select pods that never leave their
     /// nodes: whether each node is near one of those, by the topology of `term`.
-    fn selected(&mut self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
+    fn selected(
+        &mut self,
+        all: &[&PodAffinityTerm],
+        term: &PodAffinityTerm,
+    ) -> (Vec<usize>, Option<Vec<bool>>) {
         let own = &self.kind.owner.namespace;
         let is_selected = |namespace: &str, labels: &Labels| {
             all.iter()
                 .all(|term| self.objects.selects(term, own, namespace, labels))
         };
         let kinds = self.kinds_where(|kind| is_selected(&kind.owner.namespace, &kind.owner.labels));
-        let fixed = self.workload.fixed.iter();
-        let fixed =
-            fixed.filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
-        let nodes: Vec<usize> = fixed.flat_map(|(_, nodes)| nodes).copied().collect();
+        let node_bound = self.all_pods.node_bound.iter();
+        let node_bound = node_bound
+            .filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
+        let nodes: Vec<usize> = node_bound.flat_map(|(_, nodes)| nodes).copied().collect();
         (kinds, self.near(&nodes, term))
     }
 
     /// Whether each node is near one of these, by the topology of a term; `None` if none is.
-    fn near(&mut self, nodes: &[usize], term: &PodTerm) -> Option<Vec<bool>> {
+    fn near(&mut self, nodes: &[usize], term: &PodAffinityTerm) -> Option<Vec<bool>> {
         let label = &term.topology_key;
         let domains: BTreeSet<_> = nodes
             .iter()
@@ -134,10 +138,10 @@ impl Writer<'_, '_> {
     fn relate(
         &mut self,
         is_near: bool,
-        PodTerm {
+        PodAffinityTerm {
             topology_key: label,
             ..
-        }: &PodTerm,
+        }: &PodAffinityTerm,
         kinds: &[usize],
         weight: Option<f64>,
     ) {

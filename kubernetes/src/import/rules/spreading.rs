@@ -3,9 +3,9 @@
 use itertools::Itertools;
 
 use super::{Writer, condition};
+use crate::import::api::{Labels, SOFT, TopologySpreadConstraint, has_all};
 use crate::import::cluster::{HOSTNAME, Node, ZONE};
 use crate::import::kinds::Kind;
-use crate::import::object::{Labels, SOFT, Spread, has_all};
 use huddle_scenario::writing::text;
 
 /// How the scheduler spreads the copies of a controller or service that says nothing about it: the
@@ -47,8 +47,13 @@ impl Writer<'_, '_> {
                 let kinds = self.kinds_where(|kind| {
                     kind.owner.namespace == owner.namespace && selects(&kind.owner.labels)
                 });
-                let mut fixed = self.workload.fixed.iter().map(|(pod, _)| &pod.metadata);
-                if fixed.any(|pod| pod.namespace() == owner.namespace && selects(&pod.labels)) {
+                let mut node_bound = self
+                    .all_pods
+                    .node_bound
+                    .iter()
+                    .map(|(pod, _)| &pod.metadata);
+                if node_bound.any(|pod| pod.namespace() == owner.namespace && selects(&pod.labels))
+                {
                     self.warn(
                         "its topology spread constraint also counts pods of a DaemonSet; here, \
                          they are left out",
@@ -61,7 +66,9 @@ impl Writer<'_, '_> {
 
     /// The scheduler spreads the pods that the controller and all services of a pod have in common.
     fn spread_by_default(&mut self) {
-        let Kind { owner, family, .. } = self.kind;
+        let Kind {
+            owner, workload, ..
+        } = self.kind;
         let services = self
             .objects
             .services
@@ -76,13 +83,13 @@ impl Writer<'_, '_> {
             return;
         }
         let kinds = self.kinds_where(|other| {
-            let is_related = (!is_controlled || other.family == *family)
+            let is_related = (!is_controlled || other.workload == *workload)
                 && other.owner.namespace == owner.namespace;
             is_related && has_all(&other.owner.labels, &common)
         });
         let copies: usize = kinds
             .iter()
-            .map(|kind| self.workload.kinds[*kind].replicas)
+            .map(|kind| self.all_pods.kinds[*kind].replicas)
             .sum();
         let lacks_zone = self.some_node_lacks(ZONE);
         // A single copy goes anywhere, but for nodes without a zone, which the scheduler finds
@@ -91,11 +98,11 @@ impl Writer<'_, '_> {
             for (label, max_skew) in SPREAD_BY_DEFAULT {
                 let topology_key = label.to_owned();
                 let when_unsatisfiable = SOFT.to_owned();
-                let constraint = Spread {
+                let constraint = TopologySpreadConstraint {
                     topology_key,
                     max_skew,
                     when_unsatisfiable,
-                    ..Spread::default()
+                    ..TopologySpreadConstraint::default()
                 };
                 self.spread(&constraint, &kinds, &[], lacks_zone);
             }
@@ -109,7 +116,13 @@ impl Writer<'_, '_> {
     /// A condition on how many copies more than elsewhere a place has. Places are those of the
     /// nodes that count: by default, those that selectors and affinity allow, whatever their
     /// taints. They also need all of these `labels`.
-    fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
+    fn spread(
+        &mut self,
+        constraint: &TopologySpreadConstraint,
+        kinds: &[usize],
+        labels: &[&str],
+        anywhere: bool,
+    ) {
         let label = constraint.topology_key.as_str();
         let is_soft = !constraint.is_hard();
         let labels = labels
@@ -170,6 +183,6 @@ impl Writer<'_, '_> {
         (differ.is_empty() || is_soft)
             && !kinds
                 .iter()
-                .any(|kind| may_be_there(&self.workload.kinds[*kind]))
+                .any(|kind| may_be_there(&self.all_pods.kinds[*kind]))
     }
 }

@@ -4,7 +4,7 @@ use huddle_problem::diagnostic::escaped;
 use itertools::{Itertools, chain};
 
 use super::Source;
-use super::cluster::{Cluster, Node, REGION, USUAL_RESOURCES, ZONE};
+use super::cluster::{Cluster, Node, REGION, STANDARD_RESOURCES, ZONE};
 use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
 use super::quantity::{Amounts, Quantity};
@@ -40,7 +40,11 @@ pub(super) fn write(
             "    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n"
         );
     }
-    warnings.extend(kinds.iter().filter_map(|kind| too_much(kind, cluster)));
+    warnings.extend(
+        kinds
+            .iter()
+            .filter_map(|kind| warn_about_huge_request(kind, cluster)),
+    );
     let files = sources
         .iter()
         .map(|source| escaped(&source.file.display().to_string()))
@@ -151,7 +155,7 @@ fn resources<'c>(cluster: &'c Cluster) -> impl Iterator<Item = (&'c String, &'c 
     cluster
         .resources
         .iter()
-        .sorted_by_key(|(resource, _)| !USUAL_RESOURCES.contains(&resource.as_str()))
+        .sorted_by_key(|(resource, _)| !STANDARD_RESOURCES.contains(&resource.as_str()))
 }
 
 /// Amounts of the resources that count. What a node has none of is left out, unless no node has
@@ -161,10 +165,10 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
         let amount = amounts.get(resource).copied().unwrap_or_default();
         let is_shown = amount.0 != 0 || (is_supply && !cluster.has(resource));
         // Virtual nodes say that they have exabytes. A request that is cut down must still not fit.
-        let most_had = (MAX_TOTAL_AMOUNT / cluster.nodes.len() as f64)
+        let max_supply = (MAX_TOTAL_AMOUNT / cluster.nodes.len() as f64)
             .floor()
             .min(MAX_DEMAND - 1.0);
-        let most = if is_supply { most_had } else { MAX_DEMAND };
+        let most = if is_supply { max_supply } else { MAX_DEMAND };
         let amount = amount
             .shown(cluster.in_bytes.contains(resource), is_supply)
             .min(most);
@@ -173,7 +177,7 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
 }
 
 /// A warning if pods request more than a scenario can say, as after a typo in a unit.
-fn too_much(
+fn warn_about_huge_request(
     Kind {
         requests,
         place,

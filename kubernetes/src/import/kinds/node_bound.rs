@@ -10,24 +10,24 @@ use itertools::Itertools;
 
 use super::differences::{about_template, unsimulated_needs};
 use super::{Replica, State, demand, held, next_requests};
+use crate::import::api::{Affinity, PORT, Pod, PodSpec, Taint};
 use crate::import::cluster::{Cluster, Node};
-use crate::import::object::{Affinity, PORT, Pod, PodSpec, Taint};
 use crate::import::objects::{Identity, Objects};
-use crate::import::owners::Family;
 use crate::import::quantity::{Amounts, combined};
-use crate::import::volumes::{Claimant, Reach, Volumes};
+use crate::import::volumes::{Claimant, VolumeConstraints, Volumes};
+use crate::import::workloads::Workload;
 
 /// Whether the pods of this kind of owner never leave their nodes.
-pub(super) fn is_fixed(kind: &str) -> bool {
+pub(super) fn is_node_bound(kind: &str) -> bool {
     kind == "DaemonSet" || kind == "Node"
 }
 
-/// Takes what the pods of a family need off their nodes, and returns them with these nodes.
+/// Takes what the pods of a workload need off their nodes, and returns them with these nodes.
 pub(super) fn keep_running<'o>(
-    family: &Family<'o>,
+    workload: &Workload<'o>,
     cluster: &mut Cluster,
 ) -> Vec<(&'o Pod, usize)> {
-    let pods = family.pods.iter().filter(|_| !family.is_replaced);
+    let pods = workload.pods.iter().filter(|_| !workload.is_replaced);
     let running = pods
         .filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)))
         .collect_vec();
@@ -37,41 +37,41 @@ pub(super) fn keep_running<'o>(
     running
 }
 
-/// Makes the pods that a DaemonSet lacks, and takes what they need off their nodes. Returns those
+/// Creates the pods that a DaemonSet lacks, and takes what they need off their nodes. Returns those
 /// nodes, and the pods that cannot start. `others` has an entry for each node with any pod, and in
 /// it those that could run elsewhere.
 pub(super) fn add_missing<'o>(
-    ([kind, _, name], family): (&Identity, &Family<'o>),
+    ([kind, _, name], workload): (&Identity, &Workload<'o>),
     others: &HashMap<usize, Vec<&'o Pod>>,
     objects: &Objects,
     cluster: &mut Cluster,
     warnings: &mut Vec<String>,
 ) -> (Vec<usize>, Vec<Replica<'o>>) {
-    let template = family.model();
-    // A pod that was evicted or is being replaced is made again on its node.
+    let template = workload.model();
+    // A pod that was evicted or is being replaced is recreated on its node.
     let nodes_of = |pods: &[&Pod]| {
         BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)))
     };
-    let emptied = &nodes_of(&family.gone) - &nodes_of(&family.pods);
+    let emptied = &nodes_of(&workload.gone) - &nodes_of(&workload.pods);
     let lacks_one = |node: &usize| {
         let is_for_it =
             |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
-        let is_new = family.controller.is_some() && !others.contains_key(node);
-        let is_due = (is_new || emptied.contains(node)) && !family.pods.iter().any(is_for_it);
-        family.pods.is_empty() || family.is_replaced || is_due
+        let is_new = workload.controller.is_some() && !others.contains_key(node);
+        let is_due = (is_new || emptied.contains(node)) && !workload.pods.iter().any(is_for_it);
+        workload.pods.is_empty() || workload.is_replaced || is_due
     };
     let nodes = cluster
         .nodes
         .iter()
-        .positions(|node| gets_one(node, &template.spec))
+        .positions(|node| gets_daemon_pod(node, &template.spec))
         .filter(lacks_one);
-    let next = family
+    let next = workload
         .controller
-        .and_then(|_| next_requests(family, kind))
+        .and_then(|_| next_requests(workload, kind))
         .unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
-    let some_run = family.pods.iter().any(|pod| pod.spec.is_bound());
+    let some_run = workload.pods.iter().any(|pod| pod.spec.is_bound());
     let claimant = Claimant {
         pod: template,
         name,
@@ -81,7 +81,7 @@ pub(super) fn add_missing<'o>(
         some_run,
         is_planned: true,
     };
-    let reach = Volumes::new(&[], &family.pods, objects).reach(&claimant, &[], objects, cluster);
+    let reach = Volumes::new(&[], &workload.pods, objects).reach(&claimant, &[], objects, cluster);
     let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
     let rejection = held(&template.spec, None)
         .or(template.spec.rejected.clone())
@@ -96,7 +96,7 @@ pub(super) fn add_missing<'o>(
             .flatten()
             .copied()
             .filter(|pod| cluster.runs(pod).is_some());
-        let room = match &rejection {
+        let free = match &rejection {
             Some(why) => Err(why.clone()),
             None if reach.nodes.get(node) == Some(&false) => Err(format!(
                 "cannot use its volumes on the node {}",
@@ -104,7 +104,7 @@ pub(super) fn add_missing<'o>(
             )),
             None => victims(&template.spec, &needs, &cluster.nodes[node], here),
         };
-        match room {
+        match free {
             Ok(victims) => {
                 cluster.nodes[node].take(&needs);
                 preempted.extend(victims);
@@ -122,7 +122,7 @@ pub(super) fn add_missing<'o>(
         }
         _ => why.clone(),
     });
-    let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
+    let is_unseen = workload.pods.is_empty() && workload.gone.is_empty() && !workload.is_manifest();
     let Affinity {
         pod_affinity,
         pod_anti_affinity,
@@ -130,7 +130,7 @@ pub(super) fn add_missing<'o>(
     } = &template.spec.affinity;
     let looks_at_pods = !pod_affinity.required.is_empty() || !pod_anti_affinity.required.is_empty();
     let remarks = [
-        (looks_at_pods && (!open.is_empty() || family.is_restarted())).then(|| {
+        (looks_at_pods && (!open.is_empty() || workload.is_restarted())).then(|| {
             format!(
                 "new pods of {name} start here whatever their affinity to other pods says; in the \
                  cluster, some may wait"
@@ -149,15 +149,15 @@ pub(super) fn add_missing<'o>(
         }),
         (is_unseen && !open.is_empty()).then(|| {
             let nodes = counted(open.len() as u64, "node");
-            format!("{name} has no pods in these files; here, it takes room on {nodes}")
+            format!("{name} has no pods in these files; here, it takes capacity on {nodes}")
         }),
-        (family.asks_for_more() && !family.is_replaced).then(|| {
+        (workload.asks_for_more() && !workload.is_replaced).then(|| {
             format!("pods of {name} request less than its template; here, they keep what they have")
         }),
     ];
-    let remarks = about_template(family, name)
+    let remarks = about_template(workload, name)
         .chain(
-            unsimulated_needs(family, name)
+            unsimulated_needs(workload, name)
                 .into_iter()
                 .map(|it| it.text),
         )
@@ -168,9 +168,9 @@ pub(super) fn add_missing<'o>(
         state: State::Wanted,
         requests: needs.clone(),
         node: None,
-        reach: Reach {
+        reach: VolumeConstraints {
             held: reason.clone(),
-            ..Reach::default()
+            ..VolumeConstraints::default()
         },
         is_ready: true,
         budgets: Vec::new(),
@@ -179,9 +179,9 @@ pub(super) fn add_missing<'o>(
     (open, waiting.collect())
 }
 
-/// Whether a DaemonSet makes a pod for a node. Such pods tolerate what Kubernetes itself finds
+/// Whether a DaemonSet creates a pod for a node. Such pods tolerate what Kubernetes itself finds
 /// wrong with it, unless they need its network.
-fn gets_one(node: &Node, pod: &PodSpec) -> bool {
+fn gets_daemon_pod(node: &Node, pod: &PodSpec) -> bool {
     let bears = |taint: &Taint| {
         let is_borne = match (
             taint.key.strip_prefix("node.kubernetes.io/"),
@@ -200,7 +200,7 @@ fn gets_one(node: &Node, pod: &PodSpec) -> bool {
     node.is_ready && node.is_selected_by(pod) && node.taints.iter().all(bears)
 }
 
-/// The pods that leave a node so that another one has room, or why it has none even then. The more
+/// The pods that leave a node so that another one fits, or why it does not even then. The more
 /// important and the older ones stay as long as they fit. The scheduler does the same in
 /// `SelectVictimsOnNode`, but also looks at budgets.
 fn victims<'o>(
@@ -239,5 +239,5 @@ fn victims<'o>(
         .map_or(format!("too little {resource}"), |port| {
             format!("port {port} is taken")
         });
-    Err(format!("has no room on the node {} ({why})", node.name))
+    Err(format!("does not fit on the node {} ({why})", node.name))
 }

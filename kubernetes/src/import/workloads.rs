@@ -1,4 +1,8 @@
-//! Which pods belong to which controller.
+//! Workloads: which pods belong to which controller, and how many it wants.
+//!
+//! A dump rarely has all owners. `kubectl get pods,deployments` prints no ReplicaSets, and pods of
+//! custom resources have no known controller at all. So owner references are followed where they
+//! can be, and names and selectors decide otherwise.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -8,7 +12,7 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::admission::HASH;
-use super::object::{
+use super::api::{
     Controller, ControllerStatus, Metadata, Object, Pod, StatusCondition, is_not_ready,
 };
 use super::objects::{Identity, Objects, identity};
@@ -17,10 +21,10 @@ use crate::directory::{Retries, ordinal};
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
 #[derive(Default)]
-pub(super) struct Family<'o> {
+pub(super) struct Workload<'o> {
     pub controller: Option<&'o Controller>,
-    /// If the controller is a manifest, the saved one whose place it has taken. That one has made
-    /// the pods.
+    /// If the controller is a manifest, the saved one whose place it has taken. That one has
+    /// created the pods.
     pub saved: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
     /// Pods that have ended or are being deleted, if their owner is known.
@@ -39,7 +43,7 @@ pub(super) struct Family<'o> {
     pub stranded: usize,
 }
 
-impl<'o> Family<'o> {
+impl<'o> Workload<'o> {
     /// The template of its pods, or else the first of them.
     pub fn model(&self) -> &'o Pod {
         self.controller
@@ -52,7 +56,7 @@ impl<'o> Family<'o> {
         chain(&self.pods, &self.moved).copied()
     }
 
-    /// The template from which the cluster has made its latest pods.
+    /// The template from which the cluster has created its latest pods.
     pub fn origin(&self) -> &'o Pod {
         self.saved
             .map_or_else(|| self.model(), |saved| &saved.spec.template)
@@ -93,11 +97,11 @@ impl<'o> Family<'o> {
             }
             // It waits for every pod that is missing or not ready, but deletes the lowest of these
             // if that is not wanted.
-            let is_sick = |pod: &&Pod| !pod.is_ready();
-            let is_whole = kept.len() == self.wanted && !kept.iter().any(is_sick);
-            let lowest = surplus.clone().rfind(is_sick).map(|pod| pod.number);
+            let is_unready = |pod: &&Pod| !pod.is_ready();
+            let is_whole = kept.len() == self.wanted && !kept.iter().any(is_unready);
+            let lowest = surplus.clone().rfind(is_unready).map(|pod| pod.number);
             let may_go = |pod: &&Pod| {
-                is_whole && !is_unreachable(pod) && (!is_sick(pod) || Some(pod.number) == lowest)
+                is_whole && !is_unreachable(pod) && (!is_unready(pod) || Some(pod.number) == lowest)
             };
             return surplus.take_while(may_go).collect();
         }
@@ -178,7 +182,7 @@ impl<'o> Family<'o> {
             .all(|pod| pod.metadata.generation <= 1 && exceeds(&written, &pod.spec.requests()))
     }
 
-    /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is
+    /// The Job that has created its pods. Each Job of a CronJob has retries of its own, so there is
     /// none if several have pods.
     fn job(&self, kind: &str) -> Option<&'o Controller> {
         let pods = self
@@ -230,7 +234,7 @@ impl<'o> Family<'o> {
         chain(of_pods, of_indexes).min_by_key(|retries| retries.left)
     }
 
-    /// Why no pod would be made in place of this one, if so many are lost besides the stranded
+    /// Why no pod would be created in place of this one, if so many are lost besides the stranded
     /// ones.
     pub fn no_replacement(&self, kind: &str) -> impl Fn(&Pod, usize) -> Option<String> {
         let job = self.job(kind);
@@ -245,11 +249,11 @@ impl<'o> Family<'o> {
                 _ if self.is_deleted => "its controller is being deleted".to_owned(),
                 _ => return self.controller?.spec.template.spec.rejected.clone(),
             };
-            Some(format!("is not made again: {why}"))
+            Some(format!("is not recreated: {why}"))
         }
     }
 
-    /// Why the pods that it lacks are not made: its Job is about to fail, or the cluster has
+    /// Why the pods that it lacks are not created: its Job is about to fail, or the cluster has
     /// refused them, as it does when a quota is used up.
     pub fn no_more(&self, kind: &str) -> Option<String> {
         let why = match self.retries(kind).filter(|retries| retries.is_exceeded(0)) {
@@ -259,12 +263,12 @@ impl<'o> Family<'o> {
             }
             None => return None,
         };
-        Some(format!("is not made: {why}"))
+        Some(format!("is not created: {why}"))
     }
 
     /// Whether its controller is a manifest that the cluster has yet to carry out.
-    pub fn is_written(&self) -> bool {
-        self.controller.is_some_and(|it| it.metadata.is_written())
+    pub fn is_manifest(&self) -> bool {
+        self.controller.is_some_and(|it| it.metadata.is_manifest())
     }
 
     /// Whether a manifest restarts its pods, which need the same as before.
@@ -275,7 +279,7 @@ impl<'o> Family<'o> {
     /// Whether a manifest replaces its pods with other ones. Even with the same template, the
     /// cluster may now make other ones, or none.
     pub fn is_changed(&self) -> bool {
-        // Without a manifest that lowers the defaults, it may be a webhook that has made the old
+        // Without a manifest that lowers the defaults, it may be a webhook that has created the old
         // pods larger.
         let has_new_defaults = self.controller.is_some_and(|it| it.status.has_new_defaults);
         let is_renewed = |Object { spec, .. }: &&Pod| {
@@ -323,7 +327,7 @@ impl<'o> Family<'o> {
 }
 
 /// Controllers and their pods, in the order in which the scheduler would look at them.
-pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o>> {
+pub(super) fn workloads<'o>(objects: &'o Objects) -> IndexMap<Identity, Workload<'o>> {
     let active = objects
         .controllers
         .iter()
@@ -332,16 +336,16 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
     let by_namespace = roots
         .clone()
         .into_group_map_by(|&([_, namespace, _], _)| namespace);
-    let childless = |controller: &'o Controller| Family {
+    let childless = |controller: &'o Controller| Workload {
         controller: Some(controller),
         saved: controller.saved.as_deref(),
-        ..Family::default()
+        ..Workload::default()
     };
-    let mut families: IndexMap<_, _> = roots
+    let mut workloads: IndexMap<_, _> = roots
         .map(|(id, controller)| (id.clone(), childless(controller)))
         .collect();
     for (id, job) in active.filter(|(id, _)| id[0] == "Job" && root(objects, id) != **id) {
-        families[&root(objects, id)].jobs.push(job);
+        workloads[&root(objects, id)].jobs.push(job);
     }
     for (own @ [_, namespace, _], pod) in objects
         .pods
@@ -350,11 +354,11 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
     {
         let owner = pod.metadata.controller();
         if pod.has_ended() || pod.metadata.deletion_timestamp.is_some() {
-            let family = owner.and_then(|it| {
-                families.get_mut(&root(objects, &identity(&it.kind, namespace, &it.name)))
+            let workload = owner.and_then(|it| {
+                workloads.get_mut(&root(objects, &identity(&it.kind, namespace, &it.name)))
             });
-            for family in family.into_iter().filter(|it| it.controller.is_some()) {
-                family.gone.push(pod);
+            for workload in workload.into_iter().filter(|it| it.controller.is_some()) {
+                workload.gone.push(pod);
             }
             continue;
         }
@@ -375,7 +379,7 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
         let mut owners = chain(&named, &deployment);
         let known = owners
             .clone()
-            .find(|id| families.contains_key(*id))
+            .find(|id| workloads.contains_key(*id))
             .cloned();
         if known.is_none()
             && owners.any(|id| {
@@ -402,21 +406,21 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
             .or_else(selecting)
             .or(named)
             .unwrap_or_else(|| own.clone());
-        let family = families.entry(owner).or_default();
-        family.is_deleted |= is_deleted && family.controller.is_none();
-        family.pods.push(pod);
+        let workload = workloads.entry(owner).or_default();
+        workload.is_deleted |= is_deleted && workload.controller.is_none();
+        workload.pods.push(pod);
     }
     // Of the pods that wait already, the scheduler looks at the most important ones first, and then
-    // at those that were made first.
+    // at those that were created first.
     let urgency = |pod: &Pod| {
         Some((
             Reverse(pod.spec.priority.unwrap_or(0)),
             pod.metadata.creation_timestamp.clone()?,
         ))
     };
-    families.sort_by_cached_key(
+    workloads.sort_by_cached_key(
         |_,
-         Family {
+         Workload {
              controller, pods, ..
          }| {
             let waiting = pods
@@ -429,7 +433,7 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
             )
         },
     );
-    families
+    workloads
 }
 
 /// The name of a ReplicaSet without the hash of its pod's template: that of its Deployment. `None`
@@ -463,7 +467,7 @@ fn root(objects: &Objects, own @ [kind, namespace, _]: &Identity) -> Identity {
     owner.filter(is_active).unwrap_or_else(|| own.clone())
 }
 
-/// Whether a controller makes no more pods.
+/// Whether a controller creates no more pods.
 fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
     has_ended(controller)
         || spec.suspend == Some(true)
@@ -481,7 +485,7 @@ pub(super) fn is_refused(controller: &Controller) -> bool {
     failures.any(|state| state.status == "True" && state.reason == "FailedCreate")
 }
 
-/// Whether a controller makes and deletes a pod only when all with lower numbers are ready.
+/// Whether a controller creates and deletes a pod only when all with lower numbers are ready.
 pub(super) fn is_ordered(kind: &str, controller: &Controller) -> bool {
     kind == "StatefulSet" && controller.spec.pod_management_policy != "Parallel"
 }
@@ -511,7 +515,7 @@ fn deletes_its_pods(kind: &str, controller @ Object { metadata, spec, .. }: &Con
     has_result(controller) || is_suspended || metadata.deletion_timestamp.is_some() && !is_held
 }
 
-/// Without `completions`, a Job makes no more pods once one has succeeded.
+/// Without `completions`, a Job creates no more pods once one has succeeded.
 fn is_ending(job: &Controller) -> bool {
     job.spec.completions.is_none() && job.status.succeeded > 0
 }
@@ -572,9 +576,9 @@ pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
         .controllers
         .iter()
         .filter(|([kind, ..], job)| kind == "Job" && !has_ended(job));
-    let job = |is_meant: fn(&Controller) -> bool| {
+    let job = |is_selected: fn(&Controller) -> bool| {
         jobs.clone()
-            .find(|(_, job)| is_meant(job))
+            .find(|(_, job)| is_selected(job))
             .map(|(_, job)| (&job.place, &job.metadata))
     };
     let controllers = objects
@@ -626,9 +630,9 @@ fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let owner = pod.metadata.controller();
     // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by
     // hand needs none.
-    let is_by_hand = pod.metadata.is_written() && pod.spec.is_bound();
+    let is_by_hand = pod.metadata.is_manifest() && pod.spec.is_bound();
     // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a
-    // DaemonSet makes each for one node.
+    // DaemonSet creates each for one node.
     let is_like_its_own = match kind {
         "Deployment" => pod.metadata.labels.contains_key(HASH),
         "StatefulSet" => {
@@ -651,7 +655,7 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
     let (written, saved): (Vec<_>, Vec<_>) = objects
         .controllers
         .iter()
-        .partition(|(_, it)| it.metadata.is_written());
+        .partition(|(_, it)| it.metadata.is_manifest());
     let saved: HashMap<_, _> = saved
         .into_iter()
         .map(|([kind, namespace, name], _)| ((kind, name), namespace))

@@ -1,4 +1,7 @@
-//! The fields of Kubernetes objects that say where pods may run. All others are skipped.
+//! The part of the Kubernetes API that says where pods may run. All other fields are skipped.
+//!
+//! Fields have the names of the [API
+//! reference](https://kubernetes.io/docs/reference/kubernetes-api/).
 
 use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
@@ -42,15 +45,15 @@ pub(super) const HOOK: &str = "helm.sh/hook";
 
 /// An object whose status does not matter.
 pub(super) type Plain<Spec> = Object<Spec, IgnoredAny>;
-pub(super) type Machine = Object<MachineSpec, MachineStatus>;
+pub(super) type NodeObject = Object<NodeSpec, NodeStatus>;
 /// A pod, or the template of pods.
-pub(super) type Pod = Object<PodSpec, Phase>;
+pub(super) type Pod = Object<PodSpec, PhaseStatus>;
 /// A Deployment, ReplicaSet, StatefulSet, DaemonSet or Job.
 pub(super) type Controller = Object<ControllerSpec, ControllerStatus>;
 /// A PersistentVolume.
-pub(super) type Volume = Object<VolumeSpec, Phase>;
+pub(super) type Volume = Object<VolumeSpec, PhaseStatus>;
 /// A PersistentVolumeClaim.
-pub(super) type Claim = Object<ClaimSpec, Phase>;
+pub(super) type Claim = Object<ClaimSpec, PhaseStatus>;
 pub(super) type ResourceQuota = Object<QuotaSpec, QuotaStatus>;
 
 objects! {
@@ -73,39 +76,39 @@ objects! {
         namespace: Option<String>,
         labels: Labels,
         annotations: Labels,
-        owner_references: Vec<Reference>,
+        owner_references: Vec<ObjectReference>,
         creation_timestamp: Option<String>,
         deletion_timestamp: Option<String>,
         finalizers: Vec<String>,
         /// It grows when a pod is resized.
         generation: u64,
     }
-    Reference { kind: String, name: String, controller: bool }
+    ObjectReference { kind: String, name: String, controller: bool }
     StatusCondition { r#type: String, status: String, reason: String, message: String }
-    Phase {
+    PhaseStatus {
         phase: String,
         nominated_node_name: String,
         conditions: Vec<StatusCondition>,
-        container_statuses: Vec<PodContainer>,
-        init_container_statuses: Vec<PodContainer>,
+        container_statuses: Vec<Container>,
+        init_container_statuses: Vec<Container>,
     }
 
-    MachineSpec { taints: Vec<Taint>, unschedulable: bool }
-    MachineStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<StatusCondition> }
+    NodeSpec { taints: Vec<Taint>, unschedulable: bool }
+    NodeStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<StatusCondition> }
     Taint { key: String, value: String, effect: String }
 
     PodSpec {
         node_name: String,
         node_selector: Labels,
-        os: Reference,
+        os: ObjectReference,
         affinity: Affinity,
         tolerations: Vec<Toleration>,
-        topology_spread_constraints: Vec<Spread>,
-        containers: Vec<PodContainer>,
-        init_containers: Vec<PodContainer>,
+        topology_spread_constraints: Vec<TopologySpreadConstraint>,
+        containers: Vec<Container>,
+        init_containers: Vec<Container>,
         overhead: Amounts,
         resources: Resources,
-        scheduling_gates: Vec<Reference>,
+        scheduling_gates: Vec<ObjectReference>,
         scheduler_name: String,
         priority_class_name: String,
         priority: Option<i64>,
@@ -113,7 +116,7 @@ objects! {
         runtime_class_name: String,
         host_network: bool,
         volumes: Vec<PodVolume>,
-        resource_claims: Vec<Reference>,
+        resource_claims: Vec<ObjectReference>,
         restart_policy: String,
         active_deadline_seconds: Option<i64>,
         /// What admission had to assume about it.
@@ -124,21 +127,39 @@ objects! {
         /// class, if that changes its requests.
         #[serde(skip)] renewed: Option<Box<Self>>,
     }
-    PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
-    Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
+    Container {
+        name: String,
+        image: String,
+        restart_policy: String,
+        resources: Resources,
+        ports: Vec<Port>,
+    }
+    Port {
+        container_port: u16,
+        host_port: u16,
+        protocol: String,
+        #[serde(rename = "hostIP")] host_ip: String,
+    }
     PodVolume {
         name: String,
         persistent_volume_claim: Option<ClaimName>,
         ephemeral: Option<Ephemeral>,
         /// A disk that the pod names without a claim.
-        #[serde(alias = "rbd", alias = "gcePersistentDisk", alias = "awsElasticBlockStore", alias = "azureDisk")]
-        iscsi: Option<IgnoredAny>,
+        #[serde(rename = "iscsi", alias = "rbd", alias = "gcePersistentDisk")]
+        #[serde(alias = "awsElasticBlockStore", alias = "azureDisk")]
+        inline_disk: Option<IgnoredAny>,
     }
     ClaimName { claim_name: String }
     Ephemeral { volume_claim_template: Claim }
     Resources { requests: Amounts, limits: Amounts }
-    Toleration { key: String, operator: String, value: String, effect: String, toleration_seconds: Option<i64> }
-    Spread {
+    Toleration {
+        key: String,
+        operator: String,
+        value: String,
+        effect: String,
+        toleration_seconds: Option<i64>,
+    }
+    TopologySpreadConstraint {
         max_skew: usize,
         topology_key: String,
         when_unsatisfiable: String,
@@ -149,21 +170,23 @@ objects! {
         node_taints_policy: String,
     }
     Affinity {
-        node_affinity: Terms<Option<NodeTerms>, PreferredNodes>,
-        pod_affinity: Terms<Vec<PodTerm>, PreferredPods>,
-        pod_anti_affinity: Terms<Vec<PodTerm>, PreferredPods>,
+        node_affinity: Terms<Option<NodeSelector>, PreferredSchedulingTerm>,
+        pod_affinity: Terms<Vec<PodAffinityTerm>, WeightedPodAffinityTerm>,
+        pod_anti_affinity: Terms<Vec<PodAffinityTerm>, WeightedPodAffinityTerm>,
     }
     Terms<Required, Preferred> {
-        #[serde(rename = "requiredDuringSchedulingIgnoredDuringExecution")] required: Required,
-        #[serde(rename = "preferredDuringSchedulingIgnoredDuringExecution")] preferred: Vec<Preferred>,
+        #[serde(rename = "requiredDuringSchedulingIgnoredDuringExecution")]
+        required: Required,
+        #[serde(rename = "preferredDuringSchedulingIgnoredDuringExecution")]
+        preferred: Vec<Preferred>,
     }
     /// One of them must hold.
-    NodeTerms { node_selector_terms: Vec<NodeTerm> }
+    NodeSelector { node_selector_terms: Vec<NodeSelectorTerm> }
     /// All of it must hold.
-    NodeTerm { match_expressions: Vec<Expression>, match_fields: Vec<Expression> }
-    PreferredNodes { weight: f64, preference: NodeTerm }
-    PreferredPods { weight: f64, pod_affinity_term: PodTerm }
-    PodTerm {
+    NodeSelectorTerm { match_expressions: Vec<Requirement>, match_fields: Vec<Requirement> }
+    PreferredSchedulingTerm { weight: f64, preference: NodeSelectorTerm }
+    WeightedPodAffinityTerm { weight: f64, pod_affinity_term: PodAffinityTerm }
+    PodAffinityTerm {
         label_selector: Option<Selector>,
         topology_key: String,
         namespaces: Vec<String>,
@@ -171,8 +194,8 @@ objects! {
         match_label_keys: Vec<String>,
         mismatch_label_keys: Vec<String>,
     }
-    Selector { match_labels: Labels, match_expressions: Vec<Expression> }
-    Expression { key: String, operator: String, values: Vec<String> }
+    Selector { match_labels: Labels, match_expressions: Vec<Requirement> }
+    Requirement { key: String, operator: String, values: Vec<String> }
 
     ControllerSpec {
         replicas: Option<u16>,
@@ -219,7 +242,7 @@ objects! {
         /// its RuntimeClass.
         #[serde(skip)] has_new_defaults: bool,
         /// Whether it would replace them, but is paused, or has a `partition` or `OnDelete`.
-        #[serde(skip)] is_held_up: bool,
+        #[serde(skip)] is_rollout_held: bool,
         /// Whether it changes the template of a Job, which the cluster refuses.
         #[serde(skip)] is_forbidden: bool,
         /// Whether it leaves out something of the saved template, and the dump does not tell if
@@ -229,18 +252,28 @@ objects! {
     CronJob { suspend: Option<bool>, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
 
-    Autoscaler { scale_target_ref: Reference, min_replicas: Option<u16>, max_replicas: Option<usize> }
+    Autoscaler {
+        scale_target_ref: ObjectReference,
+        min_replicas: Option<u16>,
+        max_replicas: Option<usize>,
+    }
     Service { selector: Labels }
     Budget {
         selector: Option<Selector>,
-        min_available: Option<Share>,
-        max_unavailable: Option<Share>,
+        min_available: Option<IntOrPercent>,
+        max_unavailable: Option<IntOrPercent>,
         unhealthy_pod_eviction_policy: String,
     }
     BudgetStatus { disruptions_allowed: Option<i64>, conditions: Vec<StatusCondition> }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
-    LimitRange { limits: Vec<Limit> }
-    Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }
+    LimitRange { limits: Vec<LimitRangeItem> }
+    LimitRangeItem {
+        r#type: String,
+        default: Amounts,
+        default_request: Amounts,
+        min: Amounts,
+        max: Amounts,
+    }
     QuotaSpec { hard: Amounts, scopes: Vec<String>, scope_selector: ScopeSelector }
     QuotaStatus { hard: Amounts, used: Amounts }
     ScopeSelector { match_expressions: Vec<ScopeRequirement> }
@@ -271,9 +304,13 @@ objects! {
     CsiNode { drivers: Vec<CsiDriver> }
     CsiDriver { name: String, allocatable: AttachLimit }
     AttachLimit { count: Option<usize> }
-    VolumeNodes { required: Option<NodeTerms> }
-    StorageClass { provisioner: String, volume_binding_mode: String, allowed_topologies: Vec<Topology> }
-    Topology { match_label_expressions: Vec<Expression> }
+    VolumeNodes { required: Option<NodeSelector> }
+    StorageClass {
+        provisioner: String,
+        volume_binding_mode: String,
+        allowed_topologies: Vec<Topology>,
+    }
+    Topology { match_label_expressions: Vec<Requirement> }
 }
 
 /// A number of pods, or a percentage of them.
@@ -282,7 +319,7 @@ objects! {
     untagged,
     expecting = "expected a number of pods without quotes, or a whole percentage such as `25%`"
 )]
-pub(super) enum Share {
+pub(super) enum IntOrPercent {
     Number(usize),
     #[serde(deserialize_with = "percent")]
     Percent(usize),
@@ -295,7 +332,7 @@ fn percent<'de, D: Deserializer<'de>>(deserializer: D) -> Result<usize, D::Error
         .ok_or_else(|| de::Error::custom("no percentage"))
 }
 
-impl Share {
+impl IntOrPercent {
     /// How many of so many pods these are, rounded up.
     pub fn of(&self, pods: usize) -> usize {
         match self {
@@ -314,12 +351,12 @@ impl Metadata {
     }
 
     /// What made this object and looks after it.
-    pub fn controller(&self) -> Option<&Reference> {
+    pub fn controller(&self) -> Option<&ObjectReference> {
         self.owner_references.iter().find(|owner| owner.controller)
     }
 
     /// Whether it is a manifest, and was not saved from a cluster.
-    pub fn is_written(&self) -> bool {
+    pub fn is_manifest(&self) -> bool {
         self.creation_timestamp.is_none()
     }
 
@@ -331,7 +368,7 @@ impl Metadata {
                 .iter()
                 .any(|word| hook.contains(word))
         };
-        self.is_written()
+        self.is_manifest()
             && self
                 .annotations
                 .get(HOOK)
@@ -354,7 +391,7 @@ pub(super) fn has_all(labels: &Labels, wanted: &Labels) -> bool {
         .all(|(key, value)| labels.get(key) == Some(value))
 }
 
-impl Spread {
+impl TopologySpreadConstraint {
     /// Whether it keeps pods off nodes, and does not only advise against them.
     pub fn is_hard(&self) -> bool {
         self.when_unsatisfiable != SOFT
@@ -395,7 +432,7 @@ impl Selector {
     }
 }
 
-impl Expression {
+impl Requirement {
     pub fn new(key: &str, operator: &str, values: impl IntoIterator<Item: Into<String>>) -> Self {
         Self {
             key: key.into(),
@@ -455,7 +492,7 @@ impl Pod {
     }
 }
 
-impl PodContainer {
+impl Container {
     /// Its requests, and its limits where it has none.
     fn requested(&self) -> Amounts {
         self.resources
@@ -468,7 +505,7 @@ impl PodContainer {
 }
 
 /// The container with this name.
-pub(super) fn named<'c>(containers: &'c [PodContainer], name: &str) -> Option<&'c PodContainer> {
+pub(super) fn named<'c>(containers: &'c [Container], name: &str) -> Option<&'c Container> {
     containers.iter().find(|container| container.name == name)
 }
 
@@ -496,7 +533,7 @@ impl PodSpec {
         without_requests.requests_with(&[])
     }
 
-    /// The pod that the cluster would make now in place of this one, from the same template.
+    /// The pod that the cluster would create now in place of this one, from the same template.
     pub fn renewed(&self) -> &Self {
         self.renewed.as_deref().unwrap_or(self)
     }
@@ -530,7 +567,7 @@ impl PodSpec {
                         let set = written
                             .into_iter()
                             .chain([&*own])
-                            .flat_map(PodContainer::requested);
+                            .flat_map(Container::requested);
                         for (resource, _) in set {
                             added.remove(&resource);
                         }
@@ -568,7 +605,7 @@ impl PodSpec {
     /// counts; where it sets nothing, the defaults. After `PodRequests` of
     /// k8s.io/component-helpers.
     fn requests_with(&self, defaults: &[(&str, Quantity)]) -> Amounts {
-        let requested = |container: &PodContainer| {
+        let requested = |container: &Container| {
             let defaults = defaults
                 .iter()
                 .map(|(resource, amount)| ((*resource).to_owned(), *amount));
@@ -595,7 +632,7 @@ impl PodSpec {
     /// always for huge pages.
     pub fn requests_as_a_whole(&self) -> Amounts {
         let mut whole = self.resources.limits.clone();
-        for PodContainer { resources, .. } in self.containers.iter().chain(&self.init_containers) {
+        for Container { resources, .. } in self.containers.iter().chain(&self.init_containers) {
             let is_set = |name: &str| {
                 resources.requests.contains_key(name) || resources.limits.contains_key(name)
             };
@@ -695,7 +732,7 @@ impl PodSpec {
     }
 
     /// All terms of its affinity to pods, and against them.
-    pub fn pod_terms(&self) -> impl Iterator<Item = &PodTerm> {
+    pub fn pod_terms(&self) -> impl Iterator<Item = &PodAffinityTerm> {
         let Affinity {
             pod_affinity,
             pod_anti_affinity,
