@@ -104,6 +104,11 @@ kubernetes first="1" last="20" *arguments:
     cargo build
     tests/kubernetes/random_clusters.py target/debug/huddle {{first}} {{last}} {{arguments}}
 
+# Drain a node of random clusters in a real control plane, and count the answers of `huddle ask lose` that came true
+drains first="1" last="100":
+    cargo build
+    tests/kubernetes/drain_nodes.py target/debug/huddle {{first}} {{last}}
+
 # Open the pages of all shipped scenarios in wide and narrow windows, light and dark, and print them; HUDDLE_SCREENSHOTS keeps pictures
 pages:
     .ci/install browser

@@ -55,7 +55,10 @@ impl Cluster<'_> {
             let usage = (0..workload.resources.len()).map(|resource| {
                 let allocatable = workload.amount(resource, container, id);
                 let used = |outcome: &JobsOutcome| {
-                    in_units(allocatable.saturating_sub(outcome.free_capacities[position].amount(resource)))
+                    in_units(
+                        allocatable
+                            .saturating_sub(outcome.free_capacities[position].amount(resource)),
+                    )
                 };
                 Usage {
                     allocatable: in_units(allocatable),
