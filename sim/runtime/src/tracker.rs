@@ -458,6 +458,7 @@ impl Tracker {
                 self.view_changes += 1;
             }
         }
+        self.log.end_sample(at);
         if self.has_changes() || self.costly > costly_before.max(MAX_COSTLY) {
             self.samples.interval = (self.samples.interval * 2).max(GRID);
         }

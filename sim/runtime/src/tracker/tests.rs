@@ -61,6 +61,7 @@ fn a_long_view_log_stays_bounded_and_keeps_the_first_and_the_last_view_of_each_n
             ContainerId(node),
             Some(Arc::clone(&views[usize::from(step % 3 == 1)])),
         );
+        log.end_sample(step * 1_000);
     }
     let history = log.history(steps * 1_000, |_| &instance);
     assert!((1_000..=ViewHistory::MAX_CHANGES).contains(&history.changes.len()));

@@ -50,6 +50,13 @@ impl ViewLog {
         // In a live run, a sample can be a moment behind a crash that is already logged.
         let at = self.entries.last().map_or(at, |last| at.max(last.at));
         self.entries.push(Entry { at, node, view });
+    }
+
+    /// Ends a sample. Its entries come in an order that depends on how the run is divided among
+    /// threads, so they are sorted.
+    pub fn end_sample(&mut self, at: Nanos) {
+        let first = self.entries.partition_point(|entry| entry.at < at);
+        self.entries[first..].sort_by_key(|entry| (entry.at, entry.node));
         if self.entries.len() > ViewHistory::MAX_CHANGES {
             self.downsample();
         }
