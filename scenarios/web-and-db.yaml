@@ -7,6 +7,7 @@
 # Try: `huddle test --set container.nodes.C.cores=16` on this file: the outcome changes, and the test fails.
 version: 1
 name: web-and-db
+description: a web server and its database share a rack
 container:                                        # who bids
   nodes:
     A: {type: host, rack: r1, cores: 8}

@@ -102,6 +102,7 @@ expect:
   welfare: {at_least: 2, at_most: 90}
   optimality: null
   messages: {at_least: 0, at_most: 200}
+  held_twice: 0
   reassignments: 3
   converged_at_ms: {at_most: 500}
   agreement: 1
