@@ -911,7 +911,7 @@ fn an_answer_says_if_running_jobs_have_no_room_on_their_node() {
     assert!(
         ended
             .output
-            .contains("the node a has no room for all jobs that are `running`"),
+            .contains("the node a has insufficient capacity for the jobs that are `running`"),
         "{ended:?}"
     );
 }

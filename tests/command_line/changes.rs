@@ -303,5 +303,5 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: j}}}}}}}}, {{at: 2s, request
         "{stitching}"
     );
     let grown = Place::with(&[("it.yaml", &text("db: {type: j, replicas: 3}"))]).run("run it.yaml");
-    assert!(grown.error.contains("`db` gets more copies"), "{grown:?}");
+    assert!(grown.error.contains("`db` gets more replicas"), "{grown:?}");
 }

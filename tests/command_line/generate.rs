@@ -99,7 +99,7 @@ fn wrong_options_are_refused_with_a_suggestion() {
         ("--requests 1 --compositions diff", "there is only one"),
         (
             "--feasible --groups 1 --compositions nshare",
-            "none of 1000 stitchings",
+            "none of 1000 sampled stitchings",
         ),
         ("--force", "--output"),
         ("--name a/b", "cannot be the name of a scenario"),

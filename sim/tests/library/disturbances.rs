@@ -326,7 +326,7 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
         .expect_err("the third copy could join the first")
         .to_string();
     assert!(
-        diagnostics.contains("`web` gets more copies"),
+        diagnostics.contains("`web` gets more replicas"),
         "{diagnostics}"
     );
     let anew = text.replace(
@@ -343,7 +343,7 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
 fn a_single_request_node_does_not_lose_its_conditions_when_it_gets_copies() {
     for (first, diagnostic) in [
         ("{type: t}", "`web` has `replicas` in one request"),
-        ("{type: t, replicas: 1}", "`web` gets more copies"),
+        ("{type: t, replicas: 1}", "`web` gets more replicas"),
     ] {
         let text = format!(
             "version: 1\nname: copies\ncontainer: {THREE}\nmapping: {{t: a}}

@@ -1207,8 +1207,7 @@ fn a_run_names_settings_and_nodes_that_entities_cannot_use() {
             .join("\n")
     };
     assert!(
-        warnings("x: 500, y: 0}", "x: 500}")
-            .contains("lack a number for one of `x` and `y`, such as east")
+        warnings("x: 500, y: 0}", "x: 500}").contains("without numeric `x` and `y`, such as east")
     );
     assert!(
         warnings("time_to_trigger: 256ms", "relay: 50 m").contains("has no effect without `range`")
