@@ -26,6 +26,8 @@ struct Data<'a> {
     answer: &'a Answer,
     /// By the position of the case.
     maps: BTreeMap<usize, Map>,
+    /// The position of the case that is shown first.
+    worst: usize,
     changes: &'a [String],
     notes: &'a [String],
 }
@@ -41,11 +43,14 @@ pub fn html(
     changes: &[String],
     notes: &[String],
 ) -> Result<String, Error> {
-    let worst_first = answer
-        .cases
-        .iter()
-        .enumerate()
-        .sorted_by_key(|(_, case)| Reverse((case.verdict, case.outages.len())));
+    let worst_first = answer.cases.iter().enumerate().sorted_by_key(|(_, case)| {
+        let pods: u64 = case.groups.iter().map(|group| group.count).sum();
+        Reverse((case.verdict, case.outages.len(), pods))
+    });
+    let worst = worst_first
+        .as_slice()
+        .first()
+        .map_or(0, |(position, _)| *position);
     let mut maps = BTreeMap::new();
     for (position, case) in worst_first.take(MAX_MAPS) {
         maps.insert(position, cluster.map(&case.variant)?);
@@ -53,6 +58,7 @@ pub fn html(
     let data = Data {
         answer,
         maps,
+        worst,
         changes,
         notes,
     };

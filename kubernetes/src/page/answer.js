@@ -16,6 +16,7 @@ import { MAX_ROWS, keyInWords, scrollFrame, table } from "huddle/tables.js";
 const {
   answer: ANSWER,
   maps: MAPS,
+  worst: WORST,
   changes: CHANGES,
   notes: NOTES,
 } = readData();
@@ -311,25 +312,19 @@ function showHeading() {
 /** Fills both choices, and selects the worst case and the scarcest resource. */
 function addChoices() {
   const positions = Object.keys(MAPS);
-  const severity = (position) => {
-    const { yes, outages } = ANSWER.cases[position];
-    return outages.length + (yes === null ? 0.5 : 0);
-  };
   for (const position of positions) {
     const { yes, about } = ANSWER.cases[position];
     byId("case").append(new Option(`${about} ${look(yes).mark}`, position));
   }
-  const worst = positions.reduce((one, other) =>
-    severity(other) > severity(one) ? other : one,
-  );
-  byId("case").value = worst;
+
+  byId("case").value = WORST;
   byId("case-choice").hidden = positions.length === 1;
   byId("resource").append(
-    ...MAPS[worst].resources.map(
+    ...MAPS[WORST].resources.map(
       (name, position) => new Option(name, position),
     ),
   );
-  byId("resource").value = scarcest(MAPS[worst]);
+  byId("resource").value = scarcest(MAPS[WORST]);
   on(byId("case"), "change", show);
   on(byId("resource"), "change", show);
 }
