@@ -318,7 +318,7 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
 }
 
 fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
-    let letters = figure.letters_min;
+    let letters = figure.min_font_points;
     let advice = match width * MIN_FONT_POINTS / letters {
         wide if letters > 0.0 && letters < MIN_FONT_POINTS => {
             format!("; {MIN_FONT_POINTS} from {} mm on", wide.ceil())

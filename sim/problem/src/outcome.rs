@@ -54,7 +54,7 @@ pub struct Outcome {
     /// Messages lost, in transit or at a stopped node.
     pub lost: u64,
     /// Messages duplicated in transit.
-    pub doubled: u64,
+    pub duplicated: u64,
     /// Bytes sent.
     pub bytes: u64,
     /// What became of the request or of the jobs.

@@ -67,6 +67,6 @@ pub fn renumbered(edges: &[Edge], number: impl Fn(u32) -> Option<u32>) -> Vec<Ed
 }
 
 /// An even sample of at most so many items.
-pub fn thinned<T>(items: &[T], most: usize) -> impl Iterator<Item = &T> + Clone {
-    items.iter().step_by(items.len().div_ceil(most).max(1))
+pub fn evenly_sampled<T>(items: &[T], max: usize) -> impl Iterator<Item = &T> + Clone {
+    items.iter().step_by(items.len().div_ceil(max).max(1))
 }

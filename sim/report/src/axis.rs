@@ -17,7 +17,7 @@ const MAX_ROWS: f64 = 4.0;
 #[derive(Clone, PartialEq, Debug)]
 pub enum Scale {
     Linear,
-    /// Every factor of ten has the same length. The ends of the axis are exponents.
+    /// A log scale. The ends of the axis are exponents.
     Logarithmic,
     /// Milliseconds since the start of a run.
     Time,
@@ -105,9 +105,9 @@ impl Axis {
             .map(|amount| amount / unit)
             .filter(|amount| *amount > 0.0);
         let axis = match range(positive).unwrap_or((1.0, 1.0)) {
-            (least, most) if is_far_apart(least, most) => Self::logarithmic([least, most]),
+            (min, max) if is_far_apart(min, max) => Self::logarithmic([min, max]),
             // Slightly above the highest amount, so that it is not on the edge.
-            (_, most) => Self::over([0.0, most * 1.04]),
+            (_, max) => Self::over([0.0, max * 1.04]),
         };
         Self { unit, ..axis }
     }
@@ -133,10 +133,10 @@ impl Axis {
 
     /// From 0 to a round number at or above the highest count.
     pub fn counts(counts: impl IntoIterator<Item = u64>) -> Self {
-        let most = counts.into_iter().fold(1, u64::max);
+        let max = counts.into_iter().fold(1, u64::max);
         Self {
             scale: Scale::Counts,
-            ..Self::rounded([0.0, most as f64], 2)
+            ..Self::rounded([0.0, max as f64], 2)
         }
     }
 
@@ -200,7 +200,7 @@ impl Axis {
 
     /// The values that get a label, and their labels, if the axis has this length in points.
     pub fn ticks(&self, length: f64, is_vertical: bool) -> Vec<(f64, String)> {
-        let (pitch, most) = match self.scale {
+        let (pitch, max) = match self.scale {
             _ if is_vertical => (30.0, 5),
             Scale::Time => (56.0, 10),
             _ => (72.0, 10),
@@ -211,7 +211,7 @@ impl Axis {
                 return name_ticks(names, length, NOTE.size * 1.5, NAME_WIDTH);
             }
             Scale::Names(names) => {
-                // A name may take all the room up to its neighbours.
+                // A name may take all the space up to its neighbours.
                 let each = length / names.len() as f64 - 10.0;
                 return name_ticks(
                     names,
@@ -221,8 +221,8 @@ impl Axis {
                 );
             }
             Scale::Logarithmic => ((self.high - self.low) / fitting as f64).ceil(),
-            Scale::Counts => self.step(fitting.min(most)).max(1.0),
-            _ => self.step(fitting.min(most)),
+            Scale::Counts => self.step(fitting.min(max)).max(1.0),
+            _ => self.step(fitting.min(max)),
         };
         let ends = |step: f64| {
             (
@@ -232,14 +232,14 @@ impl Axis {
         };
         // One number alone is no scale, so a finer step is taken if its labels fit.
         let is_linear = !matches!(self.scale, Scale::Logarithmic);
-        let least = if matches!(self.scale, Scale::Counts) {
+        let min = if matches!(self.scale, Scale::Counts) {
             1.0
         } else {
             0.0
         };
-        let mut finer = (fitting.min(most)..=fitting + 4)
+        let mut finer = (fitting.min(max)..=fitting + 4)
             .filter(|_| is_linear)
-            .map(|ticks| self.step(ticks).max(least));
+            .map(|ticks| self.step(ticks).max(min));
         let size = |step| {
             if is_vertical {
                 NOTE.size
@@ -247,10 +247,10 @@ impl Axis {
                 NOTE.width(&number(self.high, step))
             }
         };
-        let has_room = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
+        let fits = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
         let step = finer
             .find(|step| ends(*step).0 < ends(*step).1)
-            .filter(has_room)
+            .filter(fits)
             .unwrap_or(step);
         let tick = |at: f64| match self.scale {
             Scale::Logarithmic => (
@@ -284,8 +284,8 @@ impl Axis {
         }
     }
 
-    /// The room that the labels need left of a plot of this height.
-    pub fn room_left(&self, height: f64) -> f64 {
+    /// The space that the labels need left of a plot of this height.
+    pub fn label_width(&self, height: f64) -> f64 {
         NOTE.widest(self.ticks(height, true).iter().map(|(_, label)| label))
             .max(30.0)
             + 10.0
@@ -293,16 +293,16 @@ impl Axis {
 }
 
 /// Whether amounts in this range need a logarithmic scale.
-pub fn is_far_apart(least: f64, most: f64) -> bool {
-    least > 0.0 && most > 50.0 * least
+pub fn is_far_apart(min: f64, max: f64) -> bool {
+    min > 0.0 && max > 50.0 * min
 }
 
-/// The room that each of these names needs across.
+/// The space that each of these names needs across.
 fn width(names: &[String]) -> f64 {
     NOTE.widest(names).min(NAME_WIDTH) + 10.0
 }
 
-/// Labels for all names if there is as much room as each needs, else for every second, fourth,
+/// Labels for all names if there is as much space as each needs, else for every second, fourth,
 /// sixth, ...
 fn name_ticks(names: &[String], length: f64, need: f64, widest: f64) -> Vec<(f64, String)> {
     let every = (need * names.len() as f64 / length).ceil().clamp(1.0, 1e6) as usize;
@@ -321,8 +321,8 @@ fn name_ticks(names: &[String], length: f64, need: f64, widest: f64) -> Vec<(f64
 mod tests {
     use super::*;
 
-    fn ticks(axis: &Axis, most: usize) -> Vec<f64> {
-        axis.ticks(72.0 * most as f64, false)
+    fn ticks(axis: &Axis, max: usize) -> Vec<f64> {
+        axis.ticks(72.0 * max as f64, false)
             .into_iter()
             .map(|(value, _)| value)
             .collect()
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn every_factor_of_ten_has_the_same_length() {
+    fn on_a_log_scale_every_decade_has_the_same_length() {
         let axis = Axis::logarithmic([0.02, 350.0]);
         assert_eq!(ticks(&axis, 9), [0.01, 0.1, 1.0, 10.0, 100.0, 1_000.0]);
         for (value, share) in [

@@ -3,7 +3,7 @@
 pub mod candidates;
 pub mod captions;
 pub mod convergence;
-mod disturbances;
+mod disruptions;
 pub mod ecdf;
 pub mod headline;
 pub mod holders;

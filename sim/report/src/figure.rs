@@ -5,7 +5,7 @@
 //! ```
 //!
 //! Files are read instead of recordings, so that every chart can become a figure long after its
-//! runs. `paint` writes only these five elements. Letters become outlines: the figure needs no
+//! runs. `paint` writes only these five elements. Glyphs become outlines: the figure needs no
 //! font, and looks the same everywhere.
 
 use std::collections::BTreeSet;
@@ -48,8 +48,8 @@ pub struct Figure {
     pub pdf: Vec<u8>,
     /// Its height in millimetres.
     pub height_mm: f64,
-    /// Size of its smallest letters in points of 1/72 inch; 0 without letters.
-    pub letters_min: f64,
+    /// Its smallest font size, in points of 1/72 inch; 0 if it has no text.
+    pub min_font_points: f64,
 }
 
 impl Figure {
@@ -92,7 +92,7 @@ impl Figure {
             .children()
             .find(|child| child.has_tag_name("title"))
             .and_then(|title| title.text());
-        let letters_min = page.sizes.iter().copied().reduce(f64::min).unwrap_or(0.0) * scale;
+        let min_font_points = page.sizes.iter().copied().reduce(f64::min).unwrap_or(0.0) * scale;
         let pdf = page.finish(
             Rect::new(0.0, 0.0, width, height),
             title.unwrap_or_default(),
@@ -100,7 +100,7 @@ impl Figure {
         Ok(Self {
             pdf,
             height_mm: f64::from(height) / UNITS_PER_MM,
-            letters_min,
+            min_font_points,
         })
     }
 }
@@ -152,15 +152,14 @@ impl Page {
             "circle" => {
                 let centre = point(get("cx")?, get("cy")?);
                 let radius = get("r")?;
-                let ways = [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)]
+                let offsets = [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)]
                     .map(|(x, y)| point(x, y) * radius);
-                let quarters =
-                    ways.into_iter()
-                        .circular_tuple_windows()
-                        .map(|(from, to): (Point, Point)| {
-                            [from, from + to * QUARTER, to + from * QUARTER, to]
-                                .map(|way| centre + way)
-                        });
+                let quarters = offsets.into_iter().circular_tuple_windows().map(
+                    |(from, to): (Point, Point)| {
+                        [from, from + to * QUARTER, to + from * QUARTER, to]
+                            .map(|offset| centre + offset)
+                    },
+                );
                 self.paint(element, "fill")?.fill(quarters);
             }
             "polyline" => {
@@ -288,7 +287,7 @@ impl Page {
     }
 }
 
-/// The outlines of the letters of a text whose baseline starts at a place, as cubic Bézier curves:
+/// The outlines of the glyphs of a text whose baseline starts at a place, as cubic Bézier curves:
 /// two ends, with two control points between them.
 fn outlines(text: &str, start: Point, face: Face) -> impl Iterator<Item = [Point; 4]> {
     face.glyphs(text).flat_map(move |(glyph, pen, _)| {
@@ -344,9 +343,9 @@ mod tests {
         // 960 points of the chart on 96 mm: 0.1 mm each.
         assert!((whole.height_mm - 50.0).abs() < 1e-3 && (bare.height_mm - 42.0).abs() < 1e-3);
         assert!(
-            (whole.letters_min - 1.1 * UNITS_PER_MM).abs() < 0.02,
+            (whole.min_font_points - 1.1 * UNITS_PER_MM).abs() < 0.02,
             "{}",
-            whole.letters_min
+            whole.min_font_points
         );
         assert!(whole.pdf.starts_with(b"%PDF-") && whole.pdf.len() > bare.pdf.len());
     }

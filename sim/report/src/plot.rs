@@ -8,14 +8,14 @@ use crate::style::{self, Color, HEADING, LABEL, NOTE};
 
 /// The height of the heading of a panel.
 pub const HEADING_HEIGHT: f64 = 34.0;
-/// The room right of a plot for the key of a series, before its name.
+/// The space right of a plot for the key of a series, before its name.
 pub const KEY_WIDTH: f64 = 26.0;
 
 /// An area with two axes.
 pub struct Plot {
     pub area: Area,
-    pub across: Axis,
-    pub upwards: Axis,
+    pub x_axis: Axis,
+    pub y_axis: Axis,
 }
 
 /// Writes a heading into the cell of a panel. Returns the area below it.
@@ -50,15 +50,15 @@ pub fn extra_width(position: usize, lines: usize) -> f64 {
 
 impl Plot {
     /// Starts a plot: draws the labels at its left and their grid lines.
-    pub fn new(scene: &mut Scene, area: Area, across: Axis, upwards: Axis) -> Self {
+    pub fn new(scene: &mut Scene, area: Area, x_axis: Axis, y_axis: Axis) -> Self {
         let plot = Self {
             area,
-            across,
-            upwards,
+            x_axis,
+            y_axis,
         };
-        for (value, label) in plot.upwards.ticks(area.height(), true) {
+        for (value, label) in plot.y_axis.ticks(area.height(), true) {
             let y = plot.y(value);
-            let is_base = value == 0.0 && !matches!(plot.upwards.scale, Scale::Names(_));
+            let is_base = value == 0.0 && !matches!(plot.y_axis.scale, Scale::Names(_));
             let (width, color) = if is_base {
                 (1.0, style::FRAME)
             } else {
@@ -72,7 +72,7 @@ impl Plot {
 
     /// Draws the axis below the plot, with its labels and its title. Returns where they end.
     pub fn draw_axis_below(&self, scene: &mut Scene) -> f64 {
-        let Self { area, across, .. } = self;
+        let Self { area, x_axis, .. } = self;
         let face = NOTE.centred();
         scene.line(
             [
@@ -83,8 +83,8 @@ impl Plot {
             style::FRAME,
         );
         let below = |row: usize| area.bottom + 13.0 * (row + 1) as f64;
-        let rows = across.rows(area.width());
-        for ((value, label), row) in across
+        let rows = x_axis.rows(area.width());
+        for ((value, label), row) in x_axis
             .ticks(area.width(), false)
             .into_iter()
             .zip((0..rows).cycle())
@@ -92,7 +92,7 @@ impl Plot {
             let x = self.x(value);
             let half = face.width(&label) / 2.0;
             if matches!(
-                across.scale,
+                x_axis.scale,
                 Scale::Linear | Scale::Counts | Scale::Logarithmic
             ) {
                 scene.line(
@@ -113,33 +113,29 @@ impl Plot {
             );
         }
         let mut at = point(area.centre().x, below(rows) + 3.0);
-        if !across.title.is_empty() {
-            scene.text(&face.shorten(&across.title, area.width()), at, face);
+        if !x_axis.title.is_empty() {
+            scene.text(&face.shorten(&x_axis.title, area.width()), at, face);
         }
-        if across.scale == Scale::Logarithmic {
+        if x_axis.scale == Scale::Logarithmic {
             at.y += 14.0;
-            scene.text(
-                &face.cut("(every factor of ten has the same length)", area.width()),
-                at,
-                face,
-            );
+            scene.text(&face.cut("(log scale)", area.width()), at, face);
         }
         at.y + 8.0
     }
 
     pub fn x(&self, value: f64) -> f64 {
-        self.area.left + self.area.width() * self.across.share(value)
+        self.area.left + self.area.width() * self.x_axis.share(value)
     }
 
     pub fn y(&self, value: f64) -> f64 {
-        self.area.bottom - self.area.height() * self.upwards.share(value)
+        self.area.bottom - self.area.height() * self.y_axis.share(value)
     }
 
-    pub fn at(&self, across: f64, upwards: f64) -> Point {
-        point(self.x(across), self.y(upwards))
+    pub fn at(&self, x: f64, y: f64) -> Point {
+        point(self.x(x), self.y(y))
     }
 
-    /// The area between two values across and two values upwards.
+    /// The area between two x values and two y values.
     pub fn between(&self, (from, to): (f64, f64), (low, high): (f64, f64)) -> Area {
         Area::new(self.x(from), self.y(high), self.x(to), self.y(low))
     }
@@ -148,10 +144,8 @@ impl Plot {
     /// until `end`. Samples that are not finite are left out.
     pub fn steps(&self, samples: impl Iterator<Item = (f64, f64)>, end: f64) -> Vec<Point> {
         let mut corners: Vec<Point> = Vec::new();
-        for (across, upwards) in
-            samples.filter(|(across, upwards)| across.is_finite() && upwards.is_finite())
-        {
-            let place = self.at(across, upwards);
+        for (x, y) in samples.filter(|(x, y)| x.is_finite() && y.is_finite()) {
+            let place = self.at(x, y);
             match corners.last().copied() {
                 Some(before) if before.y == place.y => {}
                 Some(before) => corners.extend([point(place.x, before.y), place]),
@@ -162,7 +156,7 @@ impl Plot {
         corners
     }
 
-    /// Draws an error bar between two values, at a place across.
+    /// Draws an error bar between two values, at a horizontal position.
     pub fn error_bar(&self, scene: &mut Scene, x: f64, (low, high): (f64, f64), color: Color) {
         let ends = [low, high].map(|end| point(x, self.y(end)));
         scene.line(ends, 1.5, color);

@@ -89,12 +89,12 @@ pub fn brief(amount: f64) -> String {
 }
 
 /// The sign of the unit for times up to this number of milliseconds, and the milliseconds in it.
-pub fn time_unit(most_ms: f64) -> (&'static str, f64) {
-    match most_ms {
+pub fn time_unit(max_ms: f64) -> (&'static str, f64) {
+    match max_ms {
         ..1.0 => ("µs", 1e-3),
         ..1_000.0 => ("ms", 1.0),
-        most if most < 2.0 * HOUR => ("s", 1e3),
-        most if most < 100.0 * HOUR => ("h", HOUR),
+        max if max < 2.0 * HOUR => ("s", 1e3),
+        max if max < 100.0 * HOUR => ("h", HOUR),
         _ => ("days", 24.0 * HOUR),
     }
 }

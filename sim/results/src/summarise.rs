@@ -71,7 +71,7 @@ pub fn summarise_by(
         placed,
         messages: outcome.messages,
         messages_lost: outcome.lost,
-        messages_duplicated: outcome.doubled,
+        messages_duplicated: outcome.duplicated,
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         invariants,
@@ -388,14 +388,14 @@ fn warnings_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
         .flatten();
     let out_of_range = out_of_range.filter(|warning| !plan.warnings.contains(warning));
     let out_of_range = out_of_range.map(|warning| format!("at the end of the run, {warning}"));
-    let most_parts = RequestSummary::MAX_PARTS;
-    let most_conditions = RequestSummary::MAX_CONDITIONS;
+    let max_parts = RequestSummary::MAX_PARTS;
+    let max_conditions = RequestSummary::MAX_CONDITIONS;
     let parts = outcome.components.len();
-    let cut = (parts > most_parts)
-        .then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));
+    let cut = (parts > max_parts)
+        .then(|| format!("`parts` lists the {max_parts} largest of {parts} parts"));
     let conditions = outcome.problem.conditions.len();
-    let few = (conditions > most_conditions).then(|| {
-        format!("`conditions` lists the first {most_conditions} of {conditions} conditions")
+    let few = (conditions > max_conditions).then(|| {
+        format!("`conditions` lists the first {max_conditions} of {conditions} conditions")
     });
     let is_dead = parts == 0 && !outcome.problem.container.is_empty();
     let dead = is_dead

@@ -302,7 +302,7 @@ impl Central {
             messages: 0,
             delivered: 0,
             lost: 0,
-            doubled: 0,
+            duplicated: 0,
             bytes: 0,
             placed: Placed::Jobs(Box::new(jobs)),
             bytes_per_node: 0.0,

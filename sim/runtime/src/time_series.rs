@@ -28,9 +28,9 @@ type Sample<T> = (T, Vec<u128>);
 pub struct TimeSeries<T> {
     /// The first state, and the last one of each span of time with a change.
     samples: Vec<Sample<T>>,
-    /// The length of these spans. It grows whenever there are `most` samples.
+    /// The length of these spans. It grows whenever there are `max` samples.
     span: Nanos,
-    most: usize,
+    max: usize,
     /// The states at time 0: to study packing, all jobs may arrive then.
     at_start: Thinned<Sample<T>>,
     /// Each value summed over time.
@@ -40,14 +40,14 @@ pub struct TimeSeries<T> {
 }
 
 impl<T: State> TimeSeries<T> {
-    /// An empty time series of at most `most` states like this one.
-    pub fn new(like: &T, most: usize) -> Self {
+    /// An empty time series of at most `max` states like this one.
+    pub fn new(like: &T, max: usize) -> Self {
         let sums = like.values().map(|_| 0).collect();
         Self {
             samples: Vec::new(),
             span: 1,
-            most,
-            at_start: Thinned::new(most),
+            max,
+            at_start: Thinned::new(max),
             sums,
             is_changed: false,
         }
@@ -66,7 +66,7 @@ impl<T: State> TimeSeries<T> {
         let ends_span = (state.at() ^ now) >= self.span || self.samples.is_empty();
         if time > 0 && ends_span && std::mem::take(&mut self.is_changed) {
             self.samples.push((state.clone(), self.sums.clone()));
-            if self.samples.len() >= self.most {
+            if self.samples.len() >= self.max {
                 self.span = thin(&mut self.samples, self.span, |(state, _)| state.at());
             }
         }
@@ -93,18 +93,18 @@ impl<T: State> TimeSeries<T> {
         ))
     }
 
-    /// At most `most` earlier states and the present one, each with its means.
-    pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
+    /// At most `max` earlier states and the present one, each with its means.
+    pub fn rows(&self, now: &T, max: usize) -> Vec<T> {
         let at_start = self.at_start.items();
         let later = &self.samples;
         let mut samples = Vec::from_iter(some_of(
             at_start,
-            most.saturating_sub(later.len()).max(most / 4),
+            max.saturating_sub(later.len()).max(max / 4),
         ));
         samples.pop_if(|last| later.first() == Some(*last));
         let mut later = Vec::from_iter(later);
         let mut span = self.span;
-        while later.len() > most - samples.len() {
+        while later.len() > max - samples.len() {
             span = thin(&mut later, span, |(state, _)| state.at());
         }
         samples.append(&mut later);
@@ -157,8 +157,8 @@ fn thin<S>(samples: &mut Vec<S>, span: Nanos, at: impl Fn(&S) -> Nanos) -> Nanos
 
 /// At most so many of some items, evenly. With a power of two between them, they stay the same
 /// while the run goes on, so that a live chart does not flicker.
-fn some_of<T>(items: &[T], most: usize) -> impl Iterator<Item = &T> {
+fn some_of<T>(items: &[T], max: usize) -> impl Iterator<Item = &T> {
     items
         .iter()
-        .step_by(items.len().div_ceil(most.max(1)).next_power_of_two())
+        .step_by(items.len().div_ceil(max.max(1)).next_power_of_two())
 }

@@ -412,7 +412,7 @@ impl Tracker {
             in_flight: traffic.in_flight(),
         };
         let is_news = std::mem::take(&mut self.has_news);
-        self.samples.push(sample, traffic.most_in_flight, is_news);
+        self.samples.push(sample, traffic.peak_in_flight, is_news);
         Ok(())
     }
 
@@ -572,7 +572,7 @@ impl Tracker {
             messages: traffic.sent,
             delivered: traffic.delivered,
             lost: traffic.lost,
-            doubled: traffic.doubled,
+            duplicated: traffic.duplicated,
             bytes: traffic.bytes,
             placed: Placed::Request(Box::new(request)),
             bytes_per_node: footprints.bytes as f64 / footprints.agents.max(1) as f64,

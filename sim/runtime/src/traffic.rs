@@ -12,13 +12,13 @@ pub struct Traffic {
     /// Messages lost so far, in the network or at a node that was down.
     pub lost: u64,
     /// Messages duplicated by the network so far.
-    pub doubled: u64,
+    pub duplicated: u64,
     /// Bytes sent so far.
     pub bytes: u64,
     /// Length of the longest causal chain of messages so far.
     pub hops: u32,
     /// Most messages in flight at once since the last sample; 0 if the runtime does not count them.
-    pub most_in_flight: u64,
+    pub peak_in_flight: u64,
 }
 
 impl Traffic {
@@ -44,12 +44,12 @@ impl Traffic {
     /// The same for counts of some nodes or some time, in which more messages may arrive than are
     /// sent.
     pub(crate) fn balance(&self) -> i64 {
-        (self.sent + self.doubled) as i64 - (self.delivered + self.lost) as i64
+        (self.sent + self.duplicated) as i64 - (self.delivered + self.lost) as i64
     }
 
     /// Updates the largest number of messages in flight.
     pub fn watch_in_flight(&mut self) {
-        self.most_in_flight = self.most_in_flight.max(self.in_flight());
+        self.peak_in_flight = self.peak_in_flight.max(self.in_flight());
     }
 
     /// Adds what others counted.
@@ -57,7 +57,7 @@ impl Traffic {
         self.sent += other.sent;
         self.delivered += other.delivered;
         self.lost += other.lost;
-        self.doubled += other.doubled;
+        self.duplicated += other.duplicated;
         self.bytes += other.bytes;
         self.hops = self.hops.max(other.hops);
     }

@@ -193,7 +193,7 @@ pub fn outcome() -> Outcome {
         messages: 4,
         delivered: 4,
         lost: 0,
-        doubled: 0,
+        duplicated: 0,
         bytes: 320,
         placed: Placed::Request(Box::new(request)),
         bytes_per_node: 0.0,

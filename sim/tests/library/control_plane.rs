@@ -100,7 +100,7 @@ fn resumed(outcome: &JobsOutcome) -> Nanos {
 }
 
 /// How long a job had reservations on two nodes at once.
-fn doubled(outcome: &JobsOutcome, job: u32) -> Nanos {
+fn duplicated(outcome: &JobsOutcome, job: u32) -> Nanos {
     let mut executions: Vec<(Nanos, Nanos)> = outcome
         .reservations
         .iter()
@@ -212,7 +212,7 @@ fn beyond_a_long_partition_a_job_runs_twice_unless_it_must_not() {
             Some(600 * SECOND),
         );
         let outcome = run(&plan, 1);
-        let twice: Nanos = (0..4).map(|job| doubled(&outcome, job)).sum();
+        let twice: Nanos = (0..4).map(|job| duplicated(&outcome, job)).sum();
         // It is started again after about 350 s, and the first copy stops when it hears so.
         let expected = if at_most_once {
             0..=0

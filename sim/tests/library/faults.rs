@@ -112,7 +112,7 @@ fn the_live_runtime_finds_the_best_stitching_despite_losses_and_crashes() {
         assert_eq!(outcome.verdict, Verdict::Converged, "seed {seed}");
         assert_eq!(outcome.stitching(), best.stitching(), "seed {seed}");
         assert!(
-            outcome.lost > 0 && outcome.doubled > 0,
+            outcome.lost > 0 && outcome.duplicated > 0,
             "seed {seed}: no message was lost or none was duplicated"
         );
     }

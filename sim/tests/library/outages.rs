@@ -776,7 +776,7 @@ fn a_node_that_is_given_up_by_mistake_shortly_before_the_end_still_stops_its_cop
                     {jobs: 4}}
 credits: spread
 network: {loss: 0.4}";
-    let doubled = (0..20).filter(|seed| {
+    let duplicated = (0..20).filter(|seed| {
         run(&text, *seed)
             .0
             .jobs()
@@ -784,7 +784,7 @@ network: {loss: 0.4}";
             .as_ref()
             .is_some_and(|it| it.duplicated > 0)
     });
-    assert!(doubled.count() >= 5);
+    assert!(duplicated.count() >= 5);
 }
 
 #[test]

@@ -172,8 +172,8 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
             notes: Vec::new(),
         },
         grid: Grid {
-            across: (format!("free {x}"), names(&columns)),
-            upwards: (format!("free {y}"), names(&rows)),
+            x_axis: (format!("free {x}"), names(&columns)),
+            y_axis: (format!("free {y}"), names(&rows)),
         },
         maps,
     })

@@ -106,7 +106,7 @@ pub struct Replay {
     pub given_up: Vec<u64>,
     /// Moments from which another number of jobs ran on two nodes at once, each with that number.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub doubled: Vec<(u64, u64)>,
+    pub duplicated: Vec<(u64, u64)>,
 }
 
 impl Replay {

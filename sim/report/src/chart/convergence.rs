@@ -124,13 +124,13 @@ impl<'a> Composer<'a> {
     }
 
     /// Reserves the area of a plot over time. The first one has the labels of the markers above it.
-    fn begin_plot(&mut self, height: f64, upwards: Axis) -> Plot {
+    fn begin_plot(&mut self, height: f64, y_axis: Axis) -> Plot {
         let scene = &mut self.scene;
         let row = scene.row(0.0);
         let left = row.left
             + self.indent
-            + upwards
-                .room_left(height)
+            + y_axis
+                .label_width(height)
                 .clamp(AXIS_WIDTH, 2.0 * AXIS_WIDTH);
         let own = Area {
             left,
@@ -141,8 +141,8 @@ impl<'a> Composer<'a> {
         let extent = self.plots.first().map_or(own, |first| first.area);
         let mut plot = Plot {
             area: extent,
-            across: Axis::time(self.end_ms),
-            upwards,
+            x_axis: Axis::time(self.end_ms),
+            y_axis,
         };
         if self.plots.is_empty() {
             self.markers.write_labels(scene, &plot);
@@ -159,7 +159,7 @@ impl<'a> Composer<'a> {
 
     /// Draws the grid and the labels of a panel, over its background.
     fn draw_grid(&mut self, plot: Plot) -> Plot {
-        Plot::new(&mut self.scene, plot.area, plot.across, plot.upwards)
+        Plot::new(&mut self.scene, plot.area, plot.x_axis, plot.y_axis)
     }
 
     /// Lists the colours that occur.
@@ -245,15 +245,15 @@ impl<'a> Composer<'a> {
             .iter()
             .copied()
             .chain(optima().map(|(_, optimum)| optimum));
-        let upwards = Axis::rounded(values, 3);
+        let y_axis = Axis::rounded(values, 3);
         let mut heading = in_words(CAPTIONS.welfare);
-        if upwards.low != 0.0 {
-            heading += &format!(" (axis from {})", amount(upwards.low));
+        if y_axis.low != 0.0 {
+            heading += &format!(" (axis from {})", amount(y_axis.low));
         }
         let optimum = optima().next();
         self.write_heading(&heading);
         self.draw_welfare_legend(optimum.map(|(_, optimum)| optimum));
-        let plot = self.begin_plot(80.0, upwards);
+        let plot = self.begin_plot(80.0, y_axis);
         let invalid = self.invalid_spans(&plot);
         for (left, right) in &invalid {
             self.scene.fill(

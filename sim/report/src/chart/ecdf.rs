@@ -51,7 +51,7 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
     let mut panel = |heading: &str, metric: fn(&(f64, f64)) -> f64, unit, title: &str, in_words| {
         let of = |curve: &Curve| Distribution::new(curve.converged.iter().map(metric), curve.runs);
         let distributions: Vec<Distribution> = curves.iter().map(of).collect();
-        let across = Axis::amounts(
+        let x_axis = Axis::amounts(
             distributions
                 .iter()
                 .flat_map(|one| one.values.iter().copied()),
@@ -66,7 +66,7 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
             right: style::RIGHT - KEY_WIDTH - LABEL.widest(&labels),
             ..area
         };
-        let plot = Plot::new(&mut scene, area, across.titled(title), Axis::shares());
+        let plot = Plot::new(&mut scene, area, x_axis.titled(title), Axis::shares());
         draw(&mut scene, &plot, &distributions, &labels, in_words);
     };
     let (sign, unit) = time_unit(greatest(
@@ -214,7 +214,7 @@ mod tests {
             let runs = values.len() + never;
             let curve = Distribution::new(values.iter().copied(), runs);
             let area = Area::new(0.0, -100.0, 64.0, 0.0);
-            let plot = Plot { area, across: Axis::over([0.0, 64.0]), upwards: Axis::shares() };
+            let plot = Plot { area, x_axis: Axis::over([0.0, 64.0]), y_axis: Axis::shares() };
             let corners = plot.steps(curve.steps(0.0), f64::INFINITY);
             // The last corner that is not right of the place has the height that the step has
             // there.

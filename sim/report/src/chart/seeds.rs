@@ -104,8 +104,8 @@ fn title(results: &Results) -> String {
         .runs
         .iter()
         .filter_map(|run| results.study.value(run, "converged_at_ms"));
-    let (least, most) = range(times.clone()).unwrap_or_default();
-    let when = [milliseconds(least), milliseconds(most)]
+    let (min, max) = range(times.clone()).unwrap_or_default();
+    let when = [milliseconds(min), milliseconds(max)]
         .iter()
         .dedup()
         .join(" to ");

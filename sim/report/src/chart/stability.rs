@@ -77,8 +77,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             bottom: area.bottom - 4.0,
             ..area
         },
-        across: Axis::time(end_ms),
-        upwards: Axis::shares(),
+        x_axis: Axis::time(end_ms),
+        y_axis: Axis::shares(),
     };
     let pitch = match rows.len() {
         ..=12 if rows.iter().any(Row::is_sliced) => 44.0,
@@ -387,9 +387,9 @@ fn draw_reassignments(
     end_ms: f64,
     left: f64,
 ) {
-    let across = Axis::time(end_ms);
+    let x_axis = Axis::time(end_ms);
 
-    let interval_ms = across.step(75) * across.unit;
+    let interval_ms = x_axis.step(75) * x_axis.unit;
     let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
     for (at_ms, changes) in reassignments(series) {
         let sum = counts.entry((at_ms / interval_ms) as u64).or_default();
@@ -404,7 +404,7 @@ fn draw_reassignments(
         left,
         ..wide_panel(scene, &heading, 80.0)
     };
-    let plot = Plot::new(scene, area, across, Axis::counts(counts.values().copied()));
+    let plot = Plot::new(scene, area, x_axis, Axis::counts(counts.values().copied()));
     for (interval, changes) in counts {
         let from = interval as f64 * interval_ms;
         let bar = plot.between((from, from + interval_ms), (0.0, changes as f64));

@@ -8,7 +8,7 @@ use huddle_record::{GraphRecord, Recording, Summary};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::disturbances;
+use super::disruptions;
 use super::headline::held_elsewhere;
 use crate::geometry::point;
 use crate::scene::Scene;
@@ -88,7 +88,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .iter()
         .positions(|node| withdrawn.contains(&node.name))
         .collect();
-    let stopped = disturbances::stopped(&summary.disruptions);
+    let stopped = disruptions::stopped(&summary.disruptions);
     let notes = draw(
         &mut scene,
         graph,
@@ -149,10 +149,10 @@ pub fn draw(
     );
     notes.extend(cuts_note(graph));
     let requested = graph.request.len() - withdrawn.len();
-    if requested > request::MOST {
+    if requested > request::MAX_DRAWN {
         notes.push(format!(
             "{} of {} are drawn.",
-            request::MOST,
+            request::MAX_DRAWN,
             counted(requested, "request node")
         ));
     }
@@ -167,11 +167,11 @@ pub fn draw(
 
 /// Says that not all failures of links are known; `None` if they are.
 pub fn cuts_note(graph: &GraphRecord) -> Option<String> {
-    let most = GraphRecord::MAX_CUTS;
-    (graph.cuts.len() >= most).then(|| {
+    let max = GraphRecord::MAX_CUTS;
+    (graph.cuts.len() >= max).then(|| {
         format!(
             "Links that fail after the first {} failures are drawn as working.",
-            count(most)
+            count(max)
         )
     })
 }

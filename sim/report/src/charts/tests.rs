@@ -205,7 +205,9 @@ fn in_one_column_no_text_of_the_convergence_chart_overlaps_another_or_is_below_t
         let svg = convergence_for_print(&recording, panels, 88.0, 8.0)
             .unwrap()
             .unwrap();
-        let smallest = figure::Figure::new(&svg, 88.0, true).unwrap().letters_min;
+        let smallest = figure::Figure::new(&svg, 88.0, true)
+            .unwrap()
+            .min_font_points;
         assert!(smallest > 7.95, "{panels:?}: {smallest}");
         let ([width, _], _) = size_of_svg(&svg);
         assert_eq!(

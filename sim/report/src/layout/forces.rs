@@ -37,8 +37,8 @@ pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point>
             .map(|place| tree.push(*place, Point::default()))
             .collect();
         for &(from, to) in &pairs {
-            let way = places[to] - places[from];
-            let pull = way * way.length();
+            let offset = places[to] - places[from];
+            let pull = offset * offset.length();
             (pushes[from], pushes[to]) = (pushes[from] + pull, pushes[to] - pull);
         }
         // The maximum movement of a node shrinks with each step.

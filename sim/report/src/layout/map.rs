@@ -70,13 +70,13 @@ fn push_apart(places: &mut [Point]) -> bool {
     let mut some = false;
     for (position, &one) in order.iter().enumerate() {
         for &other in &order[position + 1..] {
-            let way = places[other] - places[one];
-            let distance = way.length();
-            if way.x > MIN_DISTANCE {
+            let offset = places[other] - places[one];
+            let distance = offset.length();
+            if offset.x > MIN_DISTANCE {
                 break;
             } else if distance <= MIN_DISTANCE - 1e-3 {
                 let direction = if distance > 0.0 {
-                    point(way.x / distance, way.y / distance)
+                    point(offset.x / distance, offset.y / distance)
                 } else {
                     point(0.8, 0.6)
                 };

@@ -89,7 +89,7 @@ const decodeCounts = (rows = []) => rows.map(([at, count]) => ({ at, count }));
 export const INTERRUPTIONS = decodeCounts(replay.outages);
 
 /** How many jobs ran on two nodes at once, from each time on. */
-export const DUPLICATED = decodeCounts(replay.doubled);
+export const DUPLICATED = decodeCounts(replay.duplicated);
 
 /** The indices of the links that are down. */
 export const cutsAt = (time) =>

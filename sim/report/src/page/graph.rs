@@ -10,7 +10,7 @@ use itertools::Itertools;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::adjacency::{renumbered, thinned};
+use crate::adjacency::{evenly_sampled, renumbered};
 use crate::chart::stitching::{cuts_note, positions};
 use crate::groups;
 use crate::layout;
@@ -129,12 +129,12 @@ impl<'r> Graph<'r> {
             .iter()
             .map(|node| json!({"name": node.name, "kind": node.kind}));
         let shortcuts =
-            (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MAX_EDGES).collect_vec());
+            (!shortcuts.is_empty()).then(|| evenly_sampled(&shortcuts, MAX_EDGES).collect_vec());
         let picture = json!({
             "grouped": is_grouped,
             "places": places.collect_vec(),
             "size": [rounded(layout.width), rounded(layout.height)],
-            "edges": thinned(&edges, MAX_EDGES).collect_vec(),
+            "edges": evenly_sampled(&edges, MAX_EDGES).collect_vec(),
             "edges_total": edges.len(),
             "shortcuts": shortcuts,
             "cuts": cuts.collect_vec(),

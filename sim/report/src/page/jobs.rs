@@ -203,8 +203,11 @@ impl<'r> Mobility<'r> {
             leaders,
             ..
         } = &moved.map;
-        let entities: HashMap<&str, usize> =
-            trajectories.iter().map(|way| &*way.name).zip(0..).collect();
+        let entities: HashMap<&str, usize> = trajectories
+            .iter()
+            .map(|trajectory| &*trajectory.name)
+            .zip(0..)
+            .collect();
         let positions: HashMap<&str, usize> =
             nodes.iter().map(|node| &*node.name).zip(0..).collect();
         let attachments = moved.attachments.iter().filter_map(|term| {

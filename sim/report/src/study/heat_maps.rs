@@ -19,9 +19,9 @@ const NAME_HEIGHT: f64 = 14.0;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Grid {
     /// The horizontal parameter and its values, from left to right.
-    pub across: (String, Vec<String>),
+    pub x_axis: (String, Vec<String>),
     /// The vertical parameter and its values, from bottom to top.
-    pub upwards: (String, Vec<String>),
+    pub y_axis: (String, Vec<String>),
 }
 
 /// A metric over the grid.
@@ -51,12 +51,12 @@ pub struct HeatMaps {
 impl StudyChart for HeatMaps {
     fn compose(&self) -> Scene {
         let Grid {
-            across: (parameter, columns),
-            upwards: (upwards_name, rows),
+            x_axis: (parameter, columns),
+            y_axis: (upwards_name, rows),
         } = &self.grid;
-        let across = Axis::names(columns).titled(parameter);
-        let upwards = Axis::names(rows);
-        let left = upwards.room_left(f64::INFINITY);
+        let x_axis = Axis::names(columns).titled(parameter);
+        let y_axis = Axis::names(rows);
+        let left = y_axis.label_width(f64::INFINITY);
         let aspect = (rows.len() as f64 / columns.len().max(1) as f64).min(1.5);
         let height =
             ((style::column_width(2) - left) * aspect).max(rows.len() as f64 * NOTE.size * 1.6);
@@ -75,8 +75,8 @@ impl StudyChart for HeatMaps {
                             top,
                             ..cell
                         },
-                        across.clone(),
-                        upwards.clone(),
+                        x_axis.clone(),
+                        y_axis.clone(),
                     );
                     map.draw_cells(scene, &plot, columns.len());
                     plot.draw_axis_below(scene);

@@ -97,14 +97,14 @@ impl Lines {
         let left = greatest(
             self.panels
                 .iter()
-                .map(|panel| panel.axis().room_left(HEIGHT)),
+                .map(|panel| panel.axis().label_width(HEIGHT)),
         );
         let right = if all.len() > 1 {
             KEY_WIDTH + LABEL.widest(&names)
         } else {
             8.0
         };
-        let (across, values) = match &self.places {
+        let (x_axis, values) = match &self.places {
             Places::Names(names) => (
                 Axis::names(names),
                 (0..names.len()).map(|position| position as f64).collect(),
@@ -124,7 +124,7 @@ impl Lines {
             right: area.right - right,
             ..area
         };
-        let plot = Plot::new(scene, area, across.titled(&self.parameter), panel.axis());
+        let plot = Plot::new(scene, area, x_axis.titled(&self.parameter), panel.axis());
         plot.draw_axis_below(scene);
         // Unordered values are not connected; marks of series are side by side.
         let is_joined = matches!(self.places, Places::Numbers(_));

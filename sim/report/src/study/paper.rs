@@ -447,9 +447,9 @@ mod tests {
         );
         let figure = Figure::new(&svg, 88.0, true).unwrap();
         assert!(
-            (figure.letters_min - 8.0).abs() < 0.05,
+            (figure.min_font_points - 8.0).abs() < 0.05,
             "{}",
-            figure.letters_min
+            figure.min_font_points
         );
     }
 

@@ -599,7 +599,7 @@ fn heat_maps(results: &Results) -> HeatMaps {
     );
     let factors = &results.study.factors;
     let variants = &results.summary.variants;
-    let [(rows, upwards), (places, across)] = [&factors[0], &factors[1]].map(values);
+    let [(rows, y_axis), (places, x_axis)] = [&factors[0], &factors[1]].map(values);
     let map = |column: &Column<'_>| {
         let cell = |(row, place)| Some(column.point(&variants[row * places.len() + place])?.mean);
         let cells = rows.iter().cartesian_product(&places).map(cell).collect();
@@ -609,11 +609,11 @@ fn heat_maps(results: &Results) -> HeatMaps {
             cells,
         }
     };
-    let upwards = (factors[0].field.clone(), upwards);
-    let across = (factors[1].field.clone(), across);
+    let y_axis = (factors[0].field.clone(), y_axis);
+    let x_axis = (factors[1].field.clone(), x_axis);
     HeatMaps {
         words,
-        grid: Grid { across, upwards },
+        grid: Grid { x_axis, y_axis },
         maps: columns.iter().map(map).collect(),
     }
 }

@@ -74,18 +74,18 @@ impl ScalingPanel {
                 .flat_map(|panel| &panel.series)
                 .flat_map(|series| &series.points)
         };
-        let across = Axis::logarithmic(points().map(|point| point.size)).titled(&chart.size);
-        let upwards = Axis::logarithmic(
+        let x_axis = Axis::logarithmic(points().map(|point| point.size)).titled(&chart.size);
+        let y_axis = Axis::logarithmic(
             points().flat_map(|point| [point.range.0, point.median, point.range.1]),
         );
-        let left = cell.left + upwards.room_left(HEIGHT);
+        let left = cell.left + y_axis.label_width(HEIGHT);
         let right = cell.right - RIGHT_MARGIN;
         let area = Area {
             left,
             right,
             ..below_heading(scene, cell, &self.name)
         };
-        let plot = Plot::new(scene, area, across, upwards);
+        let plot = Plot::new(scene, area, x_axis, y_axis);
         let bottom = plot.draw_axis_below(scene);
         let drawn = || self.series.iter().zip(style::KINDS).take(style::MAX_SERIES);
         for (series, color) in drawn() {

@@ -16,9 +16,9 @@ fn heat_maps(steps: usize) -> HeatMaps {
     let values: Vec<String> = (0..steps)
         .map(|step| format!("{}", 1.0 + step as f64 / 20.0))
         .collect();
-    let across = ("assigned_boost".to_owned(), values.clone());
-    let upwards = ("bid_boost".to_owned(), values);
-    let grid = Grid { across, upwards };
+    let x_axis = ("assigned_boost".to_owned(), values.clone());
+    let y_axis = ("bid_boost".to_owned(), values);
+    let grid = Grid { x_axis, y_axis };
     let all = steps * steps;
     let map = |name: &str, is_share: bool, most: f64| HeatMap {
         name: name.to_owned(),
@@ -109,20 +109,20 @@ fn texts_of_lines_never_overlap() {
 
 #[test]
 fn texts_of_heat_maps_with_long_names_never_overlap() {
-    for (across, upwards) in [(2, 2), (3, 40), (60, 3), (1, 7)] {
+    for (x_axis, y_axis) in [(2, 2), (3, 40), (60, 3), (1, 7)] {
         let names = |count: usize| -> Vec<String> {
             (0..count)
                 .map(|number| format!("{{uniform: [{number}ms, 9ms]}}"))
                 .collect()
         };
         let grid = Grid {
-            across: ("network.latency".to_owned(), names(across)),
-            upwards: ("bidding.gossip_interval".to_owned(), names(upwards)),
+            x_axis: ("network.latency".to_owned(), names(x_axis)),
+            y_axis: ("bidding.gossip_interval".to_owned(), names(y_axis)),
         };
         let map = |(name, is_share, value): (&str, bool, f64)| HeatMap {
             name: name.to_owned(),
             is_share,
-            cells: vec![Some(value); across * upwards],
+            cells: vec![Some(value); x_axis * y_axis],
         };
         let maps = [
             ("converged", true, 0.4),
@@ -139,7 +139,7 @@ fn texts_of_heat_maps_with_long_names_never_overlap() {
         assert_eq!(
             clash(&chart.compose()),
             None,
-            "{across} across, {upwards} upwards"
+            "{x_axis} across, {y_axis} upwards"
         );
     }
 }

@@ -39,7 +39,7 @@ pub(super) fn summarise(
         .iter()
         .map(|resource| &*resource.name)
         .collect_vec();
-    let doubled = doubled(plan, outcome);
+    let duplicated = duplicated(plan, outcome);
     let mut losses = annotations(&schedule, &plan.instance.container, &resources);
     // A node that was drained is not missed when it goes down, unless it is a scheduler.
     let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
@@ -92,9 +92,9 @@ pub(super) fn summarise(
             at_ms: milliseconds(news[0].at),
             what: news.iter().map(|news| &news.text).join("; "),
             unplaced: unplaced(plan, outcome, &schedule, hit, why),
-            ..statistics(hit, &doubled)
+            ..statistics(hit, &duplicated)
         });
-    let total = statistics(&outages.iter().collect_vec(), &doubled);
+    let total = statistics(&outages.iter().collect_vec(), &duplicated);
     let state = |execution: &Execution| outcome.jobs[execution.job as usize].state;
     let last = outages.iter().rev().unique_by(|execution| execution.job);
     let ends = counts(last.clone().map(state));
@@ -122,8 +122,8 @@ pub(super) fn summarise(
             .into_iter()
             .chain(total.longest_outage_ms)
             .reduce(f64::max),
-        duplicated: doubled.iter().map(|(job, ..)| job).dedup().count() as u64,
-        duplicated_ms: milliseconds(doubled.iter().map(|(_, from, to)| to - from).sum()),
+        duplicated: duplicated.iter().map(|(job, ..)| job).dedup().count() as u64,
+        duplicated_ms: milliseconds(duplicated.iter().map(|(_, from, to)| to - from).sum()),
         repeated: repeated.unique_by(|reservation| reservation.job).count() as u64,
         messages: total.messages,
         events: listed.collect(),
@@ -131,9 +131,9 @@ pub(super) fn summarise(
     })
 }
 
-/// How many outages there are, how long they last, and how many messages they cost. `doubled` says
+/// How many outages there are, how long they last, and how many messages they cost. `duplicated` says
 /// when jobs ran twice.
-fn statistics(outages: &[&Execution], doubled: &[(u32, Nanos, Nanos)]) -> DisruptionImpact {
+fn statistics(outages: &[&Execution], duplicated: &[(u32, Nanos, Nanos)]) -> DisruptionImpact {
     let lengths = outages.iter().filter_map(|execution| {
         Some((
             execution.resumed()?.saturating_sub(execution.ended),
@@ -143,7 +143,10 @@ fn statistics(outages: &[&Execution], doubled: &[(u32, Nanos, Nanos)]) -> Disrup
     let lengths = lengths.sorted_unstable().collect_vec();
     // Where one copy takes over from another, the job never stands still.
     let stood_still = |(length, job): &&(Nanos, u32)| {
-        *length > 0 || doubled.binary_search_by_key(job, |(job, ..)| *job).is_err()
+        *length > 0
+            || duplicated
+                .binary_search_by_key(job, |(job, ..)| *job)
+                .is_err()
     };
     let real = lengths
         .iter()
@@ -202,7 +205,7 @@ pub(super) fn used_reservations<'o>(
 }
 
 /// When jobs ran twice: one of their tasks was reserved on two nodes at once, from when until when.
-pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
+pub(super) fn duplicated(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
     let ended_at = outcome.ended_at;
     let executions = used_reservations(workload(plan), outcome).flat_map(|it| {
         // The start of a second copy can be the last thing that happens.
@@ -211,12 +214,12 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
             .iter()
             .map(move |(task, _)| ((it.job, *task), it.from, to))
     });
-    let mut doubled = Vec::new();
+    let mut duplicated = Vec::new();
     let mut last = ((u32::MAX, 0), 0);
     for (task, from, to) in executions.sorted_unstable() {
         let known = if last.0 == task { last.1 } else { 0 };
         if known.min(to) > from && from <= ended_at {
-            doubled.push((task.0, from, known.min(to).min(ended_at)));
+            duplicated.push((task.0, from, known.min(to).min(ended_at)));
         }
         last = (task, known.max(to));
     }
@@ -228,7 +231,7 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
             Err((one, next))
         }
     };
-    doubled
+    duplicated
         .into_iter()
         .sorted_unstable()
         .coalesce(join)

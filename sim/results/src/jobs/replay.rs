@@ -11,7 +11,7 @@ use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultAnnotation, FaultTimeline, Step, annotations};
 use itertools::Itertools;
 
-use super::disruption::doubled;
+use super::disruption::duplicated;
 use super::{in_units, workload};
 use crate::{cuts, fault_timeline};
 
@@ -275,13 +275,13 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let last = outcome.time_series.last().map_or(0, |load| load.at);
     let refused_at = |job: &JobRecord| job.state.is_refused().then(|| job.ended.unwrap_or(last));
     let refused = by_each_moment(&|job| job.state.is_refused().then_some(job.job.arrives));
-    let doubled = doubled(plan, outcome);
+    let duplicated = duplicated(plan, outcome);
     let twice = counts_over_time(
-        doubled
+        duplicated
             .iter()
             .flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]),
     );
-    let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
+    let copies = copies(outcome, duplicated.iter().map(|(job, ..)| *job).collect());
     if outcome.jobs.len() > Replay::MAX_JOBS {
         return Replay {
             levels: levels(&stage, outcome, copies),
@@ -294,7 +294,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
                     .iter()
                     .map(|execution| (execution.ended, 1)),
             ),
-            doubled: twice,
+            duplicated: twice,
             ..Replay::default()
         };
     }
@@ -358,25 +358,25 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         refused,
         given_up: Vec::new(),
         outages: Vec::new(),
-        doubled: twice,
+        duplicated: twice,
         stage,
     }
 }
 
 /// The earlier copies of these jobs, from when a job started again beyond a partition until the
 /// copy released its reservation.
-fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Execution> {
-    if doubled.is_empty() {
+fn copies(outcome: &JobsOutcome, duplicated: BTreeSet<u32>) -> Vec<Execution> {
+    if duplicated.is_empty() {
         return Vec::new();
     }
     let reservations = outcome
         .reservations
         .iter()
-        .filter(|it| doubled.contains(&it.job));
+        .filter(|it| duplicated.contains(&it.job));
     let reservations = reservations.into_group_map_by(|it| (it.job, it.node));
     let executions = outcome
         .executions()
-        .filter(|execution| doubled.contains(&execution.job))
+        .filter(|execution| duplicated.contains(&execution.job))
         .into_group_map_by(|execution| execution.job);
     let copy = |execution: &Execution| {
         // A job can go on with its earlier copy, which then is an execution again.

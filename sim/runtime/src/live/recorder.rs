@@ -22,7 +22,7 @@ use crate::traffic::Traffic;
 const PROGRESS_INTERVAL: Nanos = 100 * MILLISECOND;
 
 /// Longest time between two looks at the log.
-const PATIENCE: Nanos = 10 * MILLISECOND;
+const POLL_INTERVAL: Nanos = 10 * MILLISECOND;
 
 /// Samples, which decide views, may take one part in this many of the run's time.
 const SAMPLING_SHARE: Nanos = 8;
@@ -63,8 +63,8 @@ impl<'a> Recorder<'a> {
         let until = &self.run.environment.plan.run.until;
         let mut next_report = 0;
         loop {
-            let patience = PATIENCE.min(until.time.saturating_sub(self.run.now()));
-            let (entries, status) = self.run.log.read(Duration::from_nanos(patience))?;
+            let timeout = POLL_INTERVAL.min(until.time.saturating_sub(self.run.now()));
+            let (entries, status) = self.run.log.read(Duration::from_nanos(timeout))?;
             self.record(entries)?;
             looked();
             let now = self.run.now();

@@ -152,7 +152,7 @@ impl Links {
             .map(|at| at.filter(|at| self.gets_through(environment, faults, position, now, *at)));
         let is_duplicated = sampled[1].is_some();
         if is_duplicated {
-            report.traffic.doubled += 1;
+            report.traffic.duplicated += 1;
             report.peak = report.peak.max(Some(report.traffic.balance()));
             report.note(environment, now, node, EventKind::Duplicated { to, bytes });
         }

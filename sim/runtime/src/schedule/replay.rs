@@ -164,7 +164,7 @@ impl Replayer<'_> {
             self.tracker.sample(self.now, self.traffic, &mut |states| {
                 Ok(decide(&self.run, states))
             })?;
-            self.traffic.most_in_flight = self.traffic.in_flight();
+            self.traffic.peak_in_flight = self.traffic.in_flight();
         }
         Ok(())
     }

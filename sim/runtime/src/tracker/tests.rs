@@ -123,7 +123,7 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
         let mut tracker = Tracker::new(&instance, instance.container.division().clone());
         for sample in 0..3_000 {
             let traffic = Traffic {
-                most_in_flight: if sample == peak { 500 } else { 10 },
+                peak_in_flight: if sample == peak { 500 } else { 10 },
                 ..Traffic::default()
             };
             tracker.enter(sample, ContainerId(0), ViewChange::State(sample / 2));

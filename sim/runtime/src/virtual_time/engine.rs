@@ -480,7 +480,7 @@ impl Engine<'_> {
         let peak = report.peak.map_or(0, |peak| {
             self.traffic.in_flight().saturating_add_signed(peak)
         });
-        self.traffic.most_in_flight = self.traffic.most_in_flight.max(peak);
+        self.traffic.peak_in_flight = self.traffic.peak_in_flight.max(peak);
         self.traffic.add(&report.traffic);
         for (at, node, change) in report.changes {
             self.tracker.enter(at, node, change);
@@ -512,7 +512,7 @@ impl Engine<'_> {
             self.traffic,
             &mut decider(self.simulation, &mut self.group),
         )?;
-        self.traffic.most_in_flight = self.traffic.in_flight();
+        self.traffic.peak_in_flight = self.traffic.in_flight();
         Ok(())
     }
 

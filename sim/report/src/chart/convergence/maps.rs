@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use huddle_record::{GraphRecord, Summary, TimeSeriesRecord};
 use itertools::Itertools;
 
-use crate::adjacency::{Edge, renumbered, thinned};
+use crate::adjacency::{Edge, evenly_sampled, renumbered};
 use crate::chart::markers::last_period;
 use crate::chart::stitching::positions;
 use crate::chart::view_colors::{Frame, ViewColors};
@@ -67,7 +67,7 @@ impl<'a> Maps<'a> {
             graph,
             recorded,
             layout: layout::of(&records, &edges, ASPECT, seed),
-            edges: thinned(&edges, MAX_EDGES).copied().collect(),
+            edges: evenly_sampled(&edges, MAX_EDGES).copied().collect(),
             nodes,
         }
     }
@@ -147,9 +147,9 @@ impl<'a> Maps<'a> {
             width,
             height,
         } = &self.layout;
-        let fitting = |room: f64, need: f64| {
+        let fitting = |space: f64, need: f64| {
             if need > 1e-9 {
-                room / need
+                space / need
             } else {
                 f64::INFINITY
             }

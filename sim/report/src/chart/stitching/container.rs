@@ -9,7 +9,7 @@ use plotters::style::Color as _;
 
 use super::labels::Labels;
 use super::{Stitches, excerpt, request};
-use crate::adjacency::{Edge, renumbered, thinned};
+use crate::adjacency::{Edge, evenly_sampled, renumbered};
 use crate::font::Face;
 use crate::geometry::{Area, Point, point, range};
 use crate::layout::{self, map};
@@ -95,7 +95,7 @@ impl<'a> Drawing<'a> {
         let number = |node: u32| Some(chosen.binary_search(&(node as usize)).ok()? as u32);
         let all_edges = renumbered(&graph.container_edges, number);
         let mut cut = renumbered(&graph.links_down(), number);
-        let edges: Vec<Edge> = thinned(&all_edges, MAX_EDGES).copied().collect();
+        let edges: Vec<Edge> = evenly_sampled(&all_edges, MAX_EDGES).copied().collect();
         cut.retain(|link| edges.binary_search(link).is_ok());
         let loops: BTreeSet<_> = graph
             .container_edges
@@ -103,13 +103,11 @@ impl<'a> Drawing<'a> {
             .filter(|(from, to)| from == to)
             .collect();
         let layout = layout::of(&records, &edges, format.size.x / format.size.y, seed);
-        let fit = |room: f64, need: f64| (room / need.max(1e-9)).min(format.longest_edge);
-        let across = fit(format.size.x, layout.width);
-        let down = fit(format.size.y, layout.height);
-        let (across, down) = (
-            across.min(down * format.stretch),
-            down.min(across * format.stretch),
-        );
+        let fit = |space: f64, need: f64| (space / need.max(1e-9)).min(format.longest_edge);
+        let fitting_x = fit(format.size.x, layout.width);
+        let fitting_y = fit(format.size.y, layout.height);
+        let across = fitting_x.min(fitting_y * format.stretch);
+        let down = fitting_y.min(fitting_x * format.stretch);
         let radius = match chosen.len() {
             0..=12 => 10.0,
             13..=60 => 7.0,

@@ -34,13 +34,13 @@ pub fn choose(
     {
         towards[node] = Some(from).filter(|from| *from != node);
     }
-    // Adds a node and the path to it, unless there would be more than `most` nodes.
-    let add_with_path = |chosen: &mut BTreeSet<usize>, node: usize, most: usize| {
+    // Adds a node and the path to it, unless there would be more than `max` nodes.
+    let add_with_path = |chosen: &mut BTreeSet<usize>, node: usize, max: usize| {
         let path = successors(Some(node), |node| {
             towards[*node].filter(|next| !chosen.contains(next))
         });
-        let path: Vec<usize> = path.take(most + 1).collect();
-        if path.len() + chosen.len() <= most {
+        let path: Vec<usize> = path.take(max + 1).collect();
+        if path.len() + chosen.len() <= max {
             chosen.extend(path);
         }
     };

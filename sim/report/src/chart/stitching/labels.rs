@@ -95,12 +95,12 @@ impl Labels {
             + covered(&self.nodes) * COVERING_FREE
             + met(&self.stitches) * 25.0;
         let edges = (is_needed || cost == 0.0).then(|| met(&self.edges))?;
-        let (most_edges, edge_cost) = if self.is_crowded {
+        let (max_edges, edge_cost) = if self.is_crowded {
             (1.0, 0.1)
         } else {
             (3.0, 2.0)
         };
-        (is_needed || edges <= most_edges).then_some(cost + edges * edge_cost)
+        (is_needed || edges <= max_edges).then_some(cost + edges * edge_cost)
     }
 
     /// The cost of the line from a node to its label. If it crosses another node or label, it seems
@@ -140,10 +140,10 @@ fn around(node: Point, reach: f64, size: Point) -> impl Iterator<Item = Area> {
         point(reach * 0.9 + across, reach * 0.4),
     ];
     let mirrored = |Point { x, y }| [point(x, y), point(-x, y), point(x, -y), point(-x, -y)];
-    let ways = [side, side * -1.0, below, below * -1.0]
+    let offsets = [side, side * -1.0, below, below * -1.0]
         .into_iter()
         .chain(slanted.into_iter().flat_map(mirrored));
-    ways.map(move |way| Area::of(&[node + way - size * 0.5, node + way + size * 0.5]))
+    offsets.map(move |offset| Area::of(&[node + offset - size * 0.5, node + offset + size * 0.5]))
 }
 
 #[cfg(test)]

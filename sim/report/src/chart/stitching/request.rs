@@ -15,7 +15,7 @@ use crate::scene::Scene;
 use crate::style::{self, LABEL, NOTE};
 
 /// Maximum number of request nodes drawn.
-pub const MOST: usize = 56;
+pub const MAX_DRAWN: usize = 56;
 /// Maximum number of request nodes in a row.
 const PER_ROW: usize = 14;
 /// Height of a row.
@@ -63,12 +63,12 @@ impl<'a> Rows<'a> {
         let (stitched, others): (Vec<_>, Vec<_>) =
             requested.partition(|(_, holder)| holder.is_some());
         let others_drawn =
-            (others.len() * MOST).div_ceil((stitched.len() + others.len()).max(MOST));
+            (others.len() * MAX_DRAWN).div_ceil((stitched.len() + others.len()).max(MAX_DRAWN));
         let order: Vec<_> = stitched
             .into_iter()
-            .take(MOST - others_drawn)
+            .take(MAX_DRAWN - others_drawn)
             .chain(others)
-            .take(MOST)
+            .take(MAX_DRAWN)
             .collect();
         let rows = order.len().div_ceil(PER_ROW);
         let arcs = if order.len() > 2 && !graph.request_edges.is_empty() {
@@ -254,12 +254,12 @@ fn avoiding(from: Point, to: Point, obstacles: &[Area]) -> Vec<Point> {
 
 /// A parabola between two places; `bend` is the distance of its middle from the straight line.
 fn bent(from: Point, to: Point, bend: f64) -> Vec<Point> {
-    let way = to - from;
+    let offset = to - from;
     let pieces = if bend == 0.0 { 1 } else { PIECES };
-    let aside = point(-way.y, way.x) * (4.0 * bend / way.length().max(1e-9));
+    let aside = point(-offset.y, offset.x) * (4.0 * bend / offset.length().max(1e-9));
     let shares = (0..=pieces).map(|piece| f64::from(piece) / f64::from(pieces));
     shares
-        .map(|share| from + way * share + aside * (share * (1.0 - share)))
+        .map(|share| from + offset * share + aside * (share * (1.0 - share)))
         .collect()
 }
 

@@ -6,16 +6,16 @@ use huddle_record::{Disruption, Summary};
 use itertools::Itertools;
 
 /// Whether a list is too short to have been cut.
-fn is_whole(disturbances: &[Disruption]) -> bool {
-    disturbances.len() < Summary::MAX_DISRUPTIONS
+fn is_whole(disruptions: &[Disruption]) -> bool {
+    disruptions.len() < Summary::MAX_DISRUPTIONS
 }
 
 /// The nodes that are down in the end; none if the list does not reach that far.
-pub fn stopped(disturbances: &[Disruption]) -> BTreeSet<&str> {
-    let latest = disturbances
+pub fn stopped(disruptions: &[Disruption]) -> BTreeSet<&str> {
+    let latest = disruptions
         .iter()
         .rev()
-        .filter(|_| is_whole(disturbances))
+        .filter(|_| is_whole(disruptions))
         .unique_by(|one| one.node.as_deref());
     latest
         .filter(|one| one.what.is_loss())
