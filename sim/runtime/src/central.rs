@@ -12,13 +12,22 @@
 //! let node = container.node("A");
 //! container.attribute(node, "cpu", 3);
 //! let workload = Workload {
-//!     resources: vec![Resource { name: "cpu".into(), in_units: false }],
+//!     resources: vec![Resource {
+//!         name: "cpu".into(),
+//!         in_units: false,
+//!     }],
 //!     kinds: vec![Kind::single("web", [2 * WHOLE])],
 //!     arrivals: Some(Distribution::Constant(SECOND)),
-//!     until: Until { jobs: Some(2), ..Until::default() },
+//!     until: Until {
+//!         jobs: Some(2),
+//!         ..Until::default()
+//!     },
 //!     ..Workload::default()
 //! };
-//! let instance = Instance { container: container.build(), ..Instance::default() };
+//! let instance = Instance {
+//!     container: container.build(),
+//!     ..Instance::default()
+//! };
 //! let mut plan = Plan::new("two", instance);
 //! plan.work = workload.into();
 //!
@@ -26,6 +35,7 @@
 //! let jobs = &outcome.jobs().jobs;
 //! assert_eq!(jobs[0].state, JobState::Running);
 //! assert_eq!(jobs[1].state, JobState::NoCapacity); // one core is left
+//!     
 //! # Ok::<(), huddle_runtime::RuntimeError>(())
 //! ```
 
@@ -144,7 +154,7 @@ struct Central {
     shapes: Arc<[Shape]>,
     job_tracker: JobTracker,
     /// What nodes have free now, and what they have when nothing runs.
-    rooms: Vec<FreeCapacity>,
+    free_capacities: Vec<FreeCapacity>,
     empty: Vec<FreeCapacity>,
     /// Jobs that run when the run starts, and where.
     settled: FxHashMap<u32, Place>,
@@ -207,11 +217,12 @@ impl Central {
         let scorer = Scorer::new(&counted, &plan.instance, seed);
         let settled: FxHashMap<u32, Place> =
             initial_placements(&counted, &jobs, container, &scorer).collect();
-        let mut rooms = empty.clone();
+        let mut free_capacities = empty.clone();
         let mut tallies = scorer.affinities().tallies();
         for (job, place) in &settled {
             let kind = jobs[*job as usize].kind as usize;
-            rooms[place.node.index()].take_held(&counted.kinds[kind].demands[0], &place.held);
+            free_capacities[place.node.index()]
+                .take_held(&counted.kinds[kind].demands[0], &place.held);
             scorer
                 .affinities()
                 .count(&mut tallies, kind, place.node, true);
@@ -226,7 +237,7 @@ impl Central {
         let schedulers = schedulers.map(|(number, framework)| {
             is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
         });
-        let bids = BidCache::new(&scorer, workload.kinds.len(), rooms.iter());
+        let bids = BidCache::new(&scorer, workload.kinds.len(), free_capacities.iter());
         Ok(Self {
             seed,
             instance: Arc::clone(&plan.instance),
@@ -243,7 +254,7 @@ impl Central {
                 .map(|timeline| timeline.problems().to_vec())
                 .unwrap_or_default(),
             problem: 0,
-            rooms,
+            free_capacities,
             settled,
             empty,
             bids,
@@ -277,19 +288,19 @@ impl Central {
         self.explain_waiting();
         let Self {
             job_tracker,
-            mut rooms,
+            mut free_capacities,
             truncated_searches,
             framework_tracker,
             refusals,
             ..
         } = self;
-        for room in &mut rooms {
-            room.truncate(job_tracker.load.allocated.len());
+        for free in &mut free_capacities {
+            free.truncate(job_tracker.load.allocated.len());
         }
         let found = job_tracker.finish();
         let frameworks = framework_tracker.close(found.ended_at);
         let jobs = JobsOutcome {
-            free_capacities: rooms,
+            free_capacities,
             truncated_searches,
             frameworks,
             refusals,
@@ -458,7 +469,7 @@ impl Central {
         let nodes = Nodes {
             container: &self.instance.container,
             before: &self.problems.first().unwrap_or(&self.instance).container,
-            free_capacities: &self.rooms,
+            free_capacities: &self.free_capacities,
             is_up: &|node| self.is_up[node.index()],
         };
         let refusal = Refusal::new(
@@ -473,7 +484,7 @@ impl Central {
                 .first()
                 .is_some_and(|first| self.kind_of(first as usize) != kind);
         let has_tasks = self.workload.kinds[kind].demands.len() > 1;
-        match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
+        match has_tasks.then(|| self.search(0, kind, &self.free_capacities, &self.is_up)) {
             found if is_behind && found.as_ref().is_none_or(|found| found.places.is_some()) => {
                 refusal.with_open_nodes("with capacity, but an earlier job comes first")
             }
@@ -672,23 +683,23 @@ impl Central {
                 Step::Down { .. } => self.is_up[node.index()] = false,
                 Step::ProblemChanged(problem) => {
                     self.adopt(problem);
-                    let mut room = self.workload.capacity(&self.instance.container, node);
-                    self.empty[node.index()] = room.clone();
-                    let mut own = room.clone();
+                    let mut free = self.workload.capacity(&self.instance.container, node);
+                    self.empty[node.index()] = free.clone();
+                    let mut own = free.clone();
                     own.truncate(self.job_tracker.load.allocated.len());
                     self.job_tracker.resized(now, node, own);
-                    here = self.refill(node, &mut room, here.into_iter());
-                    resized = Some(room);
+                    here = self.refill(node, &mut free, here.into_iter());
+                    resized = Some(free);
                 }
             }
             for job in &here {
                 self.release_capacity(*job);
                 self.job_tracker.interrupt(*job);
             }
-            if let Some(room) = resized {
-                self.rooms[node.index()] = room;
+            if let Some(free) = resized {
+                self.free_capacities[node.index()] = free;
             }
-            self.bids.changed(node, &self.rooms[node.index()]);
+            self.bids.changed(node, &self.free_capacities[node.index()]);
             leaving.extend(here);
         }
         leaving.sort();
@@ -769,10 +780,10 @@ impl Central {
     fn refill(
         &self,
         node: ContainerId,
-        room: &mut FreeCapacity,
+        free: &mut FreeCapacity,
         jobs: impl Iterator<Item = usize>,
     ) -> Vec<usize> {
-        room.refill(jobs.map(|job| {
+        free.refill(jobs.map(|job| {
             let here = self.tasks(job).filter(move |(place, _)| place.node == node);
             (
                 job,
@@ -835,7 +846,7 @@ impl Central {
             let most = self
                 .scorer
                 .affinities()
-                .max_nodes_to_score(self.rooms.len());
+                .max_nodes_to_score(self.free_capacities.len());
             let ties = self.ties(job);
             let is_up = |node: ContainerId| self.is_up[node.index()];
             let node = self.bids.best(
@@ -851,7 +862,7 @@ impl Central {
         let Best {
             places,
             is_truncated,
-        } = self.search(job, kind, &self.rooms, &self.is_up);
+        } = self.search(job, kind, &self.free_capacities, &self.is_up);
         self.truncated_searches += u64::from(is_truncated && places.is_some());
         places.inspect(|places| self.take_places(kind, places))
     }
@@ -859,9 +870,9 @@ impl Central {
     /// Takes the places that a search has found.
     fn take_places(&mut self, kind: usize, places: &[Place]) {
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
-            self.rooms[place.node.index()].take_held(demand, &place.held);
+            self.free_capacities[place.node.index()].take_held(demand, &place.held);
             self.bids
-                .changed(place.node, &self.rooms[place.node.index()]);
+                .changed(place.node, &self.free_capacities[place.node.index()]);
         }
         if let [place] = places {
             self.scorer
@@ -874,20 +885,26 @@ impl Central {
     fn take(&mut self, kind: usize, node: ContainerId) -> Place {
         let held = self
             .scorer
-            .take(kind, 0, node, &mut self.rooms[node.index()]);
-        self.bids.changed(node, &self.rooms[node.index()]);
+            .take(kind, 0, node, &mut self.free_capacities[node.index()]);
+        self.bids.changed(node, &self.free_capacities[node.index()]);
         self.scorer
             .affinities()
             .count(&mut self.tallies, kind, node, true);
         Place { node, held }
     }
 
-    fn search(&self, job: usize, kind: usize, rooms: &[FreeCapacity], is_up: &[bool]) -> Best {
+    fn search(
+        &self,
+        job: usize,
+        kind: usize,
+        free_capacities: &[FreeCapacity],
+        is_up: &[bool],
+    ) -> Best {
         best_of_all(
             (job, kind, &self.shapes[kind]),
             &self.scorer,
             &self.instance.container,
-            rooms,
+            free_capacities,
             is_up,
         )
     }
@@ -924,19 +941,19 @@ impl Central {
         let is_lower = |job: &u32| self.is_below(self.kind_of(*job as usize), kind);
         let may_preempt =
             self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
-        let rooms = if may_preempt {
+        let free_capacities = if may_preempt {
             &self.empty
         } else {
-            &self.rooms
+            &self.free_capacities
         };
-        !self.scorer.affinities().is_plain(kind) || rooms[node.index()].fits(demand)
+        !self.scorer.affinities().is_plain(kind) || free_capacities[node.index()].fits(demand)
     }
 
     fn return_places(&mut self, kind: usize, places: &[Place]) {
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
-            self.rooms[place.node.index()].release(demand, &place.held);
+            self.free_capacities[place.node.index()].release(demand, &place.held);
             self.bids
-                .changed(place.node, &self.rooms[place.node.index()]);
+                .changed(place.node, &self.free_capacities[place.node.index()]);
         }
         if let [place] = places {
             self.scorer

@@ -178,10 +178,10 @@ impl Frameworks {
 
 /// How many hosts an empty node can give.
 fn hosts_on(framework: &Framework, container: &Container, node: ContainerId) -> u32 {
-    let mut room = FreeCapacity::of(&framework.workload.resources, container, node);
+    let mut free = FreeCapacity::of(&framework.workload.resources, container, node);
     let mut hosts = 0;
-    while room.fits(&framework.host) && hosts < MAX_HOSTS_ON_NODE {
-        room.take(&framework.host, None);
+    while free.fits(&framework.host) && hosts < MAX_HOSTS_ON_NODE {
+        free.take(&framework.host, None);
         hosts += 1;
     }
     hosts

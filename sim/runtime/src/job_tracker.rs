@@ -24,7 +24,7 @@ pub struct JobTracker {
     pub load: LoadSample,
     time_series: TimeSeries<LoadSample>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
-    rooms: Vec<FreeCapacity>,
+    free_capacities: Vec<FreeCapacity>,
     awards: ReservationCounts,
     /// How often a job has started.
     starts: u32,
@@ -72,7 +72,7 @@ impl JobTracker {
             jobs: jobs.iter().map(waiting).collect(),
             time_series: TimeSeries::new(&load, JobsOutcome::MAX_SAMPLES),
             load,
-            rooms: full_capacities(workload, container),
+            free_capacities: full_capacities(workload, container),
             awards: ReservationCounts::default(),
             starts: 0,
             amounts: Vec::new(),
@@ -359,12 +359,12 @@ impl JobTracker {
         let Some((at, node, problem)) = faults.changes.pop_front() else {
             return;
         };
-        let room = FreeCapacity::of(
+        let free = FreeCapacity::of(
             &self.workload.resources,
             &faults.problems[problem as usize].container,
             node,
         );
-        self.resized(at, node, room);
+        self.resized(at, node, free);
     }
 
     /// A node has stopped, which ends its reservations. It may return and stop again in one moment,
@@ -423,7 +423,7 @@ impl JobTracker {
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
         for (task, held) in &tasks {
-            self.rooms[node.index()].take_held(&demands[usize::from(*task)], held);
+            self.free_capacities[node.index()].take_held(&demands[usize::from(*task)], held);
         }
     }
 
@@ -443,7 +443,7 @@ impl JobTracker {
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
         for (task, held) in tasks {
-            self.rooms[node.index()].release(&demands[usize::from(*task)], held);
+            self.free_capacities[node.index()].release(&demands[usize::from(*task)], held);
         }
     }
 
@@ -601,7 +601,7 @@ impl JobTracker {
             at: self.load.at,
             arrived: self.load.arrived,
             running: self.load.running,
-            used: vec![nothing; self.rooms.len()],
+            used: vec![nothing; self.free_capacities.len()],
             ..JobsSnapshot::default()
         };
         for (number, record) in self
@@ -689,11 +689,11 @@ impl JobTracker {
     }
 
     /// From a moment on, a node has this when nothing runs.
-    pub fn resized(&mut self, at: Nanos, node: ContainerId, room: FreeCapacity) {
-        if room != self.rooms[node.index()] {
-            let amounts = (0..self.workload.resources.len()).map(|resource| room.amount(resource));
+    pub fn resized(&mut self, at: Nanos, node: ContainerId, free: FreeCapacity) {
+        if free != self.free_capacities[node.index()] {
+            let amounts = (0..self.workload.resources.len()).map(|resource| free.amount(resource));
             self.amounts.push((at, node, amounts.collect()));
-            self.rooms[node.index()] = room;
+            self.free_capacities[node.index()] = free;
         }
     }
 
@@ -705,7 +705,7 @@ impl JobTracker {
         for ((job, node), position) in &faults.open {
             let demands = &self.workload.kinds[self.jobs[*job as usize].job.kind as usize].demands;
             let tasks = faults.reservations[*position].tasks.iter();
-            self.rooms[node.index()]
+            self.free_capacities[node.index()]
                 .keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held)));
         }
         faults.reservations
@@ -726,7 +726,7 @@ impl JobTracker {
             reservations,
             amounts: self.amounts,
             time_series,
-            free_capacities: self.rooms,
+            free_capacities: self.free_capacities,
             mean_allocated: self.time_series.overall(&self.load).mean_allocated,
             ended_at,
             awards: self.awards,

@@ -191,8 +191,8 @@ pub fn refusal_at(
     let by_node = open
         .clone()
         .into_group_map_by(|reservation| reservation.node);
-    let room = |node: ContainerId| {
-        let mut room = FreeCapacity::of(&workload.resources, container, node);
+    let free = |node: ContainerId| {
+        let mut free = FreeCapacity::of(&workload.resources, container, node);
         let tasks = by_node
             .get(&node)
             .into_iter()
@@ -204,15 +204,15 @@ pub fn refusal_at(
                     .iter()
                     .map(|(task, held)| (&demands[usize::from(*task)], held))
             });
-        room.keep(tasks);
-        room
+        free.keep(tasks);
+        free
     };
-    let rooms = container.nodes().map(room).collect_vec();
+    let free_capacities = container.nodes().map(free).collect_vec();
     let is_up = |node| timeline.is_none_or(|timeline| !timeline.is_down(node, at));
     let nodes = Nodes {
         container,
         before: &plan.instance.container,
-        free_capacities: &rooms,
+        free_capacities: &free_capacities,
         is_up: &is_up,
     };
     let scorer = Scorer::new(workload, instance, 0);

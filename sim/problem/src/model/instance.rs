@@ -147,12 +147,12 @@ impl Instance {
     /// nodes as its capacity and the promoted validators allow, like one more resource of which
     /// each request node takes 1.
     pub fn capacity(&self, node: ContainerId) -> FreeCapacity {
-        let mut room = FreeCapacity::of(&self.resources, &self.container, node);
-        room.push(
+        let mut free = FreeCapacity::of(&self.resources, &self.container, node);
+        free.push(
             self.slots(node)
                 .map_or(u64::MAX, |slots| u64::from(slots) * WHOLE),
         );
-        room
+        free
     }
 
     /// What a request node takes of [`Instance::capacity`].
@@ -304,8 +304,8 @@ impl Instance {
             .iter()
             .map(|request| self.demand(*request))
             .collect();
-        let room = self.capacity(node);
-        let lacking = room
+        let free = self.capacity(node);
+        let lacking = free
             .lacking(demands.iter())
             .filter(|position| *position < self.resources.len());
         let is_over = |max: &u32| requests.len() > *max as usize;

@@ -330,7 +330,7 @@ mod tests {
 
     use super::*;
 
-    fn room(cpu: u64, units: &[u32]) -> FreeCapacity {
+    fn free(cpu: u64, units: &[u32]) -> FreeCapacity {
         FreeCapacity(smallvec![
             Free::Amount(cpu),
             Free::Units(SmallVec::from_slice(units))
@@ -341,59 +341,59 @@ mod tests {
     fn a_copy_equals_its_room_for_any_number_of_resources() {
         let plain =
             (0..4).map(|resources| FreeCapacity((1..=resources).map(Free::Amount).collect()));
-        for room in plain.chain([room(5, &[1, 2])]) {
-            assert_eq!(room.clone(), room);
+        for free in plain.chain([free(5, &[1, 2])]) {
+            assert_eq!(free.clone(), free);
         }
     }
 
     #[test]
     fn every_unit_keeps_its_own_rest() {
-        let mut room = room(10, &[1_000_000, 1_000_000]);
+        let mut free = free(10, &[1_000_000, 1_000_000]);
         let task: Demand = smallvec![1, 600_000];
-        assert_eq!(room.take(&task, None).as_slice(), [(1, 0)]);
-        assert_eq!(room.take(&task, None).as_slice(), [(1, 1)]);
+        assert_eq!(free.take(&task, None).as_slice(), [(1, 0)]);
+        assert_eq!(free.take(&task, None).as_slice(), [(1, 1)]);
         assert!(
-            !room.fits(&smallvec![0, 500_000]),
+            !free.fits(&smallvec![0, 500_000]),
             "two rests of 0.4 cannot hold 0.5"
         );
-        assert!(room.fits(&smallvec![0, 400_000]) && !room.fits(&smallvec![0, 1_000_000]));
+        assert!(free.fits(&smallvec![0, 400_000]) && !free.fits(&smallvec![0, 1_000_000]));
     }
 
     #[test]
     fn a_part_of_a_unit_goes_to_the_fullest_unit_that_fits_and_returns_to_it() {
-        let start = room(5, &[1_000_000, 300_000, 700_000]);
-        let mut room = start.clone();
+        let start = free(5, &[1_000_000, 300_000, 700_000]);
+        let mut free = start.clone();
         let task: Demand = smallvec![5, 500_000];
-        let held = room.take(&task, None);
+        let held = free.take(&task, None);
         assert_eq!(held.as_slice(), [(1, 2)]);
-        assert!(!room.fits(&task), "no cpu is left");
-        room.release(&task, &held);
-        assert_eq!(room, start);
+        assert!(!free.fits(&task), "no cpu is left");
+        free.release(&task, &held);
+        assert_eq!(free, start);
     }
 
     #[test]
     fn a_room_has_as_many_slots_as_tasks_can_take_from_it() {
-        let start = room(12, &[1_000_000, 300_000, 1_000_000, 999_999, 1_000_000]);
+        let start = free(12, &[1_000_000, 300_000, 1_000_000, 999_999, 1_000_000]);
         for (cpu, gpu) in
             itertools::iproduct!([1, 5, 13], [0, 300_000, 400_000, 500_000, WHOLE, 2 * WHOLE])
         {
-            let mut room = start.clone();
+            let mut free = start.clone();
             let task = smallvec![cpu, gpu];
-            let taken = std::iter::from_fn(|| room.fits(&task).then(|| room.take(&task, None)));
+            let taken = std::iter::from_fn(|| free.fits(&task).then(|| free.take(&task, None)));
             assert_eq!(start.slots(&task), taken.count() as u64, "{task:?}");
         }
     }
 
     #[test]
     fn whole_units_must_be_free() {
-        let start = room(0, &[1_000_000, 999_999, 1_000_000]);
-        let mut room = start.clone();
+        let start = free(0, &[1_000_000, 999_999, 1_000_000]);
+        let mut free = start.clone();
         let two: Demand = smallvec![0, 2_000_000];
-        assert!(room.fits(&two) && !room.fits(&smallvec![0, 3_000_000]));
-        let held = room.take(&two, None);
+        assert!(free.fits(&two) && !free.fits(&smallvec![0, 3_000_000]));
+        let held = free.take(&two, None);
         assert_eq!(held.as_slice(), [(1, 0), (1, 2)]);
-        assert_eq!(room.amount(1), 999_999);
-        room.release(&two, &held);
-        assert_eq!(room, start);
+        assert_eq!(free.amount(1), 999_999);
+        free.release(&two, &held);
+        assert_eq!(free, start);
     }
 }

@@ -1,18 +1,18 @@
 //! EASY backfilling: jobs may overtake others that wait, as long as the first of them starts no
 //! later.
 //!
-//! The first waiting job gets a reservation: the time at which there will be room for it if running
-//! jobs end when their users expect it, and what else will be free then. A later job starts now if
-//! it should have ended by then, or if it only takes what the first one leaves over. The rule is
-//! that of the scheduler EASY (D. Lifka, "The ANL/IBM SP Scheduling System", 1995), which Slurm and
-//! others have made common.
+//! The first waiting job gets a reservation: the time at which there will be capacity for it if
+//! running jobs end when their users expect it, and what else will be free then. A later job starts
+//! now if it should have ended by then, or if it only takes what the first one leaves over. The
+//! rule is that of the scheduler EASY (D. Lifka, "The ANL/IBM SP Scheduling System", 1995), which
+//! Slurm and others have made common.
 //!
 //! ```text
 //! nodes  ████ runs ████│ first waiting job      now ─▶ the first one waits for both nodes;
 //!        ▒ short ▒     │ first waiting job             `short` ends before that, and starts now
 //! ```
 //!
-//! The reservation only looks at room. So a job that the first one must avoid starts only if it
+//! The reservation only looks at capacity. So a job that the first one must avoid starts only if it
 //! should have ended by then.
 
 use std::cell::LazyCell;
@@ -31,7 +31,7 @@ use crate::faults::{NodeStep, Step};
 /// When the first waiting job will start, what nodes have free then, and which are up.
 struct Reservation {
     at: Nanos,
-    rooms: Vec<FreeCapacity>,
+    free_capacities: Vec<FreeCapacity>,
     is_up: Vec<bool>,
 }
 
@@ -94,22 +94,22 @@ impl Central {
                 return false;
             };
             if can_delay {
-                let mut rest = central.without(&reservation.rooms, kind, &places);
+                let mut rest = central.without(&reservation.free_capacities, kind, &places);
                 if !central.has_capacity(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
                     let is_untried = !without_spare.contains(&kind);
-                    let spare =
-                        is_untried.then(|| central.beside(job, first, &reservation.rooms, &is_up));
+                    let spare = is_untried
+                        .then(|| central.beside(job, first, &reservation.free_capacities, &is_up));
                     let Some(spare) = spare.flatten() else {
                         without_spare.insert(kind);
                         in_the_way.extend((central.bids.turn() == attempt.1).then_some(attempt));
                         return false;
                     };
                     central.take_places(kind, &spare);
-                    rest = central.without(&reservation.rooms, kind, &spare);
+                    rest = central.without(&reservation.free_capacities, kind, &spare);
                     places = spare;
                 }
-                reservation.rooms = rest;
+                reservation.free_capacities = rest;
             }
             central.run(job, places);
             in_the_way.clear();
@@ -164,8 +164,13 @@ impl Central {
     }
 
     /// What is left of these free capacities if a job of a kind has these places.
-    fn without(&self, rooms: &[FreeCapacity], kind: usize, places: &[Place]) -> Vec<FreeCapacity> {
-        let mut rest = rooms.to_vec();
+    fn without(
+        &self,
+        free_capacities: &[FreeCapacity],
+        kind: usize,
+        places: &[Place],
+    ) -> Vec<FreeCapacity> {
+        let mut rest = free_capacities.to_vec();
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
             // If the node will have lost that capacity by then, the job will be gone, too.
             rest[place.node.index()].keep([(demand, &place.held)].into_iter());
@@ -186,13 +191,13 @@ impl Central {
             })
     }
 
-    /// The best places for a job in what the first one will leave of `rooms`. Jobs that depend on
-    /// others get none, and those of several tasks none on its nodes.
+    /// The best places for a job in what the first one will leave of `free_capacities`. Jobs that
+    /// depend on others get none, and those of several tasks none on its nodes.
     fn beside(
         &self,
         job: usize,
         first: usize,
-        rooms: &[FreeCapacity],
+        free_capacities: &[FreeCapacity],
         will_be_up: &[bool],
     ) -> Option<Vec<Place>> {
         let kind =
@@ -200,21 +205,23 @@ impl Central {
         // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change:
         // the job may have lost its capacity by then.
         let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
-        if self.problems.len() <= 1 && exceeds_total_capacity(&both, rooms) {
+        if self.problems.len() <= 1 && exceeds_total_capacity(&both, free_capacities) {
             return None;
         }
         let taken = self
-            .search(first, self.kind_of(first), rooms, will_be_up)
+            .search(first, self.kind_of(first), free_capacities, will_be_up)
             .places?;
         let mut is_spare = self.is_up.clone();
-        let rest = self.without(rooms, self.kind_of(first), &taken);
+        let rest = self.without(free_capacities, self.kind_of(first), &taken);
         for node in taken.iter().map(|place| place.node.index()) {
             is_spare[node] &=
                 matches!(&self.workload.kinds[kind].demands[..], [only] if rest[node].fits(only));
         }
-        let places = self.search(job, kind, &self.rooms, &is_spare).places?;
+        let places = self
+            .search(job, kind, &self.free_capacities, &is_spare)
+            .places?;
         // It may get other units than those that are left over.
-        let rest = self.without(rooms, kind, &places);
+        let rest = self.without(free_capacities, kind, &places);
         self.has_capacity(first, self.kind_of(first), &rest, will_be_up)
             .then_some(places)
     }
@@ -247,17 +254,17 @@ impl Central {
         }
         let ends: Vec<_> = ends.collect();
         let state = |at: Nanos| {
-            let mut rooms = self.rooms.clone();
+            let mut free_capacities = self.free_capacities.clone();
             let mut is_up = self.is_up.clone();
             let ended = &ends[..ends.partition_point(|(end, _)| *end <= at)];
             let gone = || ended.iter().map(|(_, job)| job).chain(&lower);
             for (place, demand) in gone().flat_map(|job| self.tasks(*job)) {
-                rooms[place.node.index()].release(demand, &place.held);
+                free_capacities[place.node.index()].release(demand, &place.held);
             }
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
-            let size = |room: &FreeCapacity| {
+            let size = |free: &FreeCapacity| {
                 (0..self.workload.resources.len())
-                    .map(|it| room.amount(it))
+                    .map(|it| free.amount(it))
                     .collect::<Vec<_>>()
             };
             let mut returned = FxHashMap::default();
@@ -269,7 +276,7 @@ impl Central {
                 };
                 let is_away =
                     !self.is_up[node.index()] && returned.get(node).is_none_or(|since| since == at);
-                let mut room = self
+                let mut free = self
                     .workload
                     .capacity(&self.problems[problem as usize].container, *node);
                 let jobs: BTreeSet<usize> = self.tenants[node.index()]
@@ -278,14 +285,18 @@ impl Central {
                     .collect();
                 self.refill(
                     *node,
-                    &mut room,
+                    &mut free,
                     jobs.into_iter().filter(|job| !gone.contains(job)),
                 );
-                if is_away || size(&room) > size(&rooms[node.index()]) {
-                    rooms[node.index()] = room;
+                if is_away || size(&free) > size(&free_capacities[node.index()]) {
+                    free_capacities[node.index()] = free;
                 }
             }
-            Reservation { at, rooms, is_up }
+            Reservation {
+                at,
+                free_capacities,
+                is_up,
+            }
         };
         let mut moments: Vec<_> = ends
             .iter()
@@ -294,7 +305,8 @@ impl Central {
             .collect();
         moments.sort();
         // Free capacity only grows from one moment to the next, so few of them need a search.
-        let has_capacity = |it: &Reservation| self.has_capacity(job, kind, &it.rooms, &it.is_up);
+        let has_capacity =
+            |it: &Reservation| self.has_capacity(job, kind, &it.free_capacities, &it.is_up);
         let first = moments.get(moments.partition_point(|at| !has_capacity(&state(*at))));
         let reservation = state(first.copied().unwrap_or(Nanos::MAX));
         let can_start = first.is_some() || has_capacity(&reservation);
@@ -311,42 +323,42 @@ impl Central {
     ) -> Option<(Reservation, bool)> {
         let slots = self.slots(kind, &self.is_up)?;
         let needed = self.workload.kinds[kind].demands.len();
-        let mut rooms = self.rooms.clone();
-        let mut free: usize = self
+        let mut free_capacities = self.free_capacities.clone();
+        let mut free_slots: usize = self
             .instance
             .container
             .nodes()
-            .map(|node| slots(node, &rooms[node.index()]))
+            .map(|node| slots(node, &free_capacities[node.index()]))
             .sum();
         let mut gain = |job: usize| -> usize {
             let gains = self.tasks(job).map(|(Place { node, held }, demand)| {
-                let room = &mut rooms[node.index()];
-                let before = slots(*node, room);
-                room.release(demand, held);
-                slots(*node, room) - before
+                let free = &mut free_capacities[node.index()];
+                let before = slots(*node, free);
+                free.release(demand, held);
+                slots(*node, free) - before
             });
             gains.sum()
         };
         for job in gone {
-            free += gain(*job);
+            free_slots += gain(*job);
         }
         let mut at = Nanos::MAX;
         for (end, job) in ends {
             if end > at {
                 break;
             }
-            free += gain(job);
-            if free >= needed {
+            free_slots += gain(job);
+            if free_slots >= needed {
                 at = end;
             }
         }
         Some((
             Reservation {
                 at,
-                rooms,
+                free_capacities,
                 is_up: self.is_up.clone(),
             },
-            free >= needed,
+            free_slots >= needed,
         ))
     }
 

@@ -32,22 +32,28 @@ impl Central {
         &self,
         job: usize,
         kind: usize,
-        rooms: &[FreeCapacity],
+        free_capacities: &[FreeCapacity],
         is_up: &[bool],
     ) -> bool {
-        self.fit(job, kind, rooms, is_up) == Fit::Yes
+        self.fit(job, kind, free_capacities, is_up) == Fit::Yes
     }
 
-    fn fit(&self, job: usize, kind: usize, rooms: &[FreeCapacity], is_up: &[bool]) -> Fit {
+    fn fit(
+        &self,
+        job: usize,
+        kind: usize,
+        free_capacities: &[FreeCapacity],
+        is_up: &[bool],
+    ) -> Fit {
         if let Some(slots) = self.slots(kind, is_up) {
             let mut missing = self.workload.kinds[kind].demands.len();
             let fits = self.instance.container.nodes().any(|node| {
-                missing = missing.saturating_sub(slots(node, &rooms[node.index()]));
+                missing = missing.saturating_sub(slots(node, &free_capacities[node.index()]));
                 missing == 0
             });
             return if fits { Fit::Yes } else { Fit::No };
         }
-        match self.search(job, kind, rooms, is_up) {
+        match self.search(job, kind, free_capacities, is_up) {
             Best {
                 places: Some(_), ..
             } => Fit::Yes,
@@ -75,11 +81,11 @@ impl Central {
         } else {
             tasks
         };
-        let slots = move |node: ContainerId, room: &FreeCapacity| {
+        let slots = move |node: ContainerId, free: &FreeCapacity| {
             let is_open =
-                is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
+                is_up[node.index()] && self.scorer.may_run(number, 0, node) && free.fits(demand);
             if is_open {
-                room.slots(demand).min(most as u64) as usize
+                free.slots(demand).min(most as u64) as usize
             } else {
                 0
             }
@@ -92,14 +98,14 @@ impl Central {
     pub(super) fn nodes_with_capacity(
         &self,
         kind: usize,
-        rooms: &[FreeCapacity],
+        free_capacities: &[FreeCapacity],
         is_up: &[bool],
     ) -> impl Iterator<Item = ContainerId> {
         let demand = &self.workload.kinds[kind].demands[0];
         self.instance.container.nodes().filter(move |node| {
             is_up[node.index()]
                 && self.scorer.may_run(kind, 0, *node)
-                && rooms[node.index()].fits(demand)
+                && free_capacities[node.index()].fits(demand)
         })
     }
 
@@ -161,19 +167,19 @@ impl Central {
 
     /// For each node, the largest capacity that it has or will have. A drain can end, for example.
     fn largest_capacities(&self) -> Cow<'_, [FreeCapacity]> {
-        let size = |room: &FreeCapacity| {
+        let size = |free: &FreeCapacity| {
             (0..self.workload.resources.len())
-                .map(|it| room.amount(it))
+                .map(|it| free.amount(it))
                 .collect::<Vec<_>>()
         };
-        let mut rooms = Cow::Borrowed(&self.empty[..]);
+        let mut free_capacities = Cow::Borrowed(&self.empty[..]);
         for (node, problem) in self.changes() {
-            let room = self.workload.capacity(&problem.container, node);
-            if size(&room) > size(&rooms[node.index()]) {
-                rooms.to_mut()[node.index()] = room;
+            let free = self.workload.capacity(&problem.container, node);
+            if size(&free) > size(&free_capacities[node.index()]) {
+                free_capacities.to_mut()[node.index()] = free;
             }
         }
-        rooms
+        free_capacities
     }
 
     /// Whether a later problem lets a task of a kind run on a node on which it may not run now.
@@ -211,12 +217,12 @@ impl Central {
             .dedup_by(|one, other| Arc::ptr_eq(one, other))
             .any(|problem| {
                 let scorer = Scorer::new(&self.workload, problem, self.seed);
-                let rooms = full_capacities(&self.workload, &problem.container);
+                let free_capacities = full_capacities(&self.workload, &problem.container);
                 best_of_all(
                     (0, number, &self.shapes[number]),
                     &scorer,
                     &problem.container,
-                    &rooms,
+                    &free_capacities,
                     &is_up,
                 )
                 .places

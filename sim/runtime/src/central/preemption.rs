@@ -21,7 +21,7 @@ impl Central {
         if !self.has_victims(job) {
             return None;
         }
-        let most = MIN_CANDIDATES.max(self.rooms.len() / 10);
+        let most = MIN_CANDIDATES.max(self.free_capacities.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let mut found = Vec::new();
         let mut is_harmless = false;
@@ -131,11 +131,11 @@ impl PreemptibleNode for Candidate<'_> {
         let kind = record.job.kind as usize;
         let demand = &central.workload.kinds[kind].demands[0];
         let held = &record.places[0].held;
-        let room = &mut central.rooms[node.index()];
+        let free = &mut central.free_capacities[node.index()];
         if is_aside {
-            room.release(demand, held);
+            free.release(demand, held);
         } else {
-            room.take_held(demand, held);
+            free.take_held(demand, held);
         }
         central
             .scorer
@@ -158,7 +158,7 @@ impl PreemptibleNode for Candidate<'_> {
         };
         central
             .scorer
-            .has_place(*kind, *node, &central.rooms[node.index()])
+            .has_place(*kind, *node, &central.free_capacities[node.index()])
             && view().is_open(*node)
     }
 }

@@ -188,7 +188,7 @@ impl Central {
             .scorer
             .affinities()
             .view(kind, &self.tallies[kind], is_up);
-        self.nodes_with_capacity(kind, &self.rooms, &self.is_up)
+        self.nodes_with_capacity(kind, &self.free_capacities, &self.is_up)
             .any(|node| view.lacks_only_neighbours(node))
     }
 

@@ -56,22 +56,22 @@ impl WorkingHosts {
         phases.dedup();
         let resources = &framework.workload.resources;
         let mut changes = FxHashMap::<_, Vec<_>>::default();
-        let mut rooms = FxHashMap::default();
+        let mut free_capacities = FxHashMap::default();
         for &NodeStep { at, node, step, .. } in faults.steps() {
             let Step::ProblemChanged(problem) = step else {
                 continue;
             };
-            let room = FreeCapacity::of(
+            let free = FreeCapacity::of(
                 resources,
                 &faults.problems()[problem as usize].container,
                 node,
             );
-            let before = rooms
-                .insert(node, room.clone())
+            let before = free_capacities
+                .insert(node, free.clone())
                 .unwrap_or_else(|| FreeCapacity::of(resources, &instance.container, node));
             let mut needed = (0..resources.len()).filter(|resource| framework.host[*resource] > 0);
-            let has_less = needed.any(|resource| room.amount(resource) < before.amount(resource));
-            let change = match (room.fits(&framework.host), has_less) {
+            let has_less = needed.any(|resource| free.amount(resource) < before.amount(resource));
+            let change = match (free.fits(&framework.host), has_less) {
                 (false, _) => Change::AllGo,
                 (true, true) => Change::SomeMayGo,
                 (true, false) => Change::AllStay,
