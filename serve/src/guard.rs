@@ -4,8 +4,8 @@
 //! - A foreign page can make its own name resolve to this machine ("DNS rebinding"), but then sends
 //!   that name as `Host`. So only addresses, `localhost` and the name from the command line are
 //!   accepted.
-//! - A foreign page that submits a form or opens a socket (CSRF) sends its own `Origin`. So an `Origin` must
-//!   be that of this server. Programs other than browsers send none.
+//! - A foreign page that submits a form or opens a socket (CSRF) sends its own `Origin`. So an
+//!   `Origin` must be that of this server. Programs other than browsers send none.
 //! - A foreign page can also load an address as an image, which may make the server run a scenario
 //!   again. The browser then says so in `Sec-Fetch-Site` and `Sec-Fetch-Dest`. Only links from
 //!   elsewhere are followed.
@@ -23,8 +23,8 @@ use actix_web::web::Data;
 use super::Shared;
 use super::refusal::text;
 
-/// The content security policy of the server's own pages. The pages contain these rules too, except the one on frames,
-/// which only works in a header.
+/// The content security policy of the server's own pages. The pages contain these rules too, except
+/// the one on frames, which only works in a header.
 pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src \
                           'unsafe-inline' data:; img-src data:; connect-src 'self'; base-uri \
                           'none'; form-action 'none'; frame-ancestors 'none'";

@@ -291,8 +291,8 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has entities and no jobs. All their trajectories are computed at once, so there is nothing to
-/// follow before the end.
+/// Whether a run has entities and no jobs. All their trajectories are computed at once, so there is
+/// nothing to follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
     plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
 }

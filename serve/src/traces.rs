@@ -200,8 +200,8 @@ impl Traces {
     }
 }
 
-/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was abandoned,
-/// or whose server was ended.
+/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was
+/// abandoned, or whose server was ended.
 fn occupies_slot(entry: &DirEntry) -> bool {
     if !entry
         .file_name()

@@ -15,7 +15,11 @@
 //! use huddle_sim::scenario::{Overrides, load};
 //!
 //! let registry = Registry::default();
-//! let plan = load("../scenarios/triangle.yaml".as_ref(), &Overrides::default(), &registry.specs())?;
+//! let plan = load(
+//!     "../scenarios/triangle.yaml".as_ref(),
+//!     &Overrides::default(),
+//!     &registry.specs(),
+//! )?;
 //! let outcome = registry.run(&plan, 42, None, &Control::default())?;
 //! assert_eq!(outcome.verdict, Verdict::Converged);
 //! assert!(outcome.stitching().is_complete());

@@ -7,7 +7,10 @@
 //! ```
 //! use huddle_paint::{paint, scene::Scene, style};
 //!
-//! let mut scene = Scene { width: style::WIDTH, ..Scene::default() };
+//! let mut scene = Scene {
+//!     width: style::WIDTH,
+//!     ..Scene::default()
+//! };
 //! scene.text_row("All nodes agree", style::HEADING);
 //! assert!(paint::svg(&scene).unwrap().contains("All nodes agree"));
 //! ```

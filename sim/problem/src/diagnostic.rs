@@ -1,7 +1,7 @@
 //! Errors in a user's file: where they are, what is wrong, and what was expected.
 //!
 //! ```
-//! use huddle_problem::diagnostic::{Diagnostics, Diagnostic, TextPosition};
+//! use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition};
 //!
 //! let diagnostic = Diagnostic {
 //!     file: "city.yaml".into(),
@@ -11,7 +11,10 @@
 //!     hint: None,
 //! };
 //! let found = Diagnostics::new(vec![diagnostic]);
-//! assert_eq!(found.to_string(), "city.yaml:3:7: run.seed: expected an integer, found `x`");
+//! assert_eq!(
+//!     found.to_string(),
+//!     "city.yaml:3:7: run.seed: expected an integer, found `x`"
+//! );
 //! ```
 //!
 //! [`Diagnostics::render`] also shows the line in the file. Texts from files may contain control

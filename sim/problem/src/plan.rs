@@ -8,7 +8,8 @@
 //!
 //! let mut plan = Plan::new("slow", Instance::default());
 //! assert!(!plan.depends_on_seed()); // all runs are equal
-//! plan.network.latency = Latency::Sampled(Distribution::Uniform(5 * MILLISECOND, 50 * MILLISECOND));
+//! plan.network.latency =
+//!     Latency::Sampled(Distribution::Uniform(5 * MILLISECOND, 50 * MILLISECOND));
 //! assert!(plan.depends_on_seed());
 //! ```
 //!

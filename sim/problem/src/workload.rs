@@ -15,14 +15,25 @@
 //! container.attribute(node, "cpu", 8);
 //!
 //! let workload = Workload {
-//!     resources: vec![Resource { name: "cpu".into(), in_units: false }],
+//!     resources: vec![Resource {
+//!         name: "cpu".into(),
+//!         in_units: false,
+//!     }],
 //!     kinds: vec![Kind::single("web", [2 * WHOLE])],
 //!     arrivals: Some(Distribution::Constant(SECOND)),
-//!     until: Until { jobs: Some(3), ..Until::default() },
+//!     until: Until {
+//!         jobs: Some(3),
+//!         ..Until::default()
+//!     },
 //!     ..Workload::default()
 //! };
 //! let jobs = workload.jobs(&container.build(), 42);
-//! assert_eq!(jobs.iter().map(|job| job.arrives / SECOND).collect::<Vec<_>>(), [0, 1, 2]);
+//! assert_eq!(
+//!     jobs.iter()
+//!         .map(|job| job.arrives / SECOND)
+//!         .collect::<Vec<_>>(),
+//!     [0, 1, 2]
+//! );
 //! ```
 
 pub mod affinity;

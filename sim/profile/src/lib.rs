@@ -13,7 +13,14 @@
 //! profile.add(1_510_000_000, ["host", "A"], 1);
 //! profile.add(1_515_000_000, ["host", "B"], 1);
 //! assert_eq!(profile.folded(), "host;A 1\nhost;B 1\n");
-//! assert_eq!(profile.cells(), [Cell { second: 1, row: 24, samples: 2 }]);
+//! assert_eq!(
+//!     profile.cells(),
+//!     [Cell {
+//!         second: 1,
+//!         row: 24,
+//!         samples: 2
+//!     }]
+//! );
 //! ```
 #![forbid(unsafe_code)]
 

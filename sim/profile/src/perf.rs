@@ -1255,13 +1255,27 @@ mod tests {
         ) {
             match read(Path::new(FILE), &*bytes, None) {
                 Ok(trace) => {
-                    let Trace { profile, idle, others, .. } = &trace;
+                    let Trace {
+                        profile,
+                        idle,
+                        others,
+                        ..
+                    } = &trace;
                     let folded = profile.folded();
                     let is_clean = !folded.contains('\u{1b}');
                     prop_assert!(folded.lines().count() <= profile.samples().len() && is_clean);
-                    let shown = if profile.has_times() { profile.samples().len() as u64 } else { 0 };
-                    prop_assert_eq!(profile.cells().iter().map(|cell| cell.samples).sum::<u64>(), shown);
-                    prop_assert!(profile.samples().len() as u64 + idle + others.values().sum::<u64>() > 0);
+                    let shown = if profile.has_times() {
+                        profile.samples().len() as u64
+                    } else {
+                        0
+                    };
+                    prop_assert_eq!(
+                        profile.cells().iter().map(|cell| cell.samples).sum::<u64>(),
+                        shown
+                    );
+                    prop_assert!(
+                        profile.samples().len() as u64 + idle + others.values().sum::<u64>() > 0
+                    );
                 }
                 Err(diagnostics) => {
                     let is_clean = !diagnostics.to_string().contains('\u{1b}');

@@ -306,7 +306,9 @@ mod tests {
         #[test]
         fn pruning_on_the_way_keeps_what_pruning_once_at_the_end_would(rows in rows(), most in 1_usize..20) {
             let mut once = BidSelection::new(6, 3, usize::MAX / 2);
-            for row in &rows { once.take(*row).unwrap(); }
+            for row in &rows {
+                once.take(*row).unwrap();
+            }
             once.most = most;
             prop_assert_eq!(once.finish(None), select(most, &rows));
         }

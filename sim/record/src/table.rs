@@ -8,8 +8,13 @@
 //! let mut columns = Columns::<(u64, &str)>::new();
 //! columns.seed(|(seed, _)| *seed);
 //! columns.text("verdict", |(_, verdict)| *verdict);
-//! columns.csv_and_parquet(folder.path(), "runs")?.write([(42, "converged")])?;
-//! assert_eq!(std::fs::read_to_string(folder.path().join("runs.csv"))?, "seed,verdict\n42,converged\n");
+//! columns
+//!     .csv_and_parquet(folder.path(), "runs")?
+//!     .write([(42, "converged")])?;
+//! assert_eq!(
+//!     std::fs::read_to_string(folder.path().join("runs.csv"))?,
+//!     "seed,verdict\n42,converged\n"
+//! );
 //! # Ok::<(), std::io::Error>(())
 //! ```
 

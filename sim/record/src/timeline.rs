@@ -361,7 +361,13 @@ mod tests {
                 .into_iter()
                 .map(|(at, x, y)| sample(at, vec![holder(x, 0), holder(y, 1)]))
                 .collect();
-            let time_series = round_trip(&instance, &TimeSeries { samples: samples.clone(), ..TimeSeries::default() });
+            let time_series = round_trip(
+                &instance,
+                &TimeSeries {
+                    samples: samples.clone(),
+                    ..TimeSeries::default()
+                },
+            );
             prop_assert_eq!(time_series.time_ms.len(), samples.len());
             for (request, name) in time_series.requests.iter().zip(&names[2..]) {
                 prop_assert_eq!(&request.name, name);

@@ -14,11 +14,11 @@
 //! A run of a scenario whose expectation is wrong, and the corrected text:
 //!
 //! ```
-//! use huddle_runtime::Registry;
-//! use huddle_results::expectation::{Tally, bless};
 //! use huddle_record::Measured;
+//! use huddle_results::expectation::{Tally, bless};
 //! use huddle_results::summarise;
 //! use huddle_runtime::Control;
+//! use huddle_runtime::Registry;
 //! use huddle_scenario::{Overrides, load_text};
 //!
 //! let text = "\
@@ -30,7 +30,12 @@
 //! expect: {stitching: {x: A}}   # wrong
 //! ";
 //! let registry = Registry::default();
-//! let plan = load_text(text, "pair.yaml".as_ref(), &Overrides::default(), &registry.specs())?;
+//! let plan = load_text(
+//!     text,
+//!     "pair.yaml".as_ref(),
+//!     &Overrides::default(),
+//!     &registry.specs(),
+//! )?;
 //! let outcome = registry.run(&plan, 0, None, &Control::default())?;
 //! let summary = summarise(&plan, 0, &outcome, Measured::default());
 //! assert!(!summary.expectations[0].ok);

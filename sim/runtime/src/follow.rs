@@ -226,7 +226,8 @@ impl Follower {
         }
     }
 
-    /// Shows the run if a snapshot is due, and waits while it is held. `show` is told whether it is.
+    /// Shows the run if a snapshot is due, and waits while it is held. `show` is told whether it
+    /// is.
     fn show_and_hold(
         &self,
         place: PausePoint,

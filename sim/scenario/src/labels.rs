@@ -15,9 +15,17 @@ const WELL_KNOWN: [&str; 3] = [
 /// ```
 /// use huddle_scenario::labels::meant;
 ///
-/// let labels = ["topology.ebs.csi.aws.com/zone", "topology.kubernetes.io/zone", "acme.com/team", "acme.com/old-team"];
+/// let labels = [
+///     "topology.ebs.csi.aws.com/zone",
+///     "topology.kubernetes.io/zone",
+///     "acme.com/team",
+///     "acme.com/old-team",
+/// ];
 /// assert_eq!(meant("zone", labels), ["topology.kubernetes.io/zone"]);
-/// assert_eq!(meant("aws.com/zone", labels), ["topology.ebs.csi.aws.com/zone"]);
+/// assert_eq!(
+///     meant("aws.com/zone", labels),
+///     ["topology.ebs.csi.aws.com/zone"]
+/// );
 /// assert_eq!(meant("team", labels).len(), 2);
 /// assert!(meant("one", labels).is_empty());
 /// ```

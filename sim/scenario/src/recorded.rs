@@ -5,8 +5,8 @@
 //!   file is written into it, so that the copy does not depend on other files. Graphs of more than
 //!   [`MAX_INLINED`] nodes and edges, or with very many attributes, would make the copy too large
 //!   to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the copy
-//!   has the absolute path of the file. Lists of jobs, traces, learned tables and strategies in files are always named
-//!   by their absolute paths.
+//!   has the absolute path of the file. Lists of jobs, traces, learned tables and strategies in
+//!   files are always named by their absolute paths.
 
 use std::ops::BitOr;
 use std::path::Path;

@@ -14,8 +14,12 @@
 //! use huddle_solver::{Limits, Status, by_name};
 //!
 //! let instance = instances::feasible(7, &Mix::small());
-//! let exact = by_name("exact").expect("it is there").solve(&instance, 0, Limits::NONE);
-//! let greedy = by_name("greedy").expect("it is there").solve(&instance, 0, Limits::NONE);
+//! let exact = by_name("exact")
+//!     .expect("it is there")
+//!     .solve(&instance, 0, Limits::NONE);
+//! let greedy = by_name("greedy")
+//!     .expect("it is there")
+//!     .solve(&instance, 0, Limits::NONE);
 //! assert_eq!(exact.status(), Status::Optimal { lowest: true });
 //! assert!(greedy.stitching().stitched() <= exact.stitching().stitched());
 //! ```

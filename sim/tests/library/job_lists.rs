@@ -458,17 +458,35 @@ proptest! {
     fn backfilled_jobs_start_when_a_short_program_says_so(
         jobs in prop::collection::vec((0..12_u64, 1..=4_u64, 1..15_u64, 0..9_u64), 1..14),
     ) {
-        let mut jobs: Vec<_> = jobs.into_iter().map(|(at, size, runs, more)| (at, size, runs, runs + more)).collect();
+        let mut jobs: Vec<_> = jobs
+            .into_iter()
+            .map(|(at, size, runs, more)| (at, size, runs, runs + more))
+            .collect();
         jobs.sort_by_key(|job| job.0);
         let line = |(number, (at, size, runs, estimate)): (usize, &(u64, u64, u64, u64))| {
-            format!("{} {at} 0 {runs} {size} -1 -1 {size} {estimate} -1 1 1 1 1 1 1 -1 -1\n", number + 1)
+            format!(
+                "{} {at} 0 {runs} {size} -1 -1 {size} {estimate} -1 1 1 1 1 1 1 -1 -1\n",
+                number + 1
+            )
         };
         let log: String = jobs.iter().enumerate().map(line).collect();
         let nodes = "{pools: {node: {count: 4, cpu: 1}}}";
-        let plan = plan_of(nodes, "{file: jobs.swf, when_full: backfill}", ("jobs.swf", &log)).unwrap();
-        let started: Vec<u64> = run(&plan).jobs.iter().map(|job| job.started.unwrap() / SECOND).collect();
+        let plan = plan_of(
+            nodes,
+            "{file: jobs.swf, when_full: backfill}",
+            ("jobs.swf", &log),
+        )
+        .unwrap();
+        let started: Vec<u64> = run(&plan)
+            .jobs
+            .iter()
+            .map(|job| job.started.unwrap() / SECOND)
+            .collect();
         let first = jobs[0].0;
-        let expected: Vec<u64> = easy(&jobs, 4).into_iter().map(|start| start - first).collect();
+        let expected: Vec<u64> = easy(&jobs, 4)
+            .into_iter()
+            .map(|start| start - first)
+            .collect();
         prop_assert_eq!(started, expected, "{}", log);
     }
 }
@@ -752,8 +770,19 @@ proptest! {
         pieces in prop::collection::vec(prop::sample::select(PIECES.to_vec()), 1..40),
     ) {
         let columns = "{demand: {cpu: cores}, parts: cores, arrival: start, lifetime: end - start, estimate: end}";
-        let (name, workload) = if is_log { ("jobs.swf", "{file: jobs.swf}".to_owned()) } else { ("jobs.txt", format!("{{file: jobs.txt, columns: {columns}}}")) };
-        let text = if is_log { pieces.concat() } else { format!("start|end|cores\n{}", pieces.concat()) };
+        let (name, workload) = if is_log {
+            ("jobs.swf", "{file: jobs.swf}".to_owned())
+        } else {
+            (
+                "jobs.txt",
+                format!("{{file: jobs.txt, columns: {columns}}}"),
+            )
+        };
+        let text = if is_log {
+            pieces.concat()
+        } else {
+            format!("start|end|cores\n{}", pieces.concat())
+        };
         if let Ok(plan) = plan_of(FOUR, &workload, (name, &text)) {
             let outcome = run(&plan);
             prop_assert!(!outcome.jobs.is_empty());

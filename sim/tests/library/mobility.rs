@@ -1410,17 +1410,38 @@ proptest! {
         let folder = tempfile::tempdir().expect("there is room");
         let row = |row: &[usize; 3]| {
             let [time, x, y] = row.map(|cell| NUMBERS[cell % numbers]);
-            if is_fcd { format!("<timestep time=\"{time}\"><vehicle id=\"a\" x=\"{x}\" y=\"{y}\"/></timestep>\n") } else { format!("{time},{x},{y}\n") }
+            if is_fcd {
+                format!(
+                    "<timestep time=\"{time}\"><vehicle id=\"a\" x=\"{x}\" y=\"{y}\"/></timestep>\n"
+                )
+            } else {
+                format!("{time},{x},{y}\n")
+            }
         };
         let rows: String = rows.iter().map(row).collect();
-        let (name, text) = if is_fcd { ("way.xml", format!("<fcd-export>{rows}</fcd-export>")) } else { ("way.csv", format!("time,x,y\n{rows}")) };
+        let (name, text) = if is_fcd {
+            ("way.xml", format!("<fcd-export>{rows}</fcd-export>"))
+        } else {
+            ("way.csv", format!("time,x,y\n{rows}"))
+        };
         std::fs::write(folder.path().join(name), text).expect("there is room");
         let trace = format!("{{trace: {{file: {name}}}}}");
-        let text = STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace);
-        let read = load_text(&text, &folder.path().join("test.yaml"), &Overrides::default(), &Registry::default().specs());
+        let text =
+            STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace);
+        let read = load_text(
+            &text,
+            &folder.path().join("test.yaml"),
+            &Overrides::default(),
+            &Registry::default().specs(),
+        );
         if let Ok(plan) = read {
             for attachments in run(&plan, 0).attachments {
-                prop_assert!(attachments.windows(2).all(|pair| pair[0].to <= pair[1].from), "{attachments:?}");
+                prop_assert!(
+                    attachments
+                        .windows(2)
+                        .all(|pair| pair[0].to <= pair[1].from),
+                    "{attachments:?}"
+                );
             }
         }
     }

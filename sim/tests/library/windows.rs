@@ -239,8 +239,17 @@ proptest! {
         observed in prop::sample::select(vec![0, 1, 20, usize::MAX]), processes in 1_usize..4,
     ) {
         let widest = Windows::of(&plan).width;
-        let windows = Windows { width: widest >> narrower, shard: 1 << shard, quick };
-        let manner = Manner { windows, threads, processes, observed };
+        let windows = Windows {
+            width: widest >> narrower,
+            shard: 1 << shard,
+            quick,
+        };
+        let manner = Manner {
+            windows,
+            threads,
+            processes,
+            observed,
+        };
         let [one_by_one, in_windows] = both(&Registry::default(), &plan, seed, &manner);
         // The values are too long to print.
         prop_assert!(one_by_one.0 == in_windows.0, "the outcomes differ");
@@ -251,8 +260,17 @@ proptest! {
     fn windows_do_not_change_runs_of_cbba(mut plan in plans(), seed in any::<u64>(), threads in 1_u32..4, processes in 1_usize..4) {
         plan.bidding.parameters.clear();
         plan.bidding.strategy = "cbba".to_owned();
-        let windows = Windows { shard: 64, quick: Duration::ZERO, ..Windows::of(&plan) };
-        let manner = Manner { windows, threads, processes, observed: usize::MAX };
+        let windows = Windows {
+            shard: 64,
+            quick: Duration::ZERO,
+            ..Windows::of(&plan)
+        };
+        let manner = Manner {
+            windows,
+            threads,
+            processes,
+            observed: usize::MAX,
+        };
         let [one_by_one, in_windows] = both(&Registry::default(), &plan, seed, &manner);
         prop_assert!(one_by_one == in_windows);
     }
@@ -265,12 +283,19 @@ proptest! {
         if let Some(latest) = latest_start {
             plan.bidding.start = Start::All(Distribution::Uniform(0, latest));
         }
-        let manner = Manner { windows: Windows::of(&plan), threads: 1, processes: 1, observed: usize::MAX };
+        let manner = Manner {
+            windows: Windows::of(&plan),
+            threads: 1,
+            processes: 1,
+            observed: usize::MAX,
+        };
         plan.bidding.strategy = ContractNet::spec().name;
         // A strategy that is not registered as fast gets every start.
         let mut plain = Registry::default();
         plain.register(ContractNet::spec(), AskAll::new);
-        prop_assert!(both(&Registry::default(), &plan, seed, &manner) == both(&plain, &plan, seed, &manner));
+        prop_assert!(
+            both(&Registry::default(), &plan, seed, &manner) == both(&plain, &plan, seed, &manner)
+        );
     }
 }
 

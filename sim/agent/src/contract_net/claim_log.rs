@@ -283,41 +283,71 @@ mod tests {
     use super::*;
 
     proptest! {
-            #[test]
-            fn a_log_tells_what_a_plain_list_does(
-                steps in prop::collection::vec((0_u8..8, 0_u32..12, 0_u32..9, 0_u16..3), 0..120),
-            ) {
-                let mut log = ClaimLog::default();
-    let mut list = Vec::<Entry>::new();
-                for ((action, job, version, from), now) in steps.into_iter().zip(0..) {
-                    let holder = ContainerId(1);
-                    let claim = Claim { version, phase: Phase::Running, born: 1, holder };
-                    if action == 0 {
-                        log.forget(job);
+        #[test]
+        fn a_log_tells_what_a_plain_list_does(
+            steps in prop::collection::vec((0_u8..8, 0_u32..12, 0_u32..9, 0_u16..3), 0..120),
+        ) {
+            let mut log = ClaimLog::default();
+            let mut list = Vec::<Entry>::new();
+            for ((action, job, version, from), now) in steps.into_iter().zip(0..) {
+                let holder = ContainerId(1);
+                let claim = Claim {
+                    version,
+                    phase: Phase::Running,
+                    born: 1,
+                    holder,
+                };
+                if action == 0 {
+                    log.forget(job);
+                    list.retain(|entry| entry.job != job);
+                } else if action == 1 {
+                    log.renumber(&Vec::from_iter(1..=list.len() as u32 + 1));
+                    for (entry, number) in list.iter_mut().zip(1..) {
+                        entry.number = number;
+                    }
+                } else {
+                    let is_news = list
+                        .iter()
+                        .all(|entry| entry.job != job || entry.claim.version < version);
+                    prop_assert_eq!(log.enter(job, claim, Some(from), now), is_news);
+                    if is_news {
                         list.retain(|entry| entry.job != job);
-                    } else if action == 1 {
-                        log.renumber(&Vec::from_iter(1..=list.len() as u32 + 1));
-                        for (entry, number) in list.iter_mut().zip(1..) { entry.number = number; }
-                    } else {
-                        let is_news = list.iter().all(|entry| entry.job != job || entry.claim.version < version);
-                        prop_assert_eq!(log.enter(job, claim, Some(from), now), is_news);
-                        if is_news {
-                            list.retain(|entry| entry.job != job);
-                            list.push(Entry { job, claim, number: log.last(), from: Some(from), changed: now, is_void: false });
-                        }
+                        list.push(Entry {
+                            job,
+                            claim,
+                            number: log.last(),
+                            from: Some(from),
+                            changed: now,
+                            is_void: false,
+                        });
                     }
-                    let told = |entry: &Entry| (entry.job, entry.claim);
-                    for number in 0..=log.last() {
-                        let later = list.iter().filter(|entry| entry.number > number && entry.from != Some(from));
-                        prop_assert!(log.since(number, from).eq(later.map(told)));
-                    }
-                    let old = list.iter().filter(|entry| entry.changed < now / 2).sorted_by_key(|entry| entry.job);
-                    prop_assert_eq!(log.unchanged_since(now / 2, ContainerId(0)), Vec::from_iter(old.map(told)));
-                    let without_void = ClaimLog { entries: list.clone(), ..log.clone() };
-                    prop_assert_eq!(FxBuildHasher.hash_one(&log), FxBuildHasher.hash_one(&without_void));
                 }
+                let told = |entry: &Entry| (entry.job, entry.claim);
+                for number in 0..=log.last() {
+                    let later = list
+                        .iter()
+                        .filter(|entry| entry.number > number && entry.from != Some(from));
+                    prop_assert!(log.since(number, from).eq(later.map(told)));
+                }
+                let old = list
+                    .iter()
+                    .filter(|entry| entry.changed < now / 2)
+                    .sorted_by_key(|entry| entry.job);
+                prop_assert_eq!(
+                    log.unchanged_since(now / 2, ContainerId(0)),
+                    Vec::from_iter(old.map(told))
+                );
+                let without_void = ClaimLog {
+                    entries: list.clone(),
+                    ..log.clone()
+                };
+                prop_assert_eq!(
+                    FxBuildHasher.hash_one(&log),
+                    FxBuildHasher.hash_one(&without_void)
+                );
             }
         }
+    }
 
     #[test]
     fn a_finished_job_is_forgotten_by_the_time_at_which_it_was_first_heard_of() {

@@ -151,27 +151,30 @@ mod tests {
     use super::*;
 
     proptest! {
-            #[test]
-            fn a_ring_remembers_what_a_plain_list_does(
-                span in 0_u64..100,
-                steps in prop::collection::vec((0_u64..4, 0_u8..80), 1..300),
-            ) {
-                let mut ring = Ring::default();
-    let mut list = Vec::<(Nanos, u8, usize)>::new();
-    let mut now = 0;
-                for (value, (delay, key)) in steps.into_iter().enumerate() {
-                    now += delay;
-                    list.retain(|(since, ..)| since + span >= now);
-                    let known = list.iter().position(|(_, known, _)| *known == key);
-                    match known {
-                        Some(position) => list[position].2 = value,
-                        None => list.push((now, key, value)),
-                    }
-                    prop_assert_eq!(ring.insert(now, span, key, value), known.is_none());
-                    for key in 0..80 {
-                        prop_assert_eq!(ring.get(&key), list.iter().find(|it| it.1 == key).map(|it| &it.2));
-                    }
+        #[test]
+        fn a_ring_remembers_what_a_plain_list_does(
+            span in 0_u64..100,
+            steps in prop::collection::vec((0_u64..4, 0_u8..80), 1..300),
+        ) {
+            let mut ring = Ring::default();
+            let mut list = Vec::<(Nanos, u8, usize)>::new();
+            let mut now = 0;
+            for (value, (delay, key)) in steps.into_iter().enumerate() {
+                now += delay;
+                list.retain(|(since, ..)| since + span >= now);
+                let known = list.iter().position(|(_, known, _)| *known == key);
+                match known {
+                    Some(position) => list[position].2 = value,
+                    None => list.push((now, key, value)),
+                }
+                prop_assert_eq!(ring.insert(now, span, key, value), known.is_none());
+                for key in 0..80 {
+                    prop_assert_eq!(
+                        ring.get(&key),
+                        list.iter().find(|it| it.1 == key).map(|it| &it.2)
+                    );
                 }
             }
         }
+    }
 }

@@ -13,7 +13,17 @@
 //!     }
 //! }
 //!
-//! assert_eq!(Double.hosts(&Queue { waiting: 3, busy: 4, ..Queue::default() }, &mut Vec::new()), 10);
+//! assert_eq!(
+//!     Double.hosts(
+//!         &Queue {
+//!             waiting: 3,
+//!             busy: 4,
+//!             ..Queue::default()
+//!         },
+//!         &mut Vec::new()
+//!     ),
+//!     10
+//! );
 //! ```
 
 use std::fmt::Debug;

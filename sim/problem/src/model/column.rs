@@ -95,28 +95,32 @@ mod tests {
     }
 
     proptest! {
-            #[test]
-            fn a_compact_column_keeps_all_values_and_their_spelling(
-                cells in prop::collection::vec(values(), 0..60),
-                changes in prop::collection::vec((any::<prop::sample::Index>(), values()), 0..5),
-            ) {
-                let plain = of(&cells);
-    let mut compact = of(&cells).compact();
-                prop_assert_eq!(&plain, &compact);
-                let spelled = |column: &Column| format!("{:?}", column.iter().collect::<Vec<_>>());
-                prop_assert_eq!(spelled(&plain), spelled(&compact));
-                let mut cells = cells;
-                let changes = if cells.is_empty() { Vec::new() } else { changes };
-                for (at, value) in changes {
-                    let node = at.index(cells.len());
-                    compact.set(ContainerId::at(node), value.clone());
-                    cells[node] = value;
-                }
-                compact.push_lacking();
-                cells.push(None);
-                prop_assert_eq!(spelled(&of(&cells)), spelled(&compact));
+        #[test]
+        fn a_compact_column_keeps_all_values_and_their_spelling(
+            cells in prop::collection::vec(values(), 0..60),
+            changes in prop::collection::vec((any::<prop::sample::Index>(), values()), 0..5),
+        ) {
+            let plain = of(&cells);
+            let mut compact = of(&cells).compact();
+            prop_assert_eq!(&plain, &compact);
+            let spelled = |column: &Column| format!("{:?}", column.iter().collect::<Vec<_>>());
+            prop_assert_eq!(spelled(&plain), spelled(&compact));
+            let mut cells = cells;
+            let changes = if cells.is_empty() {
+                Vec::new()
+            } else {
+                changes
+            };
+            for (at, value) in changes {
+                let node = at.index(cells.len());
+                compact.set(ContainerId::at(node), value.clone());
+                cells[node] = value;
             }
+            compact.push_lacking();
+            cells.push(None);
+            prop_assert_eq!(spelled(&of(&cells)), spelled(&compact));
         }
+    }
 
     #[test]
     fn values_that_many_nodes_share_are_stored_once() {

@@ -36,7 +36,11 @@ use super::{Container, ContainerId, Value};
 /// let node = builder.node("A");
 /// builder.attribute(node, "cpu", 4);
 /// let container = builder.build();
-/// let value = |source| Expression::parse(source).unwrap().evaluate(&container, node, 1.0);
+/// let value = |source| {
+///     Expression::parse(source)
+///         .unwrap()
+///         .evaluate(&container, node, 1.0)
+/// };
 /// assert_eq!(value("base + 0.25 * cpu"), Some(2.0));
 /// assert_eq!(value("base + gpu"), None);
 /// assert_eq!(value("base + or(gpu, 0)"), Some(1.0));

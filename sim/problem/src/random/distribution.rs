@@ -294,15 +294,15 @@ mod tests {
     }
 
     proptest! {
-            #[test]
-            fn durations_rise_with_the_bits_and_are_never_below_the_shortest(
-                distribution in distribution(), one in any::<u64>(), other in any::<u64>(),
-            ) {
-                let low = one.min(other);
-    let high = one.max(other);
-                let shorter = sample_distribution(&distribution, low);
-                prop_assert!(shorter <= sample_distribution(&distribution, high));
-                prop_assert!(shorter >= distribution.least());
-            }
+        #[test]
+        fn durations_rise_with_the_bits_and_are_never_below_the_shortest(
+            distribution in distribution(), one in any::<u64>(), other in any::<u64>(),
+        ) {
+            let low = one.min(other);
+            let high = one.max(other);
+            let shorter = sample_distribution(&distribution, low);
+            prop_assert!(shorter <= sample_distribution(&distribution, high));
+            prop_assert!(shorter >= distribution.least());
         }
+    }
 }

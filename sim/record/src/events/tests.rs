@@ -131,7 +131,11 @@ proptest! {
     #[test]
     fn bids_read_back_as_they_were_observed(events in events(200), csv in any::<bool>()) {
         let folder = tempfile::tempdir().unwrap();
-        let format = if csv { EventFormat::Csv } else { EventFormat::Parquet };
+        let format = if csv {
+            EventFormat::Csv
+        } else {
+            EventFormat::Parquet
+        };
         write(folder.path(), format, &events);
         prop_assert_eq!(read(folder.path()).unwrap(), bids_of(&events));
     }

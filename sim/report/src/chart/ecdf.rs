@@ -214,19 +214,35 @@ mod tests {
             let runs = values.len() + never;
             let curve = Distribution::new(values.iter().copied(), runs);
             let area = Area::new(0.0, -100.0, 64.0, 0.0);
-            let plot = Plot { area, x_axis: Axis::over([0.0, 64.0]), y_axis: Axis::shares() };
+            let plot = Plot {
+                area,
+                x_axis: Axis::over([0.0, 64.0]),
+                y_axis: Axis::shares(),
+            };
             let corners = plot.steps(curve.steps(0.0), f64::INFINITY);
             // The last corner that is not right of the place has the height that the step has
             // there.
-            let drawn = corners.iter().rev().find(|corner| corner.x <= asked).map_or(0.0, |corner| -corner.y);
-            let counted = values.iter().filter(|value| **value <= asked).count() as f64 / runs as f64;
-            prop_assert!((drawn - counted * 100.0).abs() < 1e-9, "{drawn} at {asked}, counted {counted}");
+            let drawn = corners
+                .iter()
+                .rev()
+                .find(|corner| corner.x <= asked)
+                .map_or(0.0, |corner| -corner.y);
+            let counted =
+                values.iter().filter(|value| **value <= asked).count() as f64 / runs as f64;
+            prop_assert!(
+                (drawn - counted * 100.0).abs() < 1e-9,
+                "{drawn} at {asked}, counted {counted}"
+            );
             for percent in [10_usize, 50, 90, 100] {
                 let needed = (runs * percent).div_ceil(100).max(1);
-                let enough = |limit: &f64| values.iter().filter(|value| *value <= limit).count() >= needed;
+                let enough =
+                    |limit: &f64| values.iter().filter(|value| *value <= limit).count() >= needed;
                 let mut sorted = values.clone();
                 sorted.sort_by(f64::total_cmp);
-                prop_assert_eq!(curve.quantile(percent as f64 / 100.0), sorted.into_iter().find(enough));
+                prop_assert_eq!(
+                    curve.quantile(percent as f64 / 100.0),
+                    sorted.into_iter().find(enough)
+                );
             }
         }
     }

@@ -383,16 +383,22 @@ proptest! {
         let mut recording = example::oscillation(3, 1);
         let summary = &mut recording.summary;
         summary.request_mut().stitching = stitches.into_iter().collect();
-        (summary.request_mut().converged_at_ms, summary.request_mut().quiescent_at_ms, summary.ended_at_ms) = moments;
+        (
+            summary.request_mut().converged_at_ms,
+            summary.request_mut().quiescent_at_ms,
+            summary.ended_at_ms,
+        ) = moments;
         summary.request_mut().reassignments = reassignments;
-summary.verdict = "converged".to_owned();
+        summary.verdict = "converged".to_owned();
         summary.request_mut().welfare = summary.ended_at_ms;
-summary.request_mut().agreement = summary.ended_at_ms;
+        summary.request_mut().agreement = summary.ended_at_ms;
         recording.time_series = Some(time_series);
-recording.bids = Some(bids);
-recording.graph = Some(graph);
+        recording.bids = Some(bids);
+        recording.graph = Some(graph);
         for chart in Chart::ALL {
-            let Some(scene) = chart.compose(&recording) else { continue };
+            let Some(scene) = chart.compose(&recording) else {
+                continue;
+            };
             let svg = paint::svg(&scene).unwrap();
             prop_assert!(roxmltree::Document::parse(&svg).is_ok());
             // A hundred stitches into one small graph may crowd their labels; nothing else may.

@@ -106,10 +106,21 @@ impl History {
         };
 
         let adoptions = changes().filter_map(|change| change.view).counts();
-        let described = adoptions.into_iter().k_smallest_by_key(MAX_DESCRIBED, |(view, adoptions)| (Reverse(*adoptions), *view)).filter_map(|(number, _)| record.view(number)).map(|view| {
-            let description = json!({"holders": view.holders, "welfare": view.welfare, "is_valid": view.valid});
-            (view.number.to_string(), description)
-        });
+        let most_adopted = adoptions
+            .into_iter()
+            .k_smallest_by_key(MAX_DESCRIBED, |(view, adoptions)| {
+                (Reverse(*adoptions), *view)
+            });
+        let described = most_adopted
+            .filter_map(|(number, _)| record.view(number))
+            .map(|view| {
+                let description = json!({
+                    "holders": view.holders,
+                    "welfare": view.welfare,
+                    "is_valid": view.valid,
+                });
+                (view.number.to_string(), description)
+            });
 
         let mut frames = colors.frames();
         if frames.len() > MAX_FRAMES {

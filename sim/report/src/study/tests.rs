@@ -269,9 +269,7 @@ fn a_logarithmic_axis_of_a_parameter_says_so() {
         }
         .compose();
         assert_eq!(clash(&scene), None, "{values:?}");
-        scene
-            .texts()
-            .any(|text| text.text == "(every factor of ten has the same length)")
+        scene.texts().any(|text| text.text == "(log scale)")
     };
     assert!(texts([1.0, 2.0, 100.0]) && !texts([1.0, 2.0, 10.0]));
 }

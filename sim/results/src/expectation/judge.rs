@@ -164,7 +164,8 @@ impl Judge {
             .container
             .len()
             .saturating_mul(outcome.problem.request.len());
-        // Each component has an optimum of its own, and routing looks for a short route, not for welfare.
+        // Each component has an optimum of its own, and routing looks for a short route, not for
+        // welfare.
         let optimum = if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
             None
         } else if needs_optimum(plan) {

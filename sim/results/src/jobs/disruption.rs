@@ -131,8 +131,8 @@ pub(super) fn summarise(
     })
 }
 
-/// How many outages there are, how long they last, and how many messages they cost. `duplicated` says
-/// when jobs ran twice.
+/// How many outages there are, how long they last, and how many messages they cost. `duplicated`
+/// says when jobs ran twice.
 fn statistics(outages: &[&Execution], duplicated: &[(u32, Nanos, Nanos)]) -> DisruptionImpact {
     let lengths = outages.iter().filter_map(|execution| {
         Some((

@@ -382,10 +382,8 @@ impl<'a> Jobs<'a> {
                 let InFlight {
                     to, from, message, ..
                 } = &state.in_flight[position];
-                let (to, from) = (
-                    name(*to),
-                    name(self.container.neighbours(*to)[usize::from(*from)]),
-                );
+                let from = name(self.container.neighbours(*to)[usize::from(*from)]);
+                let to = name(*to);
                 let what = self.nodes.net.summarise(&message.value);
                 match event {
                     Event::Arrives(_) => format!("{to} hears {from}: {what}"),

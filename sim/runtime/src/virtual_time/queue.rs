@@ -195,7 +195,12 @@ mod tests {
                     now = popped.map_or(now, |key| key.at);
                 }
             }
-            for last in model.iter().step_by(10).copied().chain([Key::last_at(Nanos::MAX)]) {
+            for last in model
+                .iter()
+                .step_by(10)
+                .copied()
+                .chain([Key::last_at(Nanos::MAX)])
+            {
                 let found = BTreeSet::from_iter(queue.until(last).map(|(key, _)| key));
                 prop_assert!(found.iter().eq(model.range(..=last)));
             }

@@ -469,22 +469,33 @@ proptest! {
     ) {
         let before = style.scenario(&present, least);
         let stitching = |nodes: &mut dyn Iterator<Item = &String>| {
-            let stitches = present.iter().zip(nodes).map(|((request, _), node)| (request.clone(), text(node)));
+            let stitches = present
+                .iter()
+                .zip(nodes)
+                .map(|((request, _), node)| (request.clone(), text(node)));
             Written::Map(stitches.collect())
         };
         let mut choices = vec![stitching(&mut nodes.iter())];
         if several && stitching(&mut nodes.iter().rev()) != choices[0] {
             choices.push(stitching(&mut nodes.iter().rev()));
         }
-        let reassignments = reassignments.map_or(Written::Null, |reassignments| Written::Number(f64::from(reassignments)));
+        let reassignments = reassignments.map_or(Written::Null, |reassignments| {
+            Written::Number(f64::from(reassignments))
+        });
         let changes = [
             one_of("stitching", &choices),
             bounds("welfare", f64::from(moved), f64::from(moved) + 100.0),
             set(&["reassignments"], reassignments),
             set(&["verdict"], text("exhausted")),
         ];
-        let after = rewrite(&before, &changes).map_err(|error| TestCaseError::fail(format!("{error}\n{before}")))?;
-        prop_assert_eq!(rewrite(&after, &changes).unwrap(), after.clone(), "{}", before);
+        let after = rewrite(&before, &changes)
+            .map_err(|error| TestCaseError::fail(format!("{error}\n{before}")))?;
+        prop_assert_eq!(
+            rewrite(&after, &changes).unwrap(),
+            after.clone(),
+            "{}",
+            before
+        );
         prop_assert_eq!(after.matches('#').count(), before.matches('#').count());
         prop_assert_eq!(after.contains("\r\n"), before.contains("\r\n"));
         prop_assert!(!after.replace("\r\n", "").contains('\r'));

@@ -256,7 +256,9 @@ proptest! {
             let start = place.index(text.len());
             let end = (start + length).min(text.len());
             text.splice(start..end, replacement.chars());
-            if text.is_empty() { text.push(' '); }
+            if text.is_empty() {
+                text.push(' ');
+            }
         }
         let text: String = text.into_iter().collect();
         if let Err(diagnostics) = load(&text) {
@@ -284,7 +286,10 @@ proptest! {
     fn a_written_tree_reads_back_as_the_same_tree(node in nodes()) {
         let text = serde_yaml::to_string(&node).unwrap();
         let again = tree::parse(&text, 0);
-        prop_assert!(again.as_ref().is_ok_and(|again| same(again, &node)), "{text}\n{again:?}");
+        prop_assert!(
+            again.as_ref().is_ok_and(|again| same(again, &node)),
+            "{text}\n{again:?}"
+        );
     }
 }
 

@@ -327,7 +327,9 @@ proptest! {
         let found = evaluate(&source).map(|value| if value.is_finite() { value } else { f64::NAN });
         let expected = tree.value();
         let equal = match (found, expected) {
-            (Some(found), Some(expected)) => found == expected || (found.is_nan() && expected.is_nan()),
+            (Some(found), Some(expected)) => {
+                found == expected || (found.is_nan() && expected.is_nan())
+            }
             (found, expected) => found == expected,
         };
         prop_assert!(equal, "{source}: found {found:?}, expected {expected:?}");

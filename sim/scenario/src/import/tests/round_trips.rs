@@ -134,10 +134,19 @@ proptest! {
     fn graphs_in_gml_and_dot_are_read_as_they_were_written(drawn in drawn()) {
         for (text, format) in [(drawn.gml(), Format::Gml), (drawn.dot(), Format::Dot)] {
             let container = imported(&text, format);
-            prop_assert_eq!(names(&container), drawn.nodes.iter().map(|node| &*node.0).collect::<Vec<_>>());
+            prop_assert_eq!(
+                names(&container),
+                drawn.nodes.iter().map(|node| &*node.0).collect::<Vec<_>>()
+            );
             for (name, rank, load, label) in &drawn.nodes {
-                let found = ["rank", "load", "label"].map(|key| attribute(&container, name, key).cloned());
-                let expected = [Value::Integer(*rank), Value::Float(*load), label.as_str().into()].map(Some);
+                let found =
+                    ["rank", "load", "label"].map(|key| attribute(&container, name, key).cloned());
+                let expected = [
+                    Value::Integer(*rank),
+                    Value::Float(*load),
+                    label.as_str().into(),
+                ]
+                .map(Some);
                 prop_assert_eq!(found, expected);
             }
             prop_assert_eq!(edges(&container), drawn.edges());

@@ -170,18 +170,40 @@ mod tests {
             let targets = slots.first().map_or(0, |(_, worths)| worths.len());
             let offers = slots.iter().map(|(may_stay_empty, merits)| Offers {
                 may_stay_empty: *may_stay_empty,
-                worths: merits.iter().map(|merit| merit.map(|merit| Worth { merit, tie_break: 0 })).collect(),
+                worths: merits
+                    .iter()
+                    .map(|merit| {
+                        merit.map(|merit| Worth {
+                            merit,
+                            tie_break: 0,
+                        })
+                    })
+                    .collect(),
             });
             let taken = assign(&offers.collect::<Vec<_>>(), &capacities[..targets]);
             if let Some(taken) = &taken {
                 for (target, capacity) in capacities.iter().enumerate() {
-                    prop_assert!(taken.iter().filter(|taken| **taken == Some(target)).count() <= *capacity);
+                    prop_assert!(
+                        taken.iter().filter(|taken| **taken == Some(target)).count() <= *capacity
+                    );
                 }
-                prop_assert!(taken.iter().zip(&slots).all(|(target, slot)| target.is_some() || slot.0));
+                prop_assert!(
+                    taken
+                        .iter()
+                        .zip(&slots)
+                        .all(|(target, slot)| target.is_some() || slot.0)
+                );
             }
             let worth = taken.map(|taken| {
-                let pairs = slots.iter().zip(&taken).filter_map(|(slot, taken)| Some((slot, (*taken)?)));
-                pairs.map(|((_, worths), target)| worths[target].expect("what is taken can be taken")).sum()
+                let pairs = slots
+                    .iter()
+                    .zip(&taken)
+                    .filter_map(|(slot, taken)| Some((slot, (*taken)?)));
+                pairs
+                    .map(|((_, worths), target)| {
+                        worths[target].expect("what is taken can be taken")
+                    })
+                    .sum()
             });
             prop_assert_eq!(worth, most(&slots, &capacities));
         }
