@@ -216,7 +216,9 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let options = &shell::options(&overrides);
         let mut exit = exit(result, arguments.random.is_some());
         let mut judgement = Judgement::default();
-        if exit == Exit::Done {
+        // A search that proves nothing can still have seen a wrong outcome.
+        let is_open = result.conclusion == Conclusion::Undecided && !result.interrupted;
+        if result.conclusion.is_proof() || is_open {
             judgement = Judgement::of(plan, result, &registry, &control);
         }
         if judgement.objection().is_some() {

@@ -57,8 +57,9 @@ fn a_check_says_if_an_outcome_breaks_a_condition() {
     let ended = place.run("check --strategy cbba pair.yaml");
     assert!(
         ended.code == Some(1)
-            && ended.output.contains("not valid")
-            && !ended.output.contains("proven"),
+            && ended
+                .output
+                .contains("failed: nodes agree on an outcome that is not valid"),
         "{ended:?}"
     );
 }
