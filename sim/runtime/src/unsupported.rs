@@ -81,7 +81,7 @@ pub enum Unsupported {
     CheckWithoutElection,
     /// A check of a request under `contract_net` with permanent crashes.
     #[error(
-        "under `contract_net`, all nodes must answer a request, so `--crashes` needs `--restarts`"
+        "under `contract_net`, all nodes must respond to a request, so `--crashes` needs `--restarts`"
     )]
     CheckWithoutRestarts,
     /// A check of frameworks.
