@@ -370,7 +370,7 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
 
 def _with_coordinates(values: Mapping[Any, Any]) -> Mapping[Any, Any]:
     """The attributes of a node, with `x`, `y` and `z` in place of a `pos` of two or three numbers."""
-    position = values.get("pos")
+    position: Any = values.get("pos")
     if not (isinstance(position, (list, tuple)) or getattr(position, "ndim", None) == 1):
         return values
     coordinates = dict(zip("xyz", position, strict=False))
