@@ -16,8 +16,9 @@
 //! are then called `left-1` and `right-1`. A node exists from its first mention; this form has no
 //! nodes without edges and no node attributes.
 //!
-//! Any rows of numbers look like edges, so two checks keep other formats from being misread: the
-//! first line must not hold counts that match the file, and all rows must have as many numbers.
+//! Any rows of numbers look like edges, so checks keep other formats from being misread: the first
+//! line must not be a header or hold counts that match the file, and all rows must have as many
+//! numbers.
 
 mod counts;
 
@@ -64,6 +65,12 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             "this line holds the numbers of nodes and edges, but an edge list has only edges";
         let hint = "remove it, and any lines that describe nodes; if it is an edge, add `{}` \
                     after its two nodes or move it down";
+        return Err(ParseError::new(at, message).with_hint(hint));
+    }
+    if let Some(at) = header_above_numbers(text) {
+        let message = "this line has words where all others have numbers, so it is a header, but \
+                       an edge list has none";
+        let hint = "remove it; if it is an edge, add `{}` after its two nodes or move it down";
         return Err(ParseError::new(at, message).with_hint(hint));
     }
     // Some lists mix tabs and spaces. So names have spaces only if a line cannot be read otherwise.
@@ -147,6 +154,29 @@ fn is_comment(line: &str) -> bool {
         .chars()
         .next()
         .is_none_or(|first| matches!(first, '#' | '%'))
+}
+
+/// The byte offset of the first line, if its ends are words and all later edges lead to numbers.
+/// This finds headers with any names, and the problem line of DIMACS (`p sp 4 3`).
+fn header_above_numbers(text: &str) -> Option<usize> {
+    let is_number = |word: &str| word.parse::<u64>().is_ok();
+    let mut offset = 0;
+    let mut lines = text.split_inclusive(['\n', '\r']);
+    let first = lines.find(|line| {
+        offset += line.len();
+        !is_comment(line)
+    })?;
+    if first.contains('{') || first.split_whitespace().take(2).any(is_number) {
+        return None;
+    }
+    let name = first.split_whitespace().next()?;
+    let mut rows = lines.filter(|line| !is_comment(line)).peekable();
+    rows.peek()?;
+    let is_header = rows.all(|row| {
+        let mut words = row.split_whitespace();
+        words.next() != Some(name) && words.next().is_some_and(is_number)
+    });
+    is_header.then_some(offset - first.len())
 }
 
 /// An end of an edge that would have a blank if only tabs separated words.

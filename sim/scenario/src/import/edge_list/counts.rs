@@ -1,6 +1,7 @@
 //! Recognises files that begin with the numbers of nodes and edges, as those of Inet, METIS and
 //! many benchmark collections do. Every line of such a file also passes for an edge.
 
+use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
 use super::is_comment;
@@ -24,7 +25,9 @@ pub(super) fn find(text: &str) -> Option<usize> {
     let matches = |nodes: usize, edges: usize| {
         if edges == 0 {
             false
-        } else if total == edges {
+        } else if total == edges
+            || (edges.checked_mul(2) == Some(total) && is_symmetric(rows.clone()))
+        {
             has_node_count(rows.clone(), nodes)
         } else {
             total.checked_sub(edges) == Some(nodes) && declares_nodes(rows.clone(), nodes)
@@ -44,6 +47,14 @@ fn has_node_count<'t>(edges: impl Iterator<Item = &'t str>, count: usize) -> boo
     let names: FxHashSet<&str> = edges.flat_map(endpoints).collect();
     let is_in_range = |name: &&str| name.parse().is_ok_and(|number: usize| number <= count);
     names.len() == count || names.len() < count && names.iter().all(is_in_range)
+}
+
+/// Whether every edge is listed in both directions.
+fn is_symmetric<'t>(edges: impl Iterator<Item = &'t str>) -> bool {
+    let pairs: FxHashSet<(&str, &str)> = edges
+        .filter_map(|row| endpoints(row).collect_tuple())
+        .collect();
+    pairs.iter().all(|&(from, to)| pairs.contains(&(to, from)))
 }
 
 /// Whether the first `count` rows each name another node, and the rest are edges between these.

@@ -286,6 +286,7 @@ fn a_first_line_with_the_counts_of_the_file_is_not_an_edge() {
         "9 2\r\n1 2 0.5\r\n2 3 0.5\r\n",
         "3 2\nred green\ngreen blue\n",
         "5 5 2\n1 2 0.5\n4 5 0.5\n",
+        "3 2\n0 1\n1 0\n1 2\n2 1\n",
     ] {
         let errors = reported(&format!("# a graph\n{text}"), Format::EdgeList);
         assert!(
@@ -297,6 +298,20 @@ fn a_first_line_with_the_counts_of_the_file_is_not_an_edge() {
 }
 
 #[test]
+fn words_above_numbered_nodes_are_a_header() {
+    for text in [
+        "FromNodeId ToNodeId\n0 1\n1 2\n",
+        "p sp 3 2\na 1 2 7\na 2 3 4\n",
+    ] {
+        let errors = reported(text, Format::EdgeList);
+        assert!(
+            errors.starts_with("graph:1:1: this line has words"),
+            "{text}: {errors}"
+        );
+    }
+}
+
+#[test]
 fn a_first_edge_is_kept_unless_it_matches_the_counts() {
     for text in [
         "1 2\n2 3\n3 1\n",
@@ -304,6 +319,8 @@ fn a_first_edge_is_kept_unless_it_matches_the_counts() {
         "0 1\n1 2\n",
         "4 3\n7 1\n1 2\n2 3\n9 7\n",
         "4 3 {}\n0 1\n1 2\n2 3\n",
+        "3 1\n1 2\n2 3\n",
+        "hub gateway\nhub 1\nhub 2\n",
     ] {
         let container = imported(text, Format::EdgeList);
         assert_eq!(container.edges().len(), text.lines().count(), "{text}");
