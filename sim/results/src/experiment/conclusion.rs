@@ -363,8 +363,23 @@ impl StudySummary {
             None if established.is_empty() && !self.contrasts.is_empty() => {
                 format!("{variants}: {}", self.why_no_title())
             }
-            None => variants,
+            None => match self.variants_that_always_converge() {
+                Some(count) => format!("All runs converge in {count} of {variants}"),
+                None => variants,
+            },
         }
+    }
+
+    /// How many variants converge in all their runs, if some do and others do not.
+    fn variants_that_always_converge(&self) -> Option<usize> {
+        let rates: Option<Vec<f64>> = self
+            .variants
+            .iter()
+            .map(|variant| Some(variant.metrics.get("converged")?.estimate.mean))
+            .collect();
+        let count = rates?.into_iter().filter(|rate| *rate == 1.0).count();
+        let is_finished = self.variants.len() as u64 == self.variants_total;
+        (is_finished && (1..self.variants.len()).contains(&count)).then_some(count)
     }
 
     fn title(&self, effect: &Effect) -> String {
