@@ -108,7 +108,11 @@ fn curtain(plot: Area, end: f64) -> String {
     let height = plot.height();
     let mut elements = String::new();
     let cursor = (style::VERMILLION, 1.0, [(left, 2.0), (end, 2.0)]);
-    let veil = (style::PAPER, 0.75, [(left, right - left), (end, 0.0)]);
+    let veil = (
+        style::PAPER,
+        0.75,
+        [(left, right - left), (end, right - end)],
+    );
     for (color, opacity, [(from_x, from_width), (to_x, to_width)]) in [veil, cursor] {
         let animate = |attribute: &str, from: f64, to: f64| {
             format!(
