@@ -34,12 +34,17 @@ impl MessageRate {
         let bars = histogram
             .sent
             .chunks(usize::try_from(joined).unwrap_or(usize::MAX));
+        let caption = if histogram.sent.iter().all(|sent| *sent == 0) {
+            "Messages sent: none".to_owned()
+        } else {
+            format!("Messages sent per {}", milliseconds(interval_ms))
+        };
         Self {
             interval_ms,
             sent: bars
                 .map(|bins| bins.iter().copied().fold(0, u64::saturating_add))
                 .collect(),
-            caption: format!("Messages sent per {}", milliseconds(interval_ms)),
+            caption,
         }
     }
 }

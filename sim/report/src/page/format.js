@@ -11,12 +11,18 @@ const FORMATS = Array.from(
 );
 
 /**
+ * The nearest double to a half such as 4.145 may lie just below it. This one
+ * does not, so it is rounded as on the command line.
+ */
+const nudged = (value) => value * (1 + 2 * Number.EPSILON);
+
+/**
  * A number with so many significant digits; digits before the decimal point are
  * never dropped.
  */
 export function formatSignificant(value, digits = 3) {
   const places = digits - 1 - Math.floor(Math.log10(Math.abs(value) || 1));
-  return formatNumber(value, Math.min(Math.max(places, 0), 20));
+  return formatNumber(nudged(value), Math.min(Math.max(places, 0), 20));
 }
 
 /** Units of time in microseconds, each for times below a limit. */
@@ -47,7 +53,10 @@ export function formatDuration(micros, whole = micros, digits = 3) {
 export function formatAmount(value) {
   const whole = Math.trunc(Math.abs(value));
   const digits = whole === 0 ? 0 : String(whole).length;
-  return formatNumber(value, Math.max(6 - digits, 0)).replace(/^-0$/, "0");
+  return formatNumber(nudged(value), Math.max(6 - digits, 0)).replace(
+    /^-0$/,
+    "0",
+  );
 }
 
 /** A number with grouped thousands and at most `places` decimals. */
