@@ -552,8 +552,8 @@ fn the_report_says_which_component_the_stitching_belongs_to() {
     tab.press("Home");
     assert_eq!(
         tab.rows("#inspector"),
-        [["x", "A"]],
-        "before the end there is nobody else to be shown"
+        [["x", "D"]],
+        "all views are equally common at first, so the best leads, and nobody else is shown"
     );
     tab.assert_no_errors();
     let run = Run::of(SIXTY, "");
@@ -800,7 +800,9 @@ fn a_link_is_dashed_only_while_it_is_down() {
 fn blue_pixels(tab: &mut Tab) -> u64 {
     let count = "(() => {
         const map = document.getElementById('map');
-        const { data } = map.getContext('2d').getImageData(0, 0, map.width, map.height);
+        const copy = new OffscreenCanvas(map.width, map.height).getContext('2d');
+        copy.drawImage(map, 0, 0);
+        const { data } = copy.getImageData(0, 0, map.width, map.height);
         return new Uint32Array(data.buffer).filter(pixel => pixel === 0xffb27200).length;
     })()";
     tab.value(count).as_u64().expect("a number")

@@ -77,11 +77,9 @@ fn expected(summary: &Json) -> Vec<String> {
         )
     };
     if summary["stitching"].is_object() {
-        let stitched = summary["stitching"].as_object().expect("it is one").len();
-        let held = format!("{stitched} of {}", summary["request_nodes"]);
         return vec![
-            held,
             percent(&summary["agreement"]),
+            summary["welfare"].as_f64().expect("a number").to_string(),
             whole(&summary["messages"]),
         ];
     }

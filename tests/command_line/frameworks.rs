@@ -42,10 +42,13 @@ fn a_controller_that_lets_jobs_wait_for_ever_is_not_the_faster_one() {
         .run(&format!("compare --no-charts --seeds 2 {vary} stuck.yaml"))
         .output;
     assert!(
-        screen.contains("queue: waiting jobs −11") && screen.contains("≥ "),
+        screen.contains("queue: waiting jobs 0 instead of 11") && screen.contains("≥ "),
         "{screen}"
     );
-    assert!(screen.contains("queue: mean wait so far −"), "{screen}");
+    assert!(
+        screen.contains("queue: mean wait so far 46.7 times lower"),
+        "{screen}"
+    );
 }
 
 #[test]

@@ -263,7 +263,11 @@ fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
         workload: {jobs: {web: {demand: {cpu: 1}, replicas: 1000}}, arrivals: {interval: 1s}, \
                 until: {time: 10d}}}";
     let validate = |text: &str| Place::with(&[("it.yaml", text)]).run("validate it.yaml");
-    assert!(validate(text).output.contains("about 864000000 jobs"));
+    assert!(
+        validate(text)
+            .output
+            .contains("too many jobs: about 864000000")
+    );
     assert_eq!(
         validate(&text.replace("interval: 1s}", "interval: 1ms}, order: listed")).code,
         Some(0)

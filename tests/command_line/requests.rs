@@ -178,7 +178,7 @@ request: {{nodes: {{x: {{type: a}}}}}}\nmapping: {{a: a}}\ncredits: 1 + 10 * ssd
     assert!(
         summary["notices"]
             .to_string()
-            .contains("`ssd` of the node `C` is the text `fast`"),
+            .contains("`ssd` of the node `C` is the string `fast`"),
         "{summary}"
     );
 }

@@ -506,7 +506,7 @@ fn malformed_requests_are_answered_with_an_explanation() {
     let large = serving.get(report);
     assert_eq!(large.status, 422);
     assert!(
-        large.body.contains("report.html") && large.body.contains("at most 256 MiB"),
+        large.body.contains("report.html") && large.body.contains("the limit is 256 MiB"),
         "{}",
         large.body
     );

@@ -99,7 +99,7 @@ mod tests {
     #[test]
     fn the_kind_of_auction_is_only_named_for_strategies_that_follow_it() {
         let mut summary = example::recording(2, example::path(2), 1).summary;
-        assert_eq!(summary.strategy_in_words(), "coalition, english auction");
+        assert_eq!(summary.strategy_in_words(), "coalition, English auction");
         summary.strategy = "contract_net".to_owned();
         assert_eq!(summary.strategy_in_words(), "contract_net");
     }

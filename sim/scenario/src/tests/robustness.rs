@@ -82,7 +82,7 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
     );
     let too_dense = reported_soon(&generated("topology: complete, nodes: 20000"));
     assert!(
-        too_dense.contains("about 199990000 edges are too many; at most 100000000 are generated"),
+        too_dense.contains("too many edges: about 199990000, the limit is 100000000"),
         "{too_dense}"
     );
     let text = with(
@@ -91,11 +91,7 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
     assert!(load(&text).is_ok());
     for (nodes, edges, expected) in [
         (10, 100, "too many nodes: 11, the limit is 10"),
-        (
-            100,
-            10,
-            "about 11 edges are too many; at most 10 are generated",
-        ),
+        (100, 10, "too many edges: about 11, the limit is 10"),
     ] {
         let overrides = Overrides {
             generated: Limits { nodes, edges },
