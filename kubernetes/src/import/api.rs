@@ -299,6 +299,9 @@ objects! {
         persistent_volume_reclaim_policy: String,
         node_affinity: VolumeNodes,
         csi: CsiVolume,
+        aws_elastic_block_store: Option<IgnoredAny>,
+        gce_persistent_disk: Option<IgnoredAny>,
+        azure_disk: Option<IgnoredAny>,
     }
     CsiVolume { driver: String }
     CsiNode { drivers: Vec<CsiDriver> }

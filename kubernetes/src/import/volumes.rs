@@ -310,10 +310,11 @@ impl Volumes {
                 }
                 (_, Some(volume)) => {
                     reach.restrict(cluster, |node| reaches(node, volume));
-                    let driver = &volume.spec.csi.driver;
                     // Volumes for many nodes are file systems, which are mounted but not attached.
-                    if !driver.is_empty() && !is_for_many(&volume.spec.access_modes) {
-                        reach.csi_drivers.push(driver.clone());
+                    if let Some(driver) = csi_driver(volume)
+                        && !is_for_many(&volume.spec.access_modes)
+                    {
+                        reach.csi_drivers.push(driver.to_owned());
                     }
                 }
                 _ => {
@@ -577,6 +578,19 @@ pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
         ));
         !is_gone(claim) && volume.is_none_or(|volume| reaches(node, volume))
     })
+}
+
+/// The CSI driver of a volume. Kubernetes hands the in-tree disks of clouds to such drivers, too.
+fn csi_driver(Object { spec, .. }: &Volume) -> Option<&str> {
+    if spec.aws_elastic_block_store.is_some() {
+        Some("ebs.csi.aws.com")
+    } else if spec.gce_persistent_disk.is_some() {
+        Some("pd.csi.storage.gke.io")
+    } else if spec.azure_disk.is_some() {
+        Some("disk.csi.azure.com")
+    } else {
+        Some(spec.csi.driver.as_str()).filter(|driver| !driver.is_empty())
+    }
 }
 
 /// Whether several nodes can mount a volume with these access modes at once.

@@ -422,3 +422,22 @@ fn shrink_says_whether_a_zone_can_still_be_lost() {
         "{line}"
     );
 }
+
+#[test]
+fn in_tree_disks_count_against_the_attach_limit_of_their_csi_driver() {
+    for (source, driver) in [
+        ("awsElasticBlockStore", "ebs.csi.aws.com"),
+        ("gcePersistentDisk", "pd.csi.storage.gke.io"),
+        ("azureDisk", "disk.csi.azure.com"),
+    ] {
+        let drivers = format!("spec: {{drivers: [{{name: {driver}, allocatable: {{count: 1}}}}]}}");
+        let objects = database_on(&["a-0", "a-1"])
+            .replace("csi: {driver: disks.test}", &format!("{source}: {{}}"))
+            + &global("storage.k8s.io/v1", "CSINode", "a-1", &drivers);
+        let (line, code) = verdict(Cluster::with(&["a"], 2), &objects, "lose a-0");
+        assert!(
+            line.contains(&format!("2 volumes of {driver}")) && code == UNDECIDED,
+            "{line}"
+        );
+    }
+}
