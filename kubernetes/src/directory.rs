@@ -191,8 +191,8 @@ pub struct Owner {
     pub quota: Option<QuotaHeadroom>,
     /// What is not simulated for them.
     pub caveats: Vec<Caveat>,
-    /// Whether a pod on an unreachable node is only replaced once that node is deleted.
-    pub awaits_node_deletion: bool,
+    /// Why a pod on an unreachable node only runs again once that node is deleted, if that is so.
+    pub awaits_node_deletion: Option<&'static str>,
     /// Whether it is a StatefulSet with `podManagementPolicy: OrderedReady`.
     pub is_ordered: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.

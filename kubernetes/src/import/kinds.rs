@@ -752,6 +752,25 @@ fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
     gate.or(scheduler.map(|other| format!("left to the scheduler {other}")))
 }
 
+/// Why these replicas do not run elsewhere while their node is unreachable, if they do not.
+fn awaits_node_deletion(
+    workload: &Workload,
+    kind: &str,
+    replicas: &[Replica],
+) -> Option<&'static str> {
+    if kind == "StatefulSet"
+        || workload.waits_for_old_pods(kind)
+        || tolerates_for_ever(&replicas[0].pod.spec, UNREACHABLE)
+    {
+        Some("a pod on an unreachable node is not replaced")
+    } else if replicas.iter().any(|it| it.reach.has_exclusive_disk) {
+        // The old pod never finishes terminating, so the new one gets a Multi-Attach error.
+        Some("its disk stays attached to the unreachable node")
+    } else {
+        None
+    }
+}
+
 /// A kind for all replicas that are alike: first those like the next one, or else as in the
 /// template, then the most. No selector may tell them apart: `selected` has the labels and values
 /// that selectors name.
@@ -883,9 +902,7 @@ fn kinds_of<'o>(
                     .dedup()
                     .cloned()
                     .collect(),
-                awaits_node_deletion: kind == "StatefulSet"
-                    || workload.waits_for_old_pods(kind)
-                    || tolerates_for_ever(&replicas[0].pod.spec, UNREACHABLE),
+                awaits_node_deletion: awaits_node_deletion(workload, kind, &replicas),
                 is_ordered: workload.controller.is_some_and(|it| is_ordered(kind, it)),
                 counts_lost_nodes: !counting.is_empty(),
                 honours_taints: honouring

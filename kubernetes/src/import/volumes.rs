@@ -60,6 +60,8 @@ pub(super) struct VolumeConstraints {
     pub is_unprovisioned: bool,
     /// The CSI driver of each volume that has to be attached to its node.
     pub csi_drivers: Vec<String>,
+    /// Whether its replacement needs a disk that has to be detached from its node first.
+    pub has_exclusive_disk: bool,
     pub caveats: Vec<Caveat>,
 }
 
@@ -275,6 +277,8 @@ impl Volumes {
                     .iter()
                     .any(|mode| mode.contains("Once"))
             });
+            // Only the template of an ephemeral claim has no name.
+            let is_ephemeral = template.is_some_and(|it| it.metadata.name.is_empty());
             let mut assumed = None;
             let mut untied = None;
             match (claim, volume) {
@@ -288,9 +292,7 @@ impl Volumes {
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
-                    // Only the template of an ephemeral claim has no name.
-                    let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
-                        && reach.held.is_none();
+                    let lasts = !is_ephemeral && reach.held.is_none();
                     reach.is_unprovisioned |= lasts && is_read_write_once;
                     untied = (lasts && !is_planned).then(|| {
                         (
@@ -315,6 +317,7 @@ impl Volumes {
                         && !is_for_many(&volume.spec.access_modes)
                     {
                         reach.csi_drivers.push(driver.to_owned());
+                        reach.has_exclusive_disk |= is_read_write_once && !is_ephemeral;
                     }
                 }
                 _ => {

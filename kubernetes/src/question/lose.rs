@@ -1,8 +1,9 @@
 //! Does every workload stay up without some nodes?
 //!
 //! A lost node goes through two phases. While it is unreachable, it still counts for topology
-//! spread constraints, and its StatefulSet pods are not replaced: such pods are *held back*. Once
-//! it is deleted, whatever still has no node is *lost*. An [`Outage`] in either phase is a no.
+//! spread constraints, its StatefulSet pods are not replaced, and its disks stay attached: such
+//! pods are *held back*. Once it is deleted, whatever still has no node is *lost*. An [`Outage`] in
+//! either phase is a no.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -13,7 +14,7 @@ use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use itertools::{Itertools, chain};
 
 use super::caveats::Caveats;
-use super::outage::{AWAITS_DELETION, Loss};
+use super::outage::Loss;
 use super::{
     Answer, CHANGE, Case, Cluster, Error, Group, ORDERS, Outage, Variant, Verdict, map_while, worst,
 };
@@ -234,12 +235,9 @@ impl Impact {
             .transpose()?;
         let on_lost_nodes = evicted.iter().map(|execution| execution.job as usize);
         let held: BTreeSet<usize> = chain(on_lost_nodes, stranded.iter().copied())
-            .filter(|job| owner_of(job).awaits_node_deletion && !lost.contains(job))
+            .filter(|job| owner_of(job).awaits_node_deletion.is_some() && !lost.contains(job))
             .collect();
-        let mut held_groups = cluster.groups(outcome, held.iter().copied(), "held back");
-        for group in &mut held_groups {
-            group.why = format!("{AWAITS_DELETION} until that node is deleted");
-        }
+        let mut held_groups = awaiting_deletion(cluster, outcome, &held);
         if let Some(kept) = &kept {
             let accounted = chain(&lost, &held).copied().collect_vec();
             held_groups.extend(held_by_spread(cluster, kept, &accounted));
@@ -278,6 +276,27 @@ impl Impact {
             caveats,
         })
     }
+}
+
+/// The groups of the jobs that are `held` back until their node is deleted.
+fn awaiting_deletion(
+    cluster: &Cluster,
+    outcome: &JobsOutcome,
+    held: &BTreeSet<usize>,
+) -> Vec<Group> {
+    let reason = |job: &usize| {
+        let kind = outcome.jobs[*job].job.kind as usize;
+        cluster.owner(kind).awaits_node_deletion
+    };
+    let mut groups = Vec::new();
+    for why in held.iter().filter_map(reason).unique() {
+        let jobs = held.iter().copied().filter(|job| reason(job) == Some(why));
+        for mut group in cluster.groups(outcome, jobs, "held back") {
+            group.why = format!("{why} until that node is deleted");
+            groups.push(group);
+        }
+    }
+    groups
 }
 
 /// The pods that topology spread constraints hold back in a run that has `kept` the lost nodes.

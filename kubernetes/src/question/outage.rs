@@ -58,9 +58,6 @@ pub(super) struct Loss<'l> {
     pub held: &'l BTreeSet<usize>,
 }
 
-/// Why the pod of a StatefulSet, or one that is never evicted, is held back.
-pub(super) const AWAITS_DELETION: &str = "a pod on an unreachable node is not replaced";
-
 /// The most reasons against nodes that a cause names.
 const MAX_OBSTACLES: usize = 3;
 
@@ -178,8 +175,10 @@ impl Loss<'_> {
         if owner.is_bare() {
             return NO_CONTROLLER.to_owned();
         }
-        if self.held.contains(&job) {
-            return AWAITS_DELETION.to_owned();
+        if let Some(why) = owner.awaits_node_deletion
+            && self.held.contains(&job)
+        {
+            return why.to_owned();
         }
         if let Some(disk) = cluster.lost_disk(owner, self.nodes) {
             return disk;

@@ -441,3 +441,31 @@ fn in_tree_disks_count_against_the_attach_limit_of_their_csi_driver() {
         );
     }
 }
+
+/// The claim `data`, and its volume with these fields.
+fn bound_data(mode: &str, fields: &str) -> String {
+    let claim =
+        format!("spec: {{volumeName: data, accessModes: [{mode}]}}, status: {{phase: Bound}}");
+    let volume = format!("spec: {{accessModes: [{mode}], {fields}}}");
+    object("v1", "PersistentVolumeClaim", "data", &claim)
+        + &global("v1", "PersistentVolume", "data", &volume)
+}
+
+fn web_with_data() -> String {
+    web_on(&["a-0"]).replace("containers:", &format!("{USES_DATA}, containers:"))
+}
+
+#[test]
+fn a_disk_for_one_node_holds_back_the_pod_of_a_deployment() {
+    let lose = |mode, source| {
+        let objects = web_with_data() + &bound_data(mode, source);
+        verdict(Cluster::with(&["a"], 2), &objects, "lose a-0")
+    };
+    let disk = "csi: {driver: disks.test}";
+    let (line, code) = lose("ReadWriteOnce", disk);
+    let expected = "falls to 0 of 1 pod until the lost nodes are deleted (its disk stays attached \
+                    to the unreachable node)";
+    assert!(line.contains(expected) && code == Some(1), "{line}");
+    assert_eq!(lose("ReadWriteMany", disk).1, Some(0));
+    assert_eq!(lose("ReadWriteOnce", "nfs: {server: files}").1, Some(0));
+}
