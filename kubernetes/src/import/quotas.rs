@@ -119,6 +119,18 @@ impl<'o> Quotas<'o> {
         None
     }
 
+    /// Whether the API server has refused a pod with this message because a quota is used up that
+    /// is counted here.
+    pub fn explains(&self, pod: &Pod, message: &str) -> bool {
+        let Some((_, rest)) = message.split_once("exceeded quota: ") else {
+            return false;
+        };
+        let name = rest.split_once(',').map_or(rest, |(name, _)| name);
+        self.left
+            .iter()
+            .any(|(quota, _)| quota.metadata.name == name && covers(quota, pod))
+    }
+
     /// A quota that would reject the replacement of a pod even after that pod is gone.
     pub fn exceeded_by(&self, pod: &Pod) -> Option<&'o str> {
         let mut quotas = self.left.iter().filter(|(quota, _)| covers(quota, pod));

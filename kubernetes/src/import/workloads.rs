@@ -477,12 +477,19 @@ fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
 
 /// Whether the cluster refuses to create the pods of a controller.
 pub(super) fn is_refused(controller: &Controller) -> bool {
+    refusal(controller).is_some()
+}
+
+/// The message with which the cluster refuses to create the pods of a controller, if it does.
+pub(super) fn refusal(controller: &Controller) -> Option<&str> {
     let mut failures = controller
         .status
         .conditions
         .iter()
         .filter(|state| state.r#type == "ReplicaFailure");
-    failures.any(|state| state.status == "True" && state.reason == "FailedCreate")
+    failures
+        .find(|state| state.status == "True" && state.reason == "FailedCreate")
+        .map(|state| state.message.as_str())
 }
 
 /// Whether a controller creates and deletes a pod only when all with lower numbers are ready.

@@ -469,3 +469,34 @@ fn a_disk_for_one_node_holds_back_the_pod_of_a_deployment() {
     assert_eq!(lose("ReadWriteMany", disk).1, Some(0));
     assert_eq!(lose("ReadWriteOnce", "nfs: {server: files}").1, Some(0));
 }
+
+#[test]
+fn pods_that_the_cluster_refuses_may_not_be_replaced_unless_a_known_quota_is_why() {
+    let cluster = |message: &str| {
+        let mut cluster = Cluster::with(&["a"], 2)
+            .deploy("web", cores("1"), &["a-0"])
+            .deploy("api", cores("1"), &["a-1", "a-1"]);
+        cluster.items[2]["spec"]["replicas"] = 2.into();
+        cluster.items[2]["status"] = json!({"conditions": [{
+            "type": "ReplicaFailure", "status": "True", "reason": "FailedCreate",
+            "message": message,
+        }]});
+        cluster
+    };
+    let forbidden = "violates PodSecurity";
+    let (line, code) = verdict(cluster(forbidden), "", "lose a-0");
+    assert!(
+        line.contains("refuses to create pods of web") && code == UNDECIDED,
+        "{line}"
+    );
+    let groups = &json_about(cluster(forbidden), "", "shrink")["cases"][0]["groups"];
+    assert_eq!(
+        [&groups[1]["state"], &groups[1]["names"]],
+        [&json!("not tried"), &json!(["a-0"])]
+    );
+
+    let exceeded = "exceeded quota: team, requested: pods=1";
+    let lose = |objects: &str| verdict(cluster(exceeded), objects, "lose a-0").1;
+    assert_eq!(lose(""), UNDECIDED);
+    assert_eq!(lose(&quota("spec: {hard: {pods: 3}}")), Some(0));
+}

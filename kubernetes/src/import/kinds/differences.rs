@@ -17,7 +17,7 @@ use crate::import::objects::NAMESPACE_NAME;
 use crate::import::objects::{Identity, Objects, identity};
 use crate::import::quantity::exceeds;
 use crate::import::quotas::Quotas;
-use crate::import::workloads::{Workload, is_ordered, is_refused};
+use crate::import::workloads::{Workload, is_ordered, is_refused, refusal};
 
 /// The labels that tell the pods of a StatefulSet apart.
 const POD_NAMES: [&str; 2] = [
@@ -562,6 +562,17 @@ pub(super) fn unsimulated_control(
                 "the ResourceQuota {quota} is violated already, and may reject new pods of {name}"
             )
         });
+    // A lost pod frees its share of a quota, but any other refusal may hit its replacement.
+    let refused = workload
+        .controller
+        .and_then(refusal)
+        .filter(|message| !quotas.explains(model, message))
+        .map(|_| {
+            format!(
+                "the cluster refuses to create pods of {name} (ReplicaFailure; `kubectl describe` \
+                 says why), so it may not replace them"
+            )
+        });
     let namespace_selectors = model
         .spec
         .pod_terms()
@@ -583,6 +594,7 @@ pub(super) fn unsimulated_control(
         (Some(Doubt::IfPlaced), configuration),
         (Some(Doubt::IfMoved), controller),
         (Some(Doubt::IfMoved), quota),
+        (Some(Doubt::IfMoved), refused),
         (Some(Doubt::IfPlaced), namespaces.clone()),
         (Some(Doubt::IfPending), namespaces),
     ];
