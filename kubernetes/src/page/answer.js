@@ -62,14 +62,16 @@ function scarcest(map) {
 
 /** The first two numbers of the page, each as a value and what it counts. */
 function countsOf({ yes, about, numbers, groups, outages }) {
+  // A workload may have an outage in either phase of a loss.
+  const workloads = new Set(outages?.map(({ of }) => of)).size;
   const known = (number) => (yes === null ? "?" : formatNumber(number));
   const all = (number, what) => [formatNumber(number), what];
   switch (QUESTION) {
     case "lose":
       return [
         [
-          known(outages.length),
-          `${outages.length === 1 ? "workload is" : "workloads are"} down or below budget without ${about}`,
+          known(workloads),
+          `${workloads === 1 ? "workload is" : "workloads are"} down or below budget without ${about}`,
         ],
         [
           known(numbers.lost),

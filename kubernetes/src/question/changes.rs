@@ -64,11 +64,17 @@ impl Answer {
     /// Whether an outage is deeper than any that its workload had before, or one more than it had.
     /// Pods move all the time, so one that has only moved to another case is no news.
     fn is_worse(&self, case: &Case, outage: &Outage, earlier: &Self) -> bool {
-        let depth = |outage: &Outage| (outage.left, outage.until_deleted);
         let before = earlier.outages_of(&outage.of);
-        let is_deeper = before.iter().all(|(_, known)| depth(outage) < depth(known));
+        // An outage that ends when the nodes are deleted is no precedent for one that lasts.
+        let is_deeper = before
+            .iter()
+            .filter(|(_, known)| outage.until_deleted || !known.until_deleted)
+            .all(|(_, known)| outage.left < known.left);
         let is_new = before.iter().all(|(known, _)| known.about != case.about);
-        is_deeper || is_new && self.outages_of(&outage.of).len() > before.len()
+        let cases = |outages: &[(&Case, &Outage)]| {
+            outages.iter().unique_by(|(case, _)| &case.about).count()
+        };
+        is_deeper || is_new && cases(&self.outages_of(&outage.of)) > cases(&before)
     }
 
     fn outages_of(&self, workload: &str) -> Vec<(&Case, &Outage)> {

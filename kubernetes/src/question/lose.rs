@@ -14,7 +14,7 @@ use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use itertools::{Itertools, chain};
 
 use super::caveats::Caveats;
-use super::outage::Loss;
+use super::outage::{Loss, workloads};
 use super::{
     Answer, CHANGE, Case, Cluster, Error, Group, ORDERS, Outage, Variant, Verdict, map_while, worst,
 };
@@ -106,7 +106,7 @@ pub(super) fn try_loss(
         };
         trials.push(try_orders(cluster, name, variant, doubts.clone())?);
     }
-    let severity = |Trial { case, .. }: &Trial| (case.outages.len(), case.numbers[LOST]);
+    let severity = |Trial { case, .. }: &Trial| (workloads(&case.outages), case.numbers[LOST]);
     let moment = worst(&trials, severity).0;
     Ok(trials.swap_remove(moment as usize))
 }
@@ -125,7 +125,7 @@ fn try_orders(
     let impacts = map_while(&orders, |order| {
         Impact::of(cluster, &in_order(*order)).map(Some)
     })?;
-    let severity = |impact: &Impact| (impact.outages.len(), impact.lost, impact.held_back);
+    let severity = |impact: &Impact| (workloads(&impact.outages), impact.lost, impact.held_back);
     let certain = |impact: &Impact| impact.outages.iter().any(|it| it.is_certain);
     let (order, impact) = worst(&impacts, |impact| (certain(impact), severity(impact)));
     for impact in &impacts {
@@ -249,11 +249,17 @@ impl Impact {
                 ..deleted
             };
             for outage in unreachable.outages() {
-                if outages.iter().all(|known| known.of != outage.of) {
-                    outages.push(Outage {
-                        until_deleted: true,
-                        ..outage
-                    });
+                let outage = Outage {
+                    until_deleted: true,
+                    ..outage
+                };
+                // A workload may fall further at first than for good, and then both are news.
+                match outages.iter().position(|known| known.of == outage.of) {
+                    None => outages.push(outage),
+                    Some(known) if outage.left < outages[known].left => {
+                        outages.insert(known, outage);
+                    }
+                    Some(_) => {}
                 }
             }
         }
@@ -399,10 +405,10 @@ pub(super) fn outage_in_words(case: &Case, outages: &[Outage]) -> String {
     match outages {
         [] | [_] => words,
         [_, other] => format!("{words}; {other}"),
-        [_, others @ ..] => format!(
-            "{words}; {} more workloads fall to zero or below their budget",
-            others.len()
-        ),
+        _ => match workloads(outages) - 1 {
+            1 => format!("{words}; 1 more workload falls to zero or below its budget"),
+            more => format!("{words}; {more} more workloads fall to zero or below their budget"),
+        },
     }
 }
 
@@ -428,7 +434,7 @@ fn verdict_in_words(cases: &[Case]) -> String {
     let failing = cases
         .iter()
         .filter(|case| case.verdict == Verdict::No)
-        .sorted_by_key(|case| Reverse((case.outages.len(), case.numbers[LOST])))
+        .sorted_by_key(|case| Reverse((workloads(&case.outages), case.numbers[LOST])))
         .collect_vec();
     let undecided = undecided_in_words(cases);
     if let [worst, others @ ..] = &failing[..] {

@@ -47,6 +47,11 @@ impl fmt::Display for Outage {
     }
 }
 
+/// How many workloads have these outages. Each may have one in either phase of a loss.
+pub(super) fn workloads(outages: &[Outage]) -> usize {
+    outages.iter().unique_by(|outage| &outage.of).count()
+}
+
 /// The pods of a run in which nodes are lost.
 pub(super) struct Loss<'l> {
     pub cluster: &'l Cluster<'l>,
@@ -157,12 +162,14 @@ impl Loss<'_> {
                 || self.cluster.is_hopeless(self.outcome, kind, &fits)
         };
         let mut down = tallies.iter().flat_map(|tally| &tally.down);
+        // Pods that are held back are why an outage is deeper until the nodes are deleted.
+        let example = down.clone().min_by_key(|job| !self.held.contains(job))?;
         Some(Outage {
             of,
             before,
             left,
             budget,
-            cause: self.cause(*down.clone().next()?),
+            cause: self.cause(*example),
             until_deleted: false,
             is_certain: down.all(is_certain),
         })

@@ -500,3 +500,46 @@ fn pods_that_the_cluster_refuses_may_not_be_replaced_unless_a_known_quota_is_why
     assert_eq!(lose(""), UNDECIDED);
     assert_eq!(lose(&quota("spec: {hard: {pods: 3}}")), Some(0));
 }
+
+/// The first line and the exit code of a question about the objects `now`, against its answer
+/// about those `before`.
+fn verdict_against(
+    cluster: impl Fn() -> Cluster,
+    [before, now]: [&str; 2],
+    question: &str,
+) -> (String, Option<i32>) {
+    let earlier = json_about(cluster(), before, question);
+    let place = cluster().place();
+    std::fs::write(place.path("more.yaml"), now).unwrap();
+    std::fs::write(place.path("earlier.json"), earlier.to_string()).unwrap();
+    let ended = place.run(&format!(
+        "ask {question} -f cluster.json -f more.yaml --against earlier.json"
+    ));
+    let line = ended.output.lines().next().unwrap_or_default();
+    (line.to_owned(), ended.code)
+}
+
+#[test]
+fn a_lasting_outage_does_not_hide_a_deeper_one_before_the_nodes_are_deleted() {
+    let cluster = || Cluster::with(&["a"], 2);
+    let with_budget = |nodes| database_on(nodes) + &budget_of_db(3);
+    let held = with_budget(&["a-0"; 3]);
+    let both = held.clone() + &web_on(&["a-1"; 2]);
+    let lasting = with_budget(&["a-0", "a-1", "a-1"]) + &web_on(&["a-1"; 2]);
+
+    let (line, _) = verdict(cluster(), &both, "lose a-0");
+    let expected = "falls to 0 of 3 pods until the lost nodes are deleted (a pod on an \
+                    unreachable node is not replaced); statefulset/db -n shop falls to 2 of 3";
+    assert!(line.contains(expected), "{line}");
+
+    for (before, now, expected) in [
+        (&lasting, &both, 1),
+        (&held, &both, 1),
+        (&both, &both, 0),
+        (&both, &held, 0),
+        (&both, &lasting, 0),
+    ] {
+        let (line, code) = verdict_against(cluster, [before, now], "lose a-0");
+        assert_eq!(code, Some(expected), "{line}");
+    }
+}
