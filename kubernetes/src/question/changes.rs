@@ -38,17 +38,22 @@ impl Answer {
         if self.verdict != Verdict::No {
             return;
         }
-        let regression = self.cases.iter().find_map(|case| {
-            let worse = case
-                .outages
-                .iter()
-                .filter(|it| self.is_worse(case, it, earlier));
-            let worse = worse.cloned().collect_vec();
-            (!worse.is_empty()).then(|| lose::outage_in_words(case, &worse))
-        });
+        let news = |was_undecided: bool| {
+            self.cases.iter().find_map(|case| {
+                let worse = case
+                    .outages
+                    .iter()
+                    .filter(|it| self.is_worse(case, it, earlier))
+                    .filter(|it| earlier.leaves_open(case, it) == was_undecided);
+                let worse = worse.cloned().collect_vec();
+                (!worse.is_empty()).then(|| lose::outage_in_words(case, &worse))
+            })
+        };
         let has_outages = self.cases.iter().any(|case| !case.outages.is_empty());
-        if let Some(regression) = regression {
+        if let Some(regression) = news(false) {
             self.answer = format!("No, worse than before: {regression}.");
+        } else if let Some(outage) = news(true) {
+            self.answer = format!("No: {outage}. This was undecided before.");
         } else if !has_outages && (earlier.verdict != Verdict::No || self.more_wait(earlier)) {
             // `pending` and `fit` say what is wrong already.
         } else if let Some(undecided) = lose::undecided_in_words(&self.cases) {
@@ -75,6 +80,15 @@ impl Answer {
             outages.iter().unique_by(|(case, _)| &case.about).count()
         };
         is_deeper || is_new && cases(&self.outages_of(&outage.of)) > cases(&before)
+    }
+
+    /// Whether this answer could not tell what becomes of the workload of a later outage.
+    fn leaves_open(&self, case: &Case, outage: &Outage) -> bool {
+        self.cases.iter().any(|own| {
+            own.about == case.about
+                && !own.doubts.is_empty()
+                && own.outages.iter().all(|known| known.of != outage.of)
+        })
     }
 
     fn outages_of(&self, workload: &str) -> Vec<(&Case, &Outage)> {

@@ -543,3 +543,15 @@ fn a_lasting_outage_does_not_hide_a_deeper_one_before_the_nodes_are_deleted() {
         assert_eq!(code, Some(expected), "{line}");
     }
 }
+
+#[test]
+fn a_no_is_not_called_worse_than_an_answer_that_could_not_tell() {
+    let before = web_with_data();
+    let now = before.clone() + &bound_data("ReadWriteOnce", "csi: {driver: disks.test}");
+    let (line, code) = verdict_against(|| Cluster::with(&["a"], 2), [&before, &now], "lose a-0");
+    assert!(
+        line.starts_with("No: if node a-0") && line.ends_with("This was undecided before."),
+        "{line}"
+    );
+    assert_eq!(code, Some(1));
+}
