@@ -1173,6 +1173,12 @@ fn an_answer_names_a_daemon_set_that_has_no_pod_left() {
             is_named,
             "{text}"
         );
+        let first_sentence = text.split('.').next().unwrap();
+        assert_eq!(
+            first_sentence.contains("except for DaemonSets"),
+            is_named,
+            "{text}"
+        );
     }
 }
 

@@ -42,7 +42,10 @@ pub fn lose(cluster: &Cluster, domains: &[(String, Vec<ContainerId>)]) -> Result
         alike = std::cmp::min_by_key(alike, trial.alike, |it| it.iter().filter(|is| **is).count());
         cases.push(trial.case);
     }
-    let mut sentence = verdict_in_words(&cases);
+    let daemons = domains
+        .iter()
+        .find_map(|(name, nodes)| without_daemons(cluster, name, nodes));
+    let mut sentence = verdict_in_words(&cases, daemons.is_some());
     if cases.iter().all(|case| case.doubts.is_empty()) {
         sentence += &consequences(&cases, preempted);
     }
@@ -60,11 +63,7 @@ pub fn lose(cluster: &Cluster, domains: &[(String, Vec<ContainerId>)]) -> Result
         1 => " 1 pod waits already, and does not count.".to_owned(),
         pods => format!(" {pods} pods wait already, and do not count."),
     };
-    sentence.extend(
-        domains
-            .iter()
-            .find_map(|(name, nodes)| without_daemons(cluster, name, nodes)),
-    );
+    sentence.extend(daemons);
     let moments = cases
         .iter()
         .filter(|case| case.numbers[LOST] > 0)
@@ -430,7 +429,9 @@ pub(super) fn undecided_in_words(cases: &[Case]) -> Option<String> {
     Some(words)
 }
 
-fn verdict_in_words(cases: &[Case]) -> String {
+/// A DaemonSet serves its own nodes, so it is no outage if it ends with them. But a yes must not
+/// claim that it runs.
+fn verdict_in_words(cases: &[Case], ends_daemon_set: bool) -> String {
     let failing = cases
         .iter()
         .filter(|case| case.verdict == Verdict::No)
@@ -467,7 +468,12 @@ fn verdict_in_words(cases: &[Case]) -> String {
         },
         _ => "all pods run again".to_owned(),
     };
-    format!("Yes: {condition}, {result}.")
+    let exception = if ends_daemon_set {
+        ", except for DaemonSets"
+    } else {
+        ""
+    };
+    format!("Yes{exception}: {condition}, {result}.")
 }
 
 /// How many pods are lost, preempted and held back.

@@ -111,7 +111,9 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> Result<Answer, Er
     let mut groups = by_node_group(cluster, &gone);
     let mut sentence = format!("Cannot tell which nodes can go: {}.", caveats.reason());
     if verdict == Verdict::Yes {
-        sentence = result_in_words(all, &groups, least, blockers.len());
+        let ends_daemon_set =
+            !gone.is_empty() && lose::without_daemons(cluster, "these nodes", &gone).is_some();
+        sentence = result_in_words(all, &groups, least, blockers.len(), ends_daemon_set);
         if is_interrupted {
             sentence += " The search was interrupted.";
         } else if !gone.is_empty() {
@@ -188,7 +190,7 @@ fn blocked_nodes(cluster: &Cluster, blockers: &BTreeMap<ContainerId, Blocker>) -
 }
 
 /// How many nodes can go, and how far that may be from the `least` that any solution needs.
-fn result_in_words(all: usize, groups: &[Group], least: usize, blocked: usize) -> String {
+fn result_in_words(all: usize, groups: &[Group], least: usize, blocked: usize, ends_daemon_set: bool) -> String {
     let gone: usize = groups.iter().map(|group| group.count as usize).sum();
     let left = all - gone;
     let mut words = match gone {
@@ -205,7 +207,15 @@ fn result_in_words(all: usize, groups: &[Group], least: usize, blocked: usize) -
             } else {
                 String::new()
             };
-            format!("{gone} of {all} nodes can go{shares}: everything runs on the other {left}.")
+            let exception = if ends_daemon_set {
+                "except for DaemonSets, "
+            } else {
+                ""
+            };
+            format!(
+                "{gone} of {all} nodes can go{shares}: {exception}everything runs on the other \
+                 {left}."
+            )
         }
     };
     if blocked > 0 {
