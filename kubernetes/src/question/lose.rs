@@ -53,11 +53,13 @@ pub fn lose(cluster: &Cluster, domains: &[(String, Vec<ContainerId>)]) -> Result
         .iter()
         .flat_map(|(_, nodes)| stranded(cluster, &before, nodes))
         .collect();
+    let stuck = stuck(cluster, &before);
     let pending = before
         .jobs
         .iter()
         .enumerate()
-        .filter(|(job, record)| record.state != JobState::Running && !stranded.contains(job));
+        .filter(|(job, record)| record.state != JobState::Running || stuck.contains(job))
+        .filter(|(job, _)| !stranded.contains(job));
     sentence += &match pending.count() {
         0 => String::new(),
         1 => " 1 pod waits already, and does not count.".to_owned(),
@@ -205,6 +207,11 @@ impl Impact {
         let owner_of = |job: &usize| cluster.owner(outcome.jobs[*job].job.kind as usize);
         let stranded = &stranded(cluster, outcome, &variant.lost);
         let (mut displaced, mut lost) = cluster.displaced(outcome);
+        // Only the simulation has moved the pods of another dead node onto the lost ones.
+        let mut waiting = stuck(cluster, outcome);
+        waiting.retain(|job| displaced.contains(job) && !stranded.contains(job));
+        displaced.retain(|job| !waiting.contains(job));
+        lost.retain(|job| !waiting.contains(job));
         for job in stranded {
             if displaced.insert(*job) && outcome.jobs[*job].state != JobState::Running {
                 lost.push(*job);
@@ -214,6 +221,7 @@ impl Impact {
             .interrupted
             .iter()
             .filter(|execution| execution.ended >= CHANGE)
+            .filter(|execution| !waiting.contains(&(execution.job as usize)))
             .partition(|execution| execution.is_preempted);
 
         let deleted = Loss {
@@ -238,7 +246,7 @@ impl Impact {
             .collect();
         let mut held_groups = awaiting_deletion(cluster, outcome, &held);
         if let Some(kept) = &kept {
-            let accounted = chain(&lost, &held).copied().collect_vec();
+            let accounted = chain!(&lost, &held, &waiting).copied().collect_vec();
             held_groups.extend(held_by_spread(cluster, kept, &accounted));
         }
         if !held_groups.is_empty() {
@@ -344,6 +352,16 @@ fn stranded(cluster: &Cluster, outcome: &JobsOutcome, nodes: &[ContainerId]) -> 
     jobs.positions(|(record, position)| {
         let mut stranded = cluster.owner(record.job.kind as usize).stranded.iter();
         stranded.any(|(own, node)| *own == position && names.contains(&node.as_str()))
+    })
+    .collect()
+}
+
+/// The jobs of pods that are down with their node already, and that no controller replaces yet.
+fn stuck(cluster: &Cluster, outcome: &JobsOutcome) -> BTreeSet<usize> {
+    let jobs = outcome.jobs.iter().zip(cluster.positions(outcome));
+    jobs.positions(|(record, position)| {
+        let owner = cluster.owner(record.job.kind as usize);
+        owner.is_stranded(position) && owner.not_ready.contains(&position)
     })
     .collect()
 }

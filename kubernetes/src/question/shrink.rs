@@ -190,7 +190,13 @@ fn blocked_nodes(cluster: &Cluster, blockers: &BTreeMap<ContainerId, Blocker>) -
 }
 
 /// How many nodes can go, and how far that may be from the `least` that any solution needs.
-fn result_in_words(all: usize, groups: &[Group], least: usize, blocked: usize, ends_daemon_set: bool) -> String {
+fn result_in_words(
+    all: usize,
+    groups: &[Group],
+    least: usize,
+    blocked: usize,
+    ends_daemon_set: bool,
+) -> String {
     let gone: usize = groups.iter().map(|group| group.count as usize).sum();
     let left = all - gone;
     let mut words = match gone {

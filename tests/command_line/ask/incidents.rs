@@ -187,3 +187,19 @@ fn the_pod_of_a_silent_node_does_not_make_up_for_another_lost_one() {
     let (text, _) = super::answer(&place, "lose a-0 a-1");
     assert!(text.contains("1 of 2 pods does not run again"), "{text}");
 }
+
+#[test]
+fn a_pod_that_is_stuck_on_a_silent_node_is_not_lost_with_another_node() {
+    let set = saved(&controller("StatefulSet", "db", "cpu: 3", ["", ""]));
+    let stuck = pod("db-0", ("StatefulSet", "db"), (3, "a-0"), RUNS).replace(
+        "phase: Running",
+        "phase: Running, conditions: [{type: Ready, status: 'False'}]",
+    );
+    // The simulation moves it to the empty node, and from there to the other one if that has room.
+    for web in [&["a-2"][..], &["a-2"; 2]] {
+        let objects = [set.as_str(), &stuck, &web_on(web)].concat();
+        let (text, _) = ask_about(with_a_silent_node(), &objects, "lose a-1");
+        let expected = "Yes: if node a-1 is lost, no pod has to move. 1 pod waits already";
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
