@@ -529,3 +529,30 @@ workload: {seed: 5, order: listed, jobs: {web: {demand: {cpu: 1}}}}";
         Some(2)
     );
 }
+
+#[test]
+fn a_run_that_does_not_reach_the_outcome_is_no_reason_to_succeed() {
+    let scenario = "version: 1\nname: it
+container: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]}
+request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}}}\nmapping: {t: a}
+network: {latency: 10ms}
+expect: {stitching: {x: B}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let check = |options: &str| place.run(&format!("check it.yaml {options}"));
+
+    let right = check("--set run.until.time=1ms");
+    assert_eq!(right.code, Some(0), "{right:?}");
+
+    let wrong = check("--set run.until.time=1ms --set expect.stitching.x=A");
+    assert!(
+        wrong.code == Some(1) && wrong.output.contains("not the expected one"),
+        "{wrong:?}"
+    );
+
+    // Not even the lifted limit lets a message arrive.
+    let unknown = check("--set network.latency=40000000s");
+    assert!(
+        unknown.code == Some(1) && unknown.output.contains("cannot tell"),
+        "{unknown:?}"
+    );
+}

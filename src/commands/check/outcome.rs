@@ -3,7 +3,7 @@
 
 use huddle_sim::Registry;
 use huddle_sim::model::Stitching;
-use huddle_sim::plan::{Plan, RuntimeKind};
+use huddle_sim::plan::{self, Plan, RuntimeKind};
 use huddle_sim::record::{ExpectationSummary, Measured, Summary};
 use huddle_sim::results::{summarise, violations};
 use huddle_sim::runtime::Control;
@@ -29,12 +29,21 @@ const DECIDED_BY_OUTCOME: [&str; 11] = [
 /// Enough for the exact solver to find any stitching of a problem that can be checked.
 const SOLVER_STEPS: u64 = 100_000;
 
+/// The limits for a witness that those of the scenario have stopped: a year, and far more messages
+/// than a problem that can be checked needs.
+const WITNESS_LIMITS: plan::Limits = plan::Limits {
+    time: 365 * 24 * 3_600 * 1_000_000_000,
+    messages: 1_000_000,
+};
+
 /// What is wrong with the outcome of a check that has found no counterexample.
 #[derive(Default)]
 pub struct Judgement {
     is_invalid: bool,
     /// Whether nothing is stitched, though something could be. Nodes that never bid agree, too.
     is_vacuous: bool,
+    /// Whether the outcome decides an expectation, but no run was found to judge it by.
+    lacks_witness: bool,
     /// The expectations that the outcome does not meet.
     pub unmet: Vec<ExpectationSummary>,
     /// The keys of the expectations about which the check says nothing.
@@ -70,12 +79,22 @@ impl Judgement {
             .iter()
             .any(|end| !broken_conditions(plan, end).is_empty());
         judgement.is_vacuous = intact.is_some_and(|end| is_vacuous(plan, end));
-        if let Some(summary) = witness(plan, intact, registry, control) {
+        let is_decided = |key: &str| DECIDED_BY_OUTCOME.contains(&key);
+        // The check knows no limits, so its outcome may lie beyond those of the scenario.
+        let summary = [plan.run.until, WITNESS_LIMITS]
+            .into_iter()
+            .find_map(|until| witness(plan, until, intact, registry, control));
+        if let Some(summary) = summary {
             judgement.is_invalid |= !summary.request().valid;
-            let is_decided = |key: &str| DECIDED_BY_OUTCOME.contains(&key);
             judgement.unchecked.retain(|key| !is_decided(key));
             judgement.unmet = summary.expectations;
             judgement.unmet.retain(|it| !it.ok && is_decided(&it.name));
+        } else {
+            // Where runs do not end, the check fails anyway, and for a better reason.
+            let have_all_ended = result.conclusion.is_proof()
+                || result.random_search.is_some_and(|it| it.unfinished == 0);
+            judgement.lacks_witness =
+                have_all_ended && judgement.unchecked.iter().any(|key| is_decided(key));
         }
         judgement
     }
@@ -88,6 +107,8 @@ impl Judgement {
             Some("nodes agree on an outcome that is not the expected one")
         } else if self.is_vacuous {
             Some("nodes agree to stitch nothing, although a stitching exists")
+        } else if self.lacks_witness {
+            Some("cannot tell whether the outcome is the expected one: a simulated run misses it")
         } else {
             None
         }
@@ -122,12 +143,14 @@ fn is_vacuous(plan: &Plan, end: &FinalViews) -> bool {
 /// has not: with `--links fifo`, a run may still reorder messages.
 fn witness(
     plan: &Plan,
+    until: plan::Limits,
     checked: Option<&FinalViews>,
     registry: &Registry,
     control: &Control,
 ) -> Option<Summary> {
     let mut plan = plan.clone();
     plan.run.runtime = RuntimeKind::Virtual;
+    plan.run.until = until;
     let seed = plan.run.seed;
     let outcome = registry.run(&plan, seed, None, control).ok()?;
     let request = outcome.request();
