@@ -908,7 +908,7 @@ fn fields_with_the_same_last_key_are_told_apart() {
 }
 
 #[test]
-fn the_number_farthest_from_the_first_is_tested_and_a_title_does_not_speak_for_the_others() {
+fn of_many_numbers_only_the_farthest_is_tested_and_a_title_does_not_speak_for_the_others() {
     let study = |values: &str| {
         let line = compared(
             APART,
@@ -916,11 +916,16 @@ fn the_number_farthest_from_the_first_is_tested_and_a_title_does_not_speak_for_t
         );
         serde_json::from_str::<serde_json::Value>(&line).expect("it is JSON")["study"].take()
     };
-    let [three, two] = ["50s,90s,60s", "50s,60s"].map(study);
-    assert_eq!(three["contrasts"][0]["to"], "90s");
+    let [six, three, two] = ["50s,90s,60s,61s,62s,63s", "50s,90s,60s", "50s,60s"].map(study);
+    assert_eq!(six["contrasts"][0]["to"], "90s");
+    assert_eq!(
+        six["headline"],
+        "6 variants: no significant difference from time 50s, but not all values were tested"
+    );
+    assert_eq!(three["contrasts"][1]["to"], "60s");
     assert_eq!(
         three["headline"],
-        "3 variants: no significant difference, but not all values were tested"
+        "3 variants: no significant difference from time 50s"
     );
     assert_eq!(two["headline"], "2 variants: no significant difference");
 }

@@ -16,7 +16,7 @@ use huddle_problem::metric::{self, Better, Metric, Unit};
 use huddle_problem::wording::{count, counted, decimal, list};
 use itertools::{Itertools, chain};
 
-use super::contrast::{Contrast, MetricContrast};
+use super::contrast::{Contrast, MetricContrast, SCENARIO};
 use super::results::StudySummary;
 use super::statistics::{Difference, Estimate, Ratio, Test};
 use super::{CONTENDER, TRAFFIC};
@@ -105,6 +105,16 @@ fn largest_first<'a>(effects: impl Iterator<Item = Effect<'a>>) -> std::vec::Int
     effects.sorted_by(|one, other| other.size().total_cmp(&one.size()))
 }
 
+/// By how much the shares of converged or of valid runs differ, whichever is more.
+fn failure_gap(contrast: &Contrast) -> f64 {
+    ["converged", "valid"]
+        .iter()
+        .filter_map(|key| contrast.metrics.get(*key))
+        .map(|rate| (rate.to - rate.from).abs())
+        .fold(0.0, f64::max)
+}
+
+#[derive(Clone)]
 struct Sentence {
     /// The size of its largest established effect; 0 without one.
     size: f64,
@@ -133,8 +143,8 @@ impl StudySummary {
     }
 
     /// The sentences about two values of a field, given their contrast at each combination of the
-    /// other fields: one about the combination with the largest effect, and one if the order of
-    /// the two values reverses.
+    /// other fields: one about the combination at which their failures differ most, or else with
+    /// the largest effect, and one if the order of the two values reverses.
     fn sentences(&self, group: &[Contrast]) -> Vec<Sentence> {
         let reversals = self.reversals(group);
         let reversed = reversals.iter().map(|[one, _]| one.key).collect_vec();
@@ -160,13 +170,39 @@ impl StudySummary {
         // Without an established effect anywhere, a sentence must not pick a combination at which
         // nothing differs at all.
         let differs = |contrast| self.effects(contrast).any(|effect| effect.test.differs);
-        let strongest = group
+        let candidates = group
             .iter()
             .sorted_by_key(|contrast| !differs(contrast))
-            .map(|contrast| self.sentence(contrast, &reversed))
+            .map(|contrast| (failure_gap(contrast), self.sentence(contrast, &reversed)))
+            .collect_vec();
+        let strongest = candidates
+            .iter()
+            .map(|(_, sentence)| sentence)
             .min_by(|one, other| other.size.total_cmp(&one.size))
             .filter(|sentence| reversal.is_none() || sentence.size > 0.0);
-        chain(strongest, reversal).collect()
+        // Costs differ most clearly where nobody fails. That combination must not speak for those
+        // at which one of the two does.
+        let failing = candidates
+            .iter()
+            .filter(|(gap, _)| *gap > 0.0)
+            .min_by(|(gap, one), (other_gap, other)| {
+                other_gap
+                    .total_cmp(gap)
+                    .then(other.size.total_cmp(&one.size))
+            })
+            .map(|(_, sentence)| sentence);
+        let chosen = match (failing, strongest) {
+            // Failures that may be chance do not displace the only established effect.
+            (Some(failing), Some(strongest)) if failing.size == 0.0 && strongest.size > 0.0 => {
+                let first = Sentence {
+                    size: strongest.size,
+                    text: failing.text.clone(),
+                };
+                vec![first, strongest.clone()]
+            }
+            _ => failing.or(strongest).into_iter().cloned().collect(),
+        };
+        chain(chosen, reversal).collect()
     }
 
     /// For each metric with established effects in both directions: the largest of them, and the
@@ -264,6 +300,13 @@ impl StudySummary {
         let valid = contrast.metrics.get("valid")?;
         let is_shown =
             success.is_some_and(|rate| rate.test.from == valid.from && rate.test.to == valid.to);
+        if !is_shown && valid.from != valid.to {
+            // A sum would blame both for the failures of one.
+            let effect = self
+                .effects(contrast)
+                .find(|effect| effect.key == "valid")?;
+            return Some(effect.clause());
+        }
         let runs = (2.0 - valid.from - valid.to) * valid.compared as f64;
         (!is_shown && runs > 0.0).then(|| {
             format!(
@@ -322,18 +365,20 @@ impl StudySummary {
         format!("{to} instead of {}", contrast.from)
     }
 
-    /// The values of the other fields that have several: ` with loss 0.1`.
+    /// The values of the other fields that have several: ` with loss 0.1`. Also says if the means
+    /// are over several scenarios.
     fn setting(&self, contrast: &Contrast) -> String {
         let values = contrast
             .at
             .iter()
-            .filter(|(field, _)| self.levels(field) > 1)
+            .filter(|(field, _)| *field == SCENARIO || self.levels(field) > 1)
             .map(|(field, value)| self.value_name(field, value))
             .collect_vec();
+        let average = average_over(contrast);
         if values.is_empty() {
-            String::new()
+            average
         } else {
-            format!(" with {}", list(&values))
+            format!(" with {}{average}", list(&values))
         }
     }
 
@@ -397,7 +442,7 @@ impl StudySummary {
         )
     }
 
-    fn why_no_title(&self) -> &'static str {
+    fn why_no_title(&self) -> String {
         let effects = || self.contrasts.iter().flat_map(|it| self.effects(it));
         let other_values: usize = self
             .fields
@@ -406,24 +451,52 @@ impl StudySummary {
             .sum();
         let tested_values = self.contrasts.iter().map(|it| (&it.field, &it.to)).dedup();
         if self.is_random && effects().all(|effect| effect.test.difference.estimate.runs == 1) {
-            "one run of each is too few for a test"
+            "one run of each is too few for a test".to_owned()
         } else if self.contrasts.iter().any(|it| it.cut_pairs > 0) {
-            "some runs stopped at a limit"
+            "some runs stopped at a limit".to_owned()
         } else if effects().any(|effect| !effect.test.same_runs) {
-            "some runs lack metrics, so not all were compared"
+            "some runs lack metrics, so not all were compared".to_owned()
         } else if tested_values.count() < other_values {
-            "no significant difference, but not all values were tested"
+            format!(
+                "{}, but not all values were tested",
+                self.nothing_significant()
+            )
         } else {
-            "no significant difference"
+            self.nothing_significant()
         }
     }
 
-    /// With nothing to compare, the title gives the first two main metrics.
+    /// Names the baselines if a field has more than two values: the others were not tested against
+    /// each other, and may well differ.
+    fn nothing_significant(&self) -> String {
+        let mut text = "no significant difference".to_owned();
+        if self.fields.keys().any(|field| self.levels(field) > 2) {
+            let mut baselines = self
+                .contrasts
+                .iter()
+                .map(|contrast| self.value_name(&contrast.field, &contrast.from))
+                .unique();
+            text = format!("{text} from {}", baselines.join(" or "));
+        }
+        text.extend(self.contrasts.first().map(average_over));
+        text
+    }
+
+    /// With nothing to compare, the title gives the first two main metrics. If some runs are not
+    /// valid, that comes first, whatever the chart shows.
     fn headline_of_one_variant(&self, keys: &[&str]) -> String {
-        let means = self.variants[0].metrics.iter().filter_map(|(key, found)| {
+        let variant = &self.variants[0];
+        let is_failure = |key: &str| key == "valid" && variant.mean(key) < Some(1.0);
+        let metrics = variant
+            .metrics
+            .iter()
+            .sorted_by_key(|(key, _)| !is_failure(key));
+        let means = metrics.filter_map(|(key, found)| {
             let metric = metric::find(key).filter(|metric| metric.is_main)?;
             let mean = found.estimate.mean;
-            let is_wanted = if keys.is_empty() {
+            let is_wanted = if is_failure(key) {
+                true
+            } else if keys.is_empty() {
                 metric.unit != Unit::Count || mean != 0.0
             } else {
                 keys.contains(&key.as_str())
@@ -458,6 +531,14 @@ impl StudySummary {
     }
 }
 
+/// ` on average over 3 scenarios`; empty for one.
+fn average_over(contrast: &Contrast) -> String {
+    match contrast.scenarios {
+        0 | 1 => String::new(),
+        several => format!(" on average over {}", counted(several as u64, "scenario")),
+    }
+}
+
 /// Whether an effect can stand alone. A title has no room to add that the winner breaks conditions,
 /// stitches less, or has only stopped earlier.
 fn is_fit_for_title(effect: &Effect) -> bool {
@@ -478,7 +559,11 @@ fn is_fit_for_title(effect: &Effect) -> bool {
     let (valid, _) = rates("valid").unwrap_or((1.0, 1.0));
     let (converged, _) = rates("converged").unwrap_or((1.0, 1.0));
     let (complete, losers_complete) = rates("complete").unwrap_or((1.0, 1.0));
-    effect.key == "valid" || (valid >= converged && complete >= losers_complete)
+    // Where no stitching is complete, only the number of nodes shows who does less.
+    let (stitched, losers_stitched) = rates("stitched").unwrap_or((1.0, 1.0));
+    let is_sound = valid > 0.0 && valid >= converged;
+    let does_as_much = complete >= losers_complete && stitched >= losers_stitched;
+    effect.key == "valid" || (is_sound && does_as_much)
 }
 
 /// A ratio above 1 with its interval, and its direction: `4.32 [4.1–4.54] times lower`.

@@ -7,6 +7,7 @@
 //! The runs of a pair have the same problem and seed, so the difficulty of a problem adds no noise.
 //! A contrast never averages over other fields: a strategy that wins at one latency and loses at
 //! another would come out as a tie. Each combination of the other fields has its own contrast.
+//! So has each scenario, unless the scenarios themselves are the larger sample.
 
 use huddle_problem::metric::{self, Metric, Unit};
 use huddle_problem::outcome::Verdict;
@@ -16,23 +17,34 @@ use serde::Serialize;
 
 use super::results::{by_unit, is_sample};
 use super::statistics::{Difference, Estimate, Ratio, hedges, holm};
-use super::{Design, Factor, Run, Study};
+use super::{CONTENDER, Design, Factor, Run, Study};
 
 /// The most contrasts of one study. Nobody reads more, and after the adjustment for so many tests
 /// few would be significant.
 pub(super) const MAX_CONTRASTS: usize = 1_000;
 
-/// The effect of one value of a field, against its first value.
+/// The most numbers of a field that are all tested. Of a longer range, neighbours say much the
+/// same, and each further test costs the others power.
+const MAX_NUMBERS_TESTED: usize = 5;
+
+/// The key in [`Contrast::at`] that names the scenario.
+pub(super) const SCENARIO: &str = "scenario";
+
+/// The effect of one value of a field, against its baseline.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Contrast {
     /// The dotted path of the field.
     pub field: String,
-    /// Its first value: the baseline.
+    /// The baseline: its first value, or the first contender that is not a solver.
     pub from: String,
     /// The other value.
     pub to: String,
-    /// The values of all other fields, which both variants share.
+    /// The values of all other fields, which both variants share; and the `scenario`, if each of
+    /// several is tested on its own.
     pub at: IndexMap<String, String>,
+    /// Number of scenarios that the means are over.
+    #[serde(skip)]
+    pub(super) scenarios: usize,
     /// Number of pairs of runs.
     pub pairs: u64,
     /// Number of pairs in which a run stopped at a limit, unless both did after the same number of
@@ -96,14 +108,20 @@ pub(super) fn contrasts(study: &Study, runs: &[Run]) -> Option<Vec<Contrast>> {
     if study.design != Design::Grid || runs.is_empty() {
         return Some(Vec::new());
     }
-    let pairs = variant_pairs(study).take(MAX_CONTRASTS + 1).collect_vec();
+    let pairs = variant_pairs(study, runs)
+        .take(MAX_CONTRASTS + 1)
+        .collect_vec();
     if pairs.len() > MAX_CONTRASTS {
         return None;
     }
-    let mut contrasts = pairs
-        .iter()
-        .map(|pair| Contrast::of(study, runs, pair))
-        .collect_vec();
+    let mut contrasts = if is_tested_by_scenario(study, pairs.len()) {
+        contrasts_by_scenario(study, runs, &pairs)
+    } else {
+        pairs
+            .iter()
+            .map(|pair| Contrast::of(study, runs, pair))
+            .collect()
+    };
     // A metric that is equal in all pairs is no hypothesis, and must not cost the others power.
     let p_values = contrasts
         .iter_mut()
@@ -114,32 +132,106 @@ pub(super) fn contrasts(study: &Study, runs: &[Run]) -> Option<Vec<Contrast>> {
     Some(contrasts)
 }
 
-fn variant_pairs(study: &Study) -> impl Iterator<Item = VariantPair> {
+/// Whether each scenario has its own contrasts. Many scenarios with a few runs each are a sample of
+/// problems instead: on their own, they would show nothing.
+fn is_tested_by_scenario(study: &Study, pairs: usize) -> bool {
+    let scenarios = study.scenarios.len();
+    let sample_size = match study.problems {
+        Some(problems @ 2..) => problems,
+        _ => study.seeds,
+    };
+    scenarios > 1 && sample_size >= scenarios as u64 && pairs * scenarios <= MAX_CONTRASTS
+}
+
+fn contrasts_by_scenario(study: &Study, runs: &[Run], pairs: &[VariantPair]) -> Vec<Contrast> {
+    let parts = (0..study.scenarios.len())
+        .map(|scenario| only_scenario(study, runs, scenario))
+        .zip(scenario_names(study))
+        .collect_vec();
+    pairs
+        .iter()
+        .cartesian_product(&parts)
+        .map(|(pair, ((study, runs), name))| {
+            let mut contrast = Contrast::of(study, runs, pair);
+            contrast.at.insert(SCENARIO.to_owned(), name.clone());
+            contrast
+        })
+        .collect()
+}
+
+/// The study and its runs, as if it had only the scenario at this position.
+fn only_scenario(study: &Study, runs: &[Run], scenario: usize) -> (Study, Vec<Run>) {
+    let part = Study {
+        scenarios: vec![study.scenarios[scenario].clone()],
+        ..study.clone()
+    };
+    let each = part.runs_each();
+    let own = runs
+        .iter()
+        .filter(|run| run.run % study.runs_each() / each == scenario as u64)
+        .map(|run| Run {
+            run: study.index(run.run).variant * each + run.run % each,
+            ..run.clone()
+        })
+        .collect();
+    (part, own)
+}
+
+/// The names of the scenario files, with their folders if two would be equal.
+fn scenario_names(study: &Study) -> Vec<String> {
+    let paths = study.scenarios.iter();
+    let stems = paths
+        .clone()
+        .map(|path| path.file_stem().unwrap_or_default().display().to_string())
+        .collect_vec();
+    if stems.iter().all_unique() {
+        stems
+    } else {
+        paths.map(|path| path.display().to_string()).collect()
+    }
+}
+
+fn variant_pairs(study: &Study, runs: &[Run]) -> impl Iterator<Item = VariantPair> {
     (0..study.factors.len()).flat_map(move |factor| {
         let levels = study.design.points(&study.factors[factor..=factor]);
         // The last factor varies fastest.
         let stride = study.design.points(&study.factors[factor + 1..]);
-        let baselines =
-            (0..study.variants()).filter(move |variant| (variant / stride).is_multiple_of(levels));
-        compared_levels(&study.factors[factor])
+        let level_of = move |variant: u64| variant / stride % levels;
+
+        // A solver has no costs, so against it those of the strategies would never be tested.
+        // Only the runs of strategies say whether they have converged.
+        let first_strategy = runs
+            .iter()
+            .filter(|run| study.value(run, "converged").is_some())
+            .map(|run| level_of(study.index(run.run).variant));
+        let baseline = match study.factors[factor].field.as_str() {
+            CONTENDER => first_strategy.min().unwrap_or(0),
+            _ => 0,
+        };
+
+        let at_first_level = (0..study.variants()).filter(move |variant| level_of(*variant) == 0);
+        compared_levels(&study.factors[factor], baseline as usize)
             .into_iter()
-            .cartesian_product(baselines)
-            .map(move |(level, baseline)| VariantPair {
+            .cartesian_product(at_first_level)
+            .map(move |(level, variant)| VariantPair {
                 factor,
-                baseline,
-                other: baseline + level as u64 * stride,
+                baseline: variant + baseline * stride,
+                other: variant + level as u64 * stride,
             })
     })
 }
 
-/// The levels that are compared with the first one: all of them, or the farthest if they are
-/// numbers.
-fn compared_levels(factor: &Factor) -> Vec<usize> {
-    let Some((numbers, _)) = factor.quantities() else {
-        return (1..factor.levels.len().unwrap_or(0)).collect();
+/// The levels that are compared with the baseline: all others, or the farthest of many numbers.
+fn compared_levels(factor: &Factor, baseline: usize) -> Vec<usize> {
+    let others = (0..factor.levels.len().unwrap_or(0)).filter(|level| *level != baseline);
+    let many_numbers = factor
+        .quantities()
+        .filter(|(numbers, _)| numbers.len() > MAX_NUMBERS_TESTED);
+    let Some((numbers, _)) = many_numbers else {
+        return others.collect();
     };
-    let distance = |level: &usize| (numbers[*level] - numbers[0]).abs();
-    (1..numbers.len())
+    let distance = |level: &usize| (numbers[*level] - numbers[baseline]).abs();
+    others
         .max_by(|one, other| distance(one).total_cmp(&distance(other)))
         .into_iter()
         .collect()
@@ -169,6 +261,7 @@ impl Contrast {
             from,
             to: study.values(variants.other).swap_remove(variants.factor),
             at: at.into_iter().collect(),
+            scenarios: study.scenarios.len(),
             pairs: sample.pairs.len() as u64,
             cut_pairs: sample.cut_pairs(),
             metrics: metrics.collect(),
@@ -190,9 +283,9 @@ impl<'a> PairedRuns<'a> {
     fn new(study: &'a Study, runs: &'a [Run], variants: &VariantPair) -> Self {
         let baseline = runs_of(study, runs, variants.baseline);
         let other = runs_of(study, runs, variants.other);
-        let offset = (variants.other - variants.baseline) * study.runs_each();
+        let each = study.runs_each();
         let pairs = baseline.iter().filter_map(|run| {
-            let partner = other.binary_search_by_key(&(run.run + offset), |run| run.run);
+            let partner = other.binary_search_by_key(&(run.run % each), |run| run.run % each);
             Some((run, &other[partner.ok()?]))
         });
         // All runs of jobs claim to be random, even those that cannot differ. For a request the

@@ -108,7 +108,7 @@ pub struct StudySummary {
     /// Whether a run has violated an invariant, also one of a variant that is not listed.
     #[serde(skip)]
     pub is_broken: bool,
-    /// Each value of a field against the first one, at each combination of the other fields.
+    /// Each value of a field against its baseline, at each combination of the other fields.
     #[serde(skip_deserializing)]
     pub contrasts: Vec<Contrast>,
     /// The different stitchings of repeated runs, the most frequent first; at most 1,000.

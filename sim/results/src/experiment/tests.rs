@@ -759,12 +759,12 @@ fn what_another_field_changes_is_no_noise() {
             "{messages:?}"
         );
     }
-    assert_eq!(losses.len(), 2, "one for each strategy");
-    let loss = &losses[0];
+    assert_eq!(losses.len(), 4, "two for each strategy");
+    let loss = &losses[2];
     assert_eq!(
         (loss.from.as_str(), loss.to.as_str()),
         ("0.0", "0.2"),
-        "numbers are compared from end to end"
+        "numbers are compared with the first"
     );
     assert!(
         found.summary.headline(&[]).contains("with loss 0.2"),
@@ -934,4 +934,120 @@ fn a_study_stops_if_a_file_changes_between_its_runs() {
     write("it.edgelist", "a b\nb c\n");
     let refusal = runner.run(1, &control).unwrap_err().to_string();
     assert!(refusal.contains("it.edgelist has changed"), "{refusal}");
+}
+
+#[test]
+fn a_solver_is_no_baseline_for_strategies() {
+    let study = study_of(&["exact", "a", "b"], 10, &["converged", "valid", "bytes"]);
+    let headline = |bytes_of_b: f64| {
+        let found = results(&study, |variant, _| match variant {
+            0 => vec![None, Some(1.0), None],
+            1 => vec![Some(1.0), Some(1.0), Some(700.0)],
+            _ => vec![Some(1.0), Some(1.0), Some(bytes_of_b)],
+        });
+        assert!(found.summary.contrasts.iter().all(|it| it.pairs == 10));
+        found.summary.headline
+    };
+    assert_eq!(headline(100.0), "bytes: 100 bytes with b, 700 bytes with a");
+    assert_eq!(
+        headline(700.0),
+        "3 variants: no significant difference from a"
+    );
+}
+
+#[test]
+fn a_reversal_between_scenarios_is_stated_and_an_average_is_called_one() {
+    let conclusions = |problems, seeds| {
+        let study = Study {
+            scenarios: vec!["fast.yaml".into(), "slow.yaml".into()],
+            problems,
+            ..study_of(&["a", "b"], seeds, &["converged_at_ms"])
+        };
+        let each = study.runs_each() / 2;
+        let run = |number: u64| {
+            let time = [10.0, 90.0, 50.0, 50.0][(number / each) as usize];
+            std::io::Result::Ok(Run {
+                run: number,
+                values: vec![Some(time * (1.0 + (number % each) as f64 / 10.0))],
+                ..Run::default()
+            })
+        };
+        let runs = (0..study.runs()).map(run);
+        let found = Results::of(&study, runs, StudySummary::default(), None).unwrap();
+        found.summary.conclusions
+    };
+    let reversal = "b instead of a: time to converge 5 times higher with scenario fast, but 1.8 \
+                    times lower with scenario slow";
+    assert_eq!(conclusions(Some(10), 1), [reversal]);
+    assert_eq!(conclusions(None, 10), [reversal]);
+    assert_eq!(
+        conclusions(None, 1),
+        ["b instead of a on average over 2 scenarios: no significant difference"]
+    );
+}
+
+#[test]
+fn the_title_of_one_variant_begins_with_its_invalid_runs() {
+    let study = study_of(&["a"], 4, &["converged", "complete", "valid"]);
+    let summary = results(&study, |_, _| vec![Some(1.0), Some(1.0), Some(0.0)]).summary;
+    assert_eq!(summary.headline, "valid: 0%; converged: 100%");
+    assert_eq!(summary.headline(&["converged"]), summary.headline);
+}
+
+#[test]
+fn the_invalid_runs_of_one_contender_are_not_blamed_on_both() {
+    let study = study_of(&["a", "b"], 10, &["converged", "valid"]);
+    let found = results(&study, |variant, seed| {
+        let succeeds = |seeds| Some(f64::from(variant == 0 || seed < seeds));
+        vec![succeeds(9), succeeds(5)]
+    });
+    let sentence = &found.summary.conclusions[0];
+    assert!(
+        sentence.ends_with("; valid in 5 of 10 runs instead of 10 (not significant)"),
+        "{sentence}"
+    );
+}
+
+#[test]
+fn the_setting_at_which_nobody_fails_does_not_speak_for_the_others() {
+    let mut study = study_of(&["a", "b"], 8, &["valid", "messages"]);
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::parse("0,0.1").unwrap(),
+    });
+    let found = results(&study, |variant, seed| {
+        let messages = [900.0, 900.0, 100.0, 500.0][variant as usize] + seed as f64;
+        vec![Some(f64::from(variant < 3 || seed < 4)), Some(messages)]
+    });
+    let conclusions = &found.summary.conclusions;
+    let first = conclusions.iter().find(|it| it.starts_with("b instead"));
+    assert!(
+        first.unwrap().contains("loss 0.1: valid in 4 of 8 runs"),
+        "{conclusions:?}"
+    );
+}
+
+#[test]
+fn a_title_names_no_winner_that_stitches_less_or_never_converges() {
+    let study = study_of(
+        &["a", "b"],
+        5,
+        &["converged", "valid", "stitched", "messages"],
+    );
+    let names_winner = |success: f64, stitched: f64| {
+        let found = results(&study, |variant, seed| {
+            let rows = [
+                [success, success, 3.0, 900.0 + seed as f64],
+                [success, success, stitched, 100.0],
+            ];
+            rows[variant as usize].map(Some).to_vec()
+        });
+        found
+            .summary
+            .headline(&["messages"])
+            .starts_with("messages")
+    };
+    assert!(names_winner(1.0, 3.0));
+    assert!(!names_winner(1.0, 2.0));
+    assert!(!names_winner(0.0, 3.0));
 }
