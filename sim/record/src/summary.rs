@@ -58,7 +58,7 @@ pub struct Summary {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event_nodes: Option<Vec<String>>,
     /// When nodes stop and start, and when links fail and work again, until the end of the run and
-    /// in time order. At most [`Summary::MAX_DISTURBANCES`]; absent if there are none.
+    /// in time order. At most [`Summary::MAX_DISRUPTIONS`]; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(rename = "disturbances")]
     pub disruptions: Vec<Disruption>,

@@ -201,7 +201,7 @@ pub struct JobsOutcome {
     /// The amounts that nodes have from a moment on, by resource in millionths, where events change
     /// them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
-    /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
+    /// The time series of the run: at most [`JobsOutcome::MAX_SAMPLES`] moments, and the last one.
     pub time_series: Vec<LoadSample>,
     /// What each node had free at the end.
     pub free_capacities: Vec<FreeCapacity>,
@@ -217,8 +217,8 @@ pub struct JobsOutcome {
     pub mobility: Option<MobilityOutcome>,
     /// What became of each framework; then the jobs above are its hosts.
     pub frameworks: Vec<FrameworkOutcome>,
-    /// The auctions of up to [`JobsOutcome::AUCTIONS`] jobs, evenly over all that arrive, if nodes
-    /// hold auctions.
+    /// The auctions of up to [`JobsOutcome::MAX_AUCTIONS`] jobs, evenly over all that arrive, if
+    /// nodes hold auctions.
     pub auctions: Vec<Auction>,
     /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at
     /// the end, or what was wrong when one of them was refused.
