@@ -226,9 +226,9 @@ fn the_live_page_ends_with_the_stitching_of_the_best_component() {
         [["x", "B", "D"]],
         "in the leading view, and as reported"
     );
-    // Charts follow a little later.
+    // The view of D leads until the last moment. Charts follow a little later.
     tab.wait_until(
-        "document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('B')",
+        "document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('D')",
     );
     tab.assert_no_errors();
 }
