@@ -68,8 +68,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
         return Err(ParseError::new(at, message).with_hint(hint));
     }
     if let Some(at) = header_above_numbers(text) {
-        let message = "this line has words where all others have numbers, so it is a header, but \
-                       an edge list has none";
+        let message = "found a header (words above numbered nodes), but an edge list has none";
         let hint = "remove it; if it is an edge, add `{}` after its two nodes or move it down";
         return Err(ParseError::new(at, message).with_hint(hint));
     }

@@ -305,7 +305,7 @@ fn words_above_numbered_nodes_are_a_header() {
     ] {
         let errors = reported(text, Format::EdgeList);
         assert!(
-            errors.starts_with("graph:1:1: this line has words"),
+            errors.starts_with("graph:1:1: found a header"),
             "{text}: {errors}"
         );
     }
