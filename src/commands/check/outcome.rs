@@ -80,10 +80,18 @@ impl Judgement {
             .any(|end| !broken_conditions(plan, end).is_empty());
         judgement.is_vacuous = intact.is_some_and(|end| is_vacuous(plan, end));
         let is_decided = |key: &str| DECIDED_BY_OUTCOME.contains(&key);
-        // The check knows no limits, so its outcome may lie beyond those of the scenario.
-        let summary = [plan.run.until, WITNESS_LIMITS]
-            .into_iter()
-            .find_map(|until| witness(plan, until, intact, registry, control));
+        let have_all_ended = result.conclusion.is_proof()
+            || result.random_search.is_some_and(|it| it.unfinished == 0);
+        // The check knows no limits, so its outcome may lie beyond those of the scenario. They are
+        // only lifted for runs that end: a livelock of timers sends no messages, so nothing else
+        // would stop it.
+        let summary = [
+            Some(plan.run.until),
+            have_all_ended.then_some(WITNESS_LIMITS),
+        ]
+        .into_iter()
+        .flatten()
+        .find_map(|until| witness(plan, until, intact, registry, control));
         if let Some(summary) = summary {
             judgement.is_invalid |= !summary.request().valid;
             judgement.unchecked.retain(|key| !is_decided(key));
@@ -91,8 +99,6 @@ impl Judgement {
             judgement.unmet.retain(|it| !it.ok && is_decided(&it.name));
         } else {
             // Where runs do not end, the check fails anyway, and for a better reason.
-            let have_all_ended = result.conclusion.is_proof()
-                || result.random_search.is_some_and(|it| it.unfinished == 0);
             judgement.lacks_witness =
                 have_all_ended && judgement.unchecked.iter().any(|key| is_decided(key));
         }
