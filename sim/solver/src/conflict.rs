@@ -20,8 +20,6 @@
 mod hitting_set;
 mod lifting;
 
-use std::time::Duration;
-
 use huddle_problem::model::{Condition, Enforce, Instance, RequestId, Variable};
 use itertools::Itertools;
 
@@ -234,7 +232,7 @@ struct ConflictSearch<'a> {
 impl ConflictSearch<'_> {
     fn complete(&mut self, kept: &[usize]) -> Completion {
         // Some answers take no step of the solver, which would not see the clock then.
-        if self.meter.time_left() == Some(Duration::ZERO) {
+        if self.meter.is_over() {
             return Completion::Unknown;
         }
         let kept: Vec<Demand> = kept

@@ -12,25 +12,31 @@
 //! multipliers from which a bound is computed. So its rounding errors can make a bound weaker, but
 //! never wrong.
 //!
+//! A pure assignment takes a shorter way: see `assignment`.
+//!
 //! Request nodes that no condition connects are solved separately. For each group, the criteria are
 //! optimised one after the other, and each optimum becomes a constraint for the next. A step is one
-//! subproblem. At a limit, the result is the best stitching so far, with a proven bound.
+//! subproblem. At a limit, the result is the best stitching so far, with a proven bound. If a
+//! [`Budget`](crate::Budget) does not even cover the set-up, nothing is stitched and nothing proven.
 //!
 //! Edges that need paths are part of the program (`edges`). If they have more than a million pairs
 //! of hosts, the result is a greedy stitching with a bound, and never called optimal.
 
+mod assignment;
 mod compile;
 mod edges;
 mod knapsack;
 mod program;
 mod relaxation;
 mod search;
+mod simplex;
 
 use std::rc::Rc;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, Necessity, Objective, Stitching};
 use itertools::Itertools;
 
+use self::assignment::Assignment;
 use self::edges::{PathOracle, TooLarge};
 use self::program::{Choice, Item, Program};
 use self::relaxation::{Relaxation, Subproblem};
@@ -40,35 +46,98 @@ use super::greedy;
 use super::limits::{Limits, Meter};
 use super::solved::{Solved, SolvedComponent, Status};
 
+/// The work to find out what a container node bids on a request node.
+const WORK_PER_BID: usize = 12;
+
+/// The work to make a column of that bid.
+const WORK_PER_COLUMN: usize = 100;
+
 /// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
+    solve_components(instance, limits, true)
+}
+
+/// The same for callers that need only the value: of equally good stitchings with as many stitches,
+/// any will do. To find the lowest often takes longer than the proof.
+pub fn any_optimum(instance: &Instance, limits: Limits) -> Solved {
+    solve_components(instance, limits, false)
+}
+
+/// Whether the limits allow even the set-up of a search.
+pub fn can_begin(instance: &Instance, limits: &Limits) -> bool {
+    Meter::new(limits.clone()).can_afford(set_up_work(instance))
+}
+
+fn solve_components(instance: &Instance, limits: Limits, wants_lowest: bool) -> Solved {
+    let meter = Meter::new(limits.clone());
+    if !pay(&meter, set_up_work(instance)) {
+        return Solved::by_component(&instance.container, meter, |_, _, _| {
+            SolvedComponent::judged(instance, Stitching::empty(instance.request.len()))
+        });
+    }
     if instance.routes.is_some() {
         return crate::routes::exact::solve(instance, limits);
     }
-    let oracle = PathOracle::of(instance);
-    Solved::by_component(
-        &instance.container,
-        Meter::new(limits),
-        |_, nodes, meter| {
-            let (stitching, status) = solve_component(instance, nodes, oracle.as_ref(), meter);
-            SolvedComponent {
-                objective: instance.objective(&stitching),
-                stitching,
-                status,
-                violations: Vec::new(),
-            }
-        },
-    )
+    let oracle = PathOracle::of(instance, &meter);
+    Solved::by_component(&instance.container, meter, |_, nodes, meter| {
+        let (stitching, status) = match Assignment::of(instance, nodes) {
+            Some(assignment) => assignment.solve(meter),
+            None => branch_and_bound(instance, nodes, oracle.as_ref(), wants_lowest, meter),
+        };
+        SolvedComponent {
+            objective: instance.objective(&stitching),
+            stitching,
+            status,
+            violations: Vec::new(),
+        }
+    })
 }
 
-fn solve_component(
+/// Charges work in advance, if the budget covers it. Returns whether it does.
+fn pay(meter: &Meter, work: usize) -> bool {
+    let can_afford = meter.can_afford(work);
+    if can_afford {
+        meter.charge(work);
+    }
+    can_afford
+}
+
+/// The work to read all bids. With routes, that of a greedy solution, which tries each task in each
+/// position again and again.
+fn set_up_work(instance: &Instance) -> usize {
+    let requests = instance.request.len();
+    let nodes = instance.container.len();
+    let per_request = if instance.routes.is_some() {
+        (nodes + requests).saturating_mul(requests)
+    } else {
+        nodes * WORK_PER_BID
+    };
+    per_request.saturating_mul(requests)
+}
+
+/// The work to compile the programs of these container nodes, without edges.
+fn compilation_work(instance: &Instance, nodes: &[ContainerId]) -> usize {
+    let requests = instance.request.len();
+    // Each request node is also looked for in conditions, and among the others.
+    let listed: usize = instance
+        .composition_conditions()
+        .map(|(_, it)| it.nodes.len())
+        .sum();
+    requests * (nodes.len() * WORK_PER_COLUMN + listed) + listed * nodes.len() * WORK_PER_BID
+}
+
+fn branch_and_bound(
     instance: &Instance,
     nodes: &[ContainerId],
     oracle: Option<&Rc<PathOracle>>,
+    wants_lowest: bool,
     meter: &mut Meter,
 ) -> (Stitching, Status) {
+    if !pay(meter, compilation_work(instance, nodes)) {
+        return (Stitching::empty(instance.request.len()), Status::Valid);
+    }
     let bidders = Bidders::new(instance, nodes, oracle.map(|it| &it.router));
-    let mut start = greedy::grow(&bidders, None, &mut Meter::new(Limits::NONE));
+    let mut start = greedy::grow(&bidders, None, &mut meter.of_work_alone());
     let programs = match compile::compile(instance, nodes, oracle) {
         Ok(programs) => programs,
         Err(TooLarge { bound }) => {
@@ -81,13 +150,18 @@ fn solve_component(
     let mut bound = Objective::default();
     let mut proof = Proof::Lowest;
     for program in &programs {
-        let (choice, most, proven) = solve_program(program.clone(), &start, meter);
+        let (choice, most, proven) = solve_program(program.clone(), &start, wants_lowest, meter);
         program.stitch(&choice, &mut stitching);
         bound = bound + most;
         proof = proof.min(proven);
     }
     if instance.orphans(&stitching).is_some() {
         stitching = Stitching::empty(instance.request.len());
+    }
+    if oracle.is_some_and(|it| it.is_unsure()) && !instance.is_valid(&stitching) {
+        // The oracle has forgotten the paths of the best choice, and does not search any more.
+        bidders.add_paths(&mut start);
+        stitching = start;
     }
     let status = match proof {
         _ if oracle.is_some_and(|it| it.is_unsure()) => {
@@ -113,6 +187,7 @@ enum Proof {
 fn solve_program(
     mut program: Program,
     start: &Stitching,
+    wants_lowest: bool,
     meter: &mut Meter,
 ) -> (Choice, Objective, Proof) {
     let mut choice = program
@@ -160,6 +235,7 @@ fn solve_program(
     let linear = relaxation.bound(&left, best.value);
     relaxation.close_columns(&mut left, &linear, best.value - 1);
     let is_lowest = thin_out(&mut program, &left, best.value, &mut choice, meter)
+        && wants_lowest
         && lower(&program, left, best.value, &mut choice, meter);
     let proof = if is_lowest {
         Proof::Lowest
@@ -265,9 +341,12 @@ pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
     if instance.request.non_optional().next().is_none() {
         return Completion::Possible(Stitching::empty(instance.request.len()));
     }
-    let oracle = PathOracle::of(instance);
+    let oracle = PathOracle::of(instance, meter);
     let mut known = true;
     for nodes in instance.container.components() {
+        if !pay(meter, compilation_work(instance, nodes)) {
+            return Completion::Unknown;
+        }
         let completion = match compile::compile(instance, nodes, oracle.as_ref()) {
             Ok(programs) => complete_component(instance, &programs, meter),
             Err(TooLarge { .. }) => Completion::Unknown,

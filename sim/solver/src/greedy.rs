@@ -38,13 +38,18 @@ pub(super) fn grow(
     let mut stitching = Stitching::empty(bidders.bids.len());
     let order = shuffled((0..bidders.bids.len()).map(RequestId::at), &mut source);
     let order = order.sorted_by_key(|request| bidders.necessity(*request));
-    for request in order.take_while(|_| meter.step()) {
+    for request in order {
+        if !meter.step() {
+            break;
+        }
         let is_optional = bidders.necessity(request) == Necessity::Optional;
         let bids = bidders.bids[request.index()]
             .iter()
             .filter(|(_, credits)| !is_optional || *credits > Credits::ZERO);
-        let mut nodes = shuffled(bids.map(|(node, _)| *node), &mut source);
-        let chosen = nodes.find(bidders.allows(&stitching, request));
+        let nodes = shuffled(bids.map(|(node, _)| *node), &mut source);
+        let allows = bidders.allows(&stitching, request);
+        // To try one bidder can take a search for every path.
+        let chosen = nodes.take_while(|_| !meter.is_spent()).find(allows);
         stitching.set(request, chosen);
     }
     // Removing the request nodes of one composition can break another.

@@ -28,6 +28,7 @@
 #![forbid(unsafe_code)]
 
 mod bidders;
+mod budget;
 pub mod conflict;
 pub mod evolutionary;
 pub mod exact;
@@ -41,6 +42,7 @@ pub mod routes;
 mod solved;
 mod solver;
 
+pub use budget::Budget;
 pub use limits::Limits;
 pub use solved::{Solved, SolvedComponent, Status};
 pub use solver::{Solver, all, by_name, with_parameters};

@@ -4,11 +4,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::budget::Budget;
+
 /// Limits on the work of a solver.
 #[derive(Clone, Debug)]
 pub struct Limits {
     /// The most steps. Each solver defines what a step is.
     pub steps: u64,
+    /// The work that [`exact`](crate::exact) may do, whatever its steps cost.
+    pub budget: Option<Budget>,
     /// The longest wall-clock time. A solver that reaches it may give another result on another
     /// machine.
     pub time: Option<Duration>,
@@ -24,6 +28,7 @@ impl Limits {
     pub const fn steps(steps: u64) -> Self {
         Self {
             steps,
+            budget: None,
             time: None,
             cancelled: None,
         }
@@ -33,8 +38,17 @@ impl Limits {
     pub const fn time(time: Duration) -> Self {
         Self {
             steps: u64::MAX,
+            budget: None,
             time: Some(time),
             cancelled: None,
+        }
+    }
+
+    /// Limits the work.
+    pub fn work(budget: Budget) -> Self {
+        Self {
+            budget: Some(budget),
+            ..Self::NONE
         }
     }
 
@@ -53,11 +67,14 @@ impl Default for Limits {
     }
 }
 
-/// Counts steps against limits.
+/// Counts steps and work against limits. Clones share the count of work.
 #[derive(Clone, Debug)]
 pub struct Meter {
     steps: u64,
     most: u64,
+    budget: Option<Budget>,
+    /// Whether some work was too much for the budget, which ends the search.
+    is_refused: Arc<AtomicBool>,
     deadline: Option<Instant>,
     cancelled: Option<Arc<AtomicBool>>,
 }
@@ -72,6 +89,8 @@ impl Meter {
         Self {
             steps: 0,
             most: limits.steps,
+            budget: limits.budget,
+            is_refused: Arc::default(),
             deadline,
             cancelled: limits.cancelled,
         }
@@ -79,9 +98,51 @@ impl Meter {
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.
     pub fn step(&mut self) -> bool {
-        let may_go_on = self.steps < self.most && self.time_left() != Some(Duration::ZERO);
+        let may_go_on = self.steps < self.most && !self.is_over();
         self.steps += u64::from(may_go_on);
         may_go_on
+    }
+
+    /// Counts work that is done.
+    pub fn charge(&self, work: usize) {
+        if let Some(budget) = &self.budget {
+            budget.spend(work as u64);
+        }
+    }
+
+    /// Whether the budget covers work that cannot be stopped once it has begun. If not, the budget
+    /// counts as spent.
+    pub fn can_afford(&self, work: usize) -> bool {
+        if self
+            .budget
+            .as_ref()
+            .is_some_and(|it| it.left() < work as u64)
+        {
+            self.is_refused.store(true, Ordering::Relaxed);
+        }
+        !self.is_spent()
+    }
+
+    /// Whether the budget is spent, or the work is cancelled.
+    pub fn is_spent(&self) -> bool {
+        self.is_refused.load(Ordering::Relaxed)
+            || self.budget.as_ref().is_some_and(|it| it.left() == 0)
+            || self.is_cancelled()
+    }
+
+    /// Whether that is so, or the time is up.
+    pub fn is_over(&self) -> bool {
+        self.is_spent() || self.time_left() == Some(Duration::ZERO)
+    }
+
+    /// The same meter without limits on steps and time, for the least that a result needs.
+    pub fn of_work_alone(&self) -> Self {
+        Self {
+            steps: 0,
+            most: u64::MAX,
+            deadline: None,
+            ..self.clone()
+        }
     }
 
     /// The time until the deadline; none is left once the work is cancelled. `None` if there is no

@@ -24,6 +24,13 @@ use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 
 use self::labels::Labels;
+use crate::limits::{Limits, Meter};
+
+/// The work of a look at a link in a search for a path.
+pub(crate) const WORK_PER_HOP: usize = 5;
+
+/// The work for each path of a subproblem of [`Router::best`], which is copied and checked.
+const WORK_PER_PATH: usize = 40;
 
 /// The most subproblems of one call of [`Router::best`].
 const MAX_SUBPROBLEMS: usize = 20_000;
@@ -96,6 +103,7 @@ pub struct Router {
     exits: Vec<Vec<usize>>,
     /// By edge and hop, what it costs; `None` if the formula has no value there.
     costs: Vec<OnceLock<Vec<Option<Credits>>>>,
+    meter: Meter,
 }
 
 /// A link in one direction.
@@ -138,7 +146,21 @@ impl Router {
             links,
             hops,
             exits,
+            meter: Meter::new(Limits::NONE),
         })
+    }
+
+    /// The same router, whose work counts on a meter. Once its budget is spent, [`Router::best`]
+    /// gives up.
+    pub(crate) fn metered(self, meter: &Meter) -> Self {
+        Self {
+            meter: meter.clone(),
+            ..self
+        }
+    }
+
+    pub(crate) fn meter(&self) -> &Meter {
+        &self.meter
     }
 
     /// The edges that need a path in a stitching.
@@ -197,7 +219,9 @@ impl Router {
             let Some((link, rivals)) = self.conflict(&paths, &fixed_users) else {
                 return Routed::Best(Routing { paths, cost });
             };
-            if seen.len() > MAX_SUBPROBLEMS {
+            self.meter
+                .charge((rivals.len() + 1) * paths.len() * WORK_PER_PATH);
+            if seen.len() > MAX_SUBPROBLEMS || self.meter.is_spent() {
                 return Routed::Unknown;
             }
             for (position, connection) in connections.iter().enumerate() {

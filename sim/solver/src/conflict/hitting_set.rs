@@ -7,6 +7,9 @@ use itertools::Itertools;
 
 use crate::limits::Meter;
 
+/// The work of one step of the search.
+const WORK_PER_CHOICE: usize = 100;
+
 /// A limit was reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LimitReached;
@@ -75,6 +78,7 @@ impl HittingSet {
         more: usize,
         meter: &mut Meter,
     ) -> Result<bool, LimitReached> {
+        meter.charge(WORK_PER_CHOICE);
         if !meter.step() {
             return Err(LimitReached);
         }

@@ -21,12 +21,16 @@ use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::program::{Column, NOWHERE, Program};
-use crate::router::{Connection, Routed, Router, Routing};
+use crate::limits::Meter;
+use crate::router::{Connection, Routed, Router, Routing, WORK_PER_HOP};
 
 /// The most pairs of hosts for all edges together, and the most links that searches for their paths
 /// may have to look at.
 const MAX_PAIRS: usize = 1_000_000;
 const MAX_VISITS: usize = 50_000_000;
+
+/// The work to make the column of a pair of hosts.
+const WORK_PER_PAIR: usize = 40;
 
 /// Rows count the links of a host in this many parts.
 const PARTS: u128 = 1_200;
@@ -44,9 +48,9 @@ pub struct PathOracle {
 
 impl PathOracle {
     /// `None` if no edge needs a path.
-    pub fn of(instance: &Instance) -> Option<Rc<Self>> {
+    pub fn of(instance: &Instance, meter: &Meter) -> Option<Rc<Self>> {
         Some(Rc::new(Self {
-            router: Router::of(instance)?,
+            router: Router::of(instance)?.metered(meter),
             known: RefCell::default(),
             is_unsure: Cell::new(false),
         }))
@@ -80,7 +84,7 @@ impl PathOracle {
     }
 }
 
-/// The edges of a problem have too many pairs of hosts.
+/// The edges of a problem have too many pairs of hosts, at least for the budget.
 #[derive(Debug)]
 pub struct TooLarge {
     /// No stitching is worth more, as paths never add anything.
@@ -109,12 +113,18 @@ pub fn add(
         searches += starts;
     }
     let links = instance.container.link_offers().len();
-    if pairs > MAX_PAIRS || searches.saturating_mul(links) > MAX_VISITS {
+    let visits = searches.saturating_mul(links);
+    let meter = oracle.router.meter();
+    if pairs > MAX_PAIRS
+        || visits > MAX_VISITS
+        || !meter.can_afford(pairs * WORK_PER_PAIR + visits * WORK_PER_HOP)
+    {
         return Err(TooLarge {
             bound: program.most(),
         });
     }
 
+    meter.charge(pairs * WORK_PER_PAIR);
     for (position, edge) in instance.request.edges_with_paths() {
         add_edge(&oracle.router, position, ends(edge), program);
     }

@@ -31,6 +31,9 @@ const MAX_STEPS: usize = 40;
 /// The step size is halved after this many steps without a better bound.
 const PATIENCE: usize = 5;
 
+/// So many cells of dynamic programming are one unit of work.
+const CELLS_PER_UNIT: usize = 5;
+
 /// A row that is kept whole.
 struct Knapsack {
     row: usize,
@@ -53,6 +56,8 @@ struct Loads {
     taken: Vec<i64>,
     /// For each open column, how much the bound falls at least if the column must be taken.
     losses: Vec<i128>,
+    /// The size of the tables that it took.
+    cells: usize,
 }
 
 impl Knapsacks {
@@ -120,6 +125,9 @@ impl Knapsacks {
         let mut fruitless = 0;
         for _ in 0..MAX_STEPS {
             let loads = self.loads(program, subproblem, &reduced, &trial)?;
+            relaxation
+                .meter
+                .charge(reduced.len() + loads.cells / CELLS_PER_UNIT);
             let total = of_rows + loads.total;
             if total < best {
                 best = total;
@@ -131,7 +139,7 @@ impl Knapsacks {
                     halvings += 1;
                 }
             }
-            if relaxation.rounded(best) <= cut {
+            if relaxation.rounded(best) <= cut || relaxation.meter.is_spent() {
                 break;
             }
             for (open, loss) in subproblem.open.iter_mut().zip(&loads.losses) {
@@ -184,6 +192,7 @@ impl Knapsacks {
             total: prices.iter().sum(),
             taken: vec![0; prices.len()],
             losses: vec![0; reduced.len()],
+            cells: 0,
         };
         for &column in self.others.iter().filter(|it| subproblem.open[**it]) {
             if is_forced[item_of(column)] || profit(column) > 0 {
@@ -209,6 +218,8 @@ impl Knapsacks {
                 }
             }
             let (values, load) = pack(&free, capacity);
+            let profitable = free.iter().filter(|(_, _, profit)| *profit > 0);
+            loads.cells += (profitable.count() + 1) * values.len();
             loads.total += values[capacity];
             for column in load {
                 loads.taken[item_of(column)] += 1;

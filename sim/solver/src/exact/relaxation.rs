@@ -23,6 +23,7 @@ use itertools::Itertools;
 use microlp::{ComparisonOp, OptimizationDirection, Problem};
 
 use super::program::{Item, Program, gcd};
+use super::simplex;
 use crate::limits::Meter;
 
 /// Multipliers count in this fraction of the objective's unit, so that halves to eighths are exact.
@@ -102,8 +103,10 @@ pub struct Relaxation<'a> {
     pub granularity: i64,
     /// For each column, whether it is in the floating-point program.
     pool: Vec<bool>,
-    /// Tells how much time is left. One floating-point program can take seconds.
-    meter: Meter,
+    /// The number of columns and their coefficients.
+    size: usize,
+    /// Counts the work, and tells what is left. One floating-point program can take seconds.
+    pub meter: Meter,
 }
 
 /// Lagrange multipliers, in a small fraction of the objective's unit.
@@ -141,6 +144,7 @@ impl<'a> Relaxation<'a> {
             program,
             granularity: divisor.max(1) as i64,
             pool: vec![false; objective.len()],
+            size: program.columns.iter().map(|it| 1 + it.rows.len()).sum(),
             objective,
             is_welfare: false,
             scale,
@@ -179,6 +183,7 @@ impl<'a> Relaxation<'a> {
         let program = self.program;
         let mut best = self.evaluate(subproblem, vec![0; program.rows.len()]);
         let mut shares = vec![0.0; program.columns.len()];
+        self.meter.charge(self.size);
         for _ in 0..MAX_ROUNDS {
             if best.value.is_none_or(|value| value <= enough) {
                 break;
@@ -194,6 +199,7 @@ impl<'a> Relaxation<'a> {
             let Some((suggested, optimum)) = self.suggest(subproblem) else {
                 break;
             };
+            self.meter.charge(self.size);
             shares = optimum;
             let multipliers = suggested.rows;
             // The best columns of each item that add more than the floating-point program assumed.
@@ -298,7 +304,7 @@ impl<'a> Relaxation<'a> {
     }
 
     /// Solves the relaxation over the pool. Returns its dual values, and the share of each column;
-    /// `None` if the simplex method fails, or the time is up.
+    /// `None` if the simplex method fails, or a limit is reached.
     ///
     /// Every constraint may be violated at a high penalty, so that there is an optimum even if the
     /// subproblem has no choice. Its bound is then far below every choice.
@@ -319,6 +325,7 @@ impl<'a> Relaxation<'a> {
             }
         }
 
+        let coefficients = item_terms.iter().chain(&row_terms).map(Vec::len).sum();
         let penalty = 100.0 * (program.items.len() + 1) as f64;
         let mut constrain = |mut terms: Vec<_>, equal: bool, bound: i64| {
             if terms.is_empty() && !(equal && bound != 0) {
@@ -341,10 +348,8 @@ impl<'a> Relaxation<'a> {
             rows.push(constrain(terms, row.equal, row.bound));
         }
 
-        if let Some(time) = self.meter.time_left() {
-            problem.set_time_limit(time);
-        }
-        let solution = problem.solve().ok()?.into_solution().ok()?;
+        let constraints = items.iter().chain(&rows).flatten().count();
+        let solution = simplex::solve(problem, constraints, coefficients, &self.meter)?;
 
         let price = |constraint: Option<_>| {
             let dual = constraint.and_then(|it| solution.dual(it)).unwrap_or(0.0);

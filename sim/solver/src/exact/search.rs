@@ -20,6 +20,9 @@ use crate::limits::Meter;
 /// The first target of [`maximise`] is this fraction of the gap below the bound.
 const FIRST_TARGET: i64 = 256;
 
+/// The work for each item to round a solution, and to choose a split.
+const WORK_PER_ITEM: usize = 50;
+
 /// The best choice that [`maximise`] has found.
 pub struct Maximum {
     pub choice: Choice,
@@ -157,6 +160,7 @@ fn search(
         else {
             continue;
         };
+        meter.charge(WORK_PER_ITEM * program.items.len() + program.columns.len());
         let subproblem = &node.subproblem;
         let offer = |choice: Choice, best: &mut Option<(i64, Choice)>| {
             let to_beat = best.as_ref().map_or(values.start, |(value, _)| *value);

@@ -9,7 +9,7 @@ use huddle_problem::model::Tender;
 use huddle_problem::random::{Purpose, draw};
 
 use super::*;
-use crate::exhaustive;
+use crate::{Budget, exhaustive};
 use huddle_samples::instances::{Mix, random};
 
 /// Compares the exact solution of every part with brute force.
@@ -232,6 +232,32 @@ fn tight_assignment_problems_have_the_optimum_of_brute_force() {
         let best = exhaustive::best(&instance);
         assert_eq!(solved.components, best.components, "seed {seed}");
     }
+}
+
+#[test]
+fn every_budget_gives_a_valid_stitching_a_true_bound_and_no_false_proof() {
+    for mix in [Mix::everything(), Mix::pairs()] {
+        for seed in 0..40 {
+            let instance = random(seed, &mix);
+            let best = exhaustive::best(&instance).objective();
+            for work in [0, 3_000, 10_000, 30_000, 100_000, u64::MAX] {
+                let solved = any_optimum(&instance, Limits::work(Budget::new(work)));
+                assert!(instance.is_valid(solved.stitching()), "seed {seed}");
+                assert!(solved.bound().is_none_or(|it| it >= best), "seed {seed}");
+                if work == u64::MAX || matches!(solved.status(), Status::Optimal { .. }) {
+                    assert_eq!(solved.objective(), best, "seed {seed}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_hard_problem_ends_close_to_its_budget() {
+    let budget = Budget::new(2_000_000);
+    let solved = solve(&assignment(0, 10, 60), Limits::work(budget.clone()));
+    assert!(matches!(solved.status(), Status::Bounded(_)));
+    assert!(budget.spent() < 2_200_000, "{}", budget.spent());
 }
 
 #[test]

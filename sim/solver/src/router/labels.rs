@@ -12,7 +12,7 @@ use huddle_problem::model::{ContainerId, Credits, EdgeId, Path};
 use huddle_problem::plan::Nanos;
 use rustc_hash::FxHashMap;
 
-use super::Router;
+use super::{Router, WORK_PER_HOP};
 
 /// A path from the source. Labels are compared in the order of their fields.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,6 +54,7 @@ impl Labels {
             node: source,
             previous: None,
         })]);
+        let mut hops = 1;
         while let Some(Reverse(label)) = open.pop() {
             if labels.dominate(label.node, label.latency) {
                 continue;
@@ -66,6 +67,7 @@ impl Labels {
                 break;
             }
 
+            hops += router.exits[label.node.index()].len();
             for &exit in &router.exits[label.node.index()] {
                 let hop = router.hops[exit];
                 let node = hop.to;
@@ -84,6 +86,7 @@ impl Labels {
                 }
             }
         }
+        router.meter.charge(hops * WORK_PER_HOP);
         labels
     }
 

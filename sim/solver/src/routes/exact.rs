@@ -34,6 +34,9 @@ const MAX_TRIED: u64 = 100_000_000;
 /// The number of tried partial solutions that count as one step.
 const TRIED_PER_STEP: u64 = 1_024;
 
+/// The work of such a step.
+const WORK_PER_STEP: usize = 8_000;
+
 /// A set of tasks, one bit each.
 type Set = u128;
 
@@ -105,8 +108,11 @@ struct Budget<'a> {
 impl Budget<'_> {
     /// Counts one partial solution; `None` if a limit is reached.
     fn spend(&mut self) -> Option<()> {
-        if self.tried.is_multiple_of(TRIED_PER_STEP) && !self.meter.step() {
-            return None;
+        if self.tried.is_multiple_of(TRIED_PER_STEP) {
+            self.meter.charge(WORK_PER_STEP);
+            if !self.meter.step() {
+                return None;
+            }
         }
         self.tried += 1;
         (self.tried <= MAX_TRIED).then_some(())

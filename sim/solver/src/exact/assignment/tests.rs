@@ -1,0 +1,111 @@
+use std::sync::Arc;
+
+use huddle_problem::model::{
+    Amount, Capacity, Condition, ContainerBuilder, Request, RequestNode, Resource, Tender, Value,
+    WHOLE,
+};
+use huddle_problem::random::{Purpose, stream};
+use rand::RngExt;
+
+use super::*;
+use crate::exact::{branch_and_bound, solve};
+use crate::{Budget, Limits, exhaustive};
+
+/// An assignment with forbidden pairs, all necessities, and credits from `-1` to `highest`. By the
+/// seed, slots come from a capacity, from a resource, or from `diff`.
+fn random(seed: u64, hosts: usize, requests: usize, highest: i32) -> Instance {
+    const NECESSITIES: [Necessity; 3] =
+        [Necessity::Optional, Necessity::Required, Necessity::Normal];
+    let mut source = stream(seed, Purpose::Sampling, 0);
+    let mut container = ContainerBuilder::default();
+    for position in 0..hosts {
+        let node = container.node(format!("n{position}"));
+        container.attribute(node, "type", "host");
+        container.attribute(node, "cores", source.random_range(1..7_i64));
+        if position > 0 {
+            container.undirected(ContainerId(0), node);
+        }
+    }
+    let container = container.build();
+    let mut nodes = Vec::new();
+    for position in 0..requests {
+        let allowed = container.nodes().filter(|_| source.random_bool(0.8));
+        let mut node = RequestNode {
+            name: format!("x{position}").into(),
+            fits: vec![Value::text("host")],
+            only: Some(Arc::new(allowed.collect())),
+            necessity: NECESSITIES[source.random_range(0..3)],
+            ..RequestNode::default()
+        };
+        for host in container.nodes() {
+            let score = source.random_range(-1..=highest);
+            node.scores.insert(host, f64::from(score));
+        }
+        nodes.push(node);
+    }
+    let mut tender = Tender {
+        request: Request {
+            nodes,
+            edges: Vec::new(),
+        },
+        ..Tender::default()
+    };
+    match seed % 4 {
+        0 => tender.capacity = Some(Capacity::Uniform(1)),
+        1 => tender.capacity = Some(Capacity::Uniform(2)),
+        2 => {
+            tender.resources.push(Resource {
+                name: "cores".into(),
+                in_units: false,
+            });
+            for node in &mut tender.request.nodes {
+                node.demand.set(0, Amount::Fixed(2 * WHOLE));
+            }
+        }
+        _ => {
+            let condition = CompositionCondition {
+                nodes: tender.request.ids().collect(),
+                composition: Composition::Diff,
+                enforce: Enforce::Hard,
+            };
+            tender.conditions.push(Condition::Composition(condition));
+        }
+    }
+    Instance { container, tender }
+}
+
+#[test]
+fn small_assignments_with_many_ties_equal_brute_force_stitch_by_stitch() {
+    for seed in 0..1_200 {
+        let hosts = 1 + seed as usize / 4 % 5;
+        let requests = 1 + seed as usize / 20 % 6;
+        let instance = random(seed, hosts, requests, 1);
+        let solved = solve(&instance, Limits::steps(1));
+        let best = exhaustive::best(&instance);
+        assert_eq!(solved.components, best.components, "seed {seed}");
+    }
+}
+
+#[test]
+fn larger_assignments_equal_branch_and_bound() {
+    for seed in 0..24 {
+        let highest = if seed < 12 { 2 } else { 100 };
+        let instance = random(seed, 6 + seed as usize % 9, 14, highest);
+        let solved = solve(&instance, Limits::steps(1));
+        let nodes = &instance.container.components()[0];
+        let meter = &mut Meter::new(Limits::NONE);
+        let (stitching, status) = branch_and_bound(&instance, nodes, None, true, meter);
+        assert_eq!(solved.stitching(), &stitching, "seed {seed}");
+        assert_eq!(solved.status(), status, "seed {seed}");
+    }
+}
+
+#[test]
+fn out_of_work_there_is_a_valid_stitching_below_a_true_bound() {
+    let instance = random(0, 40, 40, 100);
+    let whole = Budget::new(u64::MAX);
+    let best = solve(&instance, Limits::work(whole.clone()));
+    let solved = solve(&instance, Limits::work(Budget::new(whole.spent() - 500)));
+    assert!(instance.is_valid(solved.stitching()));
+    assert!(matches!(solved.status(), Status::Bounded(bound) if bound >= best.objective()));
+}
