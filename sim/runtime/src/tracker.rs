@@ -52,9 +52,13 @@ pub const MAX_DECISIONS: usize = 200_000;
 /// Search steps for the decisions of one sample. Only the last decision may exceed them.
 pub const SAMPLE_STEPS: u64 = 2_000_000;
 
-/// This many decisions may take all steps of a sample before samples become rarer. Together they
-/// take some seconds.
-const MAX_COSTLY: u32 = 100;
+/// Search steps for the decisions of all samples together, before samples become rarer.
+const PASSING_STEPS: u64 = 20_000_000;
+
+/// More are allowed for each message, which takes about as long to simulate, and for each fault or
+/// change, after which the views move again.
+const STEPS_PER_MESSAGE: u64 = 100;
+const STEPS_PER_DISRUPTION: u64 = 5_000_000;
 
 /// If more nodes are judged, only some are watched.
 const MAX_WATCHED: usize = 16_384;
@@ -149,8 +153,10 @@ pub struct ViewTracker {
     /// Whether a node has gone or come back, or a watched view has changed, since the last sample.
     has_news: bool,
     decisions: FxHashMap<u64, Arc<Decision>>,
-    /// How many decisions took all steps of a sample.
-    costly: u32,
+    /// The search steps of all decisions so far.
+    steps: u64,
+    /// How often a node has gone or come back.
+    faults_seen: usize,
     holders: Holders,
     samples: Samples,
     log: ViewLog,
@@ -209,7 +215,8 @@ impl ViewTracker {
             changed_unwatched: Vec::new(),
             has_news: false,
             decisions: FxHashMap::default(),
-            costly: 0,
+            steps: 0,
+            faults_seen: 0,
             holders: Holders::new(instance.request.len()),
             samples: Samples::new(container.len()),
             log,
@@ -302,6 +309,7 @@ impl ViewTracker {
                 self.nodes[node.index()].is_changed = false;
                 self.set_view(at, node, None);
                 self.live -= u32::from(is_watched);
+                self.faults_seen += 1;
                 self.has_news = true;
                 // A node that is down cannot be asked for its view.
                 if is_changed {
@@ -312,6 +320,7 @@ impl ViewTracker {
             ViewChange::Back(fingerprint) if !is_up => {
                 self.set_view(at, node, Some(empty_view(&self.instance)));
                 self.live += u32::from(is_watched);
+                self.faults_seen += 1;
                 self.has_news = true;
                 if is_watched && is_judged {
                     self.last_view_change = self.last_view_change.max(at);
@@ -503,7 +512,7 @@ impl ViewTracker {
 
     /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state
     /// is still undecided keep their old view until the next sample. The interval then grows, as
-    /// it does after many costly decisions, so that they do not dominate a run.
+    /// it does once the budget of the run is spent, so that passing views do not dominate it.
     fn look(&mut self, at: Nanos, steps: u64, decide: Decide<'_>) -> Result<(), RuntimeError> {
         // The order in which changes were reported depends on how the run is divided, and must not
         // decide which nodes are left for the next sample.
@@ -521,7 +530,6 @@ impl ViewTracker {
             .map(state)
             .collect();
         let mut spent = 0;
-        let costly_before = self.costly;
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
             if !self.decisions.contains_key(&fingerprint) {
                 if spent > steps {
@@ -533,7 +541,6 @@ impl ViewTracker {
                 }
                 let decision = decide(&states[position..])?;
                 spent += decision.steps;
-                self.costly += u32::from(decision.steps >= SAMPLE_STEPS);
                 self.decisions.insert(fingerprint, Arc::new(decision));
             }
             let decision = Arc::clone(&self.decisions[&fingerprint]);
@@ -549,12 +556,21 @@ impl ViewTracker {
             }
         }
         self.log.end_sample(at);
-        if self.has_changes() || self.costly > costly_before.max(MAX_COSTLY) {
+        self.steps += spent;
+        if self.has_changes() || (spent > 0 && self.steps > self.budget()) {
             // One decision may take many times the steps of a sample.
             let factor = if spent > 4 * SAMPLE_STEPS { 4 } else { 2 };
             self.samples.interval = (self.samples.interval * factor).max(GRID);
         }
         Ok(())
+    }
+
+    /// The search steps that passing views may have taken by now.
+    fn budget(&self) -> u64 {
+        let disruptions = (self.changes_seen + self.faults_seen) as u64;
+        PASSING_STEPS
+            + self.counted_messages * STEPS_PER_MESSAGE
+            + disruptions * STEPS_PER_DISRUPTION
     }
 
     /// From now on, looks at all nodes of a very large container.

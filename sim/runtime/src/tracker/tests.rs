@@ -269,3 +269,29 @@ fn which_views_a_costly_sample_decides_does_not_depend_on_the_order_of_reports()
     assert_eq!(ascending.len(), 2);
     assert_eq!(ascending, descending);
 }
+
+#[test]
+fn passing_views_of_a_small_container_share_one_budget_and_the_last_is_decided() {
+    let instance = Arc::new(instances::random(1, &Mix::small()));
+    let mut tracker = ViewTracker::new(&instance, instance.container.division().clone());
+    let mut decided = Vec::new();
+    let mut decide = |states: &[ChangedState]| {
+        decided.push(states[0].fingerprint);
+        Ok(Decision {
+            steps: SAMPLE_STEPS / 2,
+            ..nothing(&instance)?
+        })
+    };
+    // One change every 10 µs.
+    for change in 1..=5_000 {
+        let at = change * 10_000;
+        tracker.enter(at, ContainerId(0), ViewChange::State(change));
+        if tracker.is_due(at, at + 10_000) {
+            tracker.sample(at, Traffic::default(), &mut decide).unwrap();
+        }
+    }
+    tracker.finish(silent(50_000_000), &mut decide).unwrap();
+    assert!(decided.len() < 40, "{} decisions", decided.len());
+    assert_eq!(decided[..10], (1..=10).collect_vec());
+    assert_eq!(decided.last(), Some(&5_000));
+}
