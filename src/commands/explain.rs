@@ -19,7 +19,7 @@ use crate::exit::{Exit, Failure, ensure};
 use crate::load::{load_one, run_folder};
 use crate::options::{Format, assignment, duration};
 use crate::own::registry;
-use crate::wording::milliseconds;
+use crate::wording::{count, milliseconds};
 
 pub const HELP: &str = "\
 Examples:
@@ -63,7 +63,7 @@ pub struct Arguments {
     #[arg(long, hide_short_help = true, value_name = "NUMBER")]
     alternatives: Option<usize>,
     /// The most wall-clock time to find each such stitching, and to find demands that conflict
-    /// [default: 2s]
+    /// [default: a fixed amount of work for all searches together]
     #[arg(long, hide_short_help = true, value_name = "TIME", value_parser = duration)]
     exact_limit: Option<Duration>,
     /// For jobs: set any field of the scenario; the value is YAML; can be given several times
@@ -162,11 +162,11 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         "with `routes`, a bid depends on the rest of the route, so single tasks cannot be \
          explained; report.html of the run shows the bids and the routes over time"
     );
-    let time = arguments.exact_limit.unwrap_or(Duration::from_secs(2));
     let settings = Settings {
         rivals: *rivals,
         alternatives: arguments.alternatives.unwrap_or(5),
-        time,
+        after_valid_moves: *format == Format::Json,
+        time: arguments.exact_limit,
     };
     let plan = match plan {
         Ok(plan) => plan,
@@ -219,6 +219,16 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
                 "warning: the other request nodes may take {time}; {advice}\n"
             ));
         }
+    }
+    if explainer.cut_short() > 0 {
+        let searches = count(explainer.cut_short() as u64);
+        let advice = match arguments.exact_limit {
+            Some(_) => "give a longer --exact-limit",
+            None => "name fewer request nodes, or give each search time with --exact-limit",
+        };
+        console::message(&format!(
+            "note: {searches} of the searches for other stitchings ended without a proof; {advice}\n"
+        ));
     }
     Ok(Exit::Done)
 }

@@ -29,6 +29,7 @@ mod why;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
+use std::sync::atomic::{self, AtomicUsize};
 use std::time::Duration;
 
 use huddle_agent::strategy::QRouting;
@@ -39,7 +40,7 @@ use huddle_problem::plan::Plan;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
 use huddle_runtime::faults::{FaultError, FaultTimeline, Step, surviving_problem};
 use huddle_solver::router::Router;
-use huddle_solver::{Limits, Status, exact};
+use huddle_solver::{Budget, Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
 
@@ -55,8 +56,12 @@ pub struct Settings {
     pub rivals: usize,
     /// Number of listed rivals for which the best stitching with them as the holder is sought.
     pub alternatives: usize,
-    /// Limit of wall-clock time for each such search, and for the search for a conflict.
-    pub time: Duration,
+    /// Whether it is also sought for a rival that could simply take the request node, although
+    /// [`Rival::why`] does not mention it then.
+    pub after_valid_moves: bool,
+    /// Limit of wall-clock time for each such search, and for each search for a conflict. Without
+    /// it, all searches of an [`Explainer`] share budgets of work.
+    pub time: Option<Duration>,
 }
 
 impl Default for Settings {
@@ -64,7 +69,8 @@ impl Default for Settings {
         Self {
             rivals: 10,
             alternatives: 5,
-            time: Duration::from_secs(2),
+            after_valid_moves: true,
+            time: None,
         }
     }
 }
@@ -305,6 +311,13 @@ const MAX_PAIRS: usize = 20_000;
 /// square.
 const MAX_REQUESTS: usize = 500;
 
+/// The work of all searches for the best stitching with a rival.
+const WORK_FOR_ALTERNATIVES: u64 = 2 * Budget::SECOND;
+
+/// The work of all searches for a conflict. It is more, as they answer the first question about a
+/// request node that is unstitched.
+const WORK_FOR_CONFLICTS: u64 = 4 * Budget::SECOND;
+
 /// Explains the request nodes of one run.
 pub struct Explainer<'a> {
     recording: &'a Recording,
@@ -317,6 +330,12 @@ pub struct Explainer<'a> {
     /// When the problem changed last. Earlier bids were for other credits.
     changed_ms: f64,
     settings: Settings,
+    for_alternatives: Budget,
+    /// A budget of the same size for those after valid moves, so that no sentence depends on them.
+    for_further_alternatives: Budget,
+    for_conflicts: Budget,
+    /// How many searches have reached their limit.
+    cut_short: AtomicUsize,
 }
 
 impl<'a> Explainer<'a> {
@@ -411,7 +430,25 @@ impl<'a> Explainer<'a> {
             boosts,
             changed_ms,
             settings,
+            for_alternatives: Budget::new(WORK_FOR_ALTERNATIVES),
+            for_further_alternatives: Budget::new(WORK_FOR_ALTERNATIVES),
+            for_conflicts: Budget::new(WORK_FOR_CONFLICTS),
+            cut_short: AtomicUsize::new(0),
         })
+    }
+
+    /// How many searches for a stitching or a conflict have ended without a proof so far.
+    pub fn cut_short(&self) -> usize {
+        self.cut_short.load(atomic::Ordering::Relaxed)
+    }
+
+    /// The limits of the next search. It gets only half of what is left of a budget, so that a hard one leaves
+    /// something to the others.
+    fn limits(&self, budget: &Budget) -> Limits {
+        match self.settings.time {
+            Some(time) => Limits::time(time),
+            None => Limits::work(budget.part(2)),
+        }
     }
 
     /// The request nodes at the end of the run, in order.
@@ -459,7 +496,14 @@ impl<'a> Explainer<'a> {
             });
         }
         let holder = self.stitching.get(request);
-        let shortfall = || Shortfall::of(instance, &self.stitching, request, self.settings.time);
+        let shortfall = || {
+            let limits = self.limits(&self.for_conflicts);
+            let shortfall = Shortfall::of(instance, &self.stitching, request, limits);
+            if shortfall == Shortfall::Unknown {
+                self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
+            }
+            shortfall
+        };
         let (listed, more) = rivals.split_at(rivals.len().min(self.settings.rivals));
         let last = listed.last().map(|node| self.credits(*node, request));
         let is_equal = |node: &&ContainerId| Some(self.credits(**node, request)) == last;
@@ -552,9 +596,15 @@ impl<'a> Explainer<'a> {
             request,
             node,
         );
-        let alternative = (rank < self.settings.alternatives)
-            .then(|| self.best_with(request, node))
-            .flatten();
+        let alternative = if rank >= self.settings.alternatives {
+            None
+        } else if !swap.is_valid() {
+            self.best_with(request, node, &self.for_alternatives)
+        } else if self.settings.after_valid_moves {
+            self.best_with(request, node, &self.for_further_alternatives)
+        } else {
+            None
+        };
         let why = self.why(request, node, &swap, alternative);
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();
         let Holder {
@@ -583,16 +633,32 @@ impl<'a> Explainer<'a> {
     }
 
     /// The best stitching in which only this container node may hold the request node.
-    fn best_with(&self, request: RequestId, node: ContainerId) -> Option<Alternative> {
+    fn best_with(
+        &self,
+        request: RequestId,
+        node: ContainerId,
+        budget: &Budget,
+    ) -> Option<Alternative> {
+        let limits = self.limits(budget);
+        if !exact::can_begin(&self.instance, &limits) {
+            self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
+            return None;
+        }
         let pinned = std::sync::Arc::new(swap::pinned(&self.instance, request, node)).undivided();
-        let solved = exact::solve(&pinned, Limits::time(self.settings.time));
+        let solved = exact::any_optimum(&pinned, limits);
         let solved = solved.components.first()?;
-        solved.violations.is_empty().then(|| Alternative {
+        let proven = matches!(solved.status, Status::Optimal { .. });
+        if !proven {
+            self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
+        }
+        // Without even a bound, the search has not begun.
+        let has_result = proven || matches!(solved.status, Status::Bounded(_));
+        has_result.then(|| Alternative {
             stitched: solved.stitching.stitched(),
             welfare: solved.objective.welfare.to_f64(),
             objective: solved.objective,
             holds: solved.stitching.get(request) == Some(node),
-            proven: matches!(solved.status, Status::Optimal { .. }),
+            proven,
         })
     }
 }

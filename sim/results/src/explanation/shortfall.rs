@@ -1,7 +1,5 @@
 //! Finds the demands that conflict when an unstitched request node is added to a stitching.
 
-use std::time::Duration;
-
 use huddle_problem::model::{Composition, Instance, Necessity, RequestId, Stitching};
 use huddle_solver::Limits;
 use huddle_solver::conflict::{self, Feasibility};
@@ -28,7 +26,7 @@ pub enum Shortfall {
     Displaced,
     /// It could be stitched in addition to the others, but it is optional: the welfare decides.
     Optional,
-    /// The time limit was reached before either was proven.
+    /// A limit was reached before either was proven.
     Unknown,
 }
 
@@ -38,7 +36,7 @@ impl Shortfall {
         instance: &Instance,
         stitching: &Stitching,
         request: RequestId,
-        time: Duration,
+        limits: Limits,
     ) -> Self {
         let necessity = |id: RequestId| instance.request.nodes[id.index()].necessity;
         // Less necessary request nodes are no excuse for leaving this one out.
@@ -64,7 +62,7 @@ impl Shortfall {
                 node.withdraw();
             }
         }
-        match conflict::find(&narrowed, Limits::time(time)) {
+        match conflict::find(&narrowed, limits) {
             Feasibility::Feasible if necessity(request) == Necessity::Optional => Self::Optional,
             Feasibility::Feasible if yielding.is_empty() => Self::Possible,
             Feasibility::Feasible => Self::Displaced,

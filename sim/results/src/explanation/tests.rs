@@ -33,7 +33,8 @@ fn settings() -> Settings {
     Settings {
         rivals: usize::MAX,
         alternatives: usize::MAX,
-        time: Duration::from_secs(20),
+        after_valid_moves: true,
+        time: Some(Duration::from_secs(20)),
     }
 }
 
