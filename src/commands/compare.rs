@@ -152,6 +152,10 @@ pub struct Arguments {
 const OF_REQUESTS: &str = "coalition,classic,cbba,exact,greedy";
 const OF_JOBS: &str = "central,contract_net:reach=1..3";
 
+/// `classic` is a default contender up to so many pairs of a container node and a request node.
+/// Beyond that, it takes longer than all the others together.
+const MAX_CLASSIC_PAIRS: usize = 200;
+
 /// One `--with`.
 #[derive(Clone, Debug)]
 struct Contenders(Vec<Contender>);
@@ -181,7 +185,8 @@ fn contenders_help() -> String {
          times.\n\nSettings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its \
          parameters, auction, gossip_interval and start; a solver has its parameters. Values are \
          YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
-         those of {OF_REQUESTS} that can run the scenario; for the jobs of a workload: \
+         those of {OF_REQUESTS} that can run the scenario, but classic only up to \
+         {MAX_CLASSIC_PAIRS} pairs of a container node and a request node; for the jobs of a workload: \
          {OF_JOBS}]\n\n{}",
         lines.join("\n")
     )
@@ -283,6 +288,10 @@ impl Arguments {
             with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS })
                 .map_err(Failure::Input)?
                 .0;
+            let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
+            if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
+                with.retain(|one| one.name() != "classic");
+            }
             let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, &registry));
             // If none can, they all stay, and are refused with their reasons.
             if with.iter().any(can_run) {
