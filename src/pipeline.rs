@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 
 use huddle_sim::Registry;
 use huddle_sim::plan::{Plan, RuntimeKind};
+use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::parallel::in_order;
 use huddle_sim::runtime::Control;
 
@@ -42,6 +43,13 @@ impl Pipeline {
             control,
             progress,
         })
+    }
+
+    /// A judge for the runs of a plan, whose proofs stop at Ctrl-C, and show how far they are.
+    pub fn judge(&self, plan: &Plan) -> Judge {
+        Judge::new(plan)
+            .until(self.control.cancel_flag())
+            .watched(self.progress.proof_watcher(&plan.name))
     }
 
     /// Whether the user has stopped the command.

@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use huddle_sim::plan::SECOND;
 use huddle_sim::runtime::{Control, Progress, Watcher};
-use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
+use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use parking_lot::Mutex;
 
 use crate::caller::Caller;
+use crate::console::printable;
 use crate::wording::count;
 
 /// Shorter runs show no progress.
@@ -26,6 +27,8 @@ struct LineState {
     due: Instant,
     label: String,
     bar: Option<ProgressBar>,
+    /// It is one of these lines.
+    lines: MultiProgress,
     /// A program in this process that shows the progress itself.
     caller: Option<Caller>,
 }
@@ -39,8 +42,19 @@ impl ProgressLine {
             due,
             label: String::new(),
             bar: None,
+            lines: MultiProgress::new(),
             caller,
         })))
+    }
+
+    /// The lines among which this one is shown, so that others can be added.
+    pub fn lines(&self) -> MultiProgress {
+        self.0.lock().lines.clone()
+    }
+
+    /// Shows none of these lines.
+    pub fn hide(&self) {
+        self.lines().set_draw_target(ProgressDrawTarget::hidden());
     }
 
     /// Begins a new run.
@@ -84,6 +98,18 @@ impl ProgressLine {
         Arc::new(move |progress| line.update(|label| describe(label, progress)))
     }
 
+    /// Updates this line with the share of its budget that the search for an optimum has spent.
+    pub fn proof_watcher(&self, scenario: &str) -> Arc<dyn Fn(f64) + Send + Sync> {
+        let line = self.clone();
+        let name = printable(scenario);
+        Arc::new(move |share| {
+            let percent = share * 100.0;
+            line.update(|_| {
+                format!("{name}: proving the optimum, {percent:.0}% of the budget spent")
+            });
+        })
+    }
+
     /// Updates the line, unless the last update was a moment ago.
     pub fn update(&self, describe: impl FnOnce(&str) -> String) {
         let now = Instant::now();
@@ -94,7 +120,8 @@ impl ProgressLine {
             if let Some(caller) = &line.caller {
                 return caller.tell(None, message);
             }
-            let bar = line.bar.get_or_insert_with(spinner);
+            let LineState { bar, lines, .. } = &mut *line;
+            let bar = bar.get_or_insert_with(|| lines.add(spinner()));
             bar.set_message(message);
             bar.tick();
         }

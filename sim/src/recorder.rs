@@ -253,7 +253,10 @@ impl FinishedRun {
         let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
         summary.disruptions.extend(disruptions);
         summary.invariants.extend(not_checked);
-        if let Placed::Request(request) = &outcome.placed {
+        // Only the time series shows the optimum.
+        if let Placed::Request(request) = &outcome.placed
+            && writer.level() >= RecordLevel::Metrics
+        {
             writer.optimum = judge.known_optimum(plan, request);
         }
         let summary = writer.finish(plan, &outcome, summary)?;

@@ -8,6 +8,7 @@ mod screen;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Instant;
 
 use huddle_sim::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{EventFormat, RunFolder, TimeSeriesRecord};
@@ -21,6 +22,7 @@ use huddle_sim::results::experiment::{Recipe, Repetition};
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::schedule::Replay;
 use huddle_sim::scenario::source;
+use parking_lot::Mutex;
 
 use super::study;
 use crate::console::Console;
@@ -121,10 +123,13 @@ struct Session<'a> {
     group: Option<&'a ProcessGroup>,
     /// The schedule to replay, and the name of its folder.
     schedule: Option<(Replay, String)>,
+    /// When the command began, or the last result was shown.
+    waiting_since: Mutex<Instant>,
 }
 
 /// Runs all scenarios if all are valid. Stops when the system refuses something.
 pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+    let started = Instant::now();
     let Arguments {
         record,
         record_format,
@@ -166,6 +171,9 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         .map(|file| read_schedule(file, &mut plans))
         .transpose()?;
     let mut pipeline = Pipeline::start(console.shows_progress())?;
+    if !console.shows_progress() {
+        pipeline.progress.hide();
+    }
     let recorded = [
         (
             "--record",
@@ -203,6 +211,7 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         pipeline: &pipeline,
         group: group.as_ref(),
         schedule,
+        waiting_since: Mutex::new(started),
     };
     let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
     let exit = plans.try_fold(Exit::Done, |exit, (file, plan)| {
@@ -245,7 +254,7 @@ impl Session<'_> {
             format!("{} seed {first}", plan.name)
         };
         progress.count(&label, 0, count);
-        let judge = Arc::new(Judge::new(&plan).until(self.pipeline.control.cancel_flag()));
+        let judge = Arc::new(self.pipeline.judge(&plan));
         let mut repetition = Repetition::new(&plan, count);
         let mut all_series = BTreeMap::new();
         let mut runs = 0;
@@ -266,7 +275,9 @@ impl Session<'_> {
             work,
             |saved| {
                 progress.end();
-                console.show(options.format, &screen::text(&plan, &saved, printing))?;
+                let since = std::mem::replace(&mut *self.waiting_since.lock(), Instant::now());
+                let text = screen::text(&plan, &saved, since.elapsed(), printing);
+                console.show(options.format, &text)?;
                 let SavedRun {
                     summary,
                     folder,

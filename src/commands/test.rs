@@ -15,7 +15,7 @@ use huddle_sim::results::expectation::Judge;
 use huddle_sim::scenario::Overrides;
 use huddle_sim::scenario::files::find;
 use huddle_sim::scenario::source::streams;
-use indicatif::{MultiProgress, ProgressDrawTarget};
+use indicatif::MultiProgress;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
@@ -118,9 +118,9 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         .into_iter()
         .map(|file| Case::load(file, &overrides, &pipeline, bless))
         .unzip();
-    let lines = MultiProgress::new();
+    let lines = pipeline.progress.lines();
     if !console.shows_progress() {
-        lines.set_draw_target(ProgressDrawTarget::hidden());
+        pipeline.progress.hide();
     }
     let printing = console.printing(format);
     let has_failed = AtomicBool::new(false);
@@ -160,6 +160,7 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
             let Some((run, (summary, wall))) = judged else {
                 return Ok(());
             };
+            pipeline.progress.end();
             cases[run.case].add(run.plan, summary, wall, &overrides);
             print(&cases, false)
         })?;

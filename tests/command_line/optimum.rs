@@ -140,3 +140,34 @@ fn the_mean_welfare_is_that_of_all_runs_also_where_nodes_disagree() {
         valid.count() as f64 / 12.0
     );
 }
+
+#[test]
+fn an_expectation_on_an_optimum_that_is_beyond_the_budget_fails_as_not_proven() {
+    // Each pair of hosts would be a candidate for the edge: more than the solver takes on.
+    let scenario = "{version: 1, name: it, mapping: {part: host}, credits: rank,
+        container: {generate: {topology: star, nodes: 1100},
+          attributes: {type: {constant: host}, rank: {uniform: [1, 9]}}},
+        request: {nodes: {x: {type: part}, y: {type: part}},
+          edges: [{from: x, to: y, latency: {at_most: 1s}}]},
+        capacity: 1, bidding: {strategy: contract_net}, expect: {optimal: true}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run("run it.yaml --no-charts --record summary");
+    assert_eq!(ended.code, Some(1), "{ended:?}");
+    assert!(ended.output.contains("found not proven"), "{ended:?}");
+}
+
+#[test]
+fn classic_is_a_default_contender_only_on_small_problems() {
+    let scenario = "{version: 1, name: it, mapping: {part: host},
+        container: {generate: {topology: star, nodes: 3}, attributes: {type: {constant: host}}},
+        request: {nodes: {x: {type: part, replicas: 3}}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let has_classic = |nodes: usize| {
+        let command = format!("compare it.yaml --seeds 1 --set container.generate.nodes={nodes}");
+        study(&place, &command)["variants"]
+            .to_string()
+            .contains("classic")
+    };
+    assert!(has_classic(5));
+    assert!(!has_classic(70));
+}

@@ -7,6 +7,7 @@ fn screen(ended: &Ended) -> String {
     let lines = ended
         .output
         .lines()
+        .filter(|line| !line.contains("the run itself took"))
         .map(|line| match line.strip_prefix("  measured") {
             Some(_) => "  measured    <depends on the machine>\n".to_owned(),
             None => format!("{line}\n"),

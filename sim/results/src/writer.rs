@@ -52,6 +52,11 @@ pub struct RunWriter {
 }
 
 impl RunWriter {
+    /// How much it records.
+    pub fn level(&self) -> RecordLevel {
+        self.level
+    }
+
     /// Name of the file with the scenario as run.
     pub const SCENARIO_FILE_NAME: &str = "scenario.yaml";
 

@@ -1,6 +1,8 @@
 //! The screen of a run: verdict, what became of the request or of the jobs, expectations, and the
 //! folder with the rest.
 
+use std::time::Duration;
+
 use huddle_sim::plan::Plan;
 use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::recorder::SavedRun;
@@ -15,8 +17,8 @@ use crate::options::Printing;
 use crate::table::Rows;
 use crate::wording::{bytes, count, counted, figure, milliseconds, only_if};
 
-/// What is printed when a run has been recorded.
-pub fn text(plan: &Plan, run: &SavedRun, printing: Printing) -> String {
+/// What is printed when a run has been recorded, after the user has `waited` for it.
+pub fn text(plan: &Plan, run: &SavedRun, waited: Duration, printing: Printing) -> String {
     let summary = &run.summary;
     match printing {
         Printing::Json => console::json_line_with_folder(summary, &run.folder),
@@ -29,11 +31,11 @@ pub fn text(plan: &Plan, run: &SavedRun, printing: Printing) -> String {
                 .collect()
         }
         Printing::Screen if plan.run.repeat > 1 => line(summary),
-        Printing::Screen => whole(plan, run),
+        Printing::Screen => whole(plan, run, waited),
     }
 }
 
-fn whole(plan: &Plan, run: &SavedRun) -> String {
+fn whole(plan: &Plan, run: &SavedRun, waited: Duration) -> String {
     let summary @ Summary {
         strategy,
         runtime,
@@ -78,10 +80,13 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
     });
     rows.add(
         "measured",
-        [format!(
-            "took {}{rate}{peak}",
-            milliseconds(measured.wall_seconds * 1e3)
-        )],
+        [
+            format!("took {}{peak}", milliseconds(waited.as_secs_f64() * 1e3)),
+            format!(
+                "the run itself took {}{rate}",
+                milliseconds(measured.wall_seconds * 1e3)
+            ),
+        ],
     );
     let all = summary.expectations.len();
     let unmet = unmet(summary);

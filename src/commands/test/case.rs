@@ -132,7 +132,7 @@ impl Case {
                     Err(failure) => Ending::Refused(failure),
                     Ok(_) if case.expectations == 0 && !blesses => Ending::NoExpectations,
                     Ok(_) => {
-                        let judge = Judge::new(&plan).until(pipeline.control.cancel_flag());
+                        let judge = pipeline.judge(&plan);
                         return (case, Some((plan, judge)));
                     }
                 }

@@ -1,8 +1,10 @@
 //! Checks one run against every expectation of its plan.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Instant;
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::metric;
@@ -11,34 +13,43 @@ use huddle_problem::outcome::{Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Expected, ExpectedPaths, ExpectedStitching, ExpectedValidators, Plan};
 use huddle_record::jobs::Quantiles;
 use huddle_record::{ExpectationSummary, Summary, ValidatorSummary};
-use huddle_solver::{Limits, exact};
+use huddle_solver::{Budget, Limits, exact};
 use itertools::Itertools;
+use parking_lot::Mutex;
 use serde_json::{Map, Value as Json, json};
 
 use crate::experiment::OptimumSummary;
 use crate::summarise::names;
 
-/// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result
-/// on every machine.
-const MAX_STEPS: u64 = 200_000;
+/// The work after which the search for an optimum gives up, if an expectation needs it. Unlike a
+/// time limit, this gives the same result on every machine.
+const PROOF_WORK: u64 = 5 * Budget::SECOND;
 
-/// Charts show the optimum if the solver proves it within this many steps.
-const MAX_QUICK_STEPS: u64 = 300;
+/// The same if nobody has asked for the optimum, and it is only a line in a chart.
+const CHART_WORK: u64 = Budget::SECOND / 30;
 
-/// That is only tried up to this [`size`], since a step of a larger problem can take longer than
-/// the run.
-const MAX_QUICK_SIZE: usize = 1_000;
+/// What an expectation finds in place of a metric that needs the optimum.
+const NOT_PROVEN: &str = "not proven";
 
 /// Checks runs of one plan against its expectations. All runs share the optimum, which is solved
 /// when first needed.
-#[derive(Debug)]
 pub struct Judge {
     problem: Arc<Instance>,
     /// `None` if it is not proven.
     optimum: OnceLock<Option<OptimumSummary>>,
-    /// The same for a short search, if no expectation needs the optimum.
-    quick_optimum: OnceLock<Option<OptimumSummary>>,
+    /// The same for the problems that events have left, for as long as their runs are in use.
+    of_changed: Mutex<Vec<(Weak<Instance>, Option<OptimumSummary>)>>,
     cancelled: Arc<AtomicBool>,
+    watcher: Option<Arc<dyn Fn(f64) + Send + Sync>>,
+}
+
+impl fmt::Debug for Judge {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut fields = formatter.debug_struct("Judge");
+        fields
+            .field("optimum", &self.optimum)
+            .finish_non_exhaustive()
+    }
 }
 
 impl Judge {
@@ -47,8 +58,17 @@ impl Judge {
         Self {
             problem: Arc::clone(&plan.instance),
             optimum: OnceLock::new(),
-            quick_optimum: OnceLock::new(),
+            of_changed: Mutex::default(),
             cancelled: Arc::default(),
+            watcher: None,
+        }
+    }
+
+    /// The same judge, which tells `watcher` what share of its budget a proof has spent.
+    pub fn watched(self, watcher: Arc<dyn Fn(f64) + Send + Sync>) -> Self {
+        Self {
+            watcher: Some(watcher),
+            ..self
         }
     }
 
@@ -81,10 +101,12 @@ impl Judge {
             return Vec::new();
         }
         let mut found = json!(summary);
-        if needs_optimum(plan)
-            && let Some(optimum) = self.optimum(outcome.request())
-        {
-            optimum.judge(&outcome.request().problem.request, &mut found);
+        let mut lacks_proof = false;
+        if needs_optimum(plan) {
+            match self.optimum(plan, outcome.request()) {
+                Some(optimum) => optimum.judge(&outcome.request().problem.request, &mut found),
+                None => lacks_proof = !outcome.request().components.is_empty(),
+            }
         }
         let mut metrics = metric::read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
@@ -118,6 +140,11 @@ impl Judge {
                 ExpectationSummary {
                     ok: false,
                     found: json!("one that has not ended"),
+                    ..judged
+                }
+            } else if lacks_proof && !judged.ok && OF_OPTIMUM.contains(&key.as_str()) {
+                ExpectationSummary {
+                    found: json!(NOT_PROVEN),
                     ..judged
                 }
             } else {
@@ -175,53 +202,48 @@ impl Judge {
     pub fn known_optimum(&self, plan: &Plan, outcome: &RequestOutcome) -> Option<f64> {
         // Each component has an optimum of its own, and routing looks for a short route, not for
         // welfare.
-        let optimum = if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
-            None
-        } else if needs_optimum(plan) {
-            self.optimum(outcome)
-        } else if size(&outcome.problem) <= MAX_QUICK_SIZE {
-            self.solve(outcome, MAX_QUICK_STEPS, &self.quick_optimum)
-        } else {
-            None
-        };
-        optimum.map(|optimum| optimum.welfare)
-    }
-
-    /// The proven optimum of the problem that a run ends with.
-    fn optimum(&self, outcome: &RequestOutcome) -> Option<OptimumSummary> {
-        self.solve(outcome, MAX_STEPS, &self.optimum)
-    }
-
-    /// Solves that problem. Unless events have changed it, all runs share the result in `cache`.
-    fn solve(
-        &self,
-        outcome: &RequestOutcome,
-        steps: u64,
-        cache: &OnceLock<Option<OptimumSummary>>,
-    ) -> Option<OptimumSummary> {
-        outcome.components.first()?;
-        let solve = || {
-            let limits = Limits::steps(steps).until(self.cancelled.clone());
-            OptimumSummary::of(&exact::solve(&outcome.problem.undivided(), limits))
-                .filter(|optimum| optimum.proven)
-        };
-        if Arc::ptr_eq(&outcome.problem, &self.problem) {
-            *cache.get_or_init(solve)
-        } else {
-            solve()
+        if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
+            return None;
         }
+        Some(self.optimum(plan, outcome)?.welfare)
     }
-}
 
-/// What the time for a step of the exact solver grows with: the pairs of a request node and a
-/// container node, and for each edge that needs a path the pairs of container nodes.
-fn size(problem: &Instance) -> usize {
-    let nodes = problem.container.len();
-    let edges = problem.request.edges_with_paths().count();
-    let per_node = nodes
-        .saturating_mul(edges)
-        .saturating_add(problem.request.len());
-    nodes.saturating_mul(per_node)
+    /// The proven optimum of the problem that a run ends with. Unless events have changed that
+    /// problem, all runs share one search.
+    fn optimum(&self, plan: &Plan, outcome: &RequestOutcome) -> Option<OptimumSummary> {
+        outcome.components.first()?;
+        let problem = &outcome.problem;
+        if Arc::ptr_eq(problem, &self.problem) {
+            return *self.optimum.get_or_init(|| self.solve(plan, problem));
+        }
+        let key = Arc::downgrade(problem);
+        if let Some((_, known)) = self.of_changed.lock().iter().find(|it| it.0.ptr_eq(&key)) {
+            return *known;
+        }
+        let optimum = self.solve(plan, problem);
+        let mut of_changed = self.of_changed.lock();
+        of_changed.retain(|(problem, _)| problem.strong_count() > 0);
+        of_changed.push((key, optimum));
+        optimum
+    }
+
+    fn solve(&self, plan: &Plan, problem: &Arc<Instance>) -> Option<OptimumSummary> {
+        let budget = match &self.watcher {
+            _ if !needs_optimum(plan) => Budget::new(CHART_WORK),
+            Some(watcher) => Budget::new(PROOF_WORK).watched(Arc::clone(watcher)),
+            None => Budget::new(PROOF_WORK),
+        };
+        let started = Instant::now();
+        let limits = Limits::work(budget.clone()).until(Arc::clone(&self.cancelled));
+        let solved = exact::any_optimum(&problem.undivided(), limits);
+        tracing::info!(
+            status = solved.status().name(),
+            work = budget.spent(),
+            took = ?started.elapsed(),
+            "search for the optimum ends"
+        );
+        OptimumSummary::of(&solved).filter(|optimum| optimum.proven)
+    }
 }
 
 /// The metrics for which the optimum must be known.
