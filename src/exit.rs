@@ -4,9 +4,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use huddle_sim::diagnostic::Diagnostics;
+use huddle_sim::faults::FaultError;
 use huddle_sim::recorder::in_a_name;
 use huddle_sim::results::experiment::{JournalError, RunError};
-use huddle_sim::runtime::faults::FaultError;
 use huddle_sim::runtime::{AgentFailure, RuntimeError};
 
 use crate::console::{self, WRONG, printable_lines, styled};

@@ -9,7 +9,7 @@ use huddle_sim::Registry;
 use huddle_sim::diagnostic::{Diagnostic, Diagnostics};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;
-use huddle_sim::runtime::faults::FaultTimeline;
+use huddle_sim::runtime::RuntimeError;
 use huddle_sim::scenario::source::streams;
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
@@ -48,19 +48,14 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
 /// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in
 /// their order.
 pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
-    let of_faults = || {
-        let error = plan
-            .has_faults()
-            .then(|| FaultTimeline::new(plan, plan.run.seed))?
-            .err()?;
-        Some(("events", error.to_string()))
-    };
     let registry = registry();
-    let refusal = registry
-        .can_run(plan)
-        .err()
-        .map(|error| (error.field(), error.to_string()))
-        .or_else(of_faults)?;
+    let error = registry.resolve(plan, plan.run.seed).err()?;
+    let field = match &error {
+        RuntimeError::Unsupported(reason) => reason.field(),
+        RuntimeError::Faults(_) => "events",
+        _ => "bidding.strategy",
+    };
+    let refusal = (field, error.to_string());
     Some(scenario::refuse(
         file,
         overrides,

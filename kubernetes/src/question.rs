@@ -66,6 +66,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::directory::{Directory, LookupError, NO_CONTROLLER, Owner, advice, awaits};
+use huddle_central::{self as central, Snapshot};
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -74,7 +75,6 @@ use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WHOLE, WhenFull, Workload};
-use huddle_runtime::central::{self, Snapshot};
 use huddle_runtime::{Control, RuntimeError};
 use indexmap::IndexMap;
 use itertools::Itertools;

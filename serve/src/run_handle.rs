@@ -71,7 +71,7 @@ impl RunHandle {
     /// `on_end`. The `pace` is simulated time per second.
     ///
     /// # Errors
-    /// When the thread cannot be spawned.
+    /// When the plan cannot be run, or the thread cannot be spawned.
     pub fn start(
         id: &str,
         mut plan: Plan,
@@ -81,7 +81,8 @@ impl RunHandle {
         on_end: impl FnOnce() + Send + 'static,
     ) -> io::Result<Arc<Self>> {
         let level = default_level(&mut plan);
-        let begun = begun(&plan, plan.run.seed);
+        let resolved = Registry::default().resolve(&plan, plan.run.seed)?;
+        let begun = begun(&resolved);
         let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
         let followed = status.clone();
         let history = Arc::new(if plan.workload().is_none() {

@@ -34,14 +34,22 @@ mod registry;
 pub use huddle_agent as agent;
 pub use huddle_learning as learning;
 pub use huddle_problem::{
-    diagnostic, event, framework, metric, mobility, model, outcome, parameter, plan, random,
-    wording, workload,
+    diagnostic, event, faults, framework, metric, mobility, model, outcome, parameter, plan,
+    random, run, wording, workload,
 };
 pub use huddle_profile as profile;
 pub use huddle_record as record;
+pub use huddle_refusals as refusals;
 pub use huddle_report as report;
 pub use huddle_results as results;
-pub use huddle_runtime as runtime;
 pub use huddle_scenario as scenario;
 pub use huddle_solver as solver;
 pub use registry::Registry;
+
+/// What drives a run: simulated time, live actors, the model checker and the oracle.
+pub mod runtime {
+    pub use huddle_central as central;
+    pub use huddle_check as explore;
+    pub use huddle_runtime::*;
+    pub use huddle_strategies::{Describe, Extension, Registry, requests as strategies, unused};
+}

@@ -128,15 +128,15 @@ impl<'a> Recorder<'a> {
             .schedule
             .as_ref()
             .map_or_else(|| run_name(plan, seed), |(_, name)| name.clone());
+        let run = self.registry.resolve(plan, seed)?;
         let folder = RunFolder::create(self.output, &plan.name, &name)?;
-        RunWriter::write_scenario(folder.path(), plan)?;
+        RunWriter::write_scenario(folder.path(), plan, &run.protocol)?;
         let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
         let has_events = self.level == RecordLevel::Events;
         let mut not_checked = Vec::new();
         if let Some(spec) = strategy_of_request(self.registry, plan) {
             if has_events && self.scope.is_none() {
-                writer.invariants =
-                    Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?);
+                writer.invariants = Some(Invariants::new(&run, spec));
             } else {
                 not_checked = invariant::not_checked(spec, "not all events were recorded");
             }
@@ -153,7 +153,7 @@ impl<'a> Recorder<'a> {
             Some((schedule, _)) => self
                 .registry
                 .replay(plan, schedule, observer, self.control)?,
-            None => self.registry.run(plan, seed, observer, self.control)?,
+            None => self.registry.execute(&run, observer, self.control)?,
         };
         let found = (
             outcome.verdict,
@@ -324,17 +324,15 @@ pub fn run_unrecorded(
     judge: &Judge,
     control: &Control,
 ) -> io::Result<Summary> {
+    let run = registry.resolve(plan, seed)?;
     let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
     let spec = strategy_of_request(registry, plan);
     let mut invariants = match spec {
-        Some(spec) if is_checked => {
-            Some(Invariants::new(plan, seed, spec).map_err(RuntimeError::Faults)?)
-        }
+        Some(spec) if is_checked => Some(Invariants::new(&run, spec)),
         _ => None,
     };
-    let outcome = registry.run(
-        plan,
-        seed,
+    let outcome = registry.execute(
+        &run,
         invariants.as_mut().map(|it| it as &mut dyn Observer),
         control,
     )?;

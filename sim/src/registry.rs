@@ -7,13 +7,13 @@ use huddle_mobility::MobilityExtension;
 use huddle_problem::framework::Framework;
 use huddle_problem::mobility::Mobility;
 
-/// A [`huddle_runtime::Registry`], whose methods it has, with everything that comes with Huddle:
+/// A [`huddle_strategies::Registry`], whose methods it has, with everything that comes with Huddle:
 /// the built-in strategies, frameworks and mobility.
-pub struct Registry(huddle_runtime::Registry);
+pub struct Registry(huddle_strategies::Registry);
 
 impl Default for Registry {
     fn default() -> Self {
-        let mut registry = huddle_runtime::Registry::default();
+        let mut registry = huddle_strategies::Registry::default();
         registry.register_extension(Framework::EXTENSION, FrameworksExtension);
         registry.register_extension(Mobility::EXTENSION, MobilityExtension);
         Self(registry)
@@ -21,7 +21,7 @@ impl Default for Registry {
 }
 
 impl Deref for Registry {
-    type Target = huddle_runtime::Registry;
+    type Target = huddle_strategies::Registry;
 
     fn deref(&self) -> &Self::Target {
         &self.0

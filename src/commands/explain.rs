@@ -147,7 +147,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
              with --runtime virtual"
         );
         let outcome = jobs::run(&plan, arguments)?;
-        if !repeats(&recording, &plan, &outcome) {
+        if !repeats(&recording, &outcome) {
             return recorded(ENDS_DIFFERENTLY, console);
         }
         return jobs::explain(&plan, &outcome, arguments, console);

@@ -625,6 +625,22 @@ impl Protocol for ContractNet {
         bytes as u32
     }
 
+    fn auction_step(&self, message: &Message) -> Option<AuctionStep> {
+        match message {
+            Message::Announce { .. } => Some(AuctionStep::Announce),
+            Message::Answer { bids, .. } if bids.is_empty() => Some(AuctionStep::Decline),
+            Message::Answer { .. } => Some(AuctionStep::Bid),
+            Message::Packet(packet)
+            | Message::Copy { packet, .. }
+            | Message::Search { packet, .. } => Some(match packet.content {
+                Content::CallForBids(..) => AuctionStep::Announce,
+                Content::Bids(_) => AuctionStep::Bid,
+                _ => AuctionStep::Award,
+            }),
+            Message::Wait(_) | Message::Heartbeat(_) => None,
+        }
+    }
+
     fn topic(&self, message: &Message) -> Topic {
         let (kind, about, is_repeated) = match message {
             Message::Announce {
@@ -689,23 +705,8 @@ impl Protocol for ContractNet {
 }
 
 impl JobProtocol for ContractNet {
-    const HAS_OWN_TRANSPORT: bool = true;
-    const FINDS_PATHS: bool = true;
-
-    fn auction_step(&self, message: &Message) -> Option<AuctionStep> {
-        match message {
-            Message::Announce { .. } => Some(AuctionStep::Announce),
-            Message::Answer { bids, .. } if bids.is_empty() => Some(AuctionStep::Decline),
-            Message::Answer { .. } => Some(AuctionStep::Bid),
-            Message::Packet(packet)
-            | Message::Copy { packet, .. }
-            | Message::Search { packet, .. } => Some(match packet.content {
-                Content::CallForBids(..) => AuctionStep::Announce,
-                Content::Bids(_) => AuctionStep::Bid,
-                _ => AuctionStep::Award,
-            }),
-            Message::Wait(_) | Message::Heartbeat(_) => None,
-        }
+    fn has_own_transport(&self) -> bool {
+        true
     }
 
     fn lease(&self) -> Nanos {

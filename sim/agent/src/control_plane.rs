@@ -581,7 +581,9 @@ impl Protocol for ControlPlane {
 }
 
 impl JobProtocol for ControlPlane {
-    const HAS_OWN_TRANSPORT: bool = true;
+    fn has_own_transport(&self) -> bool {
+        true
+    }
 
     /// An entry holds a job until a quorum of servers knows it.
     fn hands_over_safely(&self) -> bool {

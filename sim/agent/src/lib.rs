@@ -1,6 +1,5 @@
-//! Agents: one pure state machine per container node.
-//!
-//! Runtimes drive the agents; agents know nothing of runtimes.
+//! The protocols that come with Huddle: one pure state machine per container node. This crate also
+//! has all names of [`huddle_protocol`], which says what a protocol is.
 //!
 //! | module | what it is for |
 //! |---|---|
@@ -15,23 +14,11 @@
 #![forbid(unsafe_code)]
 
 mod anti_entropy;
-mod any;
-mod clock;
 pub mod contract_net;
 pub mod control_plane;
-pub mod description;
 pub mod election;
-pub mod job;
-pub mod protocol;
-pub mod resilient;
 pub mod strategy;
 mod wire;
 
 pub use anti_entropy::{Link, LinkHeader};
-pub use any::{AnyStrategy, AnyValue, to_bytes};
-pub use clock::DutchClock;
-pub use description::{Description, Reading};
-pub use job::{Ends, JobEvent, JobId, JobProtocol, JobSpec, LinkLoads, Running, Tasks};
-pub use protocol::{Effects, Input, Outbox, Protocol, Serializable, TaskCommand, Timer};
-pub use resilient::{HEADER_BYTES, Packet, Resilient, ResilientAgent, TIMELESS, Timing};
-pub use strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+pub use huddle_protocol::*;

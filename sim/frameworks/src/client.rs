@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use huddle_agent::job::JobEvent;
+use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::framework::FrameworkOutcome;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_runtime::client::{Client, ClientEffects, ClientInput};
-use huddle_runtime::faults::{FaultTimeline, Step};
 
 use crate::scheduler::{Order, Scheduler};
 use crate::setup::Frameworks;

@@ -12,7 +12,7 @@ use itertools::Itertools;
 use parking_lot::Mutex;
 use rustc_hash::FxHashMap;
 
-use huddle_runtime::faults::{FaultTimeline, NodeStep, Step};
+use huddle_problem::faults::{FaultTimeline, NodeStep, Step};
 
 /// Which hosts of one framework work, and when.
 pub struct WorkingHosts {

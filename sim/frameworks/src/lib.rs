@@ -21,15 +21,16 @@ mod setup;
 mod tracker;
 
 use std::any::Any;
+use std::sync::Arc;
 
-use huddle_agent::contract_net::ContractNet;
+use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::plan::Plan;
+use huddle_problem::run::Run;
 use huddle_runtime::client::Client;
-use huddle_runtime::explore::{CheckResult, Settings};
-use huddle_runtime::faults::FaultTimeline;
-use huddle_runtime::{Control, Extension, Registry, RuntimeError, Unsupported, central};
+use huddle_runtime::{Control, RuntimeError, Unsupported};
+use huddle_strategies::{Extension, Registry};
 
 use client::FrameworkClient;
 use setup::Frameworks;
@@ -39,7 +40,7 @@ pub struct FrameworksExtension;
 
 impl Extension for FrameworksExtension {
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
-        if plan.bidding.strategy == central::spec().name && !central::is_selected(plan) {
+        if plan.bidding.parameters.contains_key("at") && plan.bidding.strategy == "central" {
             return Err(Unsupported::Custom {
                 field: "bidding.strategy",
                 reason: "frameworks take hosts from a scheduler that sees everything, or from \
@@ -53,26 +54,21 @@ impl Extension for FrameworksExtension {
     fn run(
         &self,
         registry: &Registry,
-        plan: &Plan,
-        seed: u64,
+        run: &Arc<Run>,
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
-        let timeline = plan
-            .has_faults()
-            .then(|| FaultTimeline::new(plan, seed))
-            .transpose()?;
-        let reach =
-            (!central::is_selected(plan)).then(|| ContractNet::reach(&plan.bidding.parameters));
-        let frameworks = Frameworks::new(plan, seed, reach, timeline.as_ref());
+        let timeline = run.faults();
+        let is_oracle = run.protocol.is_oracle;
+        let reach = (!is_oracle).then(|| run.protocol.reach.map_or(u8::MAX, |reach| reach.hops));
+        let frameworks = Frameworks::new(&run.plan, run.seed, reach, timeline);
         let mut clients: Vec<Box<dyn Client>> = Vec::new();
         for number in 0..frameworks.all.len() {
-            let client = FrameworkClient::new(&frameworks, number, timeline.as_ref());
+            let client = FrameworkClient::new(&frameworks, number, timeline);
             clients.push(Box::new(client));
         }
 
-        let (mut outcome, clients) =
-            registry.run_with_clients(plan, seed, clients, observer, control)?;
+        let (mut outcome, clients) = registry.run_with_clients(run, clients, observer, control)?;
 
         if let Placed::Jobs(jobs) = &mut outcome.placed {
             for client in clients {

@@ -8,7 +8,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{FreeCapacity, Job};
 
 use crate::hosts::WorkingHosts;
-use huddle_runtime::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 
 /// The frameworks of a run, with their jobs.
 #[derive(Default)]

@@ -10,7 +10,7 @@ use huddle_problem::workload::outcome::JobState;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::setup::Frameworks;
-use huddle_runtime::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 use huddle_runtime::time_series::{State, TimeSeries};
 
 /// What the scheduler of a framework reports.

@@ -1,10 +1,11 @@
 //! Turns settings into tables, and plays episodes with them.
 
+use huddle_central as central;
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Learned, Row, Rule, Workload};
-use huddle_runtime::{Control, RuntimeError, central};
+use huddle_runtime::{Control, RuntimeError};
 
 /// Episodes of a plan's workload, and the tables that are tried in them.
 ///

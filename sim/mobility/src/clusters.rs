@@ -11,9 +11,10 @@ use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 use crate::fast_forward::Spans;
 use crate::hearing::hear;
 use crate::history::History;
+use huddle_problem::run::Run;
 use huddle_runtime::Control;
 use huddle_runtime::RuntimeError;
-use huddle_runtime::faults::{FaultTimeline, timing};
+use huddle_runtime::timing::timing;
 
 /// Lets the entities of a plan follow their trajectories.
 ///
@@ -21,13 +22,14 @@ use huddle_runtime::faults::{FaultTimeline, timing};
 /// Fails if the plan's faults are impossible, or the first election takes more messages than the
 /// plan allows.
 pub fn run(
-    plan: &Plan,
+    run: &Run,
     mobility: &Mobility,
-    seed: u64,
     control: &Control,
 ) -> Result<MobilityOutcome, RuntimeError> {
     let ends = mobility.ends();
-    let timeline = FaultTimeline::new(plan, seed)?;
+    let plan = &run.plan;
+    let seed = run.seed;
+    let timeline = run.timeline();
     let Timing {
         probe_interval: interval,
         lost_after,
@@ -56,10 +58,10 @@ pub fn run(
             };
             let election = election(plan, preference, Some(heartbeat));
             let plan = election_plan(plan, ends);
-            History::elected(&plan, seed, &election, &timeline, spans, control)?
+            History::elected(&plan, seed, &election, timeline, spans, control)?
         }
     };
-    let clusters = hear(&history, &timeline, (interval, lost_after), ends);
+    let clusters = hear(&history, timeline, (interval, lost_after), ends);
     let listener = HandoverModel::new(&mobility.places, &mobility.handover);
     let terms: Vec<Vec<Attachment>> = mobility
         .entities
@@ -75,7 +77,7 @@ pub fn run(
     let both = match &mobility.heads {
         ClusterHeads::Given(_) => Vec::new(),
         ClusterHeads::Elected(preference) => {
-            history.rivals(container, &timeline, preference.hops, ends)
+            history.rivals(container, timeline, preference.hops, ends)
         }
     };
     let down: Vec<_> = container

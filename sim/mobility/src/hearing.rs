@@ -10,7 +10,7 @@ use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 
 use crate::history::History;
-use huddle_runtime::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 
 /// What changes for entities at one moment.
 #[derive(Clone, Copy)]

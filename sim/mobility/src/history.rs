@@ -10,8 +10,8 @@ use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::counted;
 
+use huddle_problem::faults::FaultTimeline;
 use huddle_runtime::RuntimeError;
-use huddle_runtime::faults::FaultTimeline;
 use huddle_runtime::virtual_time::run_event_by_event;
 use huddle_runtime::{Control, Unsupported};
 

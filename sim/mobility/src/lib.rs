@@ -20,14 +20,18 @@ mod handover;
 mod hearing;
 mod history;
 
+use std::sync::Arc;
+
 use huddle_agent::AnyStrategy;
 use huddle_agent::contract_net::ContractNet;
+use huddle_check::{self as explore, CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::mobility::{ClusterHeads, ElectionPolicy, Mobility, MobilityOutcome};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind, Work};
-use huddle_runtime::explore::{self, CheckResult, Settings};
-use huddle_runtime::{Control, Extension, Registry, RuntimeError, Unsupported};
+use huddle_problem::run::Run;
+use huddle_runtime::{Control, RuntimeError, Unsupported};
+use huddle_strategies::{Extension, Registry};
 
 /// Runs plans that have [entities](Plan::mobility), and checks their elections.
 pub struct MobilityExtension;
@@ -60,13 +64,14 @@ impl Extension for MobilityExtension {
     fn run(
         &self,
         registry: &Registry,
-        plan: &Plan,
-        seed: u64,
+        run: &Arc<Run>,
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
+        let plan = &run.plan;
+        let seed = run.seed;
         let mobility = mobility_of(plan);
-        let moved = clusters::run(plan, mobility, seed, &control.unfollowed())?;
+        let moved = clusters::run(run, mobility, &control.unfollowed())?;
 
         // What remains is a plan with a list of jobs, and without entities.
         let mut listed = plan.clone();

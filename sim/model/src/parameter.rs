@@ -81,8 +81,8 @@ pub struct StrategySpec {
     pub one_outcome: bool,
     /// Whether it can stitch a request with [routes](crate::route).
     pub plans_routes: bool,
-    /// Whether it finds paths for the edges of a request that
-    /// [need them](crate::RequestEdge::needs_path). Protocols for jobs say that for each plan.
+    /// Whether it finds paths for the edges of a request or of a job that
+    /// [need them](crate::RequestEdge::needs_path). Otherwise, such scenarios are refused.
     pub finds_paths: bool,
     /// What it can place.
     pub takes: WorkKinds,

@@ -7,6 +7,7 @@
 //!
 //! - [`model`]: container, request, conditions, credits and stitchings. Start here.
 //! - [`plan`]: a problem with every setting of a run.
+//! - [`run`]: a plan with its seed, its [`faults`] and what its protocol says about itself.
 //! - [`event`]: what a run reports while it is going on.
 //! - [`outcome`]: the result of a run.
 //! - [`workload`]: streams of jobs, in place of one request.
@@ -25,11 +26,13 @@ extern crate huddle_model;
 pub use huddle_model::{event, grouping, parameter, random, wording};
 
 pub mod diagnostic;
+pub mod faults;
 pub mod framework;
 pub mod metric;
 pub mod mobility;
 pub mod model;
 pub mod outcome;
 pub mod plan;
+pub mod run;
 pub mod thinned;
 pub mod workload;

@@ -16,6 +16,7 @@ pub use self::time_series::{
 };
 use crate::model::{ContainerId, Credits, Gap, Instance, RequestId, Stitching};
 use crate::plan::Nanos;
+use crate::run::Run;
 use crate::workload::outcome::JobsOutcome;
 
 named! {
@@ -46,6 +47,8 @@ impl fmt::Display for Verdict {
 /// The result of one run.
 #[derive(Clone, Debug)]
 pub struct Outcome {
+    /// What was run.
+    pub run: Arc<Run>,
     /// The verdict.
     pub verdict: Verdict,
     /// Whether the run was interrupted; everything else is then the state at that time.

@@ -164,6 +164,11 @@ impl Plan {
         self.network.impairment.is_unreliable() || !self.faults.is_empty()
     }
 
+    /// Whether there are faults, and a raw transport that makes up for none of them.
+    pub fn has_unrepaired_faults(&self) -> bool {
+        self.transport() == Transport::Raw && self.has_faults()
+    }
+
     /// The transport of a run: that of the network, or else a reliable one if there are faults.
     pub fn transport(&self) -> Transport {
         match self.network.transport {

@@ -33,12 +33,13 @@ use std::sync::atomic::{self, AtomicUsize};
 use std::time::Duration;
 
 use huddle_agent::strategy::QRouting;
+use huddle_problem::faults::{FaultError, Step, surviving_problem};
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching,
 };
 use huddle_problem::plan::Plan;
+use huddle_problem::run::Run;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
-use huddle_runtime::faults::{FaultError, FaultTimeline, Step, surviving_problem};
 use huddle_solver::router::Router;
 use huddle_solver::{Budget, Limits, Status, exact};
 use itertools::Itertools;
@@ -348,7 +349,8 @@ impl<'a> Explainer<'a> {
         recording: &'a Recording,
         settings: Settings,
     ) -> Result<Self, ExplainError> {
-        let faults = FaultTimeline::new(plan, recording.summary.seed)?;
+        let run = Run::new(plan, recording.summary.seed)?;
+        let faults = run.timeline();
         let mut instance = faults.final_problem().clone();
         // The crashes of a replayed schedule are only in the summary.
         if plan.faults.is_empty() && !recording.summary.disruptions.is_empty() {

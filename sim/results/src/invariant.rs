@@ -30,12 +30,13 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_problem::event::{Event, EventKind, MessageKind, Observer, TrafficClass};
+use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{Components, ContainerId, Credits, Instance, RequestId};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::{Nanos, Plan, Transport};
+use huddle_problem::plan::Nanos;
+use huddle_problem::run::Run;
 use huddle_record::InvariantSummary;
-use huddle_runtime::faults::{FaultError, FaultTimeline};
 
 /// A bidder, a request node, and the credits.
 type Bid = (ContainerId, RequestId, Credits);
@@ -123,27 +124,23 @@ pub struct Invariants {
 }
 
 impl Invariants {
-    /// Checkers for a run of a plan with a seed. `spec` describes the plan's strategy.
-    ///
-    /// # Errors
-    /// When the faults of the plan cannot be carried out.
-    pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> Result<Self, FaultError> {
+    /// Checkers for a run. `spec` describes its strategy.
+    pub fn new(run: &Run, spec: &StrategySpec) -> Self {
+        let plan = &run.plan;
         let container = &plan.instance.container;
-        let faults = (!plan.is_fault_free())
-            .then(|| FaultTimeline::new(plan, seed))
-            .transpose()?;
+        let faults = (!plan.is_fault_free()).then(|| Arc::clone(run.timeline()));
         let judged = faults.as_ref().map_or_else(
             || container.division().clone(),
             |faults| faults.judged().clone(),
         );
         let problem = Arc::clone(
             faults
-                .as_ref()
+                .as_deref()
                 .map_or(&plan.instance, FaultTimeline::final_problem),
         );
         let fingerprints = vec![None; container.len()];
-        let is_exposed = plan.transport() == Transport::Raw && plan.has_faults();
-        Ok(Self {
+        let is_exposed = plan.has_unrepaired_faults();
+        Self {
             problem,
             problems: match faults {
                 Some(faults) => faults.problems().to_vec(),
@@ -152,7 +149,7 @@ impl Invariants {
             must_agree: (spec.one_outcome && !is_exposed).then_some(judged),
             fingerprints,
             ..Self::default()
-        })
+        }
     }
 
     /// Judges only these nodes, if faults come from a schedule and not from the plan.

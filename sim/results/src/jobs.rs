@@ -10,12 +10,11 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
-use huddle_agent::contract_net::{ContractNet, MAX_HOPS};
-use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::mobility::ClusterHeads;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND, Transport};
+use huddle_problem::run::Run;
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, LinkTraffic, LoadSample, Reservation,
@@ -63,7 +62,8 @@ pub fn planned(workload: &Workload) -> JobsSummary {
 }
 
 /// Summarises what became of jobs. `messages` are the protocol's own.
-pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64) -> JobsSummary {
+pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary {
+    let plan = &run.plan;
     let workload = workload(plan);
     let container = &plan.instance.container;
     let states = || outcome.jobs.iter().map(|job| job.state);
@@ -129,7 +129,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64) -
             made: outcome.awards.made,
             refused: outcome.awards.refused,
         },
-        disruptions: disruption::summarise(plan, seed, outcome),
+        disruptions: disruption::summarise(run, outcome),
         mobility: entities
             .map(|(mobility, outcome)| mobility::summarise(container, mobility, outcome)),
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
@@ -138,15 +138,15 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64) -
 }
 
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
-pub fn repeats(recorded: &Recording, plan: &Plan, outcome: &Outcome) -> bool {
+pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     let summary = &recorded.summary;
     let jobs = &recorded.jobs.replay.jobs;
-    let again = summarise(plan, summary.seed, outcome.jobs(), outcome.messages);
+    let again = summarise(&outcome.run, outcome.jobs(), outcome.messages);
     // Fractions may change a little when they are written and read.
     let again =
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
     again.is_ok_and(|again| again == *summary.jobs())
-        && (jobs.is_empty() || *jobs == replay::replay(plan, summary.seed, outcome.jobs()).jobs)
+        && (jobs.is_empty() || *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs)
 }
 
 fn total(amounts: &[Demand], resource: usize) -> u64 {
@@ -173,7 +173,8 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 }
 
 /// What the user should know about a run of jobs.
-pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
+pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
+    let plan = &run.plan;
     let truncated = Some(outcome.truncated_searches)
         .filter(|jobs| *jobs > 0)
         .map(|jobs| {
@@ -245,16 +246,14 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
         )
     });
     let starved_by_message_loss = (verdict == Verdict::Completed)
-        .then(|| starved_by_message_loss(plan, outcome))
+        .then(|| starved_by_message_loss(run, outcome))
         .flatten();
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
     let time_up = is_time_up.then(|| huddle_runtime::time_limit_warning(plan));
-    let has_unused_priorities =
-        ControlPlane::is_selected(&plan.bidding.parameters) && workload(plan).has_priorities();
+    let has_unused_priorities = run.protocol.has_servers() && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities
         .then(|| "A scheduler on a node serves jobs by priority, but does not preempt.".to_owned());
-    let is_silent =
-        ControlPlane::is_selected(&plan.bidding.parameters) && plan.transport() == Transport::Raw;
+    let is_silent = run.protocol.has_servers() && plan.transport() == Transport::Raw;
     let no_heartbeats = is_silent.then(|| {
         "Under `network.transport: raw`, nodes send no heartbeats. In a real cluster, these would \
          add to the traffic."
@@ -263,13 +262,13 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     let container = &plan.instance.container;
     let is_apart =
         container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
-    let no_links = (is_apart && !huddle_runtime::central::is_selected(plan)).then(|| {
+    let no_links = (is_apart && !run.protocol.is_oracle).then(|| {
         "The container has no edges, so no message can travel. `container.generate` links its \
          nodes."
             .to_owned()
     });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
-    let has_no_line = !huddle_runtime::central::is_selected(plan) && plan.frameworks().is_empty();
+    let has_no_line = !run.protocol.is_oracle && plan.frameworks().is_empty();
     let overtakes = (has_no_line && is_in_line && workload(plan).kinds.len() > 1).then(|| {
         "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only \
          `central` without `at` serves jobs first come, first served."
@@ -285,7 +284,7 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
     chain!(
         time_up,
         forgotten(plan, outcome),
-        late_servers(plan),
+        late_servers(run),
         truncated,
         kept,
         late,
@@ -293,7 +292,7 @@ pub fn warnings(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Str
         too_large,
         starved_by_message_loss,
         outbid,
-        beyond_reach(plan, outcome),
+        beyond_reach(run, outcome),
         no_preemption,
         no_heartbeats,
         no_links,
@@ -321,8 +320,9 @@ fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
 }
 
 /// Says if jobs run from the start, but no server is there to know of them.
-fn late_servers(plan: &Plan) -> Option<String> {
-    let servers = ControlPlane::servers(&plan.bidding.parameters, plan.instance.container.names());
+fn late_servers(run: &Run) -> Option<String> {
+    let plan = &run.plan;
+    let servers = &run.protocol.servers;
     let absent = plan.faults.absent();
     let are_late = !servers.is_empty() && servers.iter().all(|server| absent.contains(server));
     (are_late
@@ -339,9 +339,9 @@ fn late_servers(plan: &Plan) -> Option<String> {
 
 /// Says if the first job that was refused was not announced to all nodes, although the scenario asks
 /// for the greatest reach.
-fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    let reach =
-        Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MAX_HOPS)?;
+fn beyond_reach(run: &Run, outcome: &JobsOutcome) -> Option<String> {
+    let plan = &run.plan;
+    let reach = run.protocol.reach.filter(|reach| reach.is_greatest)?.hops;
     let mut refused = outcome.jobs.iter().positions(|job| job.state.is_refused());
     let job = refused.find(|job| outcome.refusal(*job).is_some_and(has_feasible_node))?;
     let nodes = plan
@@ -380,10 +380,9 @@ fn unseen_by_clusters(plan: &Plan) -> Option<String> {
 }
 
 /// Says if jobs may wait only because messages to or from a scheduler on a node were lost.
-fn starved_by_message_loss(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    if !ControlPlane::is_selected(&plan.bidding.parameters)
-        || plan.network.impairment.worst_loss() == 0.0
-    {
+fn starved_by_message_loss(run: &Run, outcome: &JobsOutcome) -> Option<String> {
+    let plan = &run.plan;
+    if !run.protocol.has_servers() || plan.network.impairment.worst_loss() == 0.0 {
         return None;
     }
     // Such a job waits for its old node, however long the run goes on.
@@ -500,12 +499,8 @@ pub(crate) fn time_to_place(
 }
 
 /// Writes the files that only runs of jobs have into a folder. An error names the file.
-pub fn write(
-    folder: &Path,
-    plan: &Plan,
-    outcome: &JobsOutcome,
-    summary: &Summary,
-) -> io::Result<()> {
+pub fn write(folder: &Path, run: &Run, outcome: &JobsOutcome, summary: &Summary) -> io::Result<()> {
+    let plan = &run.plan;
     write_jobs(folder, plan, outcome)?;
     if summary.jobs().disruptions.is_some() {
         disruption::write_moves(folder, plan, outcome)?;
@@ -513,7 +508,7 @@ pub fn write(
     }
     write_load(folder, plan, outcome)?;
     write_nodes(folder, plan, outcome)?;
-    let replay = replay::replay(plan, summary.seed, outcome);
+    let replay = replay::replay(run, outcome);
     if workload(plan).needs_links() {
         embedding::write_paths(folder, plan, outcome)?;
         embedding::write_links(folder, plan, &replay.links)?;

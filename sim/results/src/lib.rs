@@ -11,7 +11,8 @@
 //! ```
 //! use huddle_problem::plan::Plan;
 //! use huddle_record::Measured;
-//! use huddle_runtime::{Control, Registry};
+//! use huddle_runtime::Control;
+//! use huddle_strategies::Registry;
 //! use huddle_samples::instances::{self, Mix};
 //!
 //! let plan = Plan::new("first", instances::feasible(7, &Mix::small()));
@@ -36,13 +37,13 @@ mod recovery;
 mod routes;
 mod scope;
 mod summarise;
-mod unused;
 mod writer;
 
+use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{Container, ContainerId, Instance};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
+use huddle_problem::plan::{MILLISECOND, Nanos};
+use huddle_problem::run::Run;
 use huddle_record::{Cut, GraphRecord, ProblemRecord};
-use huddle_runtime::faults::FaultTimeline;
 use itertools::Itertools;
 
 pub use jobs::{auctions, repeats};
@@ -60,13 +61,6 @@ fn percentile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
     sorted
         .get((sorted.len() * percent).div_ceil(100).max(1) - 1)
         .copied()
-}
-
-/// What fails when in a run; `None` if the plan has no faults, or they cannot be carried out.
-fn fault_timeline(plan: &Plan, seed: u64) -> Option<FaultTimeline> {
-    (!plan.faults.is_empty())
-        .then(|| FaultTimeline::new(plan, seed).ok())
-        .flatten()
 }
 
 /// The first failures of these links up to the `end` of a run.
@@ -95,11 +89,11 @@ fn cuts(
 
 /// The graphs of a run of a request, with the failures of links and the changes of the problem up to
 /// its `end`; `None` if they are too large.
-fn graph_with_cuts(plan: &Plan, problem: &Instance, seed: u64, end: Nanos) -> Option<GraphRecord> {
+fn graph_with_cuts(run: &Run, problem: &Instance, end: Nanos) -> Option<GraphRecord> {
     let mut graph = GraphRecord::of(problem)?;
-    if let Some(timeline) = fault_timeline(plan, seed) {
-        let container = &plan.instance.container;
-        graph.cuts = cuts(Some(&timeline), container, graph.links(), end);
+    if let Some(timeline) = run.events() {
+        let container = &run.plan.instance.container;
+        graph.cuts = cuts(Some(timeline), container, graph.links(), end);
         let changes = timeline.problem_changes();
         let reached = changes.partition_point(|at| *at <= end);
         graph.problems = ProblemRecord::all_of(timeline.problems(), &changes[..reached]);

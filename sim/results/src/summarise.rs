@@ -4,22 +4,22 @@
 use std::cmp::Reverse;
 
 use huddle_agent::strategy::QRouting;
+use huddle_problem::faults::{FaultTimeline, Step, partitions};
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{
     ComponentOutcome, Cycle, Holdings, Outcome, Placed, RequestOutcome, TimeSeries, Verdict,
 };
 use huddle_problem::plan::faults::Fault;
-use huddle_problem::plan::{Nanos, Plan, Transport};
+use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::run::Run;
 use huddle_record::*;
-use huddle_runtime::central;
-use huddle_runtime::faults::{FaultTimeline, Step, partitions};
 use huddle_scenario::{shareable_warnings, without_folders};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use crate::conditions::judge_conditions;
 use crate::expectation::Judge;
-use crate::{fault_timeline, jobs, milliseconds, paths, recovery, routes, unused};
+use crate::{jobs, milliseconds, paths, recovery, routes};
 
 /// Summarises one run of a plan, with verdicts on what the nodes hold and on every expectation.
 ///
@@ -37,6 +37,7 @@ pub fn summarise_by(
     outcome: &Outcome,
     measured: Measured,
 ) -> Summary {
+    let run = &outcome.run;
     let (placed, invariants, warnings) = match &outcome.placed {
         Placed::Request(request) => {
             let section = summarise_request(plan, request, outcome.messages);
@@ -47,7 +48,7 @@ pub fn summarise_by(
             )
         }
         Placed::Jobs(found) => {
-            let section = jobs::summarise(plan, seed, found, outcome.messages);
+            let section = jobs::summarise(run, found, outcome.messages);
             let quiet_for = match outcome.verdict {
                 _ if outcome.messages == 0 => Nanos::MAX,
                 Verdict::Completed if plan.frameworks().is_empty() => Nanos::MAX,
@@ -58,15 +59,14 @@ pub fn summarise_by(
             };
             let invariants = if section.has_jobs() {
                 let is_complete = outcome.verdict == Verdict::Completed;
-                jobs::invariants(plan, seed, found, quiet_for, is_complete)
+                jobs::invariants(run, found, quiet_for, is_complete)
             } else {
                 Vec::new()
             };
-            let warnings = jobs::warnings(plan, outcome.verdict, found);
+            let warnings = jobs::warnings(run, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), invariants, warnings)
         }
     };
-    let unused = unused::warning(plan);
     let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
@@ -80,12 +80,18 @@ pub fn summarise_by(
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         invariants,
-        warnings: chain!(&plan.warnings, &unused, &outcome.warnings, &warnings)
-            .unique()
-            .map(|warning| without_folders(warning, plan))
-            .collect(),
+        warnings: chain!(
+            &plan.warnings,
+            &run.protocol.unused,
+            &outcome.warnings,
+            &warnings
+        )
+        .unique()
+        .map(|warning| without_folders(warning, plan))
+        .collect(),
         measured,
-        ..planned(plan, seed, outcome.ended_at)
+        seed,
+        ..planned(plan, run, outcome.ended_at)
     };
     if let Placed::Request(request) = &outcome.placed {
         summary.components = request.components.len();
@@ -104,14 +110,15 @@ pub fn summarise_by(
 
 /// The recording of a run that has not begun: its page can show this, and grow from there. All that
 /// the run will find out is 0 or empty.
-pub fn begun(plan: &Plan, seed: u64) -> Recording {
+pub fn begun(run: &Run) -> Recording {
+    let plan = &run.plan;
     let mut recording = Recording {
-        summary: planned(plan, seed, Nanos::MAX),
+        summary: planned(plan, run, Nanos::MAX),
         ..Recording::default()
     };
     if let Some(workload) = plan.workload() {
         recording.summary.placed = PlacedSummary::Jobs(Box::new(jobs::planned(workload)));
-        recording.jobs.replay.stage = jobs::stage(plan, seed);
+        recording.jobs.replay.stage = jobs::stage(run);
         return recording;
     }
     let request = &plan.instance.request;
@@ -121,7 +128,7 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     section.routes = routes::by_name(&plan.instance, &Holdings::default());
     section.paths = request.has_paths().then(Vec::new);
     let time_series = TimeSeriesRecord::of(&plan.instance, &TimeSeries::default());
-    let graph = crate::graph_with_cuts(plan, &plan.instance, seed, FaultTimeline::END);
+    let graph = crate::graph_with_cuts(run, &plan.instance, FaultTimeline::END);
     Recording {
         time_series: Some(time_series),
         graph,
@@ -130,13 +137,13 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
 }
 
 /// What follows from the plan and the seed alone, up to a time.
-fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
+fn planned(plan: &Plan, run: &Run, until: Nanos) -> Summary {
     let container = &plan.instance.container;
-    let is_oracle = plan.jobs().is_some() && central::is_selected(plan);
+    let is_oracle = run.protocol.is_oracle;
     Summary {
         scenario: plan.name.clone(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
-        seed,
+        seed: run.seed,
         runtime: plan.run.runtime.name().to_owned(),
         strategy: without_folders(&plan.bidding.strategy, plan),
         transport: (!is_oracle).then(|| plan.transport().name().to_owned()),
@@ -144,7 +151,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
         edges: container.edges().len(),
         shortcuts: container.shortcuts().count(),
         components: container.components().len(),
-        disruptions: disruptions(plan, seed, until),
+        disruptions: disruptions(run, until),
         warnings: shareable_warnings(plan),
         ..Summary::default()
     }
@@ -215,8 +222,9 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
 }
 
 /// What happened to nodes and links until the end of the run.
-fn disruptions(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
-    let Some(schedule) = fault_timeline(plan, seed) else {
+fn disruptions(run: &Run, ended_at: Nanos) -> Vec<Disruption> {
+    let plan = &run.plan;
+    let Some(schedule) = run.events() else {
         return Vec::new();
     };
     let nodes = schedule.steps().iter().filter_map(|step| {
@@ -251,7 +259,7 @@ fn disruptions(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disruption> {
         |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
     let resources = plan.workload().into_iter().flat_map(|it| &it.resources);
     let resources: Vec<&str> = resources.map(|resource| &*resource.name).collect();
-    let partitions = partitions(&schedule, &plan.instance.container, &resources);
+    let partitions = partitions(schedule, &plan.instance.container, &resources);
     let named = |(at, what, node, links)| {
         let until = (what == Change::Fail)
             .then(|| schedule.links_return(at))
@@ -390,7 +398,7 @@ fn warnings_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
     let is_dead = parts == 0 && !outcome.problem.container.is_empty();
     let dead = is_dead
         .then(|| "No container node is alive at the end, so nothing is stitched.".to_owned());
-    let is_exposed = plan.transport() == Transport::Raw && plan.has_faults();
+    let is_exposed = plan.has_unrepaired_faults();
     let is_split = outcome.quiescent_at.is_some() && outcome.converged_at.is_none();
     let unrepaired = (is_exposed && is_split).then(|| {
         "The nodes fell silent without agreeing. Under `network.transport: raw`, nothing makes up \

@@ -28,6 +28,7 @@ use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::{ContainerId, Request};
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::plan::{Plan, RecordLevel};
+use huddle_problem::run::Characteristics;
 use huddle_record::file::{write_file, write_json};
 use huddle_record::{
     EventFormat, EventLog, GraphRecord, Optimum, Recording, Summary, write_paths, write_timeline,
@@ -83,8 +84,12 @@ impl RunWriter {
     ///
     /// # Errors
     /// When a file cannot be copied or written; the error names it.
-    pub fn write_scenario(folder: &Path, plan: &Plan) -> io::Result<()> {
-        let settings = huddle_runtime::derived_settings(plan);
+    pub fn write_scenario(
+        folder: &Path,
+        plan: &Plan,
+        protocol: &Characteristics,
+    ) -> io::Result<()> {
+        let settings = huddle_runtime::derived_settings(plan, protocol);
         let scenario = huddle_scenario::standalone(plan, settings, folder)?;
         write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| {
             file.write_all(scenario.as_bytes())
@@ -124,12 +129,12 @@ impl RunWriter {
             summary.event_nodes = Some(names);
         }
         if !folder.join(Self::SCENARIO_FILE_NAME).is_file() {
-            Self::write_scenario(folder, plan)?;
+            Self::write_scenario(folder, plan, &outcome.run.protocol)?;
         }
         match &outcome.placed {
             Placed::Request(request) => {
                 let graph =
-                    crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
+                    crate::graph_with_cuts(&outcome.run, &request.problem, outcome.ended_at);
                 graph.map(|graph| graph.write(folder)).transpose()?;
                 if let Some(paths) = &summary.request().paths {
                     write_paths(folder, paths)?;
@@ -161,7 +166,7 @@ impl RunWriter {
                     .map(|graph| graph.write(folder))
                     .transpose()?;
                 if self.level >= RecordLevel::Metrics {
-                    jobs::write(folder, plan, found, &summary)?;
+                    jobs::write(folder, &outcome.run, found, &summary)?;
                 }
             }
         }

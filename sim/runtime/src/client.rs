@@ -9,15 +9,15 @@
 //!
 //! A client is no protocol: it sends no messages, and belongs to the simulator as the faults do.
 //! It stands beside its entry and outlives the crashes of that node, so it can keep its own
-//! results. [`Registry::run_with_clients`](crate::Registry::run_with_clients) hands it back after
+//! results. [`jobs::run`](crate::jobs::run) hands it back after
 //! the run.
 
 use std::any::Any;
 
-use huddle_agent::job::{JobEvent, JobId};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
+use huddle_protocol::job::{JobEvent, JobId};
 
 /// A source of jobs that reacts to the cluster.
 pub trait Client: Any + Send {

@@ -156,7 +156,8 @@ impl Control {
     }
 
     /// Shows a run of jobs to its follower, which may hold it here.
-    pub(crate) fn pass_jobs(
+    #[doc(hidden)]
+    pub fn pass_jobs(
         &self,
         place: PausePoint,
         at: Nanos,
@@ -168,7 +169,8 @@ impl Control {
     }
 
     /// Shows the end of a run of jobs to its follower.
-    pub(crate) fn end_jobs(&self, glimpse: impl FnOnce() -> JobsSnapshot) {
+    #[doc(hidden)]
+    pub fn end_jobs(&self, glimpse: impl FnOnce() -> JobsSnapshot) {
         if let Some(follower) = &self.follower {
             follower.end_jobs(glimpse());
         }

@@ -1,12 +1,15 @@
 //! How a run ended. All runtimes end here, and the tracker makes the outcome of it.
 
-use huddle_agent::Footprint;
+use std::sync::Arc;
+
 use huddle_problem::outcome::{Cycle, Outcome, Placed, Verdict};
 use huddle_problem::plan::{MAX_RUN_TIME, MILLISECOND, Nanos, Plan, SECOND};
+use huddle_problem::run::Run;
 use huddle_problem::wording::{counted, milliseconds};
+use huddle_protocol::Footprint;
 use serde::{Deserialize, Serialize};
 
-use super::faults::slow_hop;
+use super::timing::slow_hop;
 use super::traffic::Traffic;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -118,6 +121,7 @@ impl Footprints {
 /// What a runtime knows at the end of a run.
 #[derive(Debug)]
 pub struct Ended {
+    pub run: Arc<Run>,
     pub ending: Ending,
     /// Time of the last event.
     pub at: Nanos,
@@ -137,6 +141,7 @@ impl Ended {
     /// The outcome of the run, with what its tracker has found.
     pub fn into_outcome(self, verdict: Verdict, placed: Placed) -> Outcome {
         Outcome {
+            run: self.run,
             verdict,
             partial: self.ending == Ending::Cancelled,
             ended_at: self.at,

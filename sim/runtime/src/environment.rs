@@ -3,27 +3,32 @@
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_agent::Inspect;
 use huddle_problem::model::{Attributes, Container, ContainerId, Local};
 use huddle_problem::plan::{Nanos, Plan, Start, Transport};
+use huddle_protocol::Inspect;
 
 use crate::durations::Durations;
-use crate::faults::{FaultError, FaultTimeline, NodeStep, timing};
 use crate::jobs::JobTable;
 use crate::nodes::Key;
+use crate::timing::timing;
 use crate::tracker::{ViewChange, ViewTracker};
-use crate::tracking::Tracker;
+use huddle_problem::faults::{FaultTimeline, NodeStep};
+use huddle_problem::run::Run;
 
 /// What all nodes of a run can read.
 pub struct Environment {
+    pub run: Arc<Run>,
+    /// The plan of the run, which a driver may adapt.
     pub plan: Plan,
     pub seed: u64,
     /// `None` if nothing happens to nodes, links and messages.
-    pub faults: Option<FaultTimeline>,
+    pub faults: Option<Arc<FaultTimeline>>,
     /// The nodes whose events are recorded, with the messages to and from them.
     pub observed: FixedBitSet,
     /// Whether nodes report their steps, so that a schedule can lead to a failure.
     pub reports_steps: bool,
+    /// Whether nodes report their longest timers, since the protocol states no quiet period.
+    pub reports_timers: bool,
     pub slots: Slots,
     /// `None` in the run of a request.
     pub jobs: Option<JobTable>,
@@ -42,21 +47,18 @@ impl Slots {
 }
 
 impl Environment {
-    /// # Errors
-    /// As for [`FaultTimeline::new`].
-    pub fn new(plan: Plan, seed: u64) -> Result<Self, FaultError> {
-        let faults = (!plan.is_fault_free())
-            .then(|| FaultTimeline::new(&plan, seed))
-            .transpose()?;
-        Ok(Self {
-            plan,
-            seed,
-            faults,
+    pub fn new(run: &Arc<Run>) -> Self {
+        Self {
+            run: Arc::clone(run),
+            plan: run.plan.clone(),
+            seed: run.seed,
+            faults: (!run.plan.is_fault_free()).then(|| Arc::clone(run.timeline())),
             observed: FixedBitSet::new(),
             reports_steps: false,
+            reports_timers: false,
             slots: Slots::default(),
             jobs: None,
-        })
+        }
     }
 
     /// The key of the first event that a node causes itself.
@@ -132,7 +134,7 @@ impl Environment {
 
     /// What happens to nodes, in time order.
     pub fn node_faults(&self) -> &[NodeStep] {
-        self.faults.as_ref().map_or(&[], FaultTimeline::steps)
+        self.faults.as_deref().map_or(&[], FaultTimeline::steps)
     }
 
     /// Whether a node has yet to join when the run begins.
@@ -148,14 +150,14 @@ impl Environment {
     }
 
     /// A tracker for the beginning of the run of a request.
-    pub fn view_tracker(&self, strategy: &impl Inspect) -> Tracker {
+    pub fn view_tracker(&self, strategy: &impl Inspect) -> ViewTracker {
         let tracker = match &self.faults {
             None => ViewTracker::new(&self.plan.instance, self.container().division().clone()),
             Some(faults) => ViewTracker::new(faults.final_problem(), faults.judged().clone())
                 .changing(faults, self.plan.run.until.time),
         };
         let mut tracker = tracker.of_strategy(strategy);
-        if self.plan.transport() == Transport::Raw && self.plan.has_faults() {
+        if self.plan.has_unrepaired_faults() {
             tracker = tracker.without_repair();
         }
         for node in self
@@ -165,6 +167,6 @@ impl Environment {
         {
             tracker.enter(0, node, ViewChange::Gone);
         }
-        Tracker::Views(Box::new(tracker))
+        tracker
     }
 }

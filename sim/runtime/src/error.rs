@@ -6,16 +6,16 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 
 use crate::checkpoints::CheckpointError;
-use crate::faults::FaultError;
 use crate::peers::PeerError;
 use crate::schedule::{Replay, ScheduleError, Step};
 use crate::unsupported::Unsupported;
+use huddle_problem::faults::FaultError;
 
 /// Why a runtime has no result. A run that reaches a limit or is cancelled is not an error: its
 /// outcome says so.
 #[derive(Debug, thiserror::Error)]
 pub enum RuntimeError {
-    /// The plan names a strategy that the [`Registry`](crate::Registry) does not have.
+    /// The plan names a strategy that the registry does not have.
     #[error("no strategy is registered as `{0}`")]
     UnknownStrategy(String),
     /// The plan asks for something that its strategy, its runtime or the model checker cannot do.
@@ -85,7 +85,7 @@ impl From<RuntimeError> for io::Error {
     }
 }
 
-/// An agent could not go on, as [`Protocol::failure`](huddle_agent::Protocol::failure) says.
+/// An agent could not go on, as [`Protocol::failure`](huddle_protocol::Protocol::failure) says.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "`{strategy}` failed at node `{node}` after {} ms: {reason}",
@@ -109,7 +109,7 @@ pub struct AgentFailure {
 
 impl AgentFailure {
     /// The failure of a node after these steps.
-    pub(crate) fn error(
+    pub fn error(
         plan: &Plan,
         (node, at): (ContainerId, Nanos),
         reason: String,

@@ -48,7 +48,7 @@ pub struct Snapshot {
 
 /// Where a runtime calls its follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum PausePoint {
+pub enum PausePoint {
     /// A sample was just taken.
     Sample,
     /// Between two samples.

@@ -5,7 +5,6 @@ mod links;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use huddle_agent::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance, Paths};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Place;
@@ -13,12 +12,13 @@ use huddle_problem::workload::outcome::{
     Execution, JobRecord, JobState, JobsOutcome, LoadSample, Reservation, ReservationCounts,
 };
 use huddle_problem::workload::{Demand, FreeCapacity, Job, Workload};
+use huddle_protocol::{JobEvent, Tasks};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::links::LinkTracker;
-use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::follow::{JobsSnapshot, Move};
 use crate::time_series::{State, TimeSeries};
+use huddle_problem::faults::{FaultTimeline, NodeStep, Step};
 
 #[derive(Clone)]
 pub struct JobTracker {

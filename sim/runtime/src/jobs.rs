@@ -15,105 +15,173 @@
 //! | `JobLog` | what nodes and clients have reported |
 
 mod arrivals;
-pub(crate) mod builtin;
 mod links;
 mod log;
-mod losses;
 mod setup;
 mod table;
 mod trace;
 
-use huddle_agent::{JobProtocol, Resilient};
+use std::sync::Arc;
+
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Distribution, Plan, RuntimeKind, Start, Transport};
+use huddle_problem::plan::{Distribution, RuntimeKind, Start, Transport};
+use huddle_problem::run::Run;
+use huddle_protocol::{AnyJobProtocol, JobProtocol, Resilient};
 
 use self::arrivals::Arrivals;
 pub(crate) use self::log::{Dated, Entry, JobLog};
 pub use self::setup::JobSetup;
-pub(crate) use self::table::JobTable;
+#[doc(hidden)]
+pub use self::table::JobTable;
 use crate::client::Client;
 use crate::environment::Environment;
 use crate::error::RuntimeError;
-use crate::nodes::{ForJobs, NumberedClient};
-use crate::tracking::Tracker;
-use crate::{Control, faults, live, virtual_time};
+use crate::nodes::{Driven, NumberedClient};
+use crate::observers::Observers;
+use crate::timing::timing;
+use crate::{Control, live, virtual_time};
 
-/// Places the jobs of these clients, and returns the clients in the same order. Without any, the
-/// jobs are those of the plan's workload. `make` builds the protocol.
+/// The outcome of a run, and its clients in the order in which they were given.
+pub type Served = (Outcome, Vec<Box<dyn Client>>);
+
+/// Places the jobs of these clients. Without any, the jobs are those of the plan's workload. `make`
+/// builds the protocol.
 ///
 /// # Errors
-/// As [`Registry::run`](crate::Registry::run).
+/// If an agent or the observer fails.
 ///
 /// # Panics
 /// When the plan has no workload.
-pub(crate) fn run<P: JobProtocol>(
-    make: impl FnOnce(&JobSetup<'_>) -> P,
-    plan: &Plan,
-    seed: u64,
+pub fn run(
+    make: &dyn Fn(&JobSetup<'_>) -> AnyJobProtocol,
+    run: &Arc<Run>,
     clients: Vec<Box<dyn Client>>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-) -> Result<(Outcome, Vec<Box<dyn Client>>), RuntimeError> {
-    let mut environment = Environment::new(plan.clone(), seed)?;
+) -> Result<Served, RuntimeError> {
+    let (mut protocol, prepared) = prepare(make, run, clients, control)?;
+    if run.plan.transport() == Transport::Reliable && !protocol.has_own_transport() {
+        protocol = AnyJobProtocol::new(Resilient::for_jobs(protocol, timing(&run.plan)));
+    }
+    match run.plan.run.runtime {
+        RuntimeKind::Virtual => prepared.simulate(&protocol, observer, control),
+        RuntimeKind::Live => prepared.run_live(protocol, observer, control),
+    }
+}
+
+/// Like [`run`] in simulated time, but compiled for one type of protocol, which has its own
+/// transport. That is somewhat faster, and takes much longer to build.
+///
+/// # Errors
+/// As [`run`].
+#[doc(hidden)]
+pub fn simulate<P: JobProtocol>(
+    make: &dyn Fn(&JobSetup<'_>) -> P,
+    run: &Arc<Run>,
+    clients: Vec<Box<dyn Client>>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+) -> Result<Served, RuntimeError> {
+    let (protocol, prepared) = prepare(make, run, clients, control)?;
+    prepared.simulate(&protocol, observer, control)
+}
+
+/// A run of jobs that is about to begin.
+struct Prepared {
+    environment: Environment,
+    observers: Observers,
+    clients: Vec<NumberedClient>,
+    /// Whether the clients only submit the jobs of the workload.
+    is_listed: bool,
+}
+
+fn prepare<P: JobProtocol>(
+    make: &dyn Fn(&JobSetup<'_>) -> P,
+    run: &Arc<Run>,
+    clients: Vec<Box<dyn Client>>,
+    control: &Control,
+) -> Result<(P, Prepared), RuntimeError> {
+    if control.peers().is_some() {
+        return Err(crate::Unsupported::JobsInSeveralProcesses.into());
+    }
+    let Run { plan, seed, .. } = &**run;
+    let mut environment = Environment::new(run);
     // A job can arrive anywhere, so no node waits to be woken by a message.
     environment.plan.bidding.start = Start::All(Distribution::Constant(0));
+    environment.reports_timers = run.protocol.quiet_period.is_none();
 
     let workload = plan.workload().expect("the plan has a workload");
     let is_listed = clients.is_empty();
     let listed = if is_listed {
-        workload.jobs(&plan.instance.container, seed)
+        workload.jobs(&plan.instance.container, *seed)
     } else {
         Vec::new()
     };
     let is_present = |node| !environment.is_absent(node);
-    let table = JobTable::new(plan, seed, listed, is_present, control.traced());
-    let protocol = make(&JobSetup::new(plan, seed, &table, None));
+    let table = JobTable::new(plan, *seed, listed, is_present, control.traced());
+    let protocol = make(&JobSetup::new(plan, *seed, &table, None));
     let clients = if is_listed {
         Arrivals::of(&table)
     } else {
         clients
     };
-    let log = JobLog::new(&environment, &table, protocol.hands_over_safely())?;
+    let observers = Observers {
+        jobs: Some(JobLog::new(run, &table, protocol.hands_over_safely())),
+        ..Observers::default()
+    };
     environment.jobs = Some(table);
-
-    let clients = clients.into_iter().enumerate().collect();
-    let (outcome, mut clients) = if P::HAS_OWN_TRANSPORT {
-        drive(protocol, environment, log, clients, observer, control)
-    } else {
-        match plan.transport() {
-            Transport::Raw => drive(protocol, environment, log, clients, observer, control),
-            Transport::Reliable => {
-                let protocol = Resilient::for_jobs(protocol, faults::timing(plan));
-                drive(protocol, environment, log, clients, observer, control)
-            }
-        }
-    }?;
-    if is_listed {
-        return Ok((outcome, Vec::new()));
-    }
-    clients.sort_by_key(|(position, _)| *position);
-    let clients = clients.into_iter().map(|(_, client)| client).collect();
-    Ok((outcome, clients))
+    let prepared = Prepared {
+        environment,
+        observers,
+        clients: clients.into_iter().enumerate().collect(),
+        is_listed,
+    };
+    Ok((protocol, prepared))
 }
 
-/// Hands a run to the runtime that its plan names.
-fn drive<P: JobProtocol>(
-    protocol: P,
-    environment: Environment,
-    log: JobLog,
-    clients: Vec<NumberedClient>,
-    observer: Option<&mut dyn Observer>,
-    control: &Control,
-) -> Result<(Outcome, Vec<NumberedClient>), RuntimeError> {
-    let protocol = ForJobs(protocol);
-    let tracker = Tracker::Jobs(Box::new(log));
-    match environment.plan.run.runtime {
-        RuntimeKind::Virtual => {
-            virtual_time::drive(&protocol, environment, tracker, clients, observer, control)
-        }
-        RuntimeKind::Live => {
-            live::drive(protocol, environment, tracker, clients, observer, control)
-        }
+impl Prepared {
+    fn simulate<P: JobProtocol>(
+        self,
+        protocol: &P,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Served, RuntimeError> {
+        let (outcome, clients) = virtual_time::drive(
+            Driven::without_views(protocol),
+            self.environment,
+            self.observers,
+            self.clients,
+            observer,
+            control,
+        )?;
+        Ok((outcome, given_back(clients, self.is_listed)))
     }
+
+    fn run_live(
+        self,
+        protocol: AnyJobProtocol,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Served, RuntimeError> {
+        let (outcome, clients) = live::drive(
+            protocol,
+            |protocol| Driven::without_views(protocol),
+            self.environment,
+            self.observers,
+            self.clients,
+            observer,
+            control,
+        )?;
+        Ok((outcome, given_back(clients, self.is_listed)))
+    }
+}
+
+/// The clients that the caller has given, in their order.
+fn given_back(mut clients: Vec<NumberedClient>, is_listed: bool) -> Vec<Box<dyn Client>> {
+    if is_listed {
+        return Vec::new();
+    }
+    clients.sort_by_key(|(position, _)| *position);
+    clients.into_iter().map(|(_, client)| client).collect()
 }

@@ -1,44 +1,50 @@
-//! Runtimes drive the agents, deliver their messages and track the nodes' views.
+//! The engine: it drives the agents of any protocol through a run.
 //!
+//! ```text
+//!                 inputs                         reports
+//!  Environment ───────────▶ nodes (Protocol) ───────────▶ observers ──▶ Outcome
+//!  faults, clients          drivers: virtual_time, live
+//! ```
+//!
+//! - [`requests`] and [`jobs`] set up a [`Run`](huddle_problem::run::Run) under either contract,
+//!   and hand it to the driver that it names.
 //! - [`virtual_time`]: a deterministic discrete-event simulation.
 //! - [`live`]: one actor per node, in wall-clock time.
-//! - [`explore`]: a model checker for small scenarios; [`schedule`] replays a counterexample.
-//! - [`jobs`]: sets up a run of jobs for either runtime, and makes its outcome.
-//! - [`central`]: a scheduler without agents, for comparison.
-//! - [`client`]: who submits jobs while a run goes on; an [`Extension`] brings its own.
+//! - [`client`]: who submits jobs while a run goes on.
+//! - [`timing`]: time-outs, and when a run is over.
 //!
-//! The others drive the same agents through [`huddle_agent::Protocol::step`] and report the same
-//! events. A run ends in a [`huddle_problem::outcome::Outcome`]. [`Registry`] finds the strategy
-//! and the runtime that a plan names, and [`RuntimeError`] says why a run has no outcome.
+//! Both drivers step the same agents through [`huddle_protocol::Protocol::step`], and report the
+//! same events. [`RuntimeError`] says why a run has no outcome. The hidden modules serve the other
+//! drivers: the model checker and the oracle.
 #![forbid(unsafe_code)]
 
-pub mod central;
 mod checkpoints;
 pub mod client;
 mod control;
-mod durations;
-mod ending;
+#[doc(hidden)]
+pub mod durations;
+#[doc(hidden)]
+pub mod ending;
 mod environment;
 mod error;
-pub mod explore;
-mod extension;
-pub mod faults;
 pub mod follow;
-mod job_tracker;
+#[doc(hidden)]
+pub mod job_tracker;
 pub mod jobs;
 pub mod live;
 mod log;
 mod nodes;
+mod observers;
 mod peers;
+mod problems;
 mod quiescence;
-mod refusals;
-mod registry;
+pub mod requests;
 pub mod schedule;
 mod settings;
-pub mod strategies;
 pub mod time_series;
-mod tracker;
-mod tracking;
+pub mod timing;
+#[doc(hidden)]
+pub mod tracker;
 mod traffic;
 mod unsupported;
 pub mod virtual_time;
@@ -47,10 +53,7 @@ pub use checkpoints::{CheckpointError, Checkpoints};
 pub use control::{Control, Progress, Watcher};
 pub use ending::time_limit_warning;
 pub use error::{AgentFailure, RuntimeError};
-pub use extension::Extension;
 pub use peers::{Checkpointed, PeerError, Peers, ThreadPeers};
-pub use refusals::{refusal_at, refusals_with_links};
-pub use registry::Registry;
 pub use settings::derived_settings;
 pub use traffic::Traffic;
 pub use unsupported::Unsupported;

@@ -35,11 +35,11 @@ use std::time::{Duration, Instant};
 
 use actix::clock::sleep;
 use actix::{Actor, Addr, Arbiter, ArbiterHandle, System};
-use huddle_agent::AnyStrategy;
 use huddle_problem::event::Observer;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Distribution, Latency, Nanos, Plan};
+use huddle_protocol::{AnyStrategy, Protocol};
 use itertools::Itertools;
 
 use self::log::Log;
@@ -49,7 +49,7 @@ use crate::control::Control;
 use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::nodes::{Driven, NumberedClient, Pending, Scheduled};
-use crate::tracking::Tracker;
+use crate::observers::Observers;
 
 /// Runs a plan until it is quiescent, reaches a limit or is cancelled.
 ///
@@ -67,12 +67,27 @@ pub fn run(
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> Result<Outcome, RuntimeError> {
-    let environment = Environment::new(plan.clone(), seed)?;
-    let tracker = environment.view_tracker(&strategy);
+    let run = Arc::new(huddle_problem::run::Run::new(plan, seed)?);
+    run_resolved(strategy, &run, observer, control)
+}
+
+/// As [`run`], for a run that has been resolved.
+pub(crate) fn run_resolved(
+    strategy: AnyStrategy,
+    run: &Arc<huddle_problem::run::Run>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+) -> Result<Outcome, RuntimeError> {
+    let environment = Environment::new(run);
+    let observers = Observers {
+        views: Some(environment.view_tracker(&strategy)),
+        ..Observers::default()
+    };
     let (outcome, _) = drive(
         strategy,
+        |strategy| Driven::with_views(strategy),
         environment,
-        tracker,
+        observers,
         Vec::new(),
         observer,
         control,
@@ -81,10 +96,11 @@ pub fn run(
 }
 
 /// Runs a protocol with clients, each in the actor of its entry, and gives the clients back.
-pub(crate) fn drive<S: Driven>(
+pub(crate) fn drive<S: Protocol>(
     strategy: S,
+    driven: fn(&S) -> Driven<'_, S>,
     mut environment: Environment,
-    tracker: Tracker,
+    observers: Observers,
     clients: Vec<NumberedClient>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
@@ -103,13 +119,14 @@ pub(crate) fn drive<S: Driven>(
     let horizons = has_jobs.then(|| (0..nodes).map(|_| AtomicU64::new(0)).collect());
     let run = Arc::new(Run {
         strategy,
+        driven,
         environment,
         log: Log::default(),
         horizons,
         actors: OnceLock::new(),
     });
     let actors = Actors::start(&run, clients).map_err(RuntimeError::Spawn)?;
-    let mut recorder = Recorder::new(&run, tracker, observer);
+    let mut recorder = Recorder::new(&run, observers, observer);
     let ending = recorder.follow(control)?;
     drop(actors);
     let outcome = recorder.finish(ending, control)?;
@@ -117,8 +134,9 @@ pub(crate) fn drive<S: Driven>(
 }
 
 /// What all nodes of a run share.
-struct Run<S: Driven> {
+struct Run<S: Protocol> {
     strategy: S,
+    driven: fn(&S) -> Driven<'_, S>,
     environment: Environment,
     log: Log,
     /// For each node, the time of the earliest step that it has begun or has on its agenda. Only
@@ -128,7 +146,11 @@ struct Run<S: Driven> {
     actors: OnceLock<(Instant, Vec<Addr<Node<S>>>)>,
 }
 
-impl<S: Driven> Run<S> {
+impl<S: Protocol> Run<S> {
+    fn driven(&self) -> Driven<'_, S> {
+        (self.driven)(&self.strategy)
+    }
+
     /// Time since the clock started.
     fn now(&self) -> Nanos {
         self.actors
@@ -216,13 +238,13 @@ impl<S: Driven> Run<S> {
 
 /// The threads of a run: an actix system, which must not be created inside a tokio runtime, and one
 /// arbiter per core. Dropping this ends them.
-struct Actors<S: Driven> {
+struct Actors<S: Protocol> {
     run: Arc<Run<S>>,
     system: System,
     thread: Option<JoinHandle<()>>,
 }
 
-impl<S: Driven> Actors<S> {
+impl<S: Protocol> Actors<S> {
     /// Creates the actors of all nodes, starts the clock, and then the nodes.
     ///
     /// # Errors
@@ -298,7 +320,7 @@ impl<S: Driven> Actors<S> {
     }
 }
 
-impl<S: Driven> Drop for Actors<S> {
+impl<S: Protocol> Drop for Actors<S> {
     fn drop(&mut self) {
         self.run.log.close();
         self.system.stop();

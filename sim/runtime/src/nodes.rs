@@ -14,14 +14,14 @@ mod jobs;
 mod links;
 mod tasks;
 
-use huddle_agent::{Effects, Input, JobEvent, JobId, Timer};
 use huddle_problem::event::{Event, EventKind, MessageKind, Topic};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Transport};
+use huddle_protocol::{Effects, Input, JobEvent, JobId, Protocol, Serializable, Timer};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-pub use self::driven::{Driven, ForJobs};
+pub use self::driven::Driven;
 use self::inbox::Inbox;
 use self::jobs::NodeJobs;
 pub use self::jobs::NumberedClient;
@@ -29,12 +29,12 @@ pub use self::links::sending_time;
 use self::links::{Arrival, Links};
 use crate::client::ClientInput;
 use crate::environment::Environment;
-use crate::faults::{NodeStep, Step};
 use crate::jobs::{Dated, Entry};
-use crate::quiescence::Activity;
+use crate::quiescence::{Activity, LongTimer};
 use crate::schedule::{self, StepKind};
 use crate::tracker::ViewChange;
 use crate::traffic::Traffic;
+use huddle_problem::faults::{NodeStep, Step};
 
 /// The order of events: by time, receiver, sender, and the sender's own number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -144,6 +144,9 @@ pub struct Report {
     /// For the log of a run of jobs, which has only one process.
     #[serde(skip)]
     pub jobs: Vec<Dated>,
+    /// See [`Environment::reports_timers`].
+    #[serde(skip)]
+    pub long_timers: Vec<LongTimer>,
     /// Whether an event that was scheduled earlier has become [void](Nodes::is_void).
     #[serde(skip)]
     pub has_voided_events: bool,
@@ -210,8 +213,8 @@ impl Report {
 
 /// Some nodes, with their agents and outgoing links.
 #[derive(Serialize, Deserialize)]
-#[serde(bound = "")]
-pub struct Nodes<S: Driven> {
+#[serde(bound = "S::Agent: Serializable")]
+pub struct Nodes<S: Protocol> {
     /// The [slot](Environment::slots) of the first.
     first: u32,
     nodes: Vec<(S::Agent, NodeState)>,
@@ -255,7 +258,7 @@ impl NodeState {
     }
 }
 
-impl<S: Driven> Default for Nodes<S> {
+impl<S: Protocol> Default for Nodes<S> {
     fn default() -> Self {
         Self {
             first: 0,
@@ -270,7 +273,7 @@ impl<S: Driven> Default for Nodes<S> {
     }
 }
 
-impl<S: Driven> Nodes<S> {
+impl<S: Protocol> Nodes<S> {
     /// These nodes, before they start. There is at least one, and their [slots](Environment::slots)
     /// are consecutive.
     pub fn new(protocol: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
@@ -350,7 +353,7 @@ impl<S: Driven> Nodes<S> {
     /// one, unless it went down before.
     pub fn handle(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         scheduled: Scheduled<S::Message>,
     ) {
@@ -405,7 +408,7 @@ impl<S: Driven> Nodes<S> {
     /// that is down waits.
     fn deliver(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         now: Nanos,
         event: Scheduled<S::Message>,
@@ -480,7 +483,7 @@ impl<S: Driven> Nodes<S> {
     /// Drops a message that its receiver will not process.
     fn lose(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         now: Nanos,
         lost: Scheduled<S::Message>,
@@ -507,7 +510,7 @@ impl<S: Driven> Nodes<S> {
     }
 
     /// Injects a fault into one of these nodes.
-    pub fn apply(&mut self, protocol: &S, environment: &Environment, fault: NodeStep) {
+    pub fn apply(&mut self, protocol: &Driven<S>, environment: &Environment, fault: NodeStep) {
         let NodeStep {
             at: now,
             node,
@@ -541,7 +544,7 @@ impl<S: Driven> Nodes<S> {
                     environment.container().links(node).len(),
                     now,
                 );
-                let gone = protocol.views().map(|_| (now, node, ViewChange::Gone));
+                let gone = protocol.views.map(|_| (now, node, ViewChange::Gone));
                 self.report.changes.extend(gone);
                 self.report.note(environment, now, node, EventKind::Stopped);
                 for received in self
@@ -598,14 +601,14 @@ impl<S: Driven> Nodes<S> {
     /// Steps the receiver of an event, and reports whether its state changed or it failed.
     fn step(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         key: Key,
         input: Input<S::Message>,
     ) {
         let now = key.at;
         let node = key.receiver;
-        let (agent, mut effects) = self.effects(protocol, environment, key);
+        let (agent, mut effects) = self.effects(protocol.protocol, environment, key);
         let before = fingerprint(protocol, agent);
         protocol.step(agent, input, now, &mut effects);
         let report = effects.report;
@@ -658,12 +661,12 @@ impl<S: Driven> Nodes<S> {
 
 /// The fingerprint of the state behind the view of an agent, if it has one.
 #[inline]
-fn fingerprint<S: Driven>(protocol: &S, agent: &S::Agent) -> Option<u64> {
-    Some(protocol.views()?.fingerprint_of(agent))
+fn fingerprint<S: Protocol>(protocol: &Driven<S>, agent: &S::Agent) -> Option<u64> {
+    Some(protocol.views?.fingerprint_of(agent))
 }
 
 /// Carries out the effects of one agent during one step.
-struct NodeEffects<'a, S: Driven> {
+struct NodeEffects<'a, S: Protocol> {
     protocol: &'a S,
     environment: &'a Environment,
     node: ContainerId,
@@ -677,7 +680,7 @@ struct NodeEffects<'a, S: Driven> {
     has_changed_a_job: bool,
 }
 
-impl<S: Driven> Effects<S::Message> for NodeEffects<'_, S> {
+impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
     fn send(&mut self, neighbour: usize, message: S::Message) {
         let link = self.state.first_link + neighbour as u32;
         let bytes = self.protocol.wire_bytes(&message);
@@ -718,8 +721,14 @@ impl<S: Driven> Effects<S::Message> for NodeEffects<'_, S> {
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
-        let key = self.state.next_key(self.now + delay, self.node, self.slot);
+        let key = self
+            .state
+            .next_key(self.now.saturating_add(delay), self.node, self.slot);
         let event = Pending::Timer(timer, self.state.incarnation);
+        if self.environment.reports_timers && event.is_awaited() {
+            let set_at = self.now;
+            LongTimer { set_at, delay }.join(&mut self.report.long_timers);
+        }
         self.report.activity.timers += i64::from(event.is_awaited());
         self.scheduled.push(Scheduled { key, event });
     }

@@ -14,8 +14,8 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
-use huddle_agent::strategy::coalition::sets_once;
-use huddle_agent::to_bytes;
+use huddle_protocol::serialize::sets_once;
+use huddle_protocol::to_bytes;
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -13,14 +13,16 @@
 //! | jobs | a fault or an arrival to come, or a task that will end | a fault, or a new state of a job |
 //!
 //! The [quiet period](quiet_period) is long enough to detect any fault and to retry any waiting
-//! job. A run in which no event at all is pending is over at once.
+//! job. If a protocol for jobs states none, the run also waits for the long timers that its nodes
+//! set. A run in which no event at all is pending is over at once.
 
 use huddle_problem::plan::{Limits, Nanos, Work};
 use serde::{Deserialize, Serialize};
 
 use crate::environment::Environment;
-use crate::faults::{FaultTimeline, quiet_period};
+use crate::timing::quiet_period;
 use crate::traffic::Traffic;
+use huddle_problem::faults::FaultTimeline;
 
 /// What some nodes have done that keeps a run going.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
@@ -50,6 +52,25 @@ impl Activity {
     }
 }
 
+/// A timer that a node has set.
+#[derive(Clone, Copy)]
+pub struct LongTimer {
+    pub set_at: Nanos,
+    pub delay: Nanos,
+}
+
+impl LongTimer {
+    /// Joins a list of ever longer timers, if it is longer than those.
+    pub fn join(self, timers: &mut Vec<Self>) {
+        if timers
+            .last()
+            .is_none_or(|longest| longest.delay < self.delay)
+        {
+            timers.push(self);
+        }
+    }
+}
+
 /// The state of a whole run, as far as its end depends on it.
 #[derive(Clone, Copy, Default)]
 pub struct Standing {
@@ -65,7 +86,6 @@ impl Standing {
 }
 
 /// The rule for the end of one run.
-#[derive(Clone, Copy)]
 pub struct Quiescence {
     has_jobs: bool,
     /// `Nanos::MAX` if the run goes on until its time limit.
@@ -73,16 +93,18 @@ pub struct Quiescence {
     /// The time of the last fault of a node or a link, if there is any.
     last_fault: Option<Nanos>,
     limits: Limits,
+    /// Each timer that was longer than all before it.
+    long_timers: Vec<LongTimer>,
 }
 
 impl Quiescence {
     pub fn new(environment: &Environment) -> Self {
         let plan = &environment.plan;
-        let timeline = environment.faults.as_ref();
+        let timeline = environment.faults.as_deref();
         let quiet_period = match plan.work {
             // Cluster heads are needed for as long as entities move.
             Work::Election => Nanos::MAX,
-            _ => quiet_period(plan, timeline),
+            _ => quiet_period(&environment.run),
         };
         Self {
             has_jobs: plan.jobs().is_some(),
@@ -91,7 +113,22 @@ impl Quiescence {
                 .filter(|_| !plan.faults.is_empty())
                 .map(FaultTimeline::last),
             limits: plan.run.until,
+            long_timers: Vec::new(),
         }
+    }
+
+    /// Enters timers that nodes have set, in the order of time.
+    pub fn note_timers(&mut self, timers: &[LongTimer]) {
+        for timer in timers {
+            timer.join(&mut self.long_timers);
+        }
+    }
+
+    /// How much longer a run waits than until this moment: two periods of the longest timer that was
+    /// set by then. Later timers do not count, so that a back-off without end cannot keep it going.
+    fn wait_for_timers(&self, until: Nanos) -> Nanos {
+        let longest = self.long_timers.iter().rfind(|timer| timer.set_at <= until);
+        longest.map_or(0, |timer| timer.delay.saturating_mul(2))
     }
 
     /// Whether the run only waits to see that nothing changes any more.
@@ -120,7 +157,8 @@ impl Quiescence {
             return None;
         }
         let since = self.changed_at(run).max(self.last_fault.unwrap_or(0));
-        let deadline = since.saturating_add(self.quiet_period);
+        let quiet_at = since.saturating_add(self.quiet_period);
+        let deadline = quiet_at.saturating_add(self.wait_for_timers(quiet_at));
         // Once all faults have been detected, an idle request only waits in case of a false alarm.
         // That is no reason to call its run unfinished.
         let detected_at = self

@@ -13,19 +13,17 @@
 
 mod error;
 mod file;
-mod replay;
 
 use std::sync::Arc;
 
-use huddle_agent::Timer;
 use huddle_problem::model::{Components, Container, ContainerId, Instance};
 use huddle_problem::plan::Plan;
+use huddle_protocol::Timer;
 
-use crate::explore::FaultBudget;
-use crate::faults::surviving_problem;
+use huddle_problem::faults::FaultBudget;
+use huddle_problem::faults::surviving_problem;
 
 pub use error::{ScheduleError, StepError};
-pub(crate) use replay::replay;
 
 /// An event at a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -96,7 +94,7 @@ impl StepKind {
     }
 
     /// The position of the neighbour that it is about, if there is one.
-    pub(crate) fn neighbour(self) -> Option<u32> {
+    pub fn neighbour(self) -> Option<u32> {
         match self {
             Self::Delivery { neighbour, .. }
             | Self::Loss { neighbour, .. }
@@ -110,7 +108,7 @@ impl StepKind {
     }
 
     /// The number of the timer, message or incarnation that it is about; 0 if there is none.
-    pub(crate) fn number(self) -> u32 {
+    pub fn number(self) -> u32 {
         match self {
             Self::Timer(Timer(number))
             | Self::Delivery { number, .. }
@@ -138,7 +136,8 @@ pub struct Step {
 impl Step {
     /// The name of the node, and that of the neighbour that the event is about, which is empty if
     /// there is none.
-    fn names(self, container: &Container) -> (&str, &str) {
+    /// The name of its node, and that of the neighbour, if it has one.
+    pub fn names(self, container: &Container) -> (&str, &str) {
         let neighbour = self
             .kind
             .neighbour()
@@ -150,7 +149,7 @@ impl Step {
     }
 
     /// What happens, for people.
-    pub(crate) fn in_words(self, container: &Container) -> String {
+    pub fn in_words(self, container: &Container) -> String {
         let (name, other) = self.names(container);
         let number = self.kind.number();
         match self.kind {

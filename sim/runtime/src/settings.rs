@@ -3,25 +3,23 @@
 //! The recording of a run writes them into its `scenario.yaml`. So they can be read there, and they
 //! stay the same if that file is run again with other events.
 
-use huddle_agent::contract_net::ContractNet;
-use huddle_problem::plan::{Auction, MILLISECOND, Nanos, Plan, SECOND, Transport};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan, Transport};
+use huddle_problem::run::Characteristics;
 
-use crate::faults::{lease, timing};
-use crate::{Registry, central};
+use crate::timing::timing;
 
 /// The fields of the scenario that a run of this plan derives, with the values that it uses. Both
 /// are written as for `--set`.
-pub fn derived_settings(plan: &Plan) -> Vec<(String, String)> {
+pub fn derived_settings(plan: &Plan, protocol: &Characteristics) -> Vec<(String, String)> {
     let mut settings = Vec::new();
     let mut set = |field: &str, value: String| settings.push((field.to_owned(), value));
-    if plan.jobs().is_some() && central::is_selected(plan) {
+    if protocol.is_oracle {
         // The oracle sends no messages.
         return settings;
     }
 
     // Scenarios cannot name a start beyond a billion credits.
-    if let Auction::Dutch { start: None, .. } = plan.bidding.auction
-        && let Some(start) = Registry::default().dutch_start(plan)
+    if let Some(start) = protocol.dutch_start
         && start.abs() <= 1e9
     {
         set("bidding.auction.dutch.start", start.to_string());
@@ -47,10 +45,8 @@ pub fn derived_settings(plan: &Plan) -> Vec<(String, String)> {
         if detector.lost_after.is_none() {
             set("network.detector.lost_after", duration(timing.lost_after));
         }
-    } else if plan.bidding.strategy == ContractNet::spec().name {
-        let seconds = lease(plan) / SECOND;
-        set("bidding.strategy.contract_net.lease", seconds.to_string());
     }
+    settings.extend(protocol.derived.iter().cloned());
     settings
 }
 

@@ -27,11 +27,11 @@ mod views;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use huddle_agent::{Decision, Inspect};
 use huddle_problem::model::{Components, Container, ContainerId, Instance, Stitching};
 use huddle_problem::outcome::{Holdings, MessageHistogram, Sample, TimeSeries};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
+use huddle_protocol::{Decision, Inspect};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ use self::samples::Samples;
 use self::view_log::ViewLog;
 use self::views::Views;
 use crate::error::RuntimeError;
-use crate::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 
 use crate::traffic::Traffic;
 

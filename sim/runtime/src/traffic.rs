@@ -85,13 +85,13 @@ impl Traffic {
     }
 
     /// Messages and heartbeats that are on their way, and so take memory.
-    pub(crate) fn all_in_flight(&self) -> u64 {
+    pub fn all_in_flight(&self) -> u64 {
         (self.balance() + self.heartbeats_in_flight).max(0) as u64
     }
 
     /// [`Self::in_flight`] for counts of some nodes or some time, in which more messages may arrive than are
     /// sent.
-    pub(crate) fn balance(&self) -> i64 {
+    pub fn balance(&self) -> i64 {
         let sent = self.sent + self.acknowledgements + self.duplicated;
         sent as i64 - (self.delivered + self.lost) as i64
     }

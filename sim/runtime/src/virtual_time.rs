@@ -29,10 +29,13 @@ mod shards;
 mod simulator;
 mod workers;
 
-use huddle_agent::Hints;
+use std::sync::Arc;
+
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, Transport};
+use huddle_problem::run::Run;
+use huddle_protocol::{Hints, Protocol};
 
 #[doc(hidden)]
 pub use self::division::{Windows, obstacle};
@@ -41,7 +44,7 @@ use crate::control::Control;
 use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::nodes::{Driven, NumberedClient};
-use crate::tracking::Tracker;
+use crate::observers::Observers;
 
 /// Runs a plan until it is quiescent, oscillates or reaches a limit.
 ///
@@ -73,15 +76,30 @@ pub fn run_inspected<S: Hints>(
     control: &Control,
     mut inspect: impl FnMut(&[&S::Agent]),
 ) -> Result<Outcome, RuntimeError> {
-    let windows = (obstacle(plan).is_none() && !strategy.can_fail()).then(|| Windows::of(plan));
-    simulate(
-        strategy,
-        (plan, seed),
-        control.windows.unwrap_or(windows),
-        observer,
-        control,
-        &mut inspect,
-    )
+    let run = Arc::new(Run::new(plan, seed)?);
+    let windows = windows(strategy, plan, control);
+    simulate(strategy, &run, windows, observer, control, &mut inspect)
+}
+
+/// Like [`run`], for a run that has been resolved.
+///
+/// # Errors
+/// As for [`run`].
+pub fn run_resolved<S: Hints>(
+    strategy: &S,
+    run: &Arc<Run>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+) -> Result<Outcome, RuntimeError> {
+    let windows = windows(strategy, &run.plan, control);
+    simulate(strategy, run, windows, observer, control, &mut |_| {})
+}
+
+/// The windows in which a run goes on, unless its events must be handled one by one.
+fn windows(protocol: &impl Protocol, plan: &Plan, control: &Control) -> Option<Windows> {
+    let can_divide = obstacle(plan).is_none() && !protocol.can_fail();
+    let windows = can_divide.then(|| Windows::of(plan));
+    control.windows.unwrap_or(windows)
 }
 
 /// Like [`run_inspected`], but always handles events in time order and on one thread.
@@ -96,46 +114,59 @@ pub fn run_event_by_event<S: Hints>(
     control: &Control,
     mut inspect: impl FnMut(&[&S::Agent]),
 ) -> Result<Outcome, RuntimeError> {
-    simulate(
-        strategy,
-        (plan, seed),
-        None,
-        observer,
-        control,
-        &mut inspect,
-    )
+    let run = Arc::new(Run::new(plan, seed)?);
+    simulate(strategy, &run, None, observer, control, &mut inspect)
 }
 
-fn simulate<S: Hints>(
+pub(crate) fn simulate<S: Hints>(
     strategy: &S,
-    (plan, seed): (&Plan, u64),
+    run: &Arc<Run>,
     windows: Option<Windows>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
     inspect: &mut dyn FnMut(&[&S::Agent]),
 ) -> Result<Outcome, RuntimeError> {
-    let mut environment = Environment::new(plan.clone(), seed)?;
+    let plan = &run.plan;
+    let mut environment = Environment::new(run);
     let division = engine::prepare(&mut environment, windows, observer.as_deref(), control)?;
     environment.reports_steps =
         strategy.can_fail() && !plan.has_faults() && plan.transport() == Transport::Raw;
-    let shards = Shards::new(strategy, &environment, &division, Vec::new());
-    let tracker = environment.view_tracker(strategy);
-    let outcome = engine::run(&shards, &environment, &division, tracker, observer, control)?;
+    let driven = Driven::with_views(strategy);
+    let shards = Shards::new(driven, &environment, &division, Vec::new()).serializable();
+    let observers = Observers {
+        views: Some(environment.view_tracker(strategy)),
+        ..Observers::default()
+    };
+    let outcome = engine::run(
+        &shards,
+        &environment,
+        &division,
+        observers,
+        observer,
+        control,
+    )?;
     shards.inspect(inspect);
     Ok(outcome)
 }
 
 /// Runs a protocol with clients, in time order, and gives the clients back.
-pub(crate) fn drive<S: Driven>(
-    protocol: &S,
+pub(crate) fn drive<S: Protocol>(
+    protocol: Driven<'_, S>,
     mut environment: Environment,
-    tracker: Tracker,
+    observers: Observers,
     clients: Vec<NumberedClient>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> Result<(Outcome, Vec<NumberedClient>), RuntimeError> {
     let division = engine::prepare(&mut environment, None, observer.as_deref(), control)?;
     let shards = Shards::new(protocol, &environment, &division, clients);
-    let outcome = engine::run(&shards, &environment, &division, tracker, observer, control)?;
+    let outcome = engine::run(
+        &shards,
+        &environment,
+        &division,
+        observers,
+        observer,
+        control,
+    )?;
     Ok((outcome, shards.into_clients()))
 }

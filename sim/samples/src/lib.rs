@@ -194,6 +194,7 @@ pub fn outcome() -> Outcome {
         },
     };
     Outcome {
+        run: Arc::new(huddle_problem::run::Run::new(&plan(), 0).expect("it has no faults")),
         verdict: Verdict::Converged,
         partial: false,
         ended_at: 3 * MILLISECOND,

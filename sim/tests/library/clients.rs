@@ -77,8 +77,10 @@ run: {{until: {{time: 60min}}}}
         );
         let plan = plan_of_text("clients", &text);
         let clients: Vec<Box<dyn Client>> = vec![Box::new(Glutton::default())];
-        let (outcome, mut clients) = Registry::default()
-            .run_with_clients(&plan, 1, clients, None, &Control::default())
+        let registry = Registry::default();
+        let run = registry.resolve(&plan, 1).unwrap();
+        let (outcome, mut clients) = registry
+            .run_with_clients(&run, clients, None, &Control::default())
             .expect("the plan can be run");
 
         let client: Box<dyn Any> = clients.remove(0);

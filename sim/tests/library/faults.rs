@@ -25,7 +25,8 @@ fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let spec = registry
         .spec(&plan.bidding.strategy)
         .expect("it is registered");
-    let mut invariants = Invariants::new(plan, seed, spec).expect("a node is left");
+    let mut invariants =
+        Invariants::new(&registry.resolve(plan, seed).expect("a node is left"), spec);
     let outcome = outcome_of_seed(plan, seed, Some(&mut invariants));
     for InvariantSummary { name, ok, message } in invariants.verdicts(&outcome) {
         assert_ne!(ok, Some(false), "{name}: {message}; {replay}");

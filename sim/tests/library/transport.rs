@@ -188,7 +188,8 @@ fn the_recorded_scenario_holds_the_settings_that_were_derived() {
         ),
     ] {
         let plan = plan(base, more);
-        let recorded = with_settings(&plan.source, derived_settings(&plan));
+        let run = Registry::default().resolve(&plan, 0).unwrap();
+        let recorded = with_settings(&plan.source, derived_settings(&plan, &run.protocol));
         assert!(
             recorded.starts_with(base) && recorded.contains(key),
             "{recorded}"

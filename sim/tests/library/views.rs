@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use huddle_sim::event::{Event, EventKind, MessageKind, TrafficClass};
+use huddle_sim::faults::FaultTimeline;
 use huddle_sim::model::{ContainerId, Stitching};
 use huddle_sim::outcome::{RequestOutcome, Sample, ViewHistory};
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
-use huddle_sim::runtime::faults::FaultTimeline;
 use itertools::Itertools;
 
 use crate::support::{outcome, plan_of_text, plan_with, run, shipped_file, stem, with_a_request};
@@ -38,7 +38,9 @@ fn in_every_row_of_every_shipped_scenario_the_welfare_is_the_worth_of_the_holder
             // The worth of routes depends on their order, which a row does not have.
             continue;
         }
-        let faults = FaultTimeline::new(&plan, plan.run.seed).expect("its faults are possible");
+        let faults = huddle_sim::run::Run::new(&plan, plan.run.seed)
+            .map(|run| FaultTimeline::clone(run.timeline()))
+            .expect("its faults are possible");
         let outcome = outcome(&plan, None);
         let samples = &outcome.request().time_series.samples;
         assert!(!samples.is_empty(), "{}", stem(&path));

@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-use huddle_sim::agent::contract_net::ContractNet;
-use huddle_sim::agent::control_plane::ControlPlane;
+use huddle_sim::faults::{NodeStep, Step};
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
-use huddle_sim::runtime::faults::{FaultTimeline, NodeStep, Step};
-use huddle_sim::runtime::{Control, central, refusals_with_links};
+use huddle_sim::refusals::refusals_with_links;
+use huddle_sim::run::Characteristics;
+use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_sim::workload::refusal::{Nodes, Refusal};
 use huddle_sim::workload::{FreeCapacity, Job, Rule, Scorer, WhenFull, Workload};
@@ -75,7 +75,6 @@ pub fn explain(
     let names = &arguments.requests;
     let workload = &plan.workload().expect("its jobs have run").with_counts();
     let jobs = &outcome.jobs().jobs;
-    let schedule = FaultTimeline::new(plan, plan.run.seed)?;
     let noun = noun(plan);
     let has_hosts = !plan.frameworks().is_empty();
     let none = if has_hosts {
@@ -122,18 +121,20 @@ pub fn explain(
     // A scorer takes long to make, and most runs have one problem throughout.
     let mut scorers = HashMap::new();
     for job in wanted {
-        let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
+        let moment = Moment::before(job, outcome.jobs(), &outcome.run, workload);
         let scorer = || workload.scorer(&moment.problem.container, plan.run.seed);
         let scorer = scorers
             .entry(Arc::as_ptr(moment.problem))
             .or_insert_with(scorer);
         // The refusal of a kind is that of its last job, and links are full only for a while.
         let is_blocked = kind(&jobs[job]).needs_links() && jobs[job].state.has_no_place();
-        let own = is_blocked.then(|| {
-            refusals_with_links(plan, plan.run.seed, Some(&schedule), outcome.jobs(), &[job])
-        });
+        let own = is_blocked.then(|| refusals_with_links(&outcome.run, outcome.jobs(), &[job]));
         let own = own.iter().flatten().map(|(_, refusal)| refusal).next();
-        let stranded = outcome.jobs().stranded.get(&(job as u32)).map(Arc::as_ref);
+        let stranded = outcome
+            .jobs()
+            .own_refusals
+            .get(&(job as u32))
+            .map(Arc::as_ref);
         let refusal = stranded.or(own).or(outcome.jobs().refusal(job));
         console.show(
             arguments.format,
@@ -158,6 +159,7 @@ fn noun(plan: &Plan) -> &'static str {
 /// The container just before a job started, or, if it never did, when it was refused or
 /// interrupted, or else at the end of the run.
 struct Moment<'a> {
+    protocol: &'a Characteristics,
     plan: &'a Plan,
     workload: &'a Workload,
     job: usize,
@@ -186,10 +188,11 @@ impl<'a> Moment<'a> {
     fn before(
         job: usize,
         outcome: &'a JobsOutcome,
-        plan: &'a Plan,
+        run: &'a huddle_sim::run::Run,
         workload: &'a Workload,
-        schedule: &'a FaultTimeline,
     ) -> Self {
+        let plan = &run.plan;
+        let schedule = run.timeline();
         let record = &outcome.jobs[job];
         let mut tasks = Vec::new();
         // After a partition, a job may go on with its first copy. The end of the second one then is
@@ -319,6 +322,7 @@ impl<'a> Moment<'a> {
             && record.state == JobState::Lost
             && (schedule.is_down(entry, moment) || schedule.steps().iter().any(restarts));
         Self {
+            protocol: &run.protocol,
             plan,
             workload,
             job,
@@ -346,10 +350,10 @@ impl<'a> Moment<'a> {
         } = self;
         let has_group = workload.groups()[record.job.kind as usize].is_some();
         let is_plain = !has_group && self.left.is_none() && !plan.has_faults();
-        if plan.bidding.strategy != ContractNet::spec().name || !is_plain {
+        if !is_plain {
             return None;
         }
-        let reach = ContractNet::reach(&plan.bidding.parameters).into();
+        let reach = self.protocol.reach?.hops.into();
         let all = plan.instance.container.by_hops(record.job.entry, |_| true);
         Some(
             all.take_while(|(_, hops)| *hops <= reach)
@@ -695,8 +699,7 @@ impl<'a> Moment<'a> {
             }
         }
         let nodes = counted(bids.len() as u64, "node");
-        let is_known = reached.is_some()
-            || plan.bidding.strategy != ContractNet::spec().name && !plan.has_faults();
+        let is_known = reached.is_some() || self.protocol.reach.is_none() && !plan.has_faults();
         let verb = if node.is_some() && is_known && victims.is_empty() {
             "bid"
         } else {
@@ -719,16 +722,16 @@ impl<'a> Moment<'a> {
                  nodes was different, or not all were compared.\n"
             }
             (None, WhenFull::Wait | WhenFull::Backfill)
-                if central::is_selected(plan) && !workload.overtaking =>
+                if self.protocol.is_oracle && !workload.overtaking =>
             {
                 "  Jobs are served first come, first served, so an earlier one may have blocked \
                  it.\n"
             }
-            (None, _) if ControlPlane::is_selected(&plan.bidding.parameters) => {
+            (None, _) if self.protocol.has_servers() => {
                 "  The scheduler may not have heard of the job, or may have assigned this capacity \
                  already.\n"
             }
-            (None, _) if !is_known && !central::is_selected(plan) => {
+            (None, _) if !is_known && !self.protocol.is_oracle => {
                 "  Another job may have taken this capacity first, or these nodes were out of \
                  `reach`, or their bids were lost.\n"
             }

@@ -55,7 +55,7 @@ use crate::strategy::common::GossipSettings;
 
 pub use gossip::{CoalitionAgent, CoalitionMessage};
 pub use problem::{Bid, BidId, ItemId, Problem};
-pub use retain::{Retained, sets_once};
+pub use retain::Retained;
 
 /// The version that every bid is recorded with.
 const BID_VERSION: u32 = 1;

@@ -1,7 +1,7 @@
 //! The results of a run of jobs.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -241,10 +241,12 @@ pub struct JobsOutcome {
     /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at
     /// the end, or what was wrong when one of them was refused.
     pub refusals: Vec<Option<Refusal>>,
-    /// The jobs with paths that have a reason of their own, since links are full only for a while.
-    pub refusals_of_jobs: BTreeMap<u32, Refusal>,
-    /// The jobs that a lost message has stranded, each with that reason in place of its kind's.
-    pub stranded: BTreeMap<u32, Arc<Refusal>>,
+    /// The jobs that have a reason of their own in place of their kind's: a lost message has
+    /// stranded them, or links were full for a while.
+    pub own_refusals: BTreeMap<u32, Arc<Refusal>>,
+    /// The jobs of which no node has reported progress since a message about them was lost for
+    /// good; `None` if no message at all was.
+    pub stalled: Option<BTreeSet<u32>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,
     /// The bytes on all links until the end of the run, including heartbeats.
@@ -385,10 +387,7 @@ impl JobsOutcome {
 
     /// Why a job did not run; `None` if it did, if its entry was down, or if that is not known.
     pub fn refusal(&self, job: usize) -> Option<&Refusal> {
-        if let Some(reason) = self.stranded.get(&(job as u32)) {
-            return Some(reason);
-        }
-        if let Some(reason) = self.refusals_of_jobs.get(&(job as u32)) {
+        if let Some(reason) = self.own_refusals.get(&(job as u32)) {
             return Some(reason);
         }
         let record = &self.jobs[job];

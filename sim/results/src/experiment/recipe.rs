@@ -10,9 +10,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use huddle_record::file::write_json;
-use huddle_runtime::Registry;
 use huddle_scenario::strategy_file::SEPARATOR;
 use huddle_scenario::{Overrides, parameter, shell, tree};
+use huddle_strategies::Registry;
 use serde::{Deserialize, Serialize};
 
 use super::{About, CONTENDER, Contender, Study};

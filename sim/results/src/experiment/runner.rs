@@ -16,10 +16,10 @@ use huddle_problem::plan::{Plan, RuntimeKind, Transport};
 use huddle_problem::random::fingerprint;
 use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
-use huddle_runtime::faults::FaultTimeline;
-use huddle_runtime::{Control, Registry, RuntimeError};
+use huddle_runtime::{Control, RuntimeError};
 use huddle_scenario::{Overrides, load_text, parameter, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
+use huddle_strategies::Registry;
 use itertools::Itertools;
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
@@ -691,8 +691,8 @@ fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     if plan.faults.is_empty() {
         Ok(plan.instance.undivided())
     } else {
-        let faults = FaultTimeline::new(plan, seed).map_err(RuntimeError::Faults)?;
-        Ok(faults.final_problem().undivided())
+        let run = huddle_problem::run::Run::new(plan, seed).map_err(RuntimeError::Faults)?;
+        Ok(run.timeline().final_problem().undivided())
     }
 }
 

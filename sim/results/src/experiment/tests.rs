@@ -4,8 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use huddle_problem::random::{Purpose, stream};
-use huddle_runtime::{Control, Registry};
+use huddle_runtime::Control;
 use huddle_solver::Limits;
+use huddle_strategies::Registry;
 use rand::RngExt;
 
 use super::contrast::contrasts;
@@ -972,7 +973,7 @@ fn a_study_stops_if_a_file_changes_between_its_runs() {
         seeds: 1,
         ..Study::default()
     };
-    let registry = huddle_runtime::Registry::default();
+    let registry = huddle_strategies::Registry::default();
     let control = huddle_runtime::Control::default();
     let runner = Runner::new(study, "vary", &registry, None).unwrap();
     assert!(runner.run(0, &control).is_ok());

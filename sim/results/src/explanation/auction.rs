@@ -72,7 +72,7 @@ const MAX_BOOSTS: usize = 4;
 
 /// The factors by which a strategy raises bids: its parameters whose names end in `_boost`.
 pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
-    let registry = huddle_runtime::Registry::default();
+    let registry = huddle_strategies::Registry::default();
     let parameters = registry
         .spec(&plan.bidding.strategy)
         .into_iter()

@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use huddle_record::{Measured, Recording};
-use huddle_runtime::{Control, Registry};
+use huddle_runtime::Control;
 use huddle_samples::instances::{self, Mix};
 use huddle_scenario as scenario;
 use huddle_solver::exhaustive;
+use huddle_strategies::Registry;
 
 use super::*;
 use crate::summarise::{by_name, summarise, violations};

@@ -211,8 +211,8 @@ impl Insertion {
 
 #[cfg(test)]
 mod tests {
-    use huddle_runtime::Registry;
     use huddle_scenario::{Overrides, load_text};
+    use huddle_strategies::Registry;
 
     use super::*;
 

@@ -6,7 +6,7 @@ use super::*;
 fn verdicts(events: &[(u64, u32, EventKind)], verdict: Verdict) -> Vec<(String, Option<bool>)> {
     let plan = huddle_samples::plan();
     let spec = huddle_agent::strategy::Coalition::spec();
-    let mut invariants = Invariants::new(&plan, 0, &spec).unwrap();
+    let mut invariants = Invariants::new(&Run::new(&plan, 0).unwrap(), &spec);
     for (at, node, kind) in events {
         invariants
             .observe(&Event {

@@ -29,18 +29,17 @@ use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use fixedbitset::FixedBitSet;
-use huddle_agent::contract_net::ContractNet;
-use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::{
     Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value,
 };
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind, SECOND, Transport};
+use huddle_problem::run::Run;
 use huddle_problem::workload::Place;
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome, Reservation};
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::InvariantSummary;
-use huddle_runtime::central;
-use huddle_runtime::faults::{FaultTimeline, Step, lease, reliability, slow_hop};
+use huddle_runtime::timing::{lease, long_round_trip, slow_hop};
 use itertools::Itertools;
 
 use self::promises::Promises;
@@ -54,18 +53,19 @@ type Supply = (ContainerId, usize, Option<u16>);
 /// The verdicts on all invariants that apply to a run. `quiet_for` is how long after its end
 /// nothing is known to have happened to jobs. It is complete if no limit has ended it.
 pub fn invariants(
-    plan: &Plan,
-    seed: u64,
+    run: &Run,
     outcome: &JobsOutcome,
     quiet_for: Nanos,
     is_complete: bool,
 ) -> Vec<InvariantSummary> {
+    let plan = &run.plan;
     let workload = super::workload(plan);
-    let network = Network::new(plan, seed);
+    let network = Network::new(run);
     // Releases may still be in flight, and a partitioned node keeps a reservation until its lease
     // expires.
     let is_at_rest = quiet_for >= SECOND + network.patience;
     let checker = Checker {
+        run,
         plan,
         workload,
         outcome,
@@ -80,7 +80,7 @@ pub fn invariants(
     // An entry detects the loss of a host only after a delay.
     let own_hosts = jobs_on_own_hosts(plan.frameworks(), outcome, checker.network.patience);
     // These need every message to arrive once, or a transport that makes up for it.
-    let is_unprotected = plan.transport() == Transport::Raw && plan.has_faults();
+    let is_unprotected = plan.has_unrepaired_faults();
     let if_promised = |status| match status {
         Status::Violated(_) if is_unprotected => Status::NotChecked(
             "it does not hold in this run, but the raw transport does not promise it under faults",
@@ -147,6 +147,7 @@ fn is_preempted_by_priority(
 }
 
 struct Checker<'a> {
+    run: &'a Run,
     plan: &'a Plan,
     workload: &'a Workload,
     outcome: &'a JobsOutcome,
@@ -362,7 +363,7 @@ impl Checker<'_> {
         let misses_heartbeats = self.has_servers() && has_losses;
         let has_events =
             |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
-        let may_repeat = self.network.schedule.as_ref().is_some_and(has_events) || has_losses;
+        let may_repeat = self.network.schedule.is_some_and(has_events) || has_losses;
         if let Some((job, at)) = self.outcome.started_again.filter(|_| !may_repeat) {
             return Status::Violated(format!(
                 "at {} ms, job {job} starts again, although it has finished",
@@ -568,7 +569,7 @@ impl Checker<'_> {
         }
         if self.outcome.reservations.is_empty() && self.network.schedule.is_some() {
             // The oracle forgets nothing. For it, a job is lost if no other node has capacity.
-            return if central::is_selected(self.plan) {
+            return if self.run.protocol.is_oracle {
                 Status::NotApplicable
             } else {
                 Status::NotChecked("no node reported a reservation")
@@ -659,16 +660,13 @@ impl Checker<'_> {
     }
 
     fn has_servers(&self) -> bool {
-        ControlPlane::is_selected(&self.plan.bidding.parameters)
+        self.run.protocol.has_servers()
     }
 
     /// Whether most servers of a control plane have stopped until a moment, and do not return with
     /// what they knew. One that joins late knows nothing either.
     fn has_lost_disks(&self, at: Nanos) -> bool {
-        let servers = ControlPlane::servers(
-            &self.plan.bidding.parameters,
-            self.plan.instance.container.names(),
-        );
+        let servers = &self.run.protocol.servers;
         let Some(schedule) = &self.network.schedule else {
             return false;
         };
@@ -704,7 +702,7 @@ impl Checker<'_> {
             .collect()
     }
 
-    /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and
+    /// If nodes auction jobs: how long the news of an end can take to the node that places jobs, and
     /// how long an award from there.
     fn delays(&self) -> Option<[Nanos; 2]> {
         let plan = self.plan;
@@ -722,7 +720,7 @@ impl Checker<'_> {
         } else {
             news
         };
-        (plan.bidding.strategy == ContractNet::spec().name).then_some([news, award])
+        self.run.protocol.reach.map(|_| [news, award])
     }
 
     fn fits_others(&self, cut_at: Nanos) -> Status {
@@ -1059,7 +1057,7 @@ impl Neighbours<'_> {
 /// What failed when, and which nodes could reach each other.
 struct Network<'a> {
     container: &'a Container,
-    schedule: Option<FaultTimeline>,
+    schedule: Option<&'a FaultTimeline>,
     /// How many hops from its entry a job is announced, if not everywhere.
     reach: Option<usize>,
     /// An upper bound on the time to detect a failure.
@@ -1081,19 +1079,19 @@ const LEASES_WITHOUT_NEIGHBOURS: u64 = 36;
 const GUARDS: usize = 2;
 
 impl<'a> Network<'a> {
-    fn new(plan: &'a Plan, seed: u64) -> Self {
-        let schedule = plan
-            .has_faults()
-            .then(|| FaultTimeline::new(plan, seed).ok())
-            .flatten();
+    fn new(run: &'a Run) -> Self {
+        let plan = &run.plan;
+        let schedule = run.faults();
         let is_reliable = plan.transport() == Transport::Reliable;
-        let times = is_reliable.then(|| (lease(plan), reliability(plan).round_trip));
+        let times = is_reliable.then(|| (lease(run), long_round_trip(plan)));
         let (lease, round_trip) = times.unwrap_or_default();
         let moment = PATIENCE.max(4 * round_trip);
         let container = &plan.instance.container;
         let patience = 2 * lease;
-        let reach = (plan.bidding.strategy == ContractNet::spec().name)
-            .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
+        let reach = run
+            .protocol
+            .reach
+            .map(|reach| usize::from(reach.hops))
             .filter(|hops| *hops < container.len() || container.components().len() > 1);
         let mut network = Self {
             container,
@@ -1155,7 +1153,6 @@ impl<'a> Network<'a> {
     fn side_at(&self, node: ContainerId, at: Nanos) -> FixedBitSet {
         let is_cut = |link| {
             self.schedule
-                .as_ref()
                 .is_some_and(|it| it.is_cut(self.container, link, at, at))
         };
         self.reached(node, usize::MAX, |link| {
@@ -1178,7 +1175,6 @@ impl<'a> Network<'a> {
     /// The nodes as events had left them at a moment.
     fn container_at(&self, at: Nanos) -> &Container {
         self.schedule
-            .as_ref()
             .map_or(self.container, |schedule| &schedule.problem(at).container)
     }
 
@@ -1201,7 +1197,6 @@ impl<'a> Network<'a> {
 
     fn is_down(&self, node: ContainerId, at: Nanos) -> bool {
         self.schedule
-            .as_ref()
             .is_some_and(|schedule| schedule.is_down(node, at))
     }
 
@@ -1209,7 +1204,6 @@ impl<'a> Network<'a> {
     fn was_down(&self, node: ContainerId, at: Nanos) -> bool {
         let from = at.saturating_sub(self.patience);
         self.schedule
-            .as_ref()
             .is_some_and(|schedule| schedule.is_down_during(node, from, at))
     }
 
@@ -1228,7 +1222,7 @@ impl<'a> Network<'a> {
         let steps = self
             .schedule
             .iter()
-            .flat_map(FaultTimeline::steps)
+            .flat_map(|schedule| schedule.steps())
             .filter(move |step| step.node == node);
         steps
             .filter(move |it| matches!(it.step, Step::Down { .. }) || self.is_down(node, it.at))

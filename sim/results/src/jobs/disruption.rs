@@ -6,16 +6,16 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
-use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::faults::{FaultAnnotation, FaultTimeline, annotations};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::run::Run;
 use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{Execution, JobState, JobsOutcome, Reservation};
 use huddle_record::jobs::{DisruptionImpact, DisruptionSummary, MOVES, Unplaced};
 use huddle_record::table::Columns;
 use huddle_record::text::name_list;
-use huddle_runtime::faults::{FaultAnnotation, FaultTimeline, annotations};
-use huddle_runtime::refusal_at;
+use huddle_refusals::refusal_at;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -25,15 +25,12 @@ use crate::{milliseconds, percentile};
 
 /// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of
 /// a job.
-pub(super) fn summarise(
-    plan: &Plan,
-    seed: u64,
-    outcome: &JobsOutcome,
-) -> Option<DisruptionSummary> {
+pub(super) fn summarise(run: &Run, outcome: &JobsOutcome) -> Option<DisruptionSummary> {
+    let plan = &run.plan;
     if !plan.has_faults() && !workload(plan).has_priorities() {
         return None;
     }
-    let schedule = FaultTimeline::new(plan, seed).ok()?;
+    let schedule = run.timeline();
     let outages = &outcome.interrupted;
     let reservations = outcome.all_reservations();
     let resources = workload(plan)
@@ -42,9 +39,9 @@ pub(super) fn summarise(
         .map(|resource| &*resource.name)
         .collect_vec();
     let duplicated = duplicated(plan, outcome);
-    let mut losses = annotations(&schedule, &plan.instance.container, &resources);
+    let mut losses = annotations(schedule, &plan.instance.container, &resources);
     // A node that was drained is not missed when it goes down, unless it is a scheduler.
-    let servers = ControlPlane::servers(&plan.bidding.parameters, plan.instance.container.names());
+    let servers = &run.protocol.servers;
     let stops_server = |news: &FaultAnnotation| {
         news.nodes
             .iter()
@@ -70,7 +67,7 @@ pub(super) fn summarise(
         .take(DisruptionSummary::MAX_EVENTS);
     let why = |execution: &Execution| {
         let kind = outcome.jobs[execution.job as usize].job.kind as usize;
-        let refusal = |at| refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at);
+        let refusal = |at| refusal_at(run, outcome, &reservations, kind, at);
         if let Some(at) = execution.settled {
             return refusal(at).to_string();
         }
@@ -93,7 +90,7 @@ pub(super) fn summarise(
         .map(|(news, hit)| DisruptionImpact {
             at_ms: milliseconds(news[0].at),
             what: news.iter().map(|news| &news.text).join("; "),
-            unplaced: unplaced(plan, outcome, &schedule, hit, why),
+            unplaced: unplaced(run, outcome, schedule, hit, why),
             ..statistics(hit, &duplicated)
         });
     let total = statistics(&outages.iter().collect_vec(), &duplicated);
@@ -126,7 +123,7 @@ pub(super) fn summarise(
             .reduce(f64::max),
         duplicated: duplicated.iter().map(|(job, ..)| job).dedup().count() as u64,
         duplicated_ms: milliseconds(duplicated.iter().map(|(_, from, to)| to - from).sum()),
-        on_broken_paths_ms: time_on_broken_paths(plan, &schedule, outcome).map(milliseconds),
+        on_broken_paths_ms: time_on_broken_paths(plan, schedule, outcome).map(milliseconds),
         repeated: repeated.unique_by(|reservation| reservation.job).count() as u64,
         messages: total.messages,
         events: listed.collect(),
@@ -270,12 +267,13 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
 /// The jobs of these outages that never ran again, by kind. `why` tells the reason for the first of
 /// a kind.
 fn unplaced(
-    plan: &Plan,
+    run: &Run,
     outcome: &JobsOutcome,
     schedule: &FaultTimeline,
     outages: &[&Execution],
     why: impl Fn(&Execution) -> String,
 ) -> Vec<Unplaced> {
+    let plan = &run.plan;
     let mut kinds: IndexMap<(usize, bool), (u64, &Execution)> = IndexMap::new();
     for execution in outages
         .iter()
@@ -294,7 +292,7 @@ fn unplaced(
     }
     let forgotten = if !plan.frameworks().is_empty() {
         "its framework released it, or was lost"
-    } else if ControlPlane::is_selected(&plan.bidding.parameters) {
+    } else if run.protocol.has_servers() {
         "the servers that knew it have lost their disks"
     } else {
         "the node that managed it was lost, too"

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{ContainerId, EdgeId, LinkOffer, Paths, UNLIMITED};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, LinkReservation};
@@ -13,7 +14,6 @@ use huddle_record::jobs::{
 };
 use huddle_record::table::Columns;
 use huddle_record::text::name_list;
-use huddle_runtime::faults::FaultTimeline;
 
 use super::replay::{end, micros};
 use super::{in_units, workload};

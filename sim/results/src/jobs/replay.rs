@@ -3,19 +3,19 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::faults::{FaultAnnotation, FaultTimeline, Step, annotations, cut_off};
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Demand, FreeCapacity, Kind, Workload};
 use huddle_record::jobs::{Attribute, Incident, KindEdge, KindGraph, Replay, Stage, StayLine};
-use huddle_runtime::faults::{FaultAnnotation, FaultTimeline, Step, annotations, cut_off};
 use itertools::Itertools;
 
 use super::disruption::duplicated;
 use super::embedding::link_loads;
 use super::{in_units, workload};
-use crate::{cuts, fault_timeline};
+use crate::cuts;
 
 /// The most moments at which outages are counted.
 const MAX_OUTAGES: usize = 10_000;
@@ -39,10 +39,11 @@ pub(super) fn end(nanos: Nanos) -> Option<u64> {
 ///
 /// # Panics
 /// When the plan has no workload.
-pub fn stage(plan: &Plan, seed: u64) -> Stage {
+pub fn stage(run: &Run) -> Stage {
+    let plan = &run.plan;
     let workload = workload(plan);
     let container = &plan.instance.container;
-    let schedule = fault_timeline(plan, seed);
+    let schedule = run.events();
     let resources = workload
         .resources
         .iter()
@@ -76,7 +77,6 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
     };
     let links = edges.iter().map(|edge| (edge.from.0, edge.to.0));
     let (news, more_news) = schedule
-        .as_ref()
         .map(|schedule| told(schedule, container, &resources))
         .unwrap_or_default();
     let tiles = |nodes: Vec<ContainerId>| {
@@ -88,16 +88,8 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         cut_off: cut_off
             .map(|(at, nodes)| (micros(at), tiles(nodes)))
             .collect(),
-        schedulers: tiles(ControlPlane::servers(
-            &plan.bidding.parameters,
-            container.names(),
-        )),
-        cuts: cuts(
-            schedule.as_ref(),
-            container,
-            links.clone(),
-            FaultTimeline::END,
-        ),
+        schedulers: tiles(run.protocol.servers.clone()),
+        cuts: cuts(schedule, container, links.clone(), FaultTimeline::END),
         divided: workload
             .resources
             .iter()
@@ -122,7 +114,7 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         kind_graphs: kind_graphs(workload),
         news,
         more_news,
-        turns: schedule.map_or_else(Vec::new, |schedule| turns(&schedule, plan, each)),
+        turns: schedule.map_or_else(Vec::new, |schedule| turns(schedule, plan, each)),
         resources: resources.into_iter().map(str::to_owned).collect(),
     }
 }
@@ -292,8 +284,9 @@ fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u6
 }
 
 /// Where each job ran.
-pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
-    let stage = stage(plan, seed);
+pub(super) fn replay(run: &Run, outcome: &JobsOutcome) -> Replay {
+    let plan = &run.plan;
+    let stage = stage(run);
     let by_each_moment = |time: &dyn Fn(&JobRecord) -> Option<Nanos>| {
         let times = outcome
             .jobs
@@ -509,10 +502,11 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Execution>) -> Vec<(
 
 #[cfg(test)]
 mod tests {
+    use huddle_central as central;
     use huddle_problem::model::{ContainerBuilder, Instance};
     use huddle_problem::plan::{Distribution, MILLISECOND};
     use huddle_problem::workload::{Resource, Until, WHOLE};
-    use huddle_runtime::{Control, central};
+    use huddle_runtime::Control;
 
     use super::*;
 
@@ -591,8 +585,8 @@ mod tests {
     #[test]
     fn every_tile_is_as_full_as_the_jobs_that_run_there_at_that_moment() {
         let (plan, outcome) = run(500);
-        let exact = replay(&plan, 7, &outcome);
-        let stage = stage(&plan, 7);
+        let exact = replay(&Run::new(&plan, 7).unwrap(), &outcome);
+        let stage = stage(&Run::new(&plan, 7).unwrap());
         let rough = Replay {
             levels: levels(&stage, &outcome, Vec::new()),
             stage,
@@ -637,7 +631,7 @@ mod tests {
         let levels = levels(
             &Stage {
                 news,
-                ..stage(&plan, 7)
+                ..stage(&Run::new(&plan, 7).unwrap())
             },
             &outcome,
             Vec::new(),
@@ -651,9 +645,13 @@ mod tests {
     fn the_levels_of_ten_times_as_many_jobs_take_as_much_space() {
         let size = |jobs| {
             let (plan, outcome) = run(jobs);
-            serde_json::to_string(&levels(&stage(&plan, 7), &outcome, Vec::new()))
-                .expect("it is plain JSON")
-                .len() as f64
+            serde_json::to_string(&levels(
+                &stage(&Run::new(&plan, 7).unwrap()),
+                &outcome,
+                Vec::new(),
+            ))
+            .expect("it is plain JSON")
+            .len() as f64
         };
         let few = size(500);
         let many = size(5_000);

@@ -1,9 +1,9 @@
 //! Follows the reservations on links that nodes report.
 
-use huddle_agent::LinkLoads;
 use huddle_problem::model::{ContainerId, Paths};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::LinkReservation;
+use huddle_protocol::LinkLoads;
 use rustc_hash::FxHashMap;
 
 #[derive(Clone, Default)]

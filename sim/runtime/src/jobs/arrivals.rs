@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use huddle_agent::JobId;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
+use huddle_protocol::JobId;
 
 use super::JobTable;
 use crate::client::{Client, ClientEffects, ClientInput};

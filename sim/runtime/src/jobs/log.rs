@@ -1,25 +1,26 @@
 //! The log of a run of jobs. All results come from its entries, in the order of time; nothing looks
 //! inside a node.
 
-use huddle_agent::{JobEvent, JobId};
+use std::collections::BTreeSet;
+
 use huddle_problem::event::{AuctionStep, TrafficClass};
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{AuctionMessage, JobsOutcome};
+use huddle_protocol::{JobEvent, JobId};
 
 use super::JobTable;
 use super::links::LinkCounts;
-use super::losses::Losses;
 use super::trace::{AuctionTrace, Traced};
 use crate::control::Control;
 use crate::ending::{Ended, Ending};
 use crate::environment::Environment;
-use crate::faults::{self, FaultError, FaultTimeline};
 use crate::follow::{JobsSnapshot, PausePoint};
 use crate::job_tracker::JobTracker;
-use crate::refusals::{explain_links, refusals};
+use crate::timing::quiet_period;
+use huddle_problem::run::Run;
 
 const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still \
                              watching each other. Raise `run.until.time` to see that no job runs \
@@ -70,47 +71,35 @@ pub struct JobLog {
     links: LinkCounts,
     traced: Traced,
     trace: AuctionTrace,
-    /// See [`huddle_agent::JobProtocol::hands_over_safely`].
+    /// See [`huddle_protocol::JobProtocol::hands_over_safely`].
     hands_over_safely: bool,
     /// Whether jobs can be interrupted, so that the messages for placing them again are counted.
     has_faults: bool,
-    losses: Losses,
+    /// See [`JobsOutcome::stalled`].
+    stalled: Option<BTreeSet<JobId>>,
 }
 
 impl JobLog {
     /// The log of a run that has yet to begin.
-    ///
-    /// # Errors
-    /// As [`FaultTimeline::new`].
-    pub fn new(
-        environment: &Environment,
-        table: &JobTable,
-        hands_over_safely: bool,
-    ) -> Result<Self, FaultError> {
-        let plan = &environment.plan;
-        let workload = plan.workload().expect("the plan has a workload");
-        let mut tracker = JobTracker::new(workload, environment.container(), &table.listed);
-        let timeline = timeline(environment);
-        if let Some(timeline) = timeline {
-            tracker.expect_faults(timeline);
-        } else if workload.has_priorities() {
-            // Jobs may have to leave, as if their node were lost.
-            tracker.expect_faults(&FaultTimeline::new(plan, environment.seed)?);
+    pub fn new(run: &Run, table: &JobTable, hands_over_safely: bool) -> Self {
+        let container = &run.plan.instance.container;
+        let workload = run.plan.workload().expect("the plan has a workload");
+        let mut tracker = JobTracker::new(workload, container, &table.listed);
+        // With priorities, jobs may have to leave as if their node were lost.
+        if run.plan.has_faults() || workload.has_priorities() {
+            tracker.expect_faults(run.timeline());
         }
         let running = table.running.iter();
         tracker.begin_with(running.filter_map(|job| Some((job.id, &job.running.as_ref()?.place))));
-        Ok(Self {
+        Self {
             tracker,
-            links: LinkCounts::new(
-                environment.container(),
-                faults::quiet_period(plan, timeline),
-            ),
+            links: LinkCounts::new(container, quiet_period(run)),
             traced: table.traced,
             trace: AuctionTrace::default(),
             hands_over_safely,
-            has_faults: timeline.is_some(),
-            losses: Losses::default(),
-        })
+            has_faults: run.plan.has_faults(),
+            stalled: None,
+        }
     }
 
     /// Enters what has happened in simulated time. A follower may hold the run before each entry,
@@ -165,12 +154,13 @@ impl JobLog {
                 if is_decided && self.traced.contains(job) {
                     self.trace.ended(job);
                 }
-                if is_decided || matches!(event, JobEvent::Pending) {
-                    self.losses.went_on(job);
+                let goes_on = is_decided || matches!(event, JobEvent::Pending);
+                if goes_on && let Some(stalled) = &mut self.stalled {
+                    stalled.remove(&job);
                 }
                 self.tracker.enter(now, node, job as usize, event);
             }
-            Entry::LostForGood(about) => self.losses.enter(about),
+            Entry::LostForGood(about) => self.stalled.get_or_insert_default().extend(about),
             Entry::Stopped => self.tracker.stopped(now, node),
             Entry::Sent {
                 link,
@@ -214,24 +204,22 @@ impl JobLog {
         environment: &Environment,
         control: &Control,
     ) -> Outcome {
-        let plan = &environment.plan;
         let is_complete = self.close(&mut ended, environment);
         control.end_jobs(|| self.snapshot(ended.at));
-        ended.warnings.extend(faults::extended_lease_warning(plan));
+        ended
+            .warnings
+            .extend(environment.run.protocol.warnings.iter().cloned());
 
         // Heartbeats and fruitless retries after the last change do not count.
         self.links.count_until(ended.at);
-        let mut jobs = JobsOutcome {
+        let jobs = JobsOutcome {
+            stalled: self.stalled,
             last_message_at: self.links.last_at,
             bytes: self.links.bytes(),
             busiest_link: self.links.busiest(environment.container()),
             auctions: self.trace.close(),
             ..self.tracker.finish()
         };
-        jobs.refusals = refusals(plan, timeline(environment), &jobs, is_complete);
-        explain_links(plan, environment.seed, timeline(environment), &mut jobs);
-        let has_crashes = !environment.node_faults().is_empty();
-        self.losses.explain(&mut jobs, has_crashes);
         ended.at = jobs.ended_at;
         let verdict = if is_complete {
             Verdict::Completed
@@ -264,7 +252,10 @@ impl JobLog {
         // that run from the start need no entry.
         let is_unheard = |job: &Job| {
             job.arrives > 0
-                && timeline(environment).is_some_and(|it| it.is_down(job.entry, job.arrives))
+                && environment
+                    .run
+                    .faults()
+                    .is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
         self.tracker.forget(end, |job, is_forgotten| {
             is_forgotten && self.hands_over_safely || is_unheard(job)
@@ -279,12 +270,4 @@ impl JobLog {
         }
         false
     }
-}
-
-/// The faults of a run, unless its network only delays messages.
-fn timeline(environment: &Environment) -> Option<&FaultTimeline> {
-    environment
-        .faults
-        .as_ref()
-        .filter(|_| environment.plan.has_faults())
 }

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use huddle_agent::JobSpec;
 use huddle_problem::model::Container;
 use huddle_problem::parameter::Parameters;
 use huddle_problem::plan::{Network, Plan, Transport};
 use huddle_problem::workload::{Kind, Scoring, WhenFull, Workload};
+use huddle_protocol::JobSpec;
 
 use super::JobTable;
-use crate::explore::FaultBudget;
+use huddle_problem::faults::FaultBudget;
 
 /// What an operator knows before a run, and may derive the settings of a protocol from: the
 /// container, the network and the mix of jobs. It has neither the arrivals nor the faults to come.
@@ -21,7 +21,7 @@ pub struct JobSetup<'a> {
     /// Latencies, loss and bandwidth.
     pub network: &'a Network,
     /// Whether the scenario asks for retransmission and failure detection. This matters to a
-    /// protocol that [provides them itself](huddle_agent::JobProtocol::HAS_OWN_TRANSPORT).
+    /// protocol that [provides them itself](huddle_protocol::JobProtocol::has_own_transport).
     pub transport: Transport,
     /// The seed of the run, for the random choices of nodes.
     pub seed: u64,
@@ -34,12 +34,16 @@ pub struct JobSetup<'a> {
     /// The faults that the model checker explores, if the protocol is built for it. Messages take
     /// no time there, or arbitrarily long.
     pub explored: Option<FaultBudget>,
-    pub(super) plan: &'a Plan,
-    pub(super) workload: &'a Arc<Workload>,
+    /// For the time-outs that follow from the network.
+    #[doc(hidden)]
+    pub plan: &'a Plan,
+    #[doc(hidden)]
+    pub workload: &'a Arc<Workload>,
 }
 
 impl<'a> JobSetup<'a> {
-    pub(crate) fn new(
+    #[doc(hidden)]
+    pub fn new(
         plan: &'a Plan,
         seed: u64,
         table: &'a JobTable,

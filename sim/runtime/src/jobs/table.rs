@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use huddle_agent::{Ends, JobId, JobSpec, Running};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Kind, initial_placements};
+use huddle_protocol::{Ends, JobId, JobSpec, Running};
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use huddle_agent::JobId;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::{Auction, AuctionMessage, JobsOutcome};
+use huddle_protocol::JobId;
 
 /// The jobs whose auctions are recorded.
 #[derive(Clone, Copy)]

@@ -4,8 +4,8 @@ use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use huddle_agent::{AnyValue, Footprint};
 use huddle_problem::plan::Nanos;
+use huddle_protocol::{AnyValue, Footprint};
 use parking_lot::{Condvar, Mutex};
 
 use crate::ending::Footprints;
@@ -88,7 +88,8 @@ impl Log {
         if report.activity.last_step > 0 {
             status.activity.last_step = status.at;
         }
-        if !report.notes.is_empty() || !report.jobs.is_empty() || snapshot.is_some() {
+        let has_news = !report.notes.is_empty() || !report.jobs.is_empty();
+        if has_news || !report.long_timers.is_empty() || snapshot.is_some() {
             entries.push((
                 Report {
                     latest: status.at,

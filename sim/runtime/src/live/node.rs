@@ -13,11 +13,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use actix::{Actor, Context, Handler, Message};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
+use huddle_protocol::Protocol;
 
 use super::Run;
 use crate::error::AgentFailure;
-use crate::faults::{NodeStep, Step};
-use crate::nodes::{Driven, Key, Nodes, NumberedClient, Pending, Scheduled};
+use crate::nodes::{Key, Nodes, NumberedClient, Pending, Scheduled};
+use huddle_problem::faults::{NodeStep, Step};
 
 /// What arrives in the mailbox of a node: an event, or else a reminder that something on its agenda
 /// is due.
@@ -46,7 +47,7 @@ impl<M> Message for Arrival<M> {
     type Result = ();
 }
 
-pub struct Node<S: Driven> {
+pub struct Node<S: Protocol> {
     run: Arc<Run<S>>,
     id: ContainerId,
     /// Only this node.
@@ -55,9 +56,9 @@ pub struct Node<S: Driven> {
 }
 
 // Actix asks for this, though nothing in a node is ever pinned.
-impl<S: Driven> Unpin for Node<S> {}
+impl<S: Protocol> Unpin for Node<S> {}
 
-impl<S: Driven> Node<S> {
+impl<S: Protocol> Node<S> {
     pub fn new(run: &Arc<Run<S>>, id: ContainerId, agenda: Agenda<S::Message>) -> Self {
         let nodes = Nodes::new(&run.strategy, &run.environment, &[id]);
         Self {
@@ -101,11 +102,9 @@ impl<S: Driven> Node<S> {
             return;
         }
         let Run {
-            strategy,
-            environment,
-            log,
-            ..
+            environment, log, ..
         } = &**run;
+        let strategy = &run.driven();
         let goes_down = matches!(task, Task::Fault(Step::Down { .. }));
         let act = || {
             match task {
@@ -124,9 +123,7 @@ impl<S: Driven> Node<S> {
                     nodes.apply(strategy, environment, NodeStep { at, node, step });
                 }
             }
-            let views = strategy
-                .views()
-                .filter(|_| !nodes.report.changes.is_empty());
+            let views = strategy.views.filter(|_| !nodes.report.changes.is_empty());
             views.map(|views| views.snapshot_of(nodes.agent(node.0)))
         };
         let Some(snapshot) = run.guard(node, act) else {
@@ -187,7 +184,7 @@ impl<S: Driven> Node<S> {
     }
 }
 
-impl<S: Driven> Actor for Node<S> {
+impl<S: Protocol> Actor for Node<S> {
     type Context = Context<Self>;
 
     fn started(&mut self, _: &mut Context<Self>) {
@@ -198,7 +195,7 @@ impl<S: Driven> Actor for Node<S> {
     fn stopped(&mut self, _: &mut Context<Self>) {
         let Self { run, id, nodes, .. } = self;
         run.log.return_clients(nodes.take_clients());
-        if let Some(views) = run.strategy.views()
+        if let Some(views) = run.driven().views
             && let Some(footprint) = run.guard(*id, || views.footprint_of(nodes.agent(id.0)))
         {
             run.log.leave(&footprint);
@@ -206,7 +203,7 @@ impl<S: Driven> Actor for Node<S> {
     }
 }
 
-impl<S: Driven> Handler<Arrival<S::Message>> for Node<S> {
+impl<S: Protocol> Handler<Arrival<S::Message>> for Node<S> {
     type Result = ();
 
     fn handle(&mut self, Arrival(event): Arrival<S::Message>, _: &mut Context<Self>) {

@@ -1,26 +1,27 @@
 //! Follows a run on the caller's thread: tells the observer and the tracker what happens, and
 //! decides when the run is over.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use huddle_agent::{AnyValue, Decision};
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MILLISECOND, Nanos};
+use huddle_protocol::{AnyValue, Decision, Protocol};
 
 use super::Run;
 use super::log::LoggedReport;
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending};
 use crate::error::RuntimeError;
-use crate::faults::FaultTimeline;
 use crate::follow::PausePoint;
 use crate::jobs::Dated;
-use crate::nodes::{Driven, Report};
+use crate::nodes::Report;
+use crate::observers::Observers;
 use crate::quiescence::{Quiescence, Standing};
 use crate::tracker::ChangedState;
-use crate::tracking::Tracker;
 use crate::traffic::Traffic;
+use huddle_problem::faults::FaultTimeline;
 
 /// Time between two reports of progress.
 const PROGRESS_INTERVAL: Nanos = 100 * MILLISECOND;
@@ -34,10 +35,10 @@ const SAMPLING_SHARE: Nanos = 8;
 /// Samples are not limited until they have taken this long.
 const SAMPLING_FREE: Nanos = 500 * MILLISECOND;
 
-pub struct Recorder<'a, S: Driven> {
+pub struct Recorder<'a, S: Protocol> {
     run: &'a Run<S>,
     observer: Option<&'a mut dyn Observer>,
-    tracker: Tracker,
+    observers: Observers,
     /// Entries about jobs that a late node could still come before.
     held_back: Vec<Dated>,
     quiescence: Quiescence,
@@ -49,13 +50,17 @@ pub struct Recorder<'a, S: Driven> {
     sampling: Nanos,
 }
 
-impl<'a, S: Driven> Recorder<'a, S> {
-    pub fn new(run: &'a Run<S>, tracker: Tracker, observer: Option<&'a mut dyn Observer>) -> Self {
+impl<'a, S: Protocol> Recorder<'a, S> {
+    pub fn new(
+        run: &'a Run<S>,
+        observers: Observers,
+        observer: Option<&'a mut dyn Observer>,
+    ) -> Self {
         let snapshots = run.environment.container().nodes().map(|_| None).collect();
         Self {
             run,
             observer,
-            tracker,
+            observers,
             held_back: Vec::new(),
             quiescence: Quiescence::new(&run.environment),
             snapshots,
@@ -80,19 +85,20 @@ impl<'a, S: Driven> Recorder<'a, S> {
             self.enter_jobs_before(horizon);
             let now = self.run.now();
             let traffic = status.traffic;
-            let shown = match &mut self.tracker {
-                Tracker::Views(views) => {
-                    // Steps that change no state are in the log only if somebody observes them.
-                    views.count_messages(status.activity.last_step, Nanos::MAX, traffic.sent);
-                    now
-                }
-                Tracker::Jobs(_) => horizon.saturating_sub(1),
+            if let Some(views) = &mut self.observers.views {
+                // Steps that change no state are in the log only if somebody observes them.
+                views.count_messages(status.activity.last_step, Nanos::MAX, traffic.sent);
+            }
+            // Entries about jobs are held back until no node can come before them.
+            let shown = match self.observers.jobs {
+                Some(_) => horizon.saturating_sub(1),
+                None => now,
             };
             if now >= next_report {
                 next_report = now + PROGRESS_INTERVAL;
                 control.report(Progress::of(now, &traffic));
             }
-            self.tracker
+            self.observers
                 .show(PausePoint::Unstoppable, shown, traffic, control);
             if control.is_cancelled() {
                 return Ok(Ending::Cancelled);
@@ -121,10 +127,10 @@ impl<'a, S: Driven> Recorder<'a, S> {
     /// Whether no job, task or fault is left by this moment. The quiet period could then only show
     /// a job that starts again after its end, which is not worth minutes on the wall clock.
     fn are_jobs_done(&self, standing: &Standing, horizon: Nanos) -> bool {
-        let Tracker::Jobs(log) = &self.tracker else {
+        let Some(log) = &self.observers.jobs else {
             return false;
         };
-        let faults = self.run.environment.faults.as_ref();
+        let faults = self.run.environment.faults.as_deref();
         let last_fault = faults.map_or(0, FaultTimeline::last);
         last_fault < horizon
             && !standing.has_work_left()
@@ -149,7 +155,7 @@ impl<'a, S: Driven> Recorder<'a, S> {
             Ending::Cancelled => (status.at.max(self.run.now()), status.traffic),
             _ => (status.at, status.traffic),
         };
-        let has_changes = matches!(&self.tracker, Tracker::Views(views) if views.has_changes());
+        let has_changes = self.observers.has_changed_views();
         if has_changes && self.latest.0 < at {
             self.sample()?;
         }
@@ -157,6 +163,7 @@ impl<'a, S: Driven> Recorder<'a, S> {
         let mut warnings = self.run.strategy.warnings();
         warnings.extend(ending.warnings(&traffic, footprints.backlog, &self.run.environment.plan));
         let ended = Ended {
+            run: Arc::clone(&self.run.environment.run),
             ending,
             at,
             traffic,
@@ -166,7 +173,7 @@ impl<'a, S: Driven> Recorder<'a, S> {
             cycle: None,
             warnings,
         };
-        self.tracker
+        self.observers
             .finish(ended, &self.run.environment, control, &mut |states| {
                 Ok(decide(self.run, &self.snapshots, states))
             })
@@ -180,6 +187,7 @@ impl<'a, S: Driven> Recorder<'a, S> {
                 changes,
                 jobs,
                 notes,
+                long_timers,
                 ..
             },
             snapshot,
@@ -192,14 +200,15 @@ impl<'a, S: Driven> Recorder<'a, S> {
                     .map_err(RuntimeError::Observer)?;
             }
             self.held_back.extend(jobs);
+            self.quiescence.note_timers(&long_timers);
             // States that a node holds only between two samples are never decided.
             let is_affordable = self.sampling <= SAMPLING_FREE + at / SAMPLING_SHARE;
-            let is_due =
-                matches!(&self.tracker, Tracker::Views(views) if views.is_due(self.latest.0, at));
+            let views = self.observers.views.as_ref();
+            let is_due = views.is_some_and(|views| views.is_due(self.latest.0, at));
             if is_affordable && is_due {
                 self.sample()?;
             }
-            let Tracker::Views(views) = &mut self.tracker else {
+            let Some(views) = &mut self.observers.views else {
                 continue;
             };
             views.count_messages(at, Nanos::MAX, traffic.sent);
@@ -215,9 +224,9 @@ impl<'a, S: Driven> Recorder<'a, S> {
         Ok(())
     }
 
-    /// Passes the entries about jobs before a moment on to the tracker, in the order of time.
+    /// Passes the entries about jobs before a moment on to the observers, in the order of time.
     fn enter_jobs_before(&mut self, moment: Nanos) {
-        let Tracker::Jobs(log) = &mut self.tracker else {
+        let Some(log) = &mut self.observers.jobs else {
             return;
         };
         self.held_back.sort_by_key(|(at, node, _)| (*at, *node));
@@ -229,7 +238,7 @@ impl<'a, S: Driven> Recorder<'a, S> {
 
     /// Takes a sample at the time of the last change.
     fn sample(&mut self) -> Result<(), RuntimeError> {
-        let Tracker::Views(views) = &mut self.tracker else {
+        let Some(views) = &mut self.observers.views else {
             return Ok(());
         };
         let begun = Instant::now();
@@ -243,12 +252,12 @@ impl<'a, S: Driven> Recorder<'a, S> {
 }
 
 /// The view that follows from the first of these states.
-fn decide<S: Driven>(
+fn decide<S: Protocol>(
     run: &Run<S>,
     snapshots: &[Option<AnyValue>],
     states: &[ChangedState],
 ) -> Decision {
     let snapshot = snapshots[states[0].node.index()].as_ref();
-    let views = run.strategy.views().expect("only views are decided");
+    let views = run.driven().views.expect("only views are decided");
     views.view_from(snapshot.expect("every change comes with a snapshot"))
 }

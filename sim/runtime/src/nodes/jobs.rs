@@ -10,11 +10,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use huddle_agent::{Effects, Input, JobEvent, JobId, JobSpec};
 use huddle_problem::event::{EventKind, JobChange, MessageKind, Topic};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
+use huddle_protocol::{Effects, Input, JobEvent, JobId, JobSpec, Protocol};
 use rustc_hash::FxHashMap;
 
 use super::tasks::{RunningTasks, TaskId};
@@ -89,13 +89,13 @@ impl ClientEffects for Orders<'_> {
     }
 }
 
-impl<S: Driven> Nodes<S> {
+impl<S: Protocol> Nodes<S> {
     /// Begins the run of jobs at these nodes, before any fault: starts the jobs that run from the
     /// start, and schedules the start of the clients, whose entries must be among these nodes. Call
     /// this after the starts of the nodes are scheduled, so that these come first.
     pub fn begin_jobs(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         nodes: &[ContainerId],
         clients: Vec<NumberedClient>,
@@ -112,7 +112,7 @@ impl<S: Driven> Nodes<S> {
                     .as_ref()
                     .is_some_and(|it| it.place.node == *node)
                 {
-                    self.effects(protocol, environment, key)
+                    self.effects(protocol.protocol, environment, key)
                         .1
                         .start_task(job.id, 0);
                 }
@@ -153,7 +153,7 @@ impl<S: Driven> Nodes<S> {
     /// Tells the receiver of an event about its tasks that have ended by then. This comes first, so
     /// that nothing at the same moment can interrupt a task that is complete.
     #[inline]
-    pub(super) fn end_tasks(&mut self, protocol: &S, environment: &Environment, key: Key) {
+    pub(super) fn end_tasks(&mut self, protocol: &Driven<S>, environment: &Environment, key: Key) {
         let index = self.index(key.slot);
         while let Some(jobs) = self.jobs.get_mut(index)
             && let Some((job, task)) = jobs.tasks.pop_ended(key.at)
@@ -209,7 +209,12 @@ impl<S: Driven> Nodes<S> {
 
     /// Lets the clients of a node hear their news and act, until there is none left.
     #[inline]
-    pub(super) fn serve_clients(&mut self, protocol: &S, environment: &Environment, key: Key) {
+    pub(super) fn serve_clients(
+        &mut self,
+        protocol: &Driven<S>,
+        environment: &Environment,
+        key: Key,
+    ) {
         let index = self.index(key.slot);
         while let Some(jobs) = self.jobs.get_mut(index)
             && let Some((client, news)) = jobs.news.pop_front()
@@ -220,7 +225,7 @@ impl<S: Driven> Nodes<S> {
 
     fn step_client(
         &mut self,
-        protocol: &S,
+        protocol: &Driven<S>,
         environment: &Environment,
         key: Key,
         client: usize,
@@ -262,7 +267,13 @@ impl<S: Driven> Nodes<S> {
         }
     }
 
-    fn submit(&mut self, protocol: &S, environment: &Environment, key: Key, job: Arc<JobSpec>) {
+    fn submit(
+        &mut self,
+        protocol: &Driven<S>,
+        environment: &Environment,
+        key: Key,
+        job: Arc<JobSpec>,
+    ) {
         if job.entry == key.receiver {
             let arrival = EventKind::Job {
                 job: job.id,
@@ -300,7 +311,7 @@ impl<S: Driven> Nodes<S> {
     }
 }
 
-impl<S: Driven> NodeEffects<'_, S> {
+impl<S: Protocol> NodeEffects<'_, S> {
     fn log(&mut self, entry: Entry) {
         self.report.jobs.push((self.now, self.node, entry));
     }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Report;
 use crate::environment::Environment;
-use crate::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 
 /// What becomes of a message, or of its copy.
 #[derive(Clone, Copy)]

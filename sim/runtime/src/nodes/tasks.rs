@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use huddle_agent::JobId;
 use huddle_problem::plan::Nanos;
+use huddle_protocol::JobId;
 use rustc_hash::FxHashMap;
 
 /// A job, and the position of a task in it.

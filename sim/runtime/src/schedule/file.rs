@@ -2,10 +2,10 @@
 
 use std::fmt::Write;
 
-use huddle_agent::Timer;
 use huddle_problem::diagnostic::{escaped, escaped_json};
 use huddle_problem::model::Container;
 use huddle_problem::plan::Plan;
+use huddle_protocol::Timer;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
@@ -296,9 +296,10 @@ mod tests {
     #[test]
     fn errors_about_a_schedule_cannot_control_a_terminal() {
         let plan = Plan::new("first", instances::feasible(7, &Mix::small()));
+        let strategy = &plan.bidding.strategy;
         let schedule = |scenario: &str, node: &str| {
             format!(
-                "version: 1\nscenario: {scenario}\nstrategy: coalition\nsteps: [{{node: {node}, \
+                "version: 1\nscenario: {scenario}\nstrategy: {strategy}\nsteps: [{{node: {node}, \
                  start: true}}]"
             )
         };

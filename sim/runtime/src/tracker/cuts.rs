@@ -4,7 +4,7 @@ use huddle_problem::model::{Container, EdgeId, Path};
 use huddle_problem::plan::Nanos;
 use rustc_hash::FxHashMap;
 
-use crate::faults::FaultTimeline;
+use huddle_problem::faults::FaultTimeline;
 
 #[derive(Default)]
 pub struct Cuts {

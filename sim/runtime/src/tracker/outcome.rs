@@ -11,7 +11,7 @@ use crate::ending::{Ended, Ending};
 use crate::error::RuntimeError;
 
 /// Search steps for the decisions of the sample at the end of a run, for each component.
-const FINAL_STEPS: u64 = 10 * huddle_search::DEFAULT_BUDGET;
+const FINAL_STEPS: u64 = 10 * 20_000_000;
 
 /// What the nodes of a component believe at the end.
 struct Belief {

@@ -32,6 +32,7 @@ fn crowded() -> Arc<Instance> {
 fn silent(at: Nanos) -> Ended {
     let (traffic, footprints) = Default::default();
     Ended {
+        run: Default::default(),
         heartbeats_per_second: 0.0,
         has_work_left: false,
         ending: Ending::Quiescent,

@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_agent::Decision;
 use huddle_problem::model::{ContainerId, Instance, Paths, RequestId, Stitching};
 use huddle_problem::outcome::{NodeView, RouteChange, View, ViewHistory};
 use huddle_problem::plan::Nanos;
+use huddle_protocol::Decision;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};

@@ -12,6 +12,7 @@
 //! | several processes in time order | at most the lookahead: the shortest latency |
 //! | windows, on any threads and processes | one window, which is no longer than that |
 
+use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -30,13 +31,13 @@ use crate::ending::{Ended, Ending};
 use crate::environment::Environment;
 use crate::error::AgentFailure;
 use crate::error::RuntimeError;
-use crate::faults::NodeStep;
 use crate::follow::PausePoint;
 use crate::nodes::{Key, Report};
+use crate::observers::Observers;
 use crate::quiescence::{Activity, Quiescence, Standing};
 use crate::schedule;
-use crate::tracking::Tracker;
 use crate::traffic::Traffic;
+use huddle_problem::faults::NodeStep;
 
 /// The most events in a turn of the only shard of a run, so that the run is soon cancelled when it
 /// is asked to.
@@ -74,7 +75,7 @@ pub fn run(
     simulation: &dyn Simulation,
     environment: &Environment,
     division: &Division,
-    tracker: Tracker,
+    observers: Observers,
     observer: Option<&mut (dyn Observer + '_)>,
     control: &Control,
 ) -> Result<Outcome, RuntimeError> {
@@ -88,7 +89,7 @@ pub fn run(
             observer: observer.map(|observer| observer as &mut dyn Observer),
             workers: Workers::new(scope, division.own.len().min(plan.run.threads as usize)),
             simulator: simulator(simulation, environment, division, control),
-            tracker,
+            observers,
             recurrence: Recurrence::new(environment),
             watch: None,
             cycle: None,
@@ -115,7 +116,7 @@ struct Engine<'a> {
     observer: Option<&'a mut dyn Observer>,
     workers: Workers<'a>,
     simulator: Box<dyn Simulator + 'a>,
-    tracker: Tracker,
+    observers: Observers,
     /// `None` if states are not compared, or not any more.
     recurrence: Option<Recurrence>,
     /// Records one period, once a state has recurred.
@@ -230,7 +231,7 @@ impl Engine<'_> {
         {
             self.unreported_events = 0;
             self.control.report(Progress::of(self.now, &self.traffic));
-            self.tracker
+            self.observers
                 .show(PausePoint::Between, self.now, self.traffic, self.control);
         }
     }
@@ -283,7 +284,7 @@ impl Engine<'_> {
         let mut stop = next.at.saturating_add(lookahead);
         let left_of_interval = UNDELIVERED_INTERVAL - next.at % UNDELIVERED_INTERVAL;
         stop = stop.min(next.at.saturating_add(left_of_interval));
-        if let Tracker::Views(views) = &self.tracker
+        if let Some(views) = &self.observers.views
             && !self.simulator.reports_moments()
         {
             stop = stop.min(views.next_due(next.at));
@@ -434,13 +435,14 @@ impl Engine<'_> {
         self.traffic.peak_in_flight = self.traffic.peak_in_flight.max(peak);
         self.activity.add(&report.activity, &self.traffic);
         self.traffic.add(&report.traffic);
-        match &mut self.tracker {
-            Tracker::Views(views) => {
-                for (at, node, change) in report.changes {
-                    views.enter(at, node, change);
-                }
+        self.quiescence.note_timers(&report.long_timers);
+        if let Some(views) = &mut self.observers.views {
+            for (at, node, change) in report.changes {
+                views.enter(at, node, change);
             }
-            Tracker::Jobs(log) => log.enter_followed(report.jobs, self.control),
+        }
+        if let Some(log) = &mut self.observers.jobs {
+            log.enter_followed(report.jobs, self.control);
         }
         let Some(observer) = &mut self.observer else {
             return Ok(());
@@ -453,7 +455,7 @@ impl Engine<'_> {
 
     /// Takes a sample, if one is due before the next event.
     fn sample_before(&mut self, next: Nanos) -> Result<(), RuntimeError> {
-        let Tracker::Views(views) = &mut self.tracker else {
+        let Some(views) = &mut self.observers.views else {
             return Ok(());
         };
         // Heartbeats change nothing that a sample shows.
@@ -461,14 +463,14 @@ impl Engine<'_> {
         views.count_messages(at, next, self.traffic.sent);
         if views.is_due(at, next) {
             self.sample()?;
-            self.tracker
+            self.observers
                 .show(PausePoint::Sample, self.now, self.traffic, self.control);
         }
         Ok(())
     }
 
     fn sample(&mut self) -> Result<(), RuntimeError> {
-        let Tracker::Views(views) = &mut self.tracker else {
+        let Some(views) = &mut self.observers.views else {
             return Ok(());
         };
         views.sample(self.activity.last_step, self.traffic, &mut |states| {
@@ -487,11 +489,11 @@ impl Engine<'_> {
             None
         };
         // The record of a period needs the holders after every moment, not only at samples.
-        let has_changes = matches!(&self.tracker, Tracker::Views(views) if views.has_changes());
+        let has_changes = self.observers.has_changed_views();
         if (self.watch.is_some() || period.is_some()) && has_changes {
             self.sample()?;
         }
-        let Tracker::Views(views) = &self.tracker else {
+        let Some(views) = &self.observers.views else {
             return Ok(false);
         };
         let holders = views.holders();
@@ -552,6 +554,7 @@ impl Engine<'_> {
         }
         warnings.extend(ending.warnings(&self.traffic, footprints.backlog, plan));
         let ended = Ended {
+            run: Arc::clone(&self.environment.run),
             ending,
             at,
             traffic,
@@ -561,7 +564,7 @@ impl Engine<'_> {
             cycle: self.cycle,
             warnings,
         };
-        self.tracker
+        self.observers
             .finish(ended, self.environment, self.control, &mut |states| {
                 self.simulator.decide(states)
             })

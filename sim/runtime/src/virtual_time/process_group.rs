@@ -12,10 +12,10 @@
 
 use std::ops::Range;
 
-use huddle_agent::Decision;
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::Nanos;
+use huddle_protocol::Decision;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 

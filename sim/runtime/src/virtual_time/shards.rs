@@ -4,11 +4,11 @@
 use std::hash::BuildHasher;
 use std::ops::Range;
 
-use huddle_agent::Decision;
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
+use huddle_protocol::{Decision, Protocol, Serializable};
 use itertools::Itertools;
 use parking_lot::{Mutex, MutexGuard};
 use rustc_hash::FxBuildHasher;
@@ -18,9 +18,9 @@ use super::division::Division;
 use super::queue::{Order, Queue};
 use crate::ending::Footprints;
 use crate::environment::Environment;
-use crate::faults::NodeStep;
 use crate::nodes::{Driven, Key, Nodes, NumberedClient, Pending, Report, Scheduled};
 use crate::peers::{PeerError, read, write};
+use huddle_problem::faults::NodeStep;
 
 /// Buckets of the queue within the typical latency, unless buckets are windows.
 const BUCKETS: Nanos = 2;
@@ -86,7 +86,7 @@ pub trait Simulation: Sync {
 
     fn footprints(&self, now: Nanos) -> Footprints;
 
-    /// See [`huddle_agent::Protocol::warnings`].
+    /// See [`huddle_protocol::Protocol::warnings`].
     fn warnings(&self) -> Vec<String>;
 }
 
@@ -106,8 +106,10 @@ pub fn merged(reports: Vec<Report>) -> Vec<Report> {
         .collect()
 }
 
-pub struct Shards<'a, S: Driven> {
-    strategy: &'a S,
+pub struct Shards<'a, S: Protocol> {
+    strategy: Driven<'a, S>,
+    /// Only a run that is saved or divided among processes needs it.
+    codec: Option<Codec<S>>,
     environment: &'a Environment,
     division: &'a Division,
     own: Vec<Mutex<Shard<S>>>,
@@ -118,8 +120,8 @@ pub struct Shards<'a, S: Driven> {
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(bound = "")]
-struct Shard<S: Driven> {
+#[serde(bound = "S::Agent: Serializable")]
+struct Shard<S: Protocol> {
     nodes: Nodes<S>,
     queue: Queue<S::Message>,
     /// By receiving shard, the messages of this turn. Empty between visits.
@@ -146,10 +148,32 @@ impl<M> Mailbox<M> {
     }
 }
 
-impl<'a, S: Driven> Shards<'a, S> {
+/// Turns a shard into bytes, and back.
+struct Codec<S: Protocol> {
+    write: fn(&Shard<S>) -> Vec<u8>,
+    read: fn(&mut &[u8]) -> Result<Shard<S>, PeerError>,
+}
+
+impl<'a, S: Protocol> Shards<'a, S> {
+    /// The same shards, which can be saved and sent to other processes.
+    pub fn serializable(self) -> Self
+    where
+        S::Agent: Serializable,
+    {
+        Self {
+            codec: Some(Codec { write, read }),
+            ..self
+        }
+    }
+
+    fn codec(&self) -> &Codec<S> {
+        let codec = self.codec.as_ref();
+        codec.expect("a run whose agents cannot be serialized has no peers")
+    }
+
     /// The shards of this process, without nodes until they [begin](Simulation::begin).
     pub fn new(
-        strategy: &'a S,
+        strategy: Driven<'a, S>,
         environment: &'a Environment,
         division: &'a Division,
         clients: Vec<NumberedClient>,
@@ -175,6 +199,7 @@ impl<'a, S: Driven> Shards<'a, S> {
         let mailboxes = (0..division.shards()).map(mailbox);
         Self {
             strategy,
+            codec: None,
             environment,
             division,
             own: own.collect(),
@@ -244,7 +269,7 @@ impl<'a, S: Driven> Shards<'a, S> {
     fn handle(&self, position: usize, shard: &mut Shard<S>, scheduled: Scheduled<S::Message>) {
         shard
             .nodes
-            .handle(self.strategy, self.environment, scheduled);
+            .handle(&self.strategy, self.environment, scheduled);
         shard.route(position, self.division);
     }
 
@@ -320,12 +345,12 @@ impl<'a, S: Driven> Shards<'a, S> {
             };
             rest.push((key.at - now, key.receiver, key.sender, timer));
         }
-        let state = self.strategy.views()?.recurrence_of(&agents, &messages)?;
+        let state = self.strategy.views?.recurrence_of(&agents, &messages)?;
         Some((mix(FxBuildHasher.hash_one((state, rest))), pending.len()))
     }
 }
 
-impl<S: Driven> Shard<S> {
+impl<S: Protocol> Shard<S> {
     /// Puts what the nodes have scheduled into the queue, or into the outbox for another shard.
     fn route(&mut self, own: usize, division: &Division) {
         for scheduled in self.nodes.scheduled.drain(..) {
@@ -337,7 +362,7 @@ impl<S: Driven> Shard<S> {
     }
 }
 
-impl<S: Driven> Simulation for Shards<'_, S> {
+impl<S: Protocol> Simulation for Shards<'_, S> {
     fn next(&self, shards: Range<usize>) -> Option<Key> {
         self.mailboxes[shards]
             .iter()
@@ -352,9 +377,9 @@ impl<S: Driven> Simulation for Shards<'_, S> {
             .iter()
             .take_while(|(node, _)| Some(node) <= nodes.last());
         self.visit(position, |shard| {
-            shard.nodes = Nodes::new(self.strategy, self.environment, nodes);
+            shard.nodes = Nodes::new(self.strategy.protocol, self.environment, nodes);
             // A later start can be the last event of a run, and then tells when it ends.
-            let views = self.strategy.views();
+            let views = self.strategy.views;
             let matters = |(node, at): &&(_, Nanos)| {
                 *at > 0 || !views.is_some_and(|it| it.ignores_start_of(*node))
             };
@@ -370,7 +395,7 @@ impl<S: Driven> Simulation for Shards<'_, S> {
             let clients = std::mem::take(&mut *self.clients.lock());
             shard
                 .nodes
-                .begin_jobs(self.strategy, self.environment, nodes, clients);
+                .begin_jobs(&self.strategy, self.environment, nodes, clients);
             shard.route(position, self.division);
         });
     }
@@ -384,7 +409,7 @@ impl<S: Driven> Simulation for Shards<'_, S> {
 
     fn apply(&self, position: usize, fault: NodeStep) {
         self.visit(position, |shard| {
-            shard.nodes.apply(self.strategy, self.environment, fault);
+            shard.nodes.apply(&self.strategy, self.environment, fault);
             shard.route(position, self.division);
         });
     }
@@ -411,7 +436,7 @@ impl<S: Driven> Simulation for Shards<'_, S> {
 
     fn decide(&self, node: ContainerId) -> Decision {
         let shard = self.lock(self.division.shard_of(node));
-        let views = self.strategy.views().expect("only views are decided");
+        let views = self.strategy.views.expect("only views are decided");
         views.view_of(shard.nodes.agent(self.division.slots.of(node)))
     }
 
@@ -436,16 +461,18 @@ impl<S: Driven> Simulation for Shards<'_, S> {
     }
 
     fn save(&self, shard: usize) -> Vec<u8> {
-        self.visit(shard, |shard| write(shard))
+        self.visit(shard, |shard| (self.codec().write)(shard))
     }
 
     fn restore(&self, shard: usize, mut saved: &[u8]) -> Result<(), PeerError> {
-        self.visit(shard, |shard| read(&mut saved).map(|saved| *shard = saved))
+        self.visit(shard, |shard| {
+            (self.codec().read)(&mut saved).map(|saved| *shard = saved)
+        })
     }
 
     fn can_recur(&self) -> bool {
         self.strategy
-            .views()
+            .views
             .is_some_and(|views| views.recurrence_of(&[], &[]).is_some())
     }
 
@@ -459,7 +486,7 @@ impl<S: Driven> Simulation for Shards<'_, S> {
         };
         let shards = saved
             .iter()
-            .map(|saved| read(&mut &saved[..]))
+            .map(|saved| (self.codec().read)(&mut &saved[..]))
             .collect::<Result<Vec<Shard<S>>, PeerError>>()?;
         Ok(self.state_of(&shards.iter().collect::<Vec<_>>(), now))
     }
@@ -468,7 +495,7 @@ impl<S: Driven> Simulation for Shards<'_, S> {
         let mut footprints = Footprints::default();
         for shard in &self.own {
             let nodes = &shard.lock().nodes;
-            if let Some(views) = self.strategy.views() {
+            if let Some(views) = self.strategy.views {
                 for agent in nodes.agents() {
                     footprints.add(&views.footprint_of(agent));
                 }

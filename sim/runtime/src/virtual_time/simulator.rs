@@ -6,9 +6,9 @@
 use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
-use huddle_agent::Decision;
 use huddle_problem::event::Observer;
 use huddle_problem::plan::Nanos;
+use huddle_protocol::Decision;
 
 use super::division::{Division, Windows};
 use super::process_group::ProcessGroup;

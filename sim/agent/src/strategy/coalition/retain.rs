@@ -33,7 +33,6 @@ use smallvec::SmallVec;
 use triomphe::ThinArc;
 
 pub use self::best_of_key::with_key_sums;
-pub use self::serialize::sets_once;
 
 use self::best_of_key::{is_among_best_of_key, keep_best_of_keys};
 use super::ceiling::{CeilingRule, Total, ceiling};

@@ -7,7 +7,6 @@ use huddle_problem::model::{Edge, EdgeId, Path, RequestEdge, Value};
 use huddle_problem::plan::{Nanos, Transport};
 use huddle_problem::workload::WHOLE;
 use huddle_problem::workload::outcome::{Execution, JobState, LinkReservation};
-use huddle_runtime::central;
 use itertools::Itertools;
 
 use super::{Checker, ms};
@@ -130,7 +129,7 @@ impl Checker<'_> {
             }
             // An owner can stop while its answer is in flight. The job then counts as interrupted
             // at once.
-            if central::is_selected(self.plan) || execution.ended == execution.started {
+            if self.run.protocol.is_oracle || execution.ended == execution.started {
                 continue;
             }
             let own = reported.get(&job).map_or(&[][..], Vec::as_slice);
@@ -180,12 +179,12 @@ impl Checker<'_> {
     }
 
     pub(super) fn leaves_failed_links(&self) -> Status {
-        let schedule = self.network.schedule.as_ref();
+        let schedule = self.network.schedule;
         let schedule = schedule.filter(|it| it.has_outages() && self.workload.needs_links());
         let Some(schedule) = schedule else {
             return Status::NotApplicable;
         };
-        let patience = if central::is_selected(self.plan) {
+        let patience = if self.run.protocol.is_oracle {
             0
         } else if self.plan.transport() == Transport::Raw {
             return Status::NotChecked("under the raw transport, nodes notice no failures");

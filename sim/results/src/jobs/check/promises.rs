@@ -1,16 +1,13 @@
 //! What `contract_net` promises beyond other strategies. Each function checks one sentence of
 //! `docs/explanation/guarantees.md`, with the times that it names.
 
-use std::cell::OnceCell;
-use std::collections::BTreeMap;
-
-use huddle_agent::contract_net::{ContractNet, NodeQuorum, quorums};
+use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Transport};
 use huddle_problem::workload::Place;
 use huddle_problem::workload::outcome::{Execution, JobState, Reservation};
 use huddle_problem::workload::refusal::Filter;
-use huddle_runtime::faults::{FaultTimeline, Step, lease, widest_reach};
+use huddle_runtime::timing::lease;
 use itertools::Itertools;
 
 use super::{Checker, ms};
@@ -25,12 +22,11 @@ pub(super) struct Promises<'a> {
     checker: &'a Checker<'a>,
     timeline: &'a FaultTimeline,
     lease: Nanos,
-    quorums: OnceCell<BTreeMap<ContainerId, NodeQuorum>>,
 }
 
 impl<'a> Checker<'a> {
     fn has_auctions(&self) -> bool {
-        self.plan.bidding.strategy == ContractNet::spec().name && self.plan.frameworks().is_empty()
+        self.run.protocol.promises_recovery && self.plan.frameworks().is_empty()
     }
 
     /// Whether messages may be lost, or wait in queues. Records do not show when that happens.
@@ -43,13 +39,12 @@ impl<'a> Checker<'a> {
 
     /// `None` if the promises do not apply to this run, or no fault puts them to the test.
     pub(super) fn promises(&'a self) -> Option<Promises<'a>> {
-        let timeline = self.network.schedule.as_ref()?;
+        let timeline = self.network.schedule?;
         let applies = self.has_auctions() && self.plan.transport() == Transport::Reliable;
         applies.then(|| Promises {
             checker: self,
             timeline,
-            lease: lease(self.plan),
-            quorums: OnceCell::new(),
+            lease: lease(self.run),
         })
     }
 
@@ -57,7 +52,7 @@ impl<'a> Checker<'a> {
     /// node would take it.
     pub(super) fn none_is_stranded(&self, is_complete: bool) -> Status {
         let container = self.network.container;
-        let has_lasting_outage = self.network.schedule.as_ref().is_some_and(|timeline| {
+        let has_lasting_outage = self.network.schedule.is_some_and(|timeline| {
             has_outage(
                 self,
                 timeline,
@@ -79,7 +74,11 @@ impl<'a> Checker<'a> {
             let Some(open) = open.filter(|_| self.kind(job as u32).demands.len() == 1) else {
                 continue;
             };
-            let widest = u32::from(widest_reach(self.plan));
+            let widest = self
+                .run
+                .protocol
+                .reach
+                .map_or(u32::MAX, |it| it.widest.into());
             let around = container.by_hops(open.node, |_| true);
             if around.filter(|(_, hops)| *hops <= widest).count() < container.len() {
                 status = Status::NotChecked(
@@ -118,14 +117,9 @@ fn has_outage(
 }
 
 impl Promises<'_> {
-    fn members(&self, node: ContainerId) -> Vec<ContainerId> {
-        let quorums = self.quorums.get_or_init(|| {
-            let container = self.checker.network.container;
-            let local = |node| self.checker.plan.network.local(container, node);
-            let nodes = container.nodes().map(local).collect_vec();
-            quorums(&nodes, self.checker.workload.guarded_over(container))
-        });
-        quorums[&node].iter().map(|(member, _)| *member).collect()
+    /// The quorum that the protocol has declared for a node.
+    fn members(&self, node: ContainerId) -> &[ContainerId] {
+        &self.checker.run.protocol.quorums[node.index()]
     }
 
     /// Whether one node reaches another one all the time from `from` to `to`.

@@ -1,11 +1,12 @@
 //! Each invariant notices when a correct outcome is changed.
 
+use huddle_central as central;
 use huddle_problem::model::{ContainerBuilder, Instance};
 use huddle_problem::plan::faults::{Fault, FaultEvent};
 use huddle_problem::plan::{Distribution, SECOND};
 use huddle_problem::workload::outcome::Execution;
 use huddle_problem::workload::{Kind, Resource, Until};
-use huddle_runtime::{Control, central};
+use huddle_runtime::Control;
 
 use super::*;
 
@@ -54,6 +55,12 @@ fn with_crash(node: ContainerId) -> Plan {
     plan
 }
 
+fn oracle(plan: &Plan) -> Run {
+    let mut run = Run::new(plan, 1).expect("the faults are possible");
+    run.protocol = central::characteristics();
+    run
+}
+
 /// All verdicts on a changed outcome, in words.
 fn verdicts(plan: &Plan, quiet_for: Nanos, change: impl Fn(&mut JobsOutcome)) -> String {
     let mut outcome = central::run(plan, 1, &Control::default())
@@ -68,7 +75,7 @@ fn verdicts(plan: &Plan, quiet_for: Nanos, change: impl Fn(&mut JobsOutcome)) ->
         };
         format!("{} {verdict}", invariant.name)
     };
-    invariants(plan, 1, &outcome, quiet_for, true)
+    invariants(&oracle(plan), &outcome, quiet_for, true)
         .iter()
         .map(in_words)
         .join(", ")
@@ -80,7 +87,7 @@ fn broken(plan: &Plan, change: impl Fn(&mut JobsOutcome)) -> Vec<String> {
         .expect("the faults are possible")
         .into_jobs();
     change(&mut outcome);
-    let found = invariants(plan, 1, &outcome, Nanos::MAX, true)
+    let found = invariants(&oracle(plan), &outcome, Nanos::MAX, true)
         .into_iter()
         .filter(|invariant| invariant.is_violated());
     found.map(|invariant| invariant.name).collect()

@@ -1,11 +1,11 @@
 //! Serialization of retained sets, for other processes and for checkpoints.
 //!
-//! Most messages carry a set that others carry, too. Within [`sets_once`] a set is written in full
-//! only the first time, and then by its number. Those who read it share its memory.
+//! Most messages carry a set that others carry, too. A set is written in full only the first time,
+//! and then by its number. Those who read it share its memory.
 
-use std::cell::RefCell;
 use std::hash::BuildHasher;
 
+use huddle_protocol::serialize::with_seen;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 use serde::de::Error;
@@ -30,24 +30,10 @@ struct Seen {
     read: Vec<Retained>,
 }
 
-thread_local! {
-    static SEEN: RefCell<Seen> = RefCell::default();
-}
-
-/// Writes or reads something so that each set in it is written only once. What is written within
-/// one call must be read within one call, in the same order. A call within another one stands by
-/// itself.
-pub fn sets_once<R>(work: impl FnOnce() -> R) -> R {
-    let before = SEEN.take();
-    let result = work();
-    SEEN.set(before);
-    result
-}
-
 impl Serialize for Retained {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let key = FxBuildHasher.hash_one(self.head());
-        let (position, is_new) = SEEN.with_borrow_mut(|seen| seen.written.insert_full(key));
+        let (position, is_new) = with_seen(|seen: &mut Seen| seen.written.insert_full(key));
         let written = if is_new {
             Encoded::New((self.head(), self.ids()))
         } else {
@@ -60,7 +46,7 @@ impl Serialize for Retained {
 impl<'de> Deserialize<'de> for Retained {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let written = Encoded::<(Head, Ids)>::deserialize(deserializer)?;
-        SEEN.with_borrow_mut(|Seen { read, .. }| {
+        with_seen(|Seen { read, .. }: &mut Seen| {
             let position = match written {
                 Encoded::Reference(position) => position,
                 Encoded::New((head, ids)) => {

@@ -1,0 +1,116 @@
+//! A run, resolved once before it begins. The engine, the invariants and the results all read this
+//! one value, which stays with the outcome.
+
+use std::fmt;
+use std::sync::{Arc, OnceLock};
+
+use crate::faults::{FaultError, FaultTimeline};
+use crate::model::ContainerId;
+use crate::plan::{Nanos, Plan};
+
+/// A plan, and all that follows from it and a seed.
+#[derive(Clone, Default)]
+pub struct Run {
+    /// The problem and all settings.
+    pub plan: Plan,
+    /// The seed from which everything random is sampled.
+    pub seed: u64,
+    /// What the protocol says about itself under this plan.
+    pub protocol: Characteristics,
+    /// Most runs without faults never ask for theirs.
+    timeline: OnceLock<Arc<FaultTimeline>>,
+}
+
+impl Run {
+    /// Samples the faults of a plan. The protocol has the default characteristics.
+    ///
+    /// # Errors
+    /// If too many faults are generated, if listed faults leave no node to judge a request, or if
+    /// the problem changes or a node restarts too often.
+    pub fn new(plan: &Plan, seed: u64) -> Result<Self, FaultError> {
+        let mut timeline = OnceLock::new();
+        if !plan.is_fault_free() {
+            timeline = Arc::new(FaultTimeline::new(plan, seed)?).into();
+        }
+        Ok(Self {
+            plan: plan.clone(),
+            seed,
+            protocol: Characteristics::default(),
+            timeline,
+        })
+    }
+
+    /// What fails when. Without faults, all nodes and links work throughout.
+    pub fn timeline(&self) -> &Arc<FaultTimeline> {
+        self.timeline.get_or_init(|| {
+            let timeline = FaultTimeline::new(&self.plan, self.seed);
+            Arc::new(timeline.expect("only faults can be impossible"))
+        })
+    }
+
+    /// The timeline, if the plan [has faults](Plan::has_faults).
+    pub fn faults(&self) -> Option<&FaultTimeline> {
+        self.plan.has_faults().then(|| &**self.timeline())
+    }
+
+    /// The timeline, if the plan has events.
+    pub fn events(&self) -> Option<&FaultTimeline> {
+        (!self.plan.faults.is_empty()).then(|| &**self.timeline())
+    }
+}
+
+impl fmt::Debug for Run {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} with seed {}", self.plan.name, self.seed)
+    }
+}
+
+/// What a protocol says about itself under one plan. The end of a run, the invariants, the warnings
+/// and the reasons why jobs have no place read this, and never the name of the protocol.
+#[derive(Clone, Debug, Default)]
+pub struct Characteristics {
+    /// For how long nothing may change while it still has something to do. If it does not say, the
+    /// run waits for the failure detector or some leases, and for the timers that its nodes set.
+    pub quiet_period: Option<Nanos>,
+    /// For how long a node may be silent in a run of jobs before others act on it; by default ten
+    /// seconds. Slow links can make that longer.
+    pub lease: Option<Nanos>,
+    /// Whether one scheduler sees all nodes at once, and no messages are sent.
+    pub is_oracle: bool,
+    /// The nodes on which a scheduler runs that places all jobs, if there is one.
+    pub servers: Vec<ContainerId>,
+    /// How far jobs are announced, if nodes auction them.
+    pub reach: Option<Reach>,
+    /// Whether it promises that jobs outlast faults as `docs/explanation/guarantees.md` says of
+    /// auctions: no job is stranded, or lost while a neighbour of its node stays up.
+    pub promises_recovery: bool,
+    /// By node, the nodes of which a majority must allow it to run a job that may run at most once.
+    /// Empty unless the plan has such jobs, and faults.
+    pub quorums: Vec<Vec<ContainerId>>,
+    /// The credits at which its Dutch clock starts, if the plan leaves that open.
+    pub dutch_start: Option<f64>,
+    /// Other fields of the scenario that it derives, with their values as for `--set`.
+    pub derived: Vec<(String, String)>,
+    /// A sentence that names the settings of the plan which it does not read.
+    pub unused: Option<String>,
+    /// What else the user should know, one sentence each.
+    pub warnings: Vec<String>,
+}
+
+/// How many hops from its entry a job is announced.
+#[derive(Clone, Copy, Debug)]
+pub struct Reach {
+    /// At first.
+    pub hops: u8,
+    /// In the end, if it waits and finds no free capacity nearby.
+    pub widest: u8,
+    /// Whether no setting could make `hops` larger.
+    pub is_greatest: bool,
+}
+
+impl Characteristics {
+    /// Whether a scheduler on a node places all jobs.
+    pub fn has_servers(&self) -> bool {
+        !self.servers.is_empty()
+    }
+}

@@ -1,0 +1,263 @@
+//! `contract_net`: auctions among the nodes around the entry of each job. Its time-outs follow from
+//! the container and the network, as an operator would choose them.
+
+use huddle_agent::contract_net::{self, ContractNet, MAX_HOPS, Reliability};
+use huddle_agent::strategy::Coalition;
+use huddle_problem::faults::{FaultBudget, FaultTimeline};
+use huddle_problem::model::{ContainerId, Local};
+use huddle_problem::plan::{MILLISECOND, Nanos, Parameters, Plan, SECOND, Transport};
+use huddle_problem::run::{Characteristics, Reach, Run};
+use huddle_problem::wording::milliseconds;
+use huddle_problem::workload::{WhenFull, Workload};
+use huddle_runtime::Unsupported;
+use huddle_runtime::jobs::JobSetup;
+use huddle_runtime::timing::{
+    ROUND_TRIPS_PER_LEASE, has_queues, long_round_trip, longest_latency, rounds, sending,
+    shortest_lease, slow_hop,
+};
+
+use crate::support::routes_fit;
+use crate::{Describe, unused};
+
+/// The chance that a living neighbour counts as gone in an auction. Its bids are then missing.
+const MISSED_BID_CHANCE: f64 = 1e-4;
+
+/// So many leases after the last change every job runs again, or waits.
+const LEASES_AFTER: u64 = 8;
+
+/// If a node never returns, the holder of a job may be gone together with all of its neighbours. It
+/// takes longer until somebody asks for the job.
+const LEASES_AFTER_LOSS: u64 = 42;
+/// In a check, a neighbour answers within so much of a lease.
+const CHECKED_ROUND_TRIPS: u64 = 32;
+
+/// The protocol for the jobs of one run.
+pub fn for_jobs(setup: &JobSetup<'_>) -> ContractNet {
+    let plan = setup.plan;
+    let container = setup.container;
+    let kinds = setup.kinds.to_vec();
+    let mut settings = contract_net::Settings {
+        when_full: setup.when_full,
+        seed: setup.seed,
+        zone_attribute: setup.workload.guarded_over(container).to_owned(),
+        widest_reach: widest_reach(plan),
+        size: contract_net::ContainerSize {
+            nodes: container.len(),
+            links: container.link_offers().len(),
+        },
+        names: container.names().clone(),
+        ..contract_net::Settings::new(setup.scoring(), kinds, setup.parameters)
+    };
+    match setup.transport {
+        // No route is longer than this. Under the reliable transport, nodes must also allow for the
+        // route around a broken link.
+        Transport::Raw => settings.reach = settings.reach.min(settings.widest_reach),
+        Transport::Reliable => {
+            let reliability = if let Some(budget) = setup.explored {
+                Reliability {
+                    round_trip: settings.lease / CHECKED_ROUND_TRIPS,
+                    byte_time: 0,
+                    attempts: u32::from(budget.losses) + 2,
+                    has_duplicates: false,
+                }
+            } else {
+                settings.lease = lease(plan);
+                settings.pause = retry_pause(plan);
+                reliability(plan)
+            };
+            let local = |node| setup.network.local(container, node);
+            let nodes: Vec<Local> = container.nodes().map(local).collect();
+            settings.make_reliable(reliability, &nodes);
+        }
+    }
+    if setup.explored.is_none() {
+        settings.memory = auction_memory(plan, &settings);
+    }
+    ContractNet::new(settings)
+}
+
+/// For how long announcements of an auction may be on their way.
+fn auction_memory(plan: &Plan, settings: &contract_net::Settings) -> Nanos {
+    let reach = settings.reach.max(settings.widest_reach);
+    let across_reach = |hop: Nanos| hop.saturating_mul(reach.into());
+    // A neighbour repeats its question if the answer gets lost.
+    let repeats = settings.reliability.filter(Reliability::has_losses);
+    let repeats = repeats.map_or(0, |it| {
+        it.round_trip.saturating_mul(2 * u64::from(it.attempts))
+    });
+    let likely = settings
+        .memory
+        .max(across_reach(slow_hop(plan).max(repeats)));
+    longest_latency(plan).map_or(likely, |longest| likely.min(across_reach(longest)))
+}
+
+/// What the nodes of `contract_net` must know of the network to retransmit.
+fn reliability(plan: &Plan) -> Reliability {
+    let impairment = &plan.network.impairment;
+    let loss = impairment.worst_loss();
+    Reliability {
+        round_trip: long_round_trip(plan),
+        byte_time: sending(plan, 1),
+        attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED_BID_CHANCE) as u32,
+        has_duplicates: impairment.duplication > 0.0,
+    }
+}
+
+/// For how long a node may be silent under the reliable transport.
+fn lease(plan: &Plan) -> Nanos {
+    ContractNet::lease(&plan.bidding.parameters).max(shortest_lease(plan))
+}
+
+/// How many hops `contract_net` announces a job in the end, if it finds no free capacity nearby: so
+/// many that all connected nodes hear of it, as far as time-outs allow.
+fn widest_reach(plan: &Plan) -> u8 {
+    /// Messages count hops in a byte.
+    const LIMIT: u64 = 250;
+    let container = &plan.instance.container;
+    let components = container.components();
+    let reached = components
+        .iter()
+        .flat_map(|nodes| container.by_hops(nodes[0], |_| true));
+    // No two nodes are further apart than twice the way from one node to the furthest.
+    let across = reached.map(|(_, hops)| 2 * u64::from(hops)).max();
+    let mut hops = across.unwrap_or(0);
+    if plan.transport() == Transport::Reliable {
+        // Routes around broken links are longer. An award must be answered within half a lease.
+        let in_time = lease(plan) / 2 / long_round_trip(plan).max(1);
+        hops = hops.max(MAX_HOPS.into()).min(in_time.saturating_sub(2));
+    }
+    let longest_path = container.len().saturating_sub(1) as u64;
+    hops.min(longest_path).clamp(1, LIMIT) as u8
+}
+
+/// The first pause before `contract_net` announces a waiting job again, under the reliable
+/// transport: a quarter of a lease.
+///
+/// A lease that slow links have stretched is no reason to let jobs wait longer than by default,
+/// unless more auctions would lengthen queues. The lease that was asked for must not matter then,
+/// since the recorded scenario holds the stretched one.
+fn retry_pause(plan: &Plan) -> Nanos {
+    let lease = lease(plan);
+    if lease == shortest_lease(plan) && !has_queues(plan) {
+        lease.min(ContractNet::lease(&Parameters::new())) / 4
+    } else {
+        lease / 4
+    }
+}
+
+/// A warning if slow links make the leases of `contract_net` longer than the strategy says.
+fn extended_lease_warning(plan: &Plan) -> Option<String> {
+    let parameters = &plan.bidding.parameters;
+    if plan.transport() == Transport::Raw {
+        return None;
+    }
+    let lease = lease(plan);
+    let round_trip = long_round_trip(plan);
+    let asked = ContractNet::lease(parameters);
+    if asked >= lease {
+        return None;
+    }
+    let [lease, asked, round_trip] =
+        [lease, asked, round_trip].map(|time| milliseconds(time as f64 / MILLISECOND as f64));
+    Some(format!(
+        "A lease lasts {lease} instead of {asked}: at least {ROUND_TRIPS_PER_LEASE} round trips \
+         over the slowest link, which can take {round_trip} each."
+    ))
+}
+
+/// What `contract_net` says about itself.
+pub(crate) struct Auctions;
+
+impl Describe for Auctions {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        let Some(workload) = plan.workload() else {
+            return Ok(());
+        };
+        routes_fit(plan, workload)?;
+        if workload.when_full == WhenFull::Backfill {
+            return Err(Unsupported::at(
+                "workload.when_full",
+                "`contract_net` cannot plan ahead: there is no common queue; use `when_full: wait`",
+            ));
+        }
+        Ok(())
+    }
+
+    fn supports_check(&self, plan: &Plan, faults: FaultBudget) -> Result<(), Unsupported> {
+        if plan.workload().is_none() && faults.crashes > 0 && !faults.restarts {
+            return Err(Unsupported::by_strategy(
+                "under `contract_net`, all nodes must respond to a request, so `--crashes` needs \
+                 `--restarts`",
+            ));
+        }
+        Ok(())
+    }
+
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        let plan = &run.plan;
+        let Some(workload) = plan.workload() else {
+            return Characteristics {
+                unused: unused_keys(plan),
+                ..Characteristics::default()
+            };
+        };
+        let lease = lease(plan);
+        let hops = ContractNet::reach(&plan.bidding.parameters);
+        let key = "bidding.strategy.contract_net.lease";
+        Characteristics {
+            quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
+            lease: Some(lease),
+            reach: Some(Reach {
+                hops,
+                widest: widest_reach(plan),
+                is_greatest: hops == MAX_HOPS,
+            }),
+            promises_recovery: true,
+            quorums: quorums(plan, workload),
+            derived: vec![(key.to_owned(), (lease / SECOND).to_string())],
+            unused: unused_keys(plan),
+            warnings: extended_lease_warning(plan).into_iter().collect(),
+            ..Characteristics::default()
+        }
+    }
+}
+
+fn quiet_leases(run: &Run) -> u64 {
+    let loses_nodes = run.faults().is_some_and(|timeline| {
+        let mut nodes = run.plan.instance.container.nodes();
+        nodes.any(|node| timeline.is_down(node, FaultTimeline::END))
+    });
+    if loses_nodes {
+        LEASES_AFTER_LOSS
+    } else {
+        LEASES_AFTER
+    }
+}
+
+/// See [`Characteristics::quorums`].
+fn quorums(plan: &Plan, workload: &Workload) -> Vec<Vec<ContainerId>> {
+    if !plan.has_faults() || !workload.kinds.iter().any(|kind| kind.at_most_once) {
+        return Vec::new();
+    }
+    let container = &plan.instance.container;
+    let local = |node| plan.network.local(container, node);
+    let nodes: Vec<Local> = container.nodes().map(local).collect();
+    let quorums = contract_net::quorums(&nodes, workload.guarded_over(container));
+    let members = |quorum: contract_net::NodeQuorum| quorum.iter().map(|(it, _)| *it).collect();
+    quorums.into_values().map(members).collect()
+}
+
+/// For a request, it takes the limits of `coalition`. All of its other parameters are for jobs.
+fn unused_keys(plan: &Plan) -> Option<String> {
+    let has_jobs = plan.workload().is_some();
+    let is_for_request = |name: &str| Coalition::spec().parameter(name).is_some();
+    let given = plan.bidding.parameters.keys().map(String::as_str);
+    let parameters = given.filter(|name| is_for_request(name) == has_jobs);
+    let keys = ["bidding.auction", "bidding.gossip_interval"];
+    let case = if has_jobs {
+        " for jobs"
+    } else {
+        " for a request"
+    };
+    unused(plan, case, keys.into_iter().chain(parameters))
+}

@@ -1,0 +1,56 @@
+//! What a protocol says about itself, beyond its spec.
+
+use huddle_problem::faults::FaultBudget;
+use huddle_problem::plan::{Auction, Bidding, Plan};
+use huddle_problem::run::{Characteristics, Run};
+use huddle_runtime::Unsupported;
+use itertools::Itertools;
+
+/// What a protocol supports, how long it can be silent, what it promises, and which keys it reads.
+/// See [`Registry::describe`](crate::Registry::describe).
+pub trait Describe: Send + Sync {
+    /// Refuses the plans that it cannot run.
+    ///
+    /// # Errors
+    /// The first reason why not.
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        let _ = plan;
+        Ok(())
+    }
+
+    /// Refuses the plans that the model checker cannot explore with these faults.
+    ///
+    /// # Errors
+    /// The first reason why not.
+    fn supports_check(&self, plan: &Plan, faults: FaultBudget) -> Result<(), Unsupported> {
+        let _ = (plan, faults);
+        Ok(())
+    }
+
+    /// Its characteristics in a run that it supports.
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        let _ = run;
+        Characteristics::default()
+    }
+}
+
+/// The sentence for [`Characteristics::unused`]: of the keys that a protocol does not read, it names
+/// those that the plan sets. `case` says when that holds, such as ` for jobs`.
+///
+/// These keys are no errors, since one scenario may serve several strategies.
+pub fn unused<'k>(
+    plan: &Plan,
+    case: &str,
+    keys: impl IntoIterator<Item = &'k str>,
+) -> Option<String> {
+    let bidding = &plan.bidding;
+    let is_set = |key: &&str| match *key {
+        "bidding.auction" => bidding.auction != Auction::English,
+        "bidding.gossip_interval" => bidding.gossip_interval != Bidding::default().gossip_interval,
+        _ => true,
+    };
+    let set = keys.into_iter().filter(is_set);
+    let names = set.map(|key| format!("`{key}`")).join(", ");
+    let strategy = &bidding.strategy;
+    (!names.is_empty()).then(|| format!("`{strategy}`{case} does not use {names}."))
+}

@@ -1,0 +1,19 @@
+//! Strategies by name. The [`Registry`] resolves a plan into a run, and hands that to the engine, the
+//! model checker or the oracle.
+//!
+//! The built-in protocols are registered like anybody's. Here are their settings, which an operator
+//! would derive from the container, and what each [says about itself](Describe).
+#![forbid(unsafe_code)]
+
+mod builtin;
+mod central;
+pub mod contract_net;
+mod describe;
+mod extension;
+mod registry;
+pub mod requests;
+mod support;
+
+pub use describe::{Describe, unused};
+pub use extension::Extension;
+pub use registry::Registry;

@@ -1,0 +1,169 @@
+//! The settings of the built-in strategies for a request.
+//!
+//! A strategy cannot see the container. What an operator would derive from it before a run, such as
+//! the range of a Dutch clock, is derived here.
+
+use std::sync::Arc;
+
+use huddle_agent::DutchClock;
+use huddle_agent::contract_net::AskAll;
+use huddle_agent::strategy::classic::BiddingRules;
+use huddle_agent::strategy::coalition::Problem;
+use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
+use huddle_problem::model::{Container, ContainerId, Credits, Instance};
+use huddle_problem::plan::{Bidding, Plan, Start};
+use huddle_problem::run::{Characteristics, Run};
+use huddle_runtime::Unsupported;
+use itertools::Itertools;
+
+use crate::support::requests;
+use crate::{Describe, unused};
+
+/// The strategy `coalition` for a problem.
+pub fn coalition(instance: &Arc<Instance>, bidding: &Bidding) -> Coalition {
+    Coalition::new(numbered_bids(instance), bidding)
+}
+
+/// The strategy `contract_net` for one request. In each connected component, it arrives at the
+/// lowest node that starts by itself.
+pub fn ask_all(instance: &Arc<Instance>, bidding: &Bidding) -> AskAll {
+    let container = &instance.container;
+    let starting = match &bidding.start {
+        Start::All(_) => &[][..],
+        Start::Nodes(nodes) => nodes,
+    };
+    let entries = container
+        .components()
+        .iter()
+        .enumerate()
+        .map(|(number, nodes)| {
+            let is_inside = |node: &&ContainerId| container.component_of(**node) == Some(number);
+            *starting.iter().filter(is_inside).min().unwrap_or(&nodes[0])
+        });
+    AskAll::new(numbered_bids(instance), bidding, entries.collect())
+}
+
+/// The table of all bids, by whose numbers messages are compressed.
+fn numbered_bids(instance: &Arc<Instance>) -> Problem {
+    let container = &instance.container;
+    Problem::new(
+        Arc::new(instance.tender.clone()),
+        container.names().clone(),
+        |node| container.host(node),
+        container.link_offers(),
+    )
+}
+
+/// The strategy `cbba` for a problem. A Dutch clock spans the base credits of all pairs; with routes,
+/// it falls to 0, since a marginal gain can be as small as that.
+pub fn cbba(instance: &Arc<Instance>, bidding: &Bidding) -> Cbba {
+    let container = &instance.container;
+    let possible = instance.request.ids().flat_map(|request| {
+        let credits = instance.base_credits_for(request);
+        container.nodes().filter_map(move |node| credits(node).ok())
+    });
+    let lowest = instance.routes.as_ref().map(|_| Credits::ZERO);
+    Cbba::new(
+        Arc::new(instance.tender.clone()),
+        bidding,
+        container.names().clone(),
+        container.link_offers(),
+        DutchClock::new(bidding, possible.chain(lowest)),
+    )
+}
+
+/// The strategy `classic` for a problem.
+pub fn classic(instance: &Arc<Instance>, bidding: &Bidding) -> Classic {
+    Classic::new(classic_rules(instance, bidding), bidding)
+}
+
+/// The strategy `classic_sync` for a problem. It walks each connected component once.
+pub fn classic_sync(instance: &Arc<Instance>, bidding: &Bidding) -> ClassicSync {
+    let container = &instance.container;
+    let named = bidding
+        .parameters
+        .get("start")
+        .and_then(|name| container.find(&name.to_string()));
+    // The walk can only begin at a node that starts by itself.
+    let can_begin = |node: &&ContainerId| match &bidding.start {
+        Start::All(_) => true,
+        Start::Nodes(listed) => listed.contains(node),
+    };
+    let starts = container.components().iter().map(|nodes| {
+        let named = named.iter().filter(|node| nodes.contains(node));
+        *named.chain(nodes).find(can_begin).unwrap_or(&nodes[0])
+    });
+    ClassicSync::new(
+        classic_rules(instance, bidding),
+        starts.collect(),
+        calling_order(container),
+    )
+}
+
+/// What `classic_sync` says about itself.
+pub(crate) struct Walk;
+
+impl Describe for Walk {
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        Characteristics {
+            unused: unused(&run.plan, "", ["bidding.gossip_interval"]),
+            ..Characteristics::default()
+        }
+    }
+}
+
+/// The neighbours of each node in the order in which graph_stitcher calls them: first the sources of
+/// the edges that lead to it, ascending, then the targets of its own edges, as they are listed.
+fn calling_order(container: &Container) -> Vec<Vec<ContainerId>> {
+    let edges = container.edges().iter().map(|edge| (edge.from, edge.to));
+    let edges = edges
+        .unique()
+        .sorted_by_key(|(from, _)| *from)
+        .collect_vec();
+    let mut order = vec![Vec::new(); container.len()];
+    for (from, to) in &edges {
+        order[to.index()].push(*from);
+    }
+    for (from, to) in &edges {
+        order[from.index()].push(*to);
+    }
+    order
+}
+
+fn classic_rules(instance: &Instance, bidding: &Bidding) -> BiddingRules {
+    let container = &instance.container;
+    BiddingRules::new(
+        Arc::new(instance.tender.clone()),
+        bidding,
+        container.names().clone(),
+        container.nodes().map(|node| container.host(node)),
+    )
+}
+
+/// What `q_routing` says about itself.
+pub(crate) struct Routing;
+
+impl Describe for Routing {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        match requests(plan).find_map(QRouting::unsupported_key) {
+            Some(key) => Err(Unsupported::by_strategy(format!(
+                "`q_routing` does not take `{key}`: its request nodes are the steps of a route, \
+                 which only the distance to the goal decides; use `coalition`"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        let keys = ["bidding.auction", "bidding.gossip_interval"];
+        Characteristics {
+            unused: unused(&run.plan, "", keys),
+            ..Characteristics::default()
+        }
+    }
+}
+
+/// The strategy `q_routing` for a problem.
+pub fn q_routing(instance: &Arc<Instance>, bidding: &Bidding) -> QRouting {
+    QRouting::new(&instance.request, instance.container.names(), bidding)
+}

@@ -1,0 +1,88 @@
+//! What follows from the spec of a protocol, or holds for all: the plans that cannot be run or
+//! checked.
+
+use huddle_check::{LinkOrder, Settings};
+use huddle_problem::model::Request;
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::Plan;
+use huddle_problem::workload::{Rule, Workload};
+use huddle_runtime::Unsupported;
+use itertools::Itertools;
+
+/// The request of a plan, and those that its events bring.
+pub fn requests(plan: &Plan) -> impl Iterator<Item = &Request> {
+    let later = plan.faults.requests().map(|change| &change.request);
+    [&plan.instance.request].into_iter().chain(later)
+}
+
+/// Whether the strategy of a plan can honour its request, also as events change it.
+pub fn request_can_run<'a>(
+    plan: &Plan,
+    specs: impl Iterator<Item = &'a StrategySpec> + Clone,
+) -> Result<(), Unsupported> {
+    let strategy = &plan.bidding.strategy;
+    let own = specs.clone().find(|spec| spec.name == *strategy);
+    if own.is_some_and(|spec| !spec.finds_paths) && requests(plan).any(Request::has_paths) {
+        let able = specs.filter(|spec| spec.finds_paths);
+        return Err(Unsupported::StrategyWithoutPaths {
+            strategy: strategy.clone(),
+            able: able.map(|spec| format!("`{}`", spec.name)).join(", "),
+        });
+    }
+    Ok(())
+}
+
+/// What no protocol for jobs can do, or only one that finds paths.
+pub fn jobs_can_run(workload: &Workload, spec: &StrategySpec) -> Result<(), Unsupported> {
+    if matches!(workload.rule, Rule::Grc) {
+        return Err(Unsupported::at(
+            "credits",
+            "`grc` ranks all nodes at once, which no node can do; use `central` without `at`",
+        ));
+    }
+    if !spec.finds_paths && workload.needs_links() {
+        return Err(Unsupported::by_strategy(format!(
+            "the strategy `{}` finds no paths, but the edges of some jobs have a demand, a limit \
+             or a cost; use `contract_net` or `central`",
+            spec.name
+        )));
+    }
+    Ok(())
+}
+
+/// For protocols whose messages carry their route: a list of positions among neighbours, of two
+/// bytes each.
+pub fn routes_fit(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    let container = &plan.instance.container;
+    let is_hub = |node: &_| container.neighbours(*node).len() > usize::from(u16::MAX);
+    if let Some(hub) = container.nodes().find(is_hub)
+        && !workload.kinds.is_empty()
+    {
+        return Err(Unsupported::by_strategy(format!(
+            "{} has more than 65,535 neighbours, too many for messages about jobs; use `central` \
+             without `at`",
+            container.name(hub)
+        )));
+    }
+    Ok(())
+}
+
+/// Checks and replays have no time, so they would ignore the faults of a plan, and their result
+/// would say nothing about it.
+pub fn reject_timed_faults(plan: &Plan) -> Result<(), Unsupported> {
+    if plan.has_faults() {
+        return Err(Unsupported::TimedFaults(plan.name.clone()));
+    }
+    Ok(())
+}
+
+/// Whether the model checker can explore jobs with these settings.
+pub fn jobs_can_be_checked(settings: &Settings) -> Result<(), Unsupported> {
+    if settings.order == LinkOrder::Fifo {
+        Err(Unsupported::CheckOfJobsWithFifo)
+    } else if settings.faults.false_alarms > 0 {
+        Err(Unsupported::CheckOfJobsWithFalseAlarms)
+    } else {
+        Ok(())
+    }
+}
