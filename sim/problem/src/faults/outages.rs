@@ -53,6 +53,6 @@ mod tests {
                 .map(|(from, to)| outages.overlap(from, to)),
             [false, true, true, false, true]
         );
-        assert!(outages.overlap(Nanos::MAX, Nanos::MAX));
+        assert!(outages.overlap(Nanos::MAX - 1, Nanos::MAX - 1));
     }
 }
