@@ -8,6 +8,9 @@ use huddle_problem::workload::outcome::Execution;
 use huddle_problem::workload::{Kind, Resource, Until};
 use huddle_runtime::Control;
 
+use huddle_problem::model::ContainerId;
+use itertools::Itertools;
+
 use super::*;
 
 /// Three nodes with two GPUs each, and jobs that take 0.6 of one for ten seconds.
