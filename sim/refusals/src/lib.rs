@@ -11,12 +11,14 @@
 mod kinds;
 mod links;
 mod losses;
+mod moment;
 
 use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::JobsOutcome;
+use huddle_problem::workload::refusal::Refusal;
 
 pub use kinds::refusal_at;
-pub use links::refusals_with_links;
+pub use moment::{Bids, Moment};
 
 /// Adds the reasons why jobs have no place to the outcome of a run. It is complete if no limit has
 /// ended it.
@@ -31,4 +33,21 @@ pub fn explain(run: &Run, outcome: &mut JobsOutcome, is_complete: bool) {
     links::explain_links(run, outcome);
     let has_crashes = run.faults().is_some_and(|it| !it.steps().is_empty());
     losses::explain(outcome, has_crashes);
+}
+
+/// Why one job has no place; `None` if it has one. Links are full only for a while, so for a job
+/// with paths and without a reason of its own, this searches again.
+///
+/// # Panics
+/// When the plan has no workload.
+pub fn refusal_of(run: &Run, outcome: &JobsOutcome, job: usize) -> Option<Refusal> {
+    let workload = run.plan.workload().expect("the plan has a workload");
+    let record = &outcome.jobs[job];
+    let is_blocked =
+        workload.kinds[record.job.kind as usize].needs_links() && record.state.has_no_place();
+    if is_blocked && !outcome.own_refusals.contains_key(&(job as u32)) {
+        let (_, refusal) = links::refusals_with_links(run, outcome, &[job]).pop()?;
+        return Some(refusal);
+    }
+    outcome.refusal(job).cloned()
 }

@@ -1,30 +1,27 @@
 //! Why a job runs where it does: what each node would have bid when it arrived, and for which other
 //! jobs it would have had no capacity any more.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use huddle_sim::faults::{NodeStep, Step};
-use huddle_sim::model::{ContainerId, Instance};
+use huddle_sim::model::ContainerId;
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
-use huddle_sim::refusals::refusals_with_links;
-use huddle_sim::run::Characteristics;
+use huddle_sim::refusals::{Moment, refusal_of};
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
-use huddle_sim::workload::refusal::{Nodes, Refusal};
-use huddle_sim::workload::{FreeCapacity, Job, Rule, Scorer, WhenFull, Workload};
-use itertools::{Either, Itertools};
+use huddle_sim::workload::{Rule, Scorer, WhenFull};
+use huddle_sim::workload::outcome::JobRecord;
+use huddle_sim::workload::refusal::Refusal;
+use itertools::Itertools;
 use serde_json::json;
 
-use super::Arguments;
 use crate::console::{self, Console, json_line, printable};
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::{Format, refuse_given};
 use crate::own::registry;
 use crate::table::{aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if};
+use super::Arguments;
 
 /// The most kinds of jobs that are named for each node.
 const MAX_LOSSES: usize = 3;
@@ -126,21 +123,18 @@ pub fn explain(
         let scorer = scorers
             .entry(Arc::as_ptr(moment.problem))
             .or_insert_with(scorer);
-        // The refusal of a kind is that of its last job, and links are full only for a while.
-        let is_blocked = kind(&jobs[job]).needs_links() && jobs[job].state.has_no_place();
-        let own = is_blocked.then(|| refusals_with_links(&outcome.run, outcome.jobs(), &[job]));
-        let own = own.iter().flatten().map(|(_, refusal)| refusal).next();
         let stranded = outcome
             .jobs()
             .own_refusals
             .get(&(job as u32))
             .map(Arc::as_ref);
-        let refusal = stranded.or(own).or(outcome.jobs().refusal(job));
+        let refusal = refusal_of(&outcome.run, outcome.jobs(), job);
+        let screen = Screen { moment };
         console.show(
             arguments.format,
             &match kind(&jobs[job]).demands.len() {
-                1 => moment.explain(scorer, stranded, arguments.rivals, arguments.format),
-                _ => moment.explain_tasks(scorer, refusal, arguments.format),
+                1 => screen.explain(scorer, stranded, arguments.rivals, arguments.format),
+                _ => screen.explain_tasks(scorer, refusal.as_ref(), arguments.format),
             },
         )?;
     }
@@ -156,219 +150,19 @@ fn noun(plan: &Plan) -> &'static str {
     }
 }
 
-/// The container just before a job started, or, if it never did, when it was refused or
-/// interrupted, or else at the end of the run.
-struct Moment<'a> {
-    protocol: &'a Characteristics,
-    plan: &'a Plan,
-    workload: &'a Workload,
-    job: usize,
-    record: &'a JobRecord,
-    /// Where it last had to leave, for a higher priority or because of an event.
-    left: Option<&'a Execution>,
-    /// Whether it has never run, and waits when the run ends.
-    still_waits: bool,
-    /// The jobs that it preempted.
-    victims: Vec<u32>,
-    /// Whether it still is on the node that the scenario names for it.
-    is_settled: bool,
-    /// Whether it is a host that was lost with its framework.
-    is_orphan: bool,
-    /// The nodes as events had left them.
-    problem: &'a Arc<Instance>,
-    /// The nodes that were down.
-    down: HashSet<ContainerId>,
-    /// What each node had free.
-    free_capacities: Vec<FreeCapacity>,
-    /// The kind and the node of each task that ran.
-    tasks: Vec<(u32, ContainerId)>,
+/// Puts the moment of a job into words.
+struct Screen<'a> {
+    moment: Moment<'a>,
 }
 
-impl<'a> Moment<'a> {
-    fn before(
-        job: usize,
-        outcome: &'a JobsOutcome,
-        run: &'a huddle_sim::run::Run,
-        workload: &'a Workload,
-    ) -> Self {
-        let plan = &run.plan;
-        let schedule = run.timeline();
-        let record = &outcome.jobs[job];
-        let mut tasks = Vec::new();
-        // After a partition, a job may go on with its first copy. The end of the second one then is
-        // irrelevant.
-        let is_earlier = |execution: &Execution| {
-            record
-                .started
-                .is_none_or(|started| execution.ended <= started)
-        };
-        let left = outcome
-            .interrupted
-            .iter()
-            .rfind(|execution| execution.job as usize == job && is_earlier(execution));
-        let still_waits = record.state == JobState::Waiting;
-        let last = if still_waits {
-            outcome.ended_at.max(record.job.arrives)
-        } else {
-            record.job.arrives
-        };
-        let moment = record
-            .started
-            .or(record.ended)
-            .or(left
-                .filter(|_| !still_waits)
-                .map(|execution| execution.ended))
-            .unwrap_or(last);
-        let problem = schedule.problem(moment);
-        let container = &problem.container;
-        let mut free_capacities = container
-            .nodes()
-            .map(|node| workload.capacity(container, node))
-            .collect_vec();
-        let down = container
-            .nodes()
-            .filter(|node| schedule.is_down(*node, moment))
-            .collect();
-        // Within a moment, turns tell which job came first. One that did not start has no turn: it
-        // comes after the jobs that arrived before it, or after all if it was interrupted or still
-        // waits.
-        let was_running = |other: &Execution| match record.started {
-            Some(_) => {
-                (other.started, other.turns.start) < (moment, record.turns.start)
-                    && (other.ended, other.turns.end) > (moment, record.turns.start)
-            }
-            None => {
-                let position = if left.is_some() || still_waits {
-                    usize::MAX
-                } else {
-                    job
-                };
-                // A framework that gives up returns its other hosts in the same moment.
-                let is_own = !plan.frameworks().is_empty()
-                    && outcome.jobs[other.job as usize].job.kind == record.job.kind;
-                let preempts_it = |it: &JobRecord| {
-                    it.started == Some(moment) && it.turns.start == other.turns.end
-                };
-                let leaves_later =
-                    || other.is_preempted && outcome.jobs.iter().skip(position).any(preempts_it);
-                (other.started, other.job as usize) < (moment, position)
-                    && (other.ended > moment || other.ended == moment && (is_own || leaves_later()))
-            }
-        };
-        let mut counted = HashSet::from([job as u32]);
-        for other in outcome
-            .executions()
-            .filter(|other| other.job as usize != job && was_running(other))
-        {
-            counted.insert(other.job);
-            let kind = outcome.jobs[other.job as usize].job.kind;
-            for (place, demand) in other
-                .places
-                .iter()
-                .zip(&workload.kinds[kind as usize].demands)
-            {
-                free_capacities[place.node.index()].keep([(demand, &place.held)].into_iter());
-                tasks.push((kind, place.node));
-            }
-        }
-        // A job that has lost one node keeps its reservations on the others until they detect the
-        // failure.
-        let open = outcome
-            .reservations
-            .iter()
-            .filter(|it| it.from < moment && it.to.is_none_or(|to| to > moment));
-        for other in open.filter(|it| !counted.contains(&it.job)) {
-            let demands =
-                &workload.kinds[outcome.jobs[other.job as usize].job.kind as usize].demands;
-            free_capacities[other.node.index()].keep(
-                other
-                    .tasks
-                    .iter()
-                    .map(|(task, held)| (&demands[usize::from(*task)], held)),
-            );
-        }
-        let is_victim = |execution: &&Execution| {
-            execution.is_preempted
-                && execution.turns.end == record.turns.start
-                && record
-                    .places
-                    .first()
-                    .is_some_and(|place| place.node == execution.places[0].node)
-        };
-        let victims = outcome
-            .interrupted
-            .iter()
-            .filter(is_victim)
-            .map(|execution| execution.job)
-            .collect();
-        let kind = &workload.kinds[record.job.kind as usize];
-        let copy = outcome.jobs[..job]
-            .iter()
-            .filter(|other| other.job.kind == record.job.kind)
-            .count();
-        let is_named = record
-            .places
-            .first()
-            .is_some_and(|place| kind.running.get(copy) == Some(&place.node));
-        let is_settled = is_named && left.is_none() && record.started == Some(0);
-        let Job { entry, arrives, .. } = record.job;
-        let restarts = |it: &NodeStep| {
-            it.node == entry
-                && it.step == Step::Up { memory: false }
-                && arrives < it.at
-                && it.at <= moment
-        };
-        let is_orphan = !plan.frameworks().is_empty()
-            && record.state == JobState::Lost
-            && (schedule.is_down(entry, moment) || schedule.steps().iter().any(restarts));
-        Self {
-            protocol: &run.protocol,
-            plan,
-            workload,
-            job,
-            record,
-            left,
-            still_waits,
-            victims,
-            is_settled,
-            is_orphan,
-            problem,
-            down,
-            free_capacities,
-            tasks,
-        }
-    }
-
-    /// The nodes that heard of the job, if not all did. It is not known for jobs that were
-    /// announced by another node than their entry, or if there are faults.
-    fn reached(&self) -> Option<HashSet<ContainerId>> {
-        let Self {
-            plan,
-            workload,
-            record,
-            ..
-        } = self;
-        let has_group = workload.groups()[record.job.kind as usize].is_some();
-        let is_plain = !has_group && self.left.is_none() && !plan.has_faults();
-        if !is_plain {
-            return None;
-        }
-        let reach = self.protocol.reach?.hops.into();
-        let all = plan.instance.container.by_hops(record.job.entry, |_| true);
-        Some(
-            all.take_while(|(_, hops)| *hops <= reach)
-                .map(|(node, _)| node)
-                .collect(),
-        )
-    }
-
+impl Screen<'_> {
     /// What became of the job, in one line.
     fn head(&self) -> String {
-        let Self {
+        let Moment {
             job, record, left, ..
-        } = self;
-        let container = &self.problem.container;
-        let name = &self.workload.kinds[record.job.kind as usize].name;
+        } = &self.moment;
+        let container = &self.moment.problem.container;
+        let name = &self.moment.workload.kinds[record.job.kind as usize].name;
         let state = record.state.name();
         let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
         let at = seconds(record.job.arrives);
@@ -400,30 +194,29 @@ impl<'a> Moment<'a> {
                 seconds(execution.ended)
             )
         });
-        let id = self
-            .plan
+        let id = self.moment.run.plan
             .job_ids()
             .get(*job)
             .map_or(String::new(), |id| format!("id {id}, "));
         printable(&format!(
             "{} {job} ({id}{name}) arrived after {at} s{left}{waited}: {state}{on}",
-            noun(self.plan)
+            noun(&self.moment.run.plan)
         ))
     }
 
     /// For a job of several tasks: where each went, and how many nodes had capacity for it alone.
     /// `refusal` is that of its kind.
     fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
-        let Self {
+        let Moment {
             job,
             record,
             down,
             free_capacities,
             ..
-        } = self;
-        let container = &self.problem.container;
+        } = &self.moment;
+        let container = &self.moment.problem.container;
         let number = record.job.kind as usize;
-        let kind = &self.workload.kinds[number];
+        let kind = &self.moment.workload.kinds[number];
         let why = refusal.map(Refusal::to_string);
         let tasks = kind
             .request
@@ -514,8 +307,8 @@ impl<'a> Moment<'a> {
         rivals: usize,
         format: Format,
     ) -> String {
-        let Self {
-            plan,
+        let Moment {
+            run,
             workload,
             job,
             record,
@@ -523,53 +316,17 @@ impl<'a> Moment<'a> {
             problem,
             down,
             free_capacities,
-            tasks,
             ..
-        } = self;
+        } = &self.moment;
         let kind = record.job.kind as usize;
         let kinds = &workload.kinds;
         let container = &problem.container;
-        let is_up = |node: ContainerId| !down.contains(&node);
-        let tally = scorer.affinities().tally(kind, tasks);
-        let view = scorer.affinities().view(kind, &tally, is_up);
-        let nodes = container
-            .nodes()
-            .filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
-        let (bids, silent): (Vec<_>, Vec<_>) = nodes.partition_map(|node| {
-            let credits = scorer.bid(*job, kind, &[0], node, &free_capacities[node.index()]);
-            credits.map_or(Either::Right(node), |credits| Either::Left((credits, node)))
-        });
-        let unwilling = silent
-            .iter()
-            .filter(|node| free_capacities[node.index()].fits(&kinds[kind].demands[0]))
-            .count();
-        let (mut bids, ruled_out): (Vec<_>, Vec<_>) =
-            bids.into_iter().partition_map(|(credits, node)| {
-                match view
-                    .closed_by(node)
-                    .and_then(|relation| kinds[kind].relations.get(relation))
-                {
-                    Some(relation) => {
-                        Either::Right((container.name(node), relation.composition.key()))
-                    }
-                    None => Either::Left((node, credits)),
-                }
-            });
-        let feasible = bids.len();
-        let reached = self.reached();
-        bids.retain(|(node, _)| {
-            reached
-                .as_ref()
-                .is_none_or(|reached| reached.contains(node))
-        });
-        let out_of_reach = feasible - bids.len();
-        bids.retain(|_| !self.is_orphan);
-        if !scorer.affinities().is_plain(kind) {
-            scorer
-                .affinities()
-                .add_preferences(kind, &view, is_up, &mut bids);
-        }
-        bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
+        let found = self.moment.bids(scorer);
+        let bids = &found.bids;
+        let out_of_reach = found.out_of_reach;
+        let unwilling = found.unwilling;
+        let ruled_out = found.ruled_out.iter();
+        let ruled_out = ruled_out.map(|(node, key)| (container.name(*node), *key)).collect_vec();
         let best = bids.iter().take(rivals).map(|&(node, credits)| {
             let losses = scorer
                 .losses(kind, node, &free_capacities[node.index()])
@@ -587,21 +344,14 @@ impl<'a> Moment<'a> {
             .places
             .first()
             .map(|place| container.name(place.node));
-        let why = if self.is_orphan {
+        let why = if self.moment.is_orphan {
             Some("its framework went down, so nobody looked for another node".to_owned())
         } else if let Some(reason) = stranded {
             Some(reason.to_string())
-        } else if node.is_none() && feasible + unwilling == 0 {
-            let nodes = Nodes {
-                container,
-                before: &plan.instance.container,
-                free_capacities,
-                is_up: &is_up,
-            };
-            Some(Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
         } else {
-            None
+            found.refusal.as_ref().map(Refusal::to_string)
         };
+
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
                 let losses = losses
@@ -659,12 +409,12 @@ impl<'a> Moment<'a> {
         if let Some(reason) = stranded {
             return format!("{head}\n  {}\n", printable(&reason.to_string()));
         }
-        if self.is_settled {
+        if self.moment.is_settled {
             return format!(
                 "{head}\n  it ran there from the start (`running`), so no node had to bid\n"
             );
         }
-        let when = if self.still_waits {
+        let when = if self.moment.still_waits {
             " at the end of the run"
         } else {
             ""
@@ -699,7 +449,7 @@ impl<'a> Moment<'a> {
             }
         }
         let nodes = counted(bids.len() as u64, "node");
-        let is_known = reached.is_some() || self.protocol.reach.is_none() && !plan.has_faults();
+        let is_known = found.is_reach_known;
         let verb = if node.is_some() && is_known && victims.is_empty() {
             "bid"
         } else {
@@ -722,16 +472,16 @@ impl<'a> Moment<'a> {
                  nodes was different, or not all were compared.\n"
             }
             (None, WhenFull::Wait | WhenFull::Backfill)
-                if self.protocol.is_oracle && !workload.overtaking =>
+                if run.protocol.is_oracle && !workload.overtaking =>
             {
                 "  Jobs are served first come, first served, so an earlier one may have blocked \
                  it.\n"
             }
-            (None, _) if self.protocol.has_servers() => {
+            (None, _) if run.protocol.has_servers() => {
                 "  The scheduler may not have heard of the job, or may have assigned this capacity \
                  already.\n"
             }
-            (None, _) if !is_known && !self.protocol.is_oracle => {
+            (None, _) if !is_known && !run.protocol.is_oracle => {
                 "  Another job may have taken this capacity first, or these nodes were out of \
                  `reach`, or their bids were lost.\n"
             }
