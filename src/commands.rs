@@ -20,14 +20,17 @@ mod sweep;
 mod test;
 mod validate;
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
+use std::path::PathBuf;
 
-use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure};
 use crate::log;
-use crate::options::Verbosity;
+use crate::options::{StrategyParser, Verbosity};
+use crate::own::{Registration, Sources, Strategies};
 
 /// The whole command line.
 #[derive(Debug, Parser)]
@@ -99,9 +102,75 @@ pub fn command_line() -> clap::Command {
     help::arrange(Cli::command())
 }
 
-fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
-    let matches = command_line().try_get_matches_from(arguments)?;
-    Cli::from_arg_matches(&matches)
+/// The options whose values are strategies, and so can only be read once these are known.
+const NAMING_OPTIONS: [&str; 2] = ["strategy", "with"];
+
+/// The command line with other definitions of those options.
+fn command_line_with(define: impl Fn(clap::Arg) -> clap::Arg) -> clap::Command {
+    command_line().mut_subcommands(|command| {
+        command.mut_args(|option| {
+            if NAMING_OPTIONS.contains(&option.get_id().as_str()) {
+                define(option)
+            } else {
+                option
+            }
+        })
+    })
+}
+
+/// Finds the options and files that can name strategies.
+fn sources(arguments: &[OsString]) -> Result<Sources, clap::Error> {
+    let lenient = command_line_with(|option| option.value_parser(clap::value_parser!(String)));
+    let matches = match lenient.try_get_matches_from(arguments) {
+        Ok(matches) => matches,
+        // The help lists the strategies.
+        Err(help) if !help.use_stderr() => return Ok(Sources::default()),
+        Err(usage) => return Err(usage),
+    };
+    let Some((
+        command @ ("run" | "test" | "validate" | "check" | "compare" | "sweep" | "learn"
+        | "explain"),
+        matches,
+    )) = matches.subcommand()
+    else {
+        return Ok(Sources::default());
+    };
+    let values = raw_values(matches, &["strategy", "with", "vary", "assignments"]);
+    let files = raw_values(matches, &["files", "file", "paths", "run"]);
+    let mut sources = Sources {
+        values: values.map(|it| it.to_string_lossy().into_owned()).collect(),
+        files: files.map(PathBuf::from).collect(),
+        tested_folders: Vec::new(),
+    };
+    if command == "test" {
+        let folders = sources.files.iter().filter(|path| path.is_dir());
+        sources.tested_folders = folders.cloned().collect();
+    }
+    Ok(sources)
+}
+
+/// What the user has typed for those of some arguments that a command has.
+fn raw_values<'m>(matches: &'m ArgMatches, ids: &'m [&str]) -> impl Iterator<Item = &'m OsStr> {
+    let is_typed = |id: &&clap::Id| {
+        ids.contains(&id.as_str())
+            && matches.value_source(id.as_str()) == Some(ValueSource::CommandLine)
+    };
+    let typed = matches.ids().filter(is_typed);
+    typed
+        .filter_map(|id| matches.get_raw(id.as_str()))
+        .flatten()
+}
+
+/// Parses a command line whose options may name any of these strategies.
+fn parse(arguments: &[OsString], strategies: &Strategies) -> Result<Cli, clap::Error> {
+    let definition = command_line_with(|option| {
+        if option.get_id() == "with" {
+            option.value_parser(compare::parser(strategies.clone()))
+        } else {
+            option.value_parser(StrategyParser(strategies.clone()))
+        }
+    });
+    Cli::from_arg_matches(&definition.try_get_matches_from(arguments)?)
 }
 
 /// Runs a command line for a terminal.
@@ -109,52 +178,66 @@ fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
 /// # Errors
 /// Why it failed, which is not printed yet.
 pub fn dispatch(arguments: &[OsString]) -> Result<Exit, Failure> {
-    let Cli { verbosity, command } = match parse(arguments) {
+    let sources = match sources(arguments) {
+        Ok(sources) => sources,
+        Err(usage) => return Ok(show(&usage)),
+    };
+    let strategies = Strategies::load(Vec::new(), &sources)?;
+    let Cli { verbosity, command } = match parse(arguments, &strategies) {
         Ok(parsed) => parsed,
-        Err(usage) if usage.use_stderr() => {
-            console::message(&usage.render().ansi().to_string());
-            return Ok(Exit::BadInput);
-        }
-        Err(help_or_version) => help_or_version.exit(),
+        Err(usage) => return Ok(show(&usage)),
     };
     log::start(verbosity);
-    command.run(&mut Console {
+    let mut console = Console {
         verbosity,
         ..Console::default()
-    })
+    };
+    command.run(&strategies, &mut console)
 }
 
-/// Runs a command line for a caller in this process. Returns what it would print.
+/// Prints what is wrong with a command line. The help and the version end the process.
+fn show(usage: &clap::Error) -> Exit {
+    if !usage.use_stderr() {
+        usage.exit();
+    }
+    console::message(&usage.render().ansi().to_string());
+    Exit::BadInput
+}
+
+/// Runs a command line for a caller in this process, with strategies of its own. Returns what it
+/// would print.
 ///
 /// # Errors
 /// Why it failed. Nothing is printed.
-pub fn call(arguments: &[OsString]) -> Result<(Exit, String), Failure> {
-    let Cli { verbosity, command } = parse(arguments).map_err(Failure::input)?;
+pub fn call(arguments: &[OsString], own: Vec<Registration>) -> Result<(Exit, String), Failure> {
+    let sources = sources(arguments).map_err(Failure::input)?;
+    let strategies = Strategies::load(own, &sources)?;
+    let Cli { verbosity, command } = parse(arguments, &strategies).map_err(Failure::input)?;
     let mut console = Console {
         kept: Some(String::new()),
         is_muted: false,
         verbosity,
     };
-    let exit = command.run(&mut console)?;
+    let exit = command.run(&strategies, &mut console)?;
     Ok((exit, console.kept.unwrap_or_default()))
 }
 
 impl Command {
-    fn run(self, console: &mut Console) -> Result<Exit, Failure> {
+    fn run(self, strategies: &Strategies, console: &mut Console) -> Result<Exit, Failure> {
         match self {
-            Command::Run(arguments) => run::run(arguments, console),
-            Command::Ask(arguments) => ask::ask(arguments, console),
-            Command::Test(arguments) => test::test(arguments, console),
-            Command::Compare(arguments) => compare::compare(arguments, console),
-            Command::Explain(arguments) => explain::explain(&arguments, console),
+            Command::Run(arguments) => run::run(arguments, strategies, console),
+            Command::Ask(arguments) => ask::ask(arguments, strategies, console),
+            Command::Test(arguments) => test::test(arguments, strategies, console),
+            Command::Compare(arguments) => compare::compare(arguments, strategies, console),
+            Command::Explain(arguments) => explain::explain(&arguments, strategies, console),
             Command::Report(arguments) => report::report(&arguments, console),
             Command::Profile(arguments) => profile::profile(&arguments, console),
             Command::Figure(arguments) => figure::figure(&arguments, console),
             Command::Serve(arguments) => serve::serve(arguments, console),
-            Command::Validate(arguments) => validate::validate(arguments, console),
-            Command::Check(arguments) => check::check(arguments, console),
-            Command::Sweep(arguments) => sweep::sweep(&arguments, console),
-            Command::Learn(arguments) => learn::learn(arguments, console),
+            Command::Validate(arguments) => validate::validate(arguments, strategies, console),
+            Command::Check(arguments) => check::check(arguments, strategies, console),
+            Command::Sweep(arguments) => sweep::sweep(&arguments, strategies, console),
+            Command::Learn(arguments) => learn::learn(arguments, strategies, console),
             Command::New(arguments) => new::new(arguments, console),
             Command::Import(arguments) => import::import(arguments, console),
             Command::Schema(arguments) => schema::schema(&arguments, console),

@@ -49,9 +49,8 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     bug::install_hook();
     let arguments: Vec<OsString> = arguments.into_iter().collect();
     load::allow_streams(&arguments);
-    let run = || commands::dispatch(&arguments);
     own::ARGUMENTS.get_or_init(|| arguments.clone());
-    own::with_strategies(Vec::new(), &arguments, run).unwrap_or_else(|failure| {
+    commands::dispatch(&arguments).unwrap_or_else(|failure| {
         failure.print();
         failure.exit()
     })
@@ -67,7 +66,7 @@ pub fn call(
     strategies: Vec<Registration>,
     caller: &Caller,
 ) -> Result<(Exit, String), Failure> {
-    caller.during(|| own::with_strategies(strategies, arguments, || commands::call(arguments)))
+    caller.during(|| commands::call(arguments, strategies))
 }
 
 /// Reads a scenario with these values in place of its own, by field.
@@ -75,12 +74,13 @@ pub fn call(
 /// # Errors
 /// All diagnostics, or what is wrong with a strategy that it names.
 pub fn read(file: &Path, set: Vec<(String, String)>) -> Result<Plan, Failure> {
-    let values = set.iter().map(|(_, value)| value.into());
-    let arguments: Vec<OsString> = [OsString::new(), file.into()]
-        .into_iter()
-        .chain(values)
-        .collect();
-    own::with_strategies(Vec::new(), &arguments, || load::load_one(file, None, set))
+    let sources = own::Sources {
+        values: set.iter().map(|(_, value)| value.clone()).collect(),
+        files: vec![file.to_owned()],
+        ..own::Sources::default()
+    };
+    let strategies = own::Strategies::load(Vec::new(), &sources)?;
+    load::load_one(file, None, set, &strategies)
 }
 
 /// What `compare` and `sweep` print of a study, without colours.

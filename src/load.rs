@@ -16,7 +16,6 @@ use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use crate::exit::{Failure, bail, ensure};
-use crate::own::registry;
 use crate::wording::at_most;
 
 /// The most runs that an error lists.
@@ -47,8 +46,12 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
 
 /// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in
 /// their order.
-pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
-    let registry = registry();
+pub fn refusal(
+    file: &Path,
+    plan: &Plan,
+    overrides: &Overrides,
+    registry: &Registry,
+) -> Option<Diagnostics> {
     let error = registry.resolve(plan, plan.run.seed).err()?;
     let field = match &error {
         RuntimeError::Unsupported(reason) => reason.field(),
@@ -69,6 +72,7 @@ pub fn load_one(
     file: &Path,
     seed: Option<u64>,
     set: Vec<(String, String)>,
+    registry: &Registry,
 ) -> Result<Plan, Failure> {
     Ok(load(
         file,
@@ -77,7 +81,7 @@ pub fn load_one(
             set,
             ..Overrides::default()
         },
-        &registry(),
+        registry,
     )?)
 }
 
@@ -106,12 +110,13 @@ pub fn load_all(
 pub fn load_runnable(
     files: &[PathBuf],
     overrides: &Overrides,
+    registry: &Registry,
 ) -> Result<Vec<(PathBuf, Plan)>, Failure> {
-    let plans = load_all(files, overrides, &registry())?;
+    let plans = load_all(files, overrides, registry)?;
     report_all(
         plans
             .iter()
-            .filter_map(|(file, plan)| refusal(file, plan, overrides))
+            .filter_map(|(file, plan)| refusal(file, plan, overrides, registry))
             .map(Failure::from),
     )?;
     Ok(plans)

@@ -12,7 +12,7 @@ use huddle_sim::scenario::settings::BIDDING_KEYS;
 use huddle_sim::scenario::{Overrides, hint, parse_duration};
 
 use crate::exit::{Failure, bail};
-use crate::own::registry;
+use crate::own::Strategies;
 
 /// In the help, options that all commands have follow those of the command.
 const LAST: usize = 900;
@@ -82,7 +82,7 @@ pub struct Changes {
     /// How nodes bid
     ///
     /// Settings may follow the name, as in classic:bid_boost=2.
-    #[arg(long, value_name = "NAME", value_parser = StrategyParser)]
+    #[arg(long, value_name = "NAME", value_parser = StrategyParser::default())]
     pub strategy: Option<Strategy>,
     /// Set a field, such as network.latency=3ms
     ///
@@ -108,7 +108,7 @@ pub struct RunChanges {
     /// Run with this many consecutive seeds
     ///
     /// The first is that of --seed, or of the scenario. The container stays the same.
-    #[arg(long, alias = "repeat", value_name = "NUMBER", value_parser = positive())]
+    #[arg(long, value_name = "NUMBER", value_parser = positive())]
     pub seeds: Option<u32>,
 }
 
@@ -188,14 +188,13 @@ pub struct Strategy {
 
 impl Strategy {
     /// Reads a name with settings, as `compare --with` does. `None` if it names no strategy.
-    fn parse(text: &str) -> Result<Option<Self>, Failure> {
-        let registry = registry();
+    fn parse(text: &str, registry: &Strategies) -> Result<Option<Self>, Failure> {
         let specs = registry.specs();
         let is_named = |name: &str| format!("{text}:").starts_with(&format!("{name}:"));
         if !specs.iter().any(|spec| is_named(&spec.name)) {
             return Ok(None);
         }
-        let contenders = Contender::parse_list(text, &registry).map_err(Failure::input)?;
+        let contenders = Contender::parse_list(text, registry).map_err(Failure::input)?;
         let [contender] = &contenders[..] else {
             bail!("this stands for several strategies; `huddle compare --with` takes several");
         };
@@ -220,8 +219,8 @@ impl Strategy {
 }
 
 /// Parses a [`Strategy`], and lists the names for the help.
-#[derive(Clone, Copy)]
-struct StrategyParser;
+#[derive(Clone, Default)]
+pub struct StrategyParser(pub Strategies);
 
 impl TypedValueParser for StrategyParser {
     type Value = Strategy;
@@ -232,11 +231,14 @@ impl TypedValueParser for StrategyParser {
         option: Option<&Arg>,
         value: &OsStr,
     ) -> Result<Strategy, clap::Error> {
-        if let Some(strategy) = Strategy::parse.parse_ref(command, option, value)? {
+        let strategies = self.0.clone();
+        let parse = move |text: &str| Strategy::parse(text, &strategies);
+        if let Some(strategy) = parse.parse_ref(command, option, value)? {
             return Ok(strategy);
         }
         // This error lists all names.
-        let name = PossibleValuesParser::new(strategy_names()).parse_ref(command, option, value)?;
+        let name =
+            PossibleValuesParser::new(strategy_names(&self.0)).parse_ref(command, option, value)?;
         Ok(Strategy {
             name,
             settings: Vec::new(),
@@ -244,12 +246,12 @@ impl TypedValueParser for StrategyParser {
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
-        Some(Box::new(strategy_names()))
+        Some(Box::new(strategy_names(&self.0)))
     }
 }
 
-fn strategy_names() -> impl Iterator<Item = PossibleValue> {
-    let specs = registry().specs().into_iter();
+fn strategy_names(strategies: &Strategies) -> impl Iterator<Item = PossibleValue> + use<> {
+    let specs = strategies.specs().into_iter();
     specs.map(|spec| PossibleValue::new(spec.name).help(spec.summary))
 }
 

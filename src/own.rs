@@ -3,15 +3,15 @@
 //! ```text
 //! huddle compare --with mine.py:Loudest city.yaml
 //!                       └───────┬──────┘
-//!  arguments, scenarios ──▶ names ──▶ Python::load ──▶ registry()
+//!  options, scenarios ──▶ names ──▶ Python::load ──▶ Strategies ──▶ the command
 //! ```
 //!
 //! The program that cargo builds has no Python. It refuses such a name, and says why. The Python
 //! package sets an interpreter first, and then calls the same command line.
 
-use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::ffi::OsString;
+use std::ops::Deref;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::SystemTime;
@@ -43,30 +43,37 @@ static PYTHON: OnceLock<Python> = OnceLock::new();
 /// The arguments of this process, for others that it starts.
 pub static ARGUMENTS: OnceLock<Vec<OsString>> = OnceLock::new();
 
-thread_local! {
-    /// The strategies that commands on this thread know beside the built-in ones.
-    static OWN: RefCell<Vec<Registration>> = const { RefCell::new(Vec::new()) };
-}
-
 /// Lets this process load strategies in Python. Only the first call counts.
 pub fn set_python(python: Python) {
     let _ = PYTHON.set(python);
 }
 
-/// All strategies that commands on this thread know.
-pub fn registry() -> Registry {
-    let mut registry = Registry::default();
-    OWN.with_borrow(|own| {
-        for register in own {
-            register(&mut registry);
-        }
-    });
-    registry
+/// All strategies that a command knows.
+#[derive(Clone, Default)]
+pub struct Strategies {
+    registry: Arc<Registry>,
+    /// Whether any is not built in.
+    pub has_own: bool,
 }
 
-/// Whether commands on this thread know strategies that are not built in.
-pub fn is_any() -> bool {
-    OWN.with_borrow(|own| !own.is_empty())
+impl Deref for Strategies {
+    type Target = Registry;
+
+    fn deref(&self) -> &Registry {
+        &self.registry
+    }
+}
+
+/// Where a command line can name classes. To load one runs its file, so only the commands that run
+/// or validate scenarios fill this in.
+#[derive(Default)]
+pub struct Sources {
+    /// The values of options: lists of strategies, assignments, or YAML.
+    pub values: Vec<String>,
+    /// Scenarios, studies, and folders of recorded runs.
+    pub files: Vec<PathBuf>,
+    /// Folders of which all scenarios are tested.
+    pub tested_folders: Vec<PathBuf>,
 }
 
 /// A checksum of the files that the strategies of this registry come from; 0 if there are none.
@@ -96,57 +103,47 @@ pub fn program_date() -> std::io::Result<SystemTime> {
     std::fs::metadata(program()?.1)?.modified()
 }
 
-/// Runs `act` with more strategies: these, and those that the arguments or the scenarios among them
-/// name.
-pub fn with_strategies<T>(
-    more: Vec<Registration>,
-    arguments: &[OsString],
-    act: impl FnOnce() -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let mut all = more;
-    for name in named(arguments) {
-        let Some(python) = PYTHON.get() else {
-            bail!(
-                "`{name}` is written in Python, and this program has none; install the Python \
-                 package, whose command `huddle` has it: pip install \
-                 ./python"
-            );
-        };
-        all.push((python.load)(&name)?);
-    }
-    if let Some(python) = PYTHON.get() {
-        for name in named_in_tested_folders(arguments) {
-            match (python.load)(&name) {
-                Ok(registration) => all.push(registration),
-                // Its scenario then fails, and the others are still tested.
-                Err(failure) => failure.print(),
+impl Strategies {
+    /// The built-in strategies, the given ones, and the classes that the sources name.
+    ///
+    /// # Errors
+    /// If a class cannot be loaded, unless only a scenario in a tested folder names it.
+    pub fn load(mut own: Vec<Registration>, sources: &Sources) -> Result<Self, Failure> {
+        for name in named(sources) {
+            let Some(python) = PYTHON.get() else {
+                bail!(
+                    "`{name}` is written in Python, and this program has none; install the Python \
+                     package, whose command `huddle` has it: pip install ./python"
+                );
+            };
+            own.push((python.load)(&name)?);
+        }
+        if let Some(python) = PYTHON.get() {
+            for name in named_in_folders(&sources.tested_folders) {
+                match (python.load)(&name) {
+                    Ok(registration) => own.push(registration),
+                    // Its scenario then fails, and the others are still tested.
+                    Err(failure) => failure.print(),
+                }
             }
         }
+        let mut registry = Registry::default();
+        for register in &own {
+            register(&mut registry);
+        }
+        Ok(Self {
+            registry: Arc::new(registry),
+            has_own: !own.is_empty(),
+        })
     }
-    let before = OWN.replace(all);
-    let result = act();
-    OWN.set(before);
-    result
 }
 
-/// The names of strategies in Python files. Without Python, those of recorded runs are left out:
-/// most commands only read the recording.
-fn named(arguments: &[OsString]) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    // To load a strategy runs its file, and the folder of a run may come from anyone.
-    let only_reads = command(arguments).is_some_and(|name| {
-        ["report", "figure", "profile", "serve"]
-            .iter()
-            .any(|it| name == *it)
-    });
-    for argument in arguments.iter().skip(1) {
-        if only_reads && Path::new(argument).is_dir() {
-            continue;
-        }
-        names.extend(names_in(&argument.to_string_lossy()));
-        let Some((file, text)) = scenario(Path::new(argument)) else {
-            continue;
-        };
+/// The names of strategies in Python files. Without Python, those of recorded runs are left out,
+/// since their recordings can still be read.
+fn named(sources: &Sources) -> BTreeSet<String> {
+    let values = sources.values.iter();
+    let mut names: BTreeSet<String> = values.flat_map(|value| names_in(value)).collect();
+    for (file, text) in sources.files.iter().filter_map(|file| scenario(file)) {
         names.extend(strategy_file::named_in(&text, &file));
         // Large scenarios are not read as studies.
         if text.contains("vary")
@@ -168,23 +165,10 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     names
 }
 
-/// The first argument that is no option.
-fn command(arguments: &[OsString]) -> Option<&OsString> {
-    let mut words = arguments.iter().skip(1);
-    words.find(|word| !word.as_encoded_bytes().starts_with(b"-"))
-}
-
-/// The classes that the scenarios in the folders of `huddle test` name. To load one runs its file,
-/// so the folders of other commands are not searched.
-fn named_in_tested_folders(arguments: &[OsString]) -> BTreeSet<String> {
-    let is_option = |argument: &&OsString| argument.as_encoded_bytes().starts_with(b"-");
-    let mut words = arguments.iter().skip(1).filter(|it| !is_option(it));
-    if words.next().is_none_or(|command| command != "test") {
-        return BTreeSet::new();
-    }
-    let folders: Vec<PathBuf> = words.map(PathBuf::from).filter(|it| it.is_dir()).collect();
+/// The classes that the scenarios in these folders name.
+fn named_in_folders(folders: &[PathBuf]) -> BTreeSet<String> {
     // The command itself reports what is wrong with the folders.
-    let files = find(&folders, &[]).unwrap_or_default();
+    let files = find(folders, &[]).unwrap_or_default();
     files.iter().filter_map(|file| named_by(file)).collect()
 }
 
@@ -284,8 +268,12 @@ mod tests {
 
     #[test]
     fn a_program_without_python_refuses_a_class_and_says_why() {
-        let arguments = ["huddle", "compare", "--with", "mine.py:Loudest,cbba"].map(OsString::from);
-        let refused = with_strategies(Vec::new(), &arguments, || Ok(()))
+        let sources = Sources {
+            values: vec!["mine.py:Loudest,cbba".to_owned()],
+            ..Sources::default()
+        };
+        let refused = Strategies::load(Vec::new(), &sources)
+            .map(drop)
             .unwrap_err()
             .to_string();
         assert!(

@@ -3,15 +3,15 @@
 
 use std::ops::ControlFlow;
 
-use huddle_sim::Registry;
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::parallel::in_order;
 use huddle_sim::runtime::Control;
 
 use crate::exit::{Exit, Failure};
+use crate::interrupt;
+use crate::own::Strategies;
 use crate::progress::ProgressLine;
-use crate::{interrupt, own};
 
 /// The most container nodes in all parallel runs together, so that they need at most a few
 /// gigabytes of memory.
@@ -20,7 +20,7 @@ const MAX_PARALLEL_NODES: usize = 2_000_000;
 /// What all runs of a command share.
 pub struct Pipeline {
     /// The strategies.
-    pub registry: Registry,
+    pub registry: Strategies,
     /// Is cancelled by Ctrl-C.
     pub control: Control,
     /// The line that says how far the runs are.
@@ -30,7 +30,7 @@ pub struct Pipeline {
 impl Pipeline {
     /// From now on, Ctrl-C cancels runs. With `shows_messages`, runs tell the line of progress how
     /// far they are.
-    pub fn start(shows_messages: bool) -> Result<Self, Failure> {
+    pub fn start(strategies: &Strategies, shows_messages: bool) -> Result<Self, Failure> {
         let progress = ProgressLine::new();
         let control = if shows_messages {
             Control::watched(progress.watcher())
@@ -39,7 +39,7 @@ impl Pipeline {
         };
         interrupt::watch(control.cancel_flag())?;
         Ok(Self {
-            registry: own::registry(),
+            registry: strategies.clone(),
             control,
             progress,
         })
@@ -72,6 +72,27 @@ impl Pipeline {
         } else {
             exit
         }
+    }
+
+    /// How many runs of a plan go in parallel: `parallel`, or one per core. Live runs go one by one,
+    /// because each uses all cores.
+    pub fn threads(&self, plan: &Plan, runs: u64, parallel: Option<u32>) -> usize {
+        let most = match plan.run.runtime {
+            RuntimeKind::Live => 1,
+            _ => MAX_PARALLEL_NODES / plan.instance.container.len().max(1),
+        };
+        // Python runs one thread at a time.
+        let cores = if self.registry.has_own {
+            1
+        } else {
+            std::thread::available_parallelism().map_or(1, usize::from)
+        };
+        let runs = usize::try_from(runs).unwrap_or(usize::MAX);
+        parallel
+            .map_or(cores, |parallel| parallel as usize)
+            .min(runs)
+            .min(most)
+            .max(1)
     }
 
     /// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results in
@@ -108,25 +129,4 @@ pub fn last_seed(first: u64, runs: u64) -> Result<u64, Failure> {
         u64::MAX
     );
     first.checked_add(runs - 1).ok_or(Failure::Input(refusal))
-}
-
-/// How many runs of a plan go in parallel: `parallel`, or one per core. Live runs go one by one,
-/// because each uses all cores.
-pub fn threads(plan: &Plan, runs: u64, parallel: Option<u32>) -> usize {
-    let most = match plan.run.runtime {
-        RuntimeKind::Live => 1,
-        _ => MAX_PARALLEL_NODES / plan.instance.container.len().max(1),
-    };
-    // Python runs one thread at a time.
-    let cores = if own::is_any() {
-        1
-    } else {
-        std::thread::available_parallelism().map_or(1, usize::from)
-    };
-    let runs = usize::try_from(runs).unwrap_or(usize::MAX);
-    parallel
-        .map_or(cores, |parallel| parallel as usize)
-        .min(runs)
-        .min(most)
-        .max(1)
 }

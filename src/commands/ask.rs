@@ -21,6 +21,7 @@ use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
 use crate::options::Format;
+use crate::own::Strategies;
 use crate::pipeline::Pipeline;
 use crate::wording::list;
 
@@ -124,7 +125,11 @@ enum Question {
 }
 
 /// Reads the cluster, and answers the question.
-pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn ask(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         question,
         files,
@@ -141,7 +146,7 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
         )?;
     }
     let earlier = against.as_deref().map(read_answer).transpose()?;
-    let pipeline = Pipeline::start(false)?;
+    let pipeline = Pipeline::start(strategies, false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let cluster = Cluster::new(plan, directory, &pipeline.control)?;
     let mut answer = match question.answer(&cluster) {

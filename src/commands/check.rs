@@ -22,7 +22,7 @@ use crate::console::Console;
 use crate::exit::{Exit, Failure};
 use crate::load::{load_runnable, refuse_clashes, report_all};
 use crate::options::{Changes, Format, Printing, choice};
-use crate::own::registry;
+use crate::own::Strategies;
 use crate::progress::ProgressLine;
 use crate::wording::{count, milliseconds, only_if};
 use crate::{files, interrupt, shell};
@@ -168,17 +168,20 @@ pub struct Arguments {
 }
 
 /// Checks all scenarios if all are valid.
-pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn check(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let faults = FaultBudget {
         losses: arguments.losses,
         crashes: arguments.crashes,
         restarts: arguments.restarts,
         false_alarms: arguments.false_alarms,
     };
-    let registry = registry();
     let control = Control::default();
     let overrides = Overrides::from(arguments.changes);
-    let plans = load_runnable(&arguments.files, &overrides)?;
+    let plans = load_runnable(&arguments.files, &overrides, strategies)?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
     let settings = Settings {
@@ -191,7 +194,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         ..Settings::default()
     };
     report_all(plans.iter().filter_map(|(file, plan)| {
-        let error = registry.can_check(plan, &settings).err()?;
+        let error = strategies.can_check(plan, &settings).err()?;
         Some(Failure::Input(format!("{}: {error}", file.display())))
     }))?;
     interrupt::watch(control.cancel_flag())?;
@@ -220,7 +223,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             listener,
             ..settings
         };
-        let result = &registry.check(plan, settings, &control)?;
+        let result = &strategies.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
         // The peak tells nothing about a check that needed less than an earlier one.
@@ -235,7 +238,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         // A search that proves nothing can still have seen a wrong outcome.
         let is_open = result.conclusion == Conclusion::Undecided && !result.interrupted;
         if result.conclusion.is_proof() || is_open {
-            judgement = Judgement::of(plan, result, &registry, &control);
+            judgement = Judgement::of(plan, result, strategies, &control);
         }
         if judgement.objection().is_some() {
             exit = Exit::Unmet;

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use clap::builder::TypedValueParser;
 use huddle_sim::plan::{Expectations, Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{Recording, RunFolder};
 use huddle_sim::recorder::{Recorder, folder_name};
@@ -26,8 +27,8 @@ use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::{load_all, refuse_clashes, report_all};
 use crate::options::{ResultOptions, assignment, duration, positive, refuse_given};
-use crate::own::registry;
-use crate::pipeline::{Pipeline, last_seed, threads};
+use crate::own::Strategies;
+use crate::pipeline::{Pipeline, last_seed};
 use crate::wording::only_if;
 use crate::{files, interrupt};
 
@@ -88,7 +89,7 @@ pub struct Arguments {
     #[arg(required = true, value_name = "SCENARIO")]
     files: Vec<PathBuf>,
     /// The strategies and solvers to compare
-    #[arg(long, value_name = "NAME,...", value_parser = contenders, long_help = contenders_help())]
+    #[arg(long, value_name = "NAME,...", value_parser = parser(Strategies::default()), long_help = contenders_help())]
     with: Vec<Contenders>,
     /// Compare these values of a field
     ///
@@ -158,10 +159,15 @@ const MAX_CLASSIC_PAIRS: usize = 200;
 
 /// One `--with`.
 #[derive(Clone, Debug)]
-struct Contenders(Vec<Contender>);
+pub struct Contenders(Vec<Contender>);
 
-fn contenders(text: &str) -> Result<Contenders, String> {
-    Contender::parse_list(text, &registry())
+/// Parses `--with`, which may name any of these strategies.
+pub fn parser(strategies: Strategies) -> impl TypedValueParser<Value = Contenders> {
+    move |text: &str| contenders(text, &strategies)
+}
+
+fn contenders(text: &str, strategies: &Strategies) -> Result<Contenders, String> {
+    Contender::parse_list(text, strategies)
         .map(Contenders)
         .map_err(|error| error.to_string())
 }
@@ -176,7 +182,7 @@ fn listed_factor(text: &str) -> Result<Factor, String> {
 }
 
 fn contenders_help() -> String {
-    let all = Contender::all(&registry()).into_iter();
+    let all = Contender::all(&Strategies::default()).into_iter();
     let lines: Vec<String> = all
         .map(|(name, summary)| format!("- {name}: {summary}"))
         .collect();
@@ -194,7 +200,11 @@ fn contenders_help() -> String {
 
 /// Compares on each scenario if all are valid, or on all together. Stops when the system refuses
 /// something.
-pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn compare(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         files,
         seed,
@@ -209,11 +219,11 @@ pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         set: set.clone(),
         ..Overrides::default()
     };
-    let plans = load_all(files, &overrides, &registry())?;
+    let plans = load_all(files, &overrides, strategies)?;
     let study = Study {
         set: overrides.set,
         seed: *seed,
-        factors: arguments.factors(&plans)?,
+        factors: arguments.factors(&plans, strategies)?,
         problems: problems.map(u64::from),
         draw: if reseed.is_empty() {
             vec![CONTAINER_SEED.to_owned()]
@@ -240,7 +250,7 @@ pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
                 .collect()
         }
     };
-    let pipeline = Pipeline::start(console.shows_progress())?;
+    let pipeline = Pipeline::start(strategies, console.shows_progress())?;
     let mut worst = Exit::Done;
     for (name, scenarios) in groups
         .into_iter()
@@ -264,7 +274,11 @@ pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
 impl Arguments {
     /// What varies: strategies and solvers, fields, or both. Refuses options that do not go with
     /// these plans.
-    fn factors(&self, plans: &[(PathBuf, Plan)]) -> Result<Vec<Factor>, Failure> {
+    fn factors(
+        &self,
+        plans: &[(PathBuf, Plan)],
+        strategies: &Strategies,
+    ) -> Result<Vec<Factor>, Failure> {
         let plans = plans.iter().map(|(_, plan)| plan);
         let Ok(has_jobs) = plans
             .clone()
@@ -282,17 +296,16 @@ impl Arguments {
             "entities without jobs move alike under every strategy; compare values of a field, as \
              in --vary clusters.hysteresis=0m,200m"
         );
-        let registry = registry();
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
-            with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS })
+            with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS }, strategies)
                 .map_err(Failure::Input)?
                 .0;
             let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
             if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
                 with.retain(|one| one.name() != "classic");
             }
-            let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, &registry));
+            let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, strategies));
             // If none can, they all stay, and are refused with their reasons.
             if with.iter().any(can_run) {
                 with.retain(can_run);
@@ -301,7 +314,7 @@ impl Arguments {
         for plan in plans {
             report_all(
                 with.iter()
-                    .filter_map(|one| one.check(plan, &registry).err())
+                    .filter_map(|one| one.check(plan, strategies).err())
                     .map(Failure::from),
             )?;
         }
@@ -372,6 +385,7 @@ impl Arguments {
             |shard| sweep::journal_header(&runner, &pipeline.registry, self.exact_limit, shard);
         if let Some(shard) = self.shard {
             let journaling = Journaling {
+                strategies: &pipeline.registry,
                 shard: self.shard,
                 fresh: true,
                 parallel: self.parallel_runs,
@@ -441,7 +455,7 @@ impl Arguments {
         // All variants take turns, so that an interrupted comparison is about all of them.
         let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
         let work = |turn| Ok(runner.run(number(turn), &pipeline.control)?);
-        let threads = threads(&runner.heaviest, count, self.parallel_runs);
+        let threads = pipeline.threads(&runner.heaviest, count, self.parallel_runs);
         let mut runs = Vec::new();
         pipeline.progress.count(&study.name, 0, count);
         pipeline.run(count, threads, work, |run| {

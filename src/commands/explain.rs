@@ -18,7 +18,7 @@ use crate::console::{self, Console, json_line};
 use crate::exit::{Exit, Failure, ensure};
 use crate::load::{load_one, run_folder};
 use crate::options::{Format, assignment, duration};
-use crate::own::registry;
+use crate::own::Strategies;
 use crate::wording::{count, milliseconds};
 
 pub const HELP: &str = "\
@@ -84,14 +84,14 @@ const ENDS_DIFFERENTLY: &str =
 const MAX_REPEATED_MESSAGES: u64 = 1_000_000;
 
 /// Whether an earlier release recorded a request that this one would stitch or judge differently.
-fn has_other_rules(plan: &Plan, summary: &Summary) -> bool {
+fn has_other_rules(plan: &Plan, summary: &Summary, strategies: &Strategies) -> bool {
     let can_repeat = plan.run.runtime == RuntimeKind::Virtual
         && !summary.partial
         && summary.messages <= MAX_REPEATED_MESSAGES;
     if summary.format_version == FormatVersion::CURRENT || !can_repeat {
         return false;
     }
-    let Ok(outcome) = registry().run(plan, summary.seed, None, &Control::default()) else {
+    let Ok(outcome) = strategies.run(plan, summary.seed, None, &Control::default()) else {
         return true;
     };
     let again = summarise(plan, summary.seed, &outcome, Measured::default());
@@ -102,7 +102,11 @@ fn has_other_rules(plan: &Plan, summary: &Summary) -> bool {
 }
 
 /// Reads the run and explains it.
-pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn explain(
+    arguments: &Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         run,
         assignments,
@@ -112,8 +116,13 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     } = arguments;
     let folder = match run_folder(run) {
         Err(_) if run.is_file() => {
-            let plan = load_one(run, None, assignments.clone())?;
-            return jobs::explain(&plan, &jobs::run(&plan, arguments)?, arguments, console);
+            let plan = load_one(run, None, assignments.clone(), strategies)?;
+            return jobs::explain(
+                &plan,
+                &jobs::run(&plan, arguments, strategies)?,
+                arguments,
+                console,
+            );
         }
         found => found?,
     };
@@ -127,7 +136,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         .has_jobs()
         .then_some(recording.summary.seed);
     let scenario = folder.join(RunWriter::SCENARIO_FILE_NAME);
-    let plan = load_one(&scenario, seed, Vec::new());
+    let plan = load_one(&scenario, seed, Vec::new(), strategies);
     let recorded = |cause: &str, console: &mut Console| {
         stored::explain(&folder, &recording, cause, arguments, console)
     };
@@ -146,7 +155,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
             "jobs are explained by running them again, and a live run never repeats; use a run \
              with --runtime virtual"
         );
-        let outcome = jobs::run(&plan, arguments)?;
+        let outcome = jobs::run(&plan, arguments, strategies)?;
         if !repeats(&recording, &outcome) {
             return recorded(ENDS_DIFFERENTLY, console);
         }
@@ -182,7 +191,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         }
         Err(error) => return recorded(&error.to_string(), console),
     };
-    if has_other_rules(&plan, &recording.summary) {
+    if has_other_rules(&plan, &recording.summary, strategies) {
         return recorded(ENDS_DIFFERENTLY, console);
     }
     let named: Result<Vec<_>, _> = arguments

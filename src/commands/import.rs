@@ -5,6 +5,7 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use huddle_kubernetes::import::{self as kubernetes, Source};
+use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::parameter::StrategySpec;
 use huddle_sim::scenario::gap::{self, Sense};
@@ -14,7 +15,6 @@ use huddle_sim::scenario::source::{self, streams};
 use crate::console::{self, Console, STRONG, printable, styled};
 use crate::destination::ScenarioOutput;
 use crate::exit::{Exit, Failure, bail};
-use crate::own::registry;
 use crate::wording::counted;
 
 pub const HELP: &str = "\
@@ -99,7 +99,7 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
         bail!("--instance and --minimise are for one file of OR-Library, which holds only numbers");
     }
     let is_cluster = assignment.is_none() && sources.iter().any(Source::has_objects);
-    let strategies = registry().specs();
+    let strategies = Registry::default().specs();
     let name = output.checked_name(match assignment {
         Some(_) => "assignment",
         None if is_cluster => "cluster",

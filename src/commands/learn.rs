@@ -19,7 +19,8 @@ use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
 use crate::load::load_one;
 use crate::options::{assignment, positive};
-use crate::pipeline::{Pipeline, threads};
+use crate::own::Strategies;
+use crate::pipeline::Pipeline;
 use crate::table::{aligned, heads};
 use crate::wording::{count, counted, decimal, list, percent};
 
@@ -109,7 +110,11 @@ struct Round {
 }
 
 /// Learns, and writes the table.
-pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn learn(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         file,
         episodes,
@@ -146,7 +151,12 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         "credits".to_owned(),
         Rule::BestFit.name().unwrap_or_default().to_owned(),
     );
-    let plan = load_one(&file, None, chain([credits], assignments).collect())?;
+    let plan = load_one(
+        &file,
+        None,
+        chain([credits], assignments).collect(),
+        strategies,
+    )?;
     if !plan.frameworks().is_empty() {
         bail!(
             "{} has frameworks; bids can only be learned for the jobs of a top-level `workload`",
@@ -184,12 +194,12 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         None => (("untrained", untrained.clone()), 0),
     };
     let base = start.1.clone().completed_by(untrained);
-    let pipeline = &Pipeline::start(false)?;
+    let pipeline = &Pipeline::start(strategies, false)?;
     let training = &Training::new(&plan, base, seed);
     let trainer = Trainer {
         training,
         pipeline,
-        threads: threads(&plan, episodes, parallel_runs),
+        threads: pipeline.threads(&plan, episodes, parallel_runs),
     };
     pipeline.progress.begin(name.clone());
     let started = Instant::now();

@@ -4,12 +4,12 @@ mod random;
 
 use std::path::{Path, PathBuf};
 
+use huddle_sim::Registry;
 use huddle_sim::scenario::{Overrides, load_text};
 
 use crate::console::Console;
 use crate::destination::ScenarioOutput;
 use crate::exit::{Exit, Failure};
-use crate::own::registry;
 
 /// The scenario, named `NAME`.
 const STARTER: &str = include_str!("new/starter.yaml");
@@ -83,6 +83,11 @@ fn starter(name: &str) -> Result<String, Failure> {
         .replace("name: NAME", &format!("name: \"{name}\""))
         .replace("NAME", name);
     let file = PathBuf::from(format!("{name}.yaml"));
-    load_text(&text, &file, &Overrides::default(), &registry().specs())?;
+    load_text(
+        &text,
+        &file,
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )?;
     Ok(text)
 }

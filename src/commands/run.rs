@@ -31,7 +31,8 @@ use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
 use crate::load::{load_runnable, refuse_clashes};
 use crate::options::{ResultOptions, RunChanges, choice, positive};
-use crate::pipeline::{Pipeline, last_seed, threads};
+use crate::own::Strategies;
+use crate::pipeline::{Pipeline, last_seed};
 
 use processes::{Division, ProcessGroup};
 pub use request::{cycle_rows, quality};
@@ -128,7 +129,11 @@ struct Session<'a> {
 }
 
 /// Runs all scenarios if all are valid. Stops when the system refuses something.
-pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn run(
+    mut arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let started = Instant::now();
     let Arguments {
         record,
@@ -147,7 +152,7 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         );
     }
     let overrides = arguments.changes.clone().into();
-    let mut plans = load_runnable(&arguments.files, &overrides)?;
+    let mut plans = load_runnable(&arguments.files, &overrides, strategies)?;
     refuse_clashes(
         &plans,
         share_a_folder,
@@ -170,7 +175,7 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         .as_ref()
         .map(|file| read_schedule(file, &mut plans))
         .transpose()?;
-    let mut pipeline = Pipeline::start(console.shows_progress())?;
+    let mut pipeline = Pipeline::start(strategies, console.shows_progress())?;
     if !console.shows_progress() {
         pipeline.progress.hide();
     }
@@ -191,10 +196,13 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         ),
     ];
     let output = arguments.results.output.clone();
-    let group = match arguments
-        .division
-        .gather(&plans, &recorded, &output, &mut pipeline.control)
-    {
+    let group = match arguments.division.gather(
+        &plans,
+        strategies,
+        &recorded,
+        &output,
+        &mut pipeline.control,
+    ) {
         Err(_) if pipeline.is_interrupted() => return Ok(Exit::Interrupted),
         group => group?,
     };
@@ -271,7 +279,7 @@ impl Session<'_> {
         // Several processes must do the same at the same time.
         self.pipeline.run(
             count,
-            threads(&plan, count, self.group.map(|_| 1)),
+            self.pipeline.threads(&plan, count, self.group.map(|_| 1)),
             work,
             |saved| {
                 progress.end();

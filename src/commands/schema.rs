@@ -1,12 +1,12 @@
 //! `huddle schema`: prints the JSON Schema or the reference page of the formats that users write.
 
 use clap::ValueEnum;
+use huddle_sim::Registry;
 use huddle_sim::results::experiment::STUDY;
 use huddle_sim::scenario::{SCENARIO, format};
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::own::registry;
 
 pub const HELP: &str = "\
 Examples:
@@ -56,7 +56,7 @@ enum SchemaFormat {
 /// Prints the description.
 pub fn schema(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let (root, strategies) = match arguments.what {
-        What::Scenario => (&SCENARIO, registry().specs()),
+        What::Scenario => (&SCENARIO, Registry::default().specs()),
         What::Study => (&STUDY, Vec::new()),
     };
     let text = match arguments.format {

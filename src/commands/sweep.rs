@@ -28,8 +28,8 @@ use crate::caller::Caller;
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure, ensure};
 use crate::options::{Printing, ResultOptions, assignment, duration, positive, refuse_given};
-use crate::own::{self, registry};
-use crate::pipeline::{Pipeline, threads};
+use crate::own::{self, Strategies};
+use crate::pipeline::Pipeline;
 use crate::progress::style;
 use crate::wording::{count, counted, only_if};
 
@@ -225,16 +225,19 @@ impl Arguments {
 
 /// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints
 /// the results.
-pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn sweep(
+    arguments: &Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         exact_limit,
         results,
         ..
     } = arguments;
     if arguments.merge {
-        return merge::merge(&arguments.files, results, console);
+        return merge::merge(&arguments.files, results, strategies, console);
     }
-    let registry = registry();
     let varied_by = if arguments.vary.is_empty() {
         "vary"
     } else {
@@ -243,7 +246,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     let runner = Runner::new(
         arguments.study()?,
         varied_by,
-        &registry,
+        strategies,
         exact_limit.map(Limits::time),
     )?;
     refuse_given(
@@ -253,11 +256,12 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     )?;
     let header = journal_header(
         &runner,
-        &registry,
+        strategies,
         *exact_limit,
         arguments.shard.unwrap_or(Shard::WHOLE),
     );
     let journaling = Journaling {
+        strategies,
         shard: arguments.shard,
         fresh: arguments.fresh,
         parallel: arguments.parallel_runs,
@@ -285,6 +289,8 @@ pub fn journal_header(
 
 /// How the runs of a study get into a journal.
 pub struct Journaling<'a> {
+    /// The strategies that runs may name.
+    pub strategies: &'a Strategies,
     /// The only part to run. Its results are left to `huddle sweep --merge`.
     pub shard: Option<Shard>,
     /// Whether to discard the runs that the journal has.
@@ -338,6 +344,7 @@ pub fn run_with_journal(
         ));
     }
     let done = run(
+        arguments.strategies,
         runner,
         &mut journal,
         &pending,
@@ -364,7 +371,7 @@ pub fn run_with_journal(
         // The lock keeps other sweeps from emptying the journal while it is read. On Windows, it
         // would also keep out this reader.
         let _lock = cfg!(not(windows)).then_some(journal);
-        return merge::finish(&[path], Some(study), results, console);
+        return merge::finish(&[path], Some(study), results, arguments.strategies, console);
     }
     if console.printing(results.format) == Printing::Screen {
         let runs = counted(shard.share_of(study.runs()), "run");
@@ -386,13 +393,14 @@ fn is_older_than_program(file: &Path) -> bool {
 /// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the
 /// journal has then.
 fn run(
+    strategies: &Strategies,
     runner: &Runner,
     journal: &mut Journal,
     pending: &PendingRuns,
     parallel: Option<u32>,
     shows_progress: bool,
 ) -> Result<u64, Failure> {
-    let pipeline = Pipeline::start(false)?;
+    let pipeline = Pipeline::start(strategies, false)?;
     let journal = Mutex::new(journal);
     let caller = Caller::current();
     let all = pending.done() + pending.missing();
@@ -416,7 +424,7 @@ fn run(
     let mut synced = Instant::now();
     let ran = pipeline.run(
         pending.missing(),
-        threads(&runner.heaviest, pending.missing(), parallel),
+        pipeline.threads(&runner.heaviest, pending.missing(), parallel),
         work,
         |ended| {
             bar.inc(ended);

@@ -21,7 +21,8 @@ use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
 use crate::options::{Format, RunChanges, positive};
-use crate::pipeline::{Pipeline, threads};
+use crate::own::Strategies;
+use crate::pipeline::Pipeline;
 use crate::progress::with_line;
 use crate::wording::{count, only_if};
 
@@ -87,7 +88,11 @@ pub struct Arguments {
 
 /// Tests all valid scenarios, also if others have errors. Prints the results in the order of the
 /// files, each as soon as possible.
-pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+pub fn test(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments {
         paths,
         filter,
@@ -113,7 +118,7 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         files::check_replaces(file, "<testsuite", "a JUnit report")?;
     }
     let files = find(&paths, &filter).map_err(Failure::input)?;
-    let pipeline = Pipeline::start(false)?;
+    let pipeline = Pipeline::start(strategies, false)?;
     let (mut cases, plans): (Vec<Case>, Vec<_>) = files
         .into_iter()
         .map(|file| Case::load(file, &overrides, &pipeline, bless))
@@ -149,7 +154,7 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         let threads = runs
             .iter()
             .filter(|run| run.number == 0)
-            .map(|run| threads(run.plan, all, parallel_runs))
+            .map(|run| pipeline.threads(run.plan, all, parallel_runs))
             .min();
         let work = |number| {
             let is_wanted = !fail_fast || !has_failed.load(Ordering::Relaxed);
@@ -161,7 +166,7 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
                 return Ok(());
             };
             pipeline.progress.end();
-            cases[run.case].add(run.plan, summary, wall, &overrides);
+            cases[run.case].add(run.plan, summary, wall, &overrides, strategies);
             print(&cases, false)
         })?;
     }

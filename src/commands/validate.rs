@@ -10,7 +10,7 @@ use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
 use crate::load::{diagnostic_json, load, refusal};
 use crate::options::{Format, Printing, RunChanges};
-use crate::own::registry;
+use crate::own::Strategies;
 use crate::wording::{counted, only_if};
 
 pub const HELP: &str = "\
@@ -37,14 +37,17 @@ pub struct Arguments {
 }
 
 /// Checks every file, and prints the result of each.
-pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let registry = registry();
+pub fn validate(
+    arguments: Arguments,
+    strategies: &Strategies,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let overrides = arguments.changes.into();
     let printing = console.printing(arguments.format);
     let mut exit = Exit::Done;
     for file in &arguments.files {
-        let plan = load(file, &overrides, &registry)
-            .and_then(|plan| refusal(file, &plan, &overrides).map_or(Ok(plan), Err))
+        let plan = load(file, &overrides, strategies)
+            .and_then(|plan| refusal(file, &plan, &overrides, strategies).map_or(Ok(plan), Err))
             .inspect_err(|_| exit = Exit::BadInput);
         console.show(
             arguments.format,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::place::{Place, TWO_GROUPS};
+use crate::place::Place;
 
 /// The size of a classic terminal.
 const ROWS: usize = 24;
@@ -79,12 +79,4 @@ fn the_long_help_documents_every_exit_code() {
     for code in [0, 1, 2, 3, 4, 101, 130] {
         assert!(long.contains(&format!("\n  {code:<5}")), "{code}");
     }
-}
-
-#[test]
-fn repeat_is_a_hidden_alias_of_seeds() {
-    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let ended = place.run("run --no-charts --repeat 2 two.yaml");
-    assert!(ended.output.contains("two-groups: 2 runs"), "{ended:?}");
-    assert!(!help("run --help").contains("--repeat"));
 }

@@ -5,11 +5,11 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use huddle_problem::faults::{NodeStep, Step};
-use huddle_problem::model::{ContainerId, Instance, Credits};
+use huddle_problem::model::{ContainerId, Credits, Instance};
 use huddle_problem::run::Run;
-use huddle_problem::workload::{FreeCapacity, Job, Scorer, Workload};
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
+use huddle_problem::workload::{FreeCapacity, Job, Scorer, Workload};
 use itertools::{Either, Itertools};
 
 /// The container just before a job started, or, if it never did, when it was refused or
@@ -270,9 +270,7 @@ impl<'a> Moment<'a> {
                     .closed_by(node)
                     .and_then(|relation| kinds[kind].relations.get(relation))
                 {
-                    Some(relation) => {
-                        Either::Right((node, relation.composition.key()))
-                    }
+                    Some(relation) => Either::Right((node, relation.composition.key())),
                     None => Either::Left((node, credits)),
                 }
             });

@@ -9,19 +9,19 @@ use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::refusals::{Moment, refusal_of};
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::{Rule, Scorer, WhenFull};
 use huddle_sim::workload::outcome::JobRecord;
 use huddle_sim::workload::refusal::Refusal;
+use huddle_sim::workload::{Rule, Scorer, WhenFull};
 use itertools::Itertools;
 use serde_json::json;
 
+use super::Arguments;
 use crate::console::{self, Console, json_line, printable};
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::{Format, refuse_given};
-use crate::own::registry;
+use crate::own::Strategies;
 use crate::table::{aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if};
-use super::Arguments;
 
 /// The most kinds of jobs that are named for each node.
 const MAX_LOSSES: usize = 3;
@@ -33,7 +33,11 @@ pub const MAX_JOBS_OF_KIND: usize = 10;
 const MAX_TASKS: usize = 20;
 
 /// Runs a scenario whose jobs are to be explained.
-pub fn run(plan: &Plan, arguments: &Arguments) -> Result<Outcome, Failure> {
+pub fn run(
+    plan: &Plan,
+    arguments: &Arguments,
+    strategies: &Strategies,
+) -> Result<Outcome, Failure> {
     let Arguments {
         run,
         alternatives,
@@ -59,7 +63,7 @@ pub fn run(plan: &Plan, arguments: &Arguments) -> Result<Outcome, Failure> {
         !workload.kinds.is_empty(),
         "this run has no jobs, so there is nothing to explain"
     );
-    Ok(registry().run(plan, plan.run.seed, None, &Control::default())?)
+    Ok(strategies.run(plan, plan.run.seed, None, &Control::default())?)
 }
 
 /// Explains jobs of a [`run`], given by their numbers from 0 as in `jobs.csv`, or by their kind.
@@ -194,7 +198,10 @@ impl Screen<'_> {
                 seconds(execution.ended)
             )
         });
-        let id = self.moment.run.plan
+        let id = self
+            .moment
+            .run
+            .plan
             .job_ids()
             .get(*job)
             .map_or(String::new(), |id| format!("id {id}, "));
@@ -326,7 +333,9 @@ impl Screen<'_> {
         let out_of_reach = found.out_of_reach;
         let unwilling = found.unwilling;
         let ruled_out = found.ruled_out.iter();
-        let ruled_out = ruled_out.map(|(node, key)| (container.name(*node), *key)).collect_vec();
+        let ruled_out = ruled_out
+            .map(|(node, key)| (container.name(*node), *key))
+            .collect_vec();
         let best = bids.iter().take(rivals).map(|&(node, credits)| {
             let losses = scorer
                 .losses(kind, node, &free_capacities[node.index()])

@@ -1,13 +1,13 @@
 //! `huddle new --random`: makes a random scenario.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
+use huddle_sim::Registry;
 use huddle_sim::scenario::synthetic::{self, CompositionKind, Recipe, TestKind, generate_scenario};
 use itertools::Itertools;
 
 use crate::destination::ScenarioOutput;
 use crate::exit::Failure;
 use crate::options::{choice, positive};
-use crate::own::registry;
 use crate::wording::only_if;
 
 /// What a random scenario is like.
@@ -146,5 +146,6 @@ pub fn generate(options: RecipeOptions, output: &ScenarioOutput) -> Result<Strin
         capacity,
         feasible,
     };
-    generate_scenario(&recipe, &name, &command, &registry().specs()).map_err(Failure::input)
+    generate_scenario(&recipe, &name, &command, &Registry::default().specs())
+        .map_err(Failure::input)
 }

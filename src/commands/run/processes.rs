@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
 use huddle_peers::{Connection, Fact, Rendezvous, RendezvousError};
+use huddle_sim::Registry;
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::random::fingerprint;
 use huddle_sim::record::RunFolder;
@@ -104,6 +105,7 @@ impl Division {
     pub fn gather(
         &self,
         plans: &[(PathBuf, Plan)],
+        strategies: &Registry,
         options: &[(&str, Option<String>)],
         output: &Path,
         control: &mut Control,
@@ -160,7 +162,13 @@ impl Division {
             }
             Ok(())
         };
-        let facts = facts(addresses.len(), plans, options, self.hosts.is_some())?;
+        let facts = facts(
+            addresses.len(),
+            plans,
+            strategies,
+            options,
+            self.hosts.is_some(),
+        )?;
         let key = checksum(&facts);
         let wait = self.hosts.is_some().then_some(self.connect_timeout);
         let rendezvous = Rendezvous {
@@ -458,6 +466,7 @@ impl Drop for ChildProcess {
 fn facts(
     count: usize,
     plans: &[(PathBuf, Plan)],
+    strategies: &Registry,
     options: &[(&str, Option<String>)],
     has_hosts: bool,
 ) -> io::Result<Vec<Fact>> {
@@ -479,7 +488,7 @@ fn facts(
     });
     facts.push(fact(
         "the files of strategies (checksum)",
-        own::checksum(&own::registry()).to_string(),
+        own::checksum(strategies).to_string(),
     ));
     facts.push(fact("the number of processes", count.to_string()));
     facts.push(fact("the number of scenarios", plans.len().to_string()));

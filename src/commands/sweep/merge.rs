@@ -9,7 +9,7 @@ use crate::commands::study;
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
 use crate::options::ResultOptions;
-use crate::own::registry;
+use crate::own::Strategies;
 
 /// The folder of results in the folder of the study.
 pub const RESULTS: &str = "sweep";
@@ -18,6 +18,7 @@ pub const RESULTS: &str = "sweep";
 pub fn merge(
     parts: &[PathBuf],
     options: &ResultOptions,
+    strategies: &Strategies,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     let file = |path: &PathBuf| {
@@ -28,7 +29,7 @@ pub fn merge(
         }
     };
     let journals: Vec<PathBuf> = parts.iter().map(file).collect();
-    finish(&journals, None, options, console)
+    finish(&journals, None, options, strategies, console)
 }
 
 /// Writes and prints the results of a complete sweep. Journals have only the names of its files;
@@ -37,6 +38,7 @@ pub fn finish(
     journals: &[PathBuf],
     original: Option<&Study>,
     options: &ResultOptions,
+    strategies: &Strategies,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     let runs = MergedRuns::open(journals).map_err(Failure::input)?;
@@ -52,12 +54,7 @@ pub fn finish(
     };
     let study = runs.header().study.clone();
     let runnable = original.unwrap_or(&study);
-    let recipe = Recipe::new(
-        runnable,
-        &runs.header().scenarios,
-        &known.about,
-        &registry(),
-    );
+    let recipe = Recipe::new(runnable, &runs.header().scenarios, &known.about, strategies);
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;
     study::finish(&results, recipe, folder, options, console)

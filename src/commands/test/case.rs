@@ -14,7 +14,7 @@ use similar::TextDiff;
 
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::load;
-use crate::own::registry;
+use crate::own::Strategies;
 use crate::pipeline::{Pipeline, last_seed};
 use crate::{files, shell};
 
@@ -154,6 +154,7 @@ impl Case {
         summary: Result<Summary, Failure>,
         wall: Duration,
         overrides: &Overrides,
+        strategies: &Strategies,
     ) {
         self.wall += wall;
         let summary = match summary {
@@ -179,7 +180,7 @@ impl Case {
         self.ending = match &self.original {
             _ if self.tally.runs() < plan.run.repeat.into() => return,
             Some(original) if !is_met || plan.expect.is_empty() => self
-                .bless(original, plan)
+                .bless(original, plan, strategies)
                 .map_or_else(Ending::NotBlessed, Ending::Blessed),
             _ if is_met => Ending::Passed,
             _ => Ending::Failed,
@@ -239,7 +240,12 @@ impl Case {
     /// # Errors
     /// When an expectation cannot express the results, the text cannot be changed in place, the
     /// file has changed since the runs began, or the system refuses. The file is then unchanged.
-    fn bless(&self, original: &[u8], plan: &Plan) -> Result<String, Failure> {
+    fn bless(
+        &self,
+        original: &[u8],
+        plan: &Plan,
+        strategies: &Strategies,
+    ) -> Result<String, Failure> {
         let text =
             str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;
         let blessed = bless(text, plan, &self.tally).map_err(Failure::input)?;
@@ -250,7 +256,7 @@ impl Case {
             &blessed,
             &self.file,
             &Overrides::default(),
-            &registry().specs(),
+            &strategies.specs(),
         ) {
             let diagnostics = all
                 .as_slice()

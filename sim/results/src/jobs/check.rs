@@ -37,13 +37,13 @@ use std::borrow::Cow;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::run::Run;
-use huddle_problem::workload::{Kind, Workload};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation};
+use huddle_problem::workload::{Kind, Workload};
 use huddle_record::InvariantSummary;
 
+use self::network::Network;
 use crate::frameworks::jobs_on_own_hosts;
 use crate::invariant::{self, Status};
-use self::network::Network;
 
 /// The verdicts on all invariants that apply to a run. `quiet_for` is how long after its end
 /// nothing is known to have happened to jobs. It is complete if no limit has ended it.
@@ -138,7 +138,6 @@ impl Checker<'_> {
     fn has_servers(&self) -> bool {
         self.run.protocol.has_servers()
     }
-
 }
 
 /// Within this time after a job was preempted, the preempting job starts.

@@ -5,12 +5,12 @@ use std::collections::HashMap;
 use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{ContainerId, Value};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::{Place, WHOLE};
 use huddle_problem::workload::outcome::{Execution, JobState, Reservation};
+use huddle_problem::workload::{Place, WHOLE};
 use itertools::Itertools;
 
-use crate::invariant::{self, Status};
 use super::{Checker, ms};
+use crate::invariant::Status;
 
 /// A node and a resource; for one unit its position, too.
 type Supply = (ContainerId, usize, Option<u16>);
@@ -154,7 +154,7 @@ impl Checker<'_> {
 
     /// Whether a job started on this reservation, and the run ends with the node out of reach of
     /// where the job started last.
-    fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
+    pub(super) fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
         let mut executions = self
             .outcome
             .interrupted

@@ -10,9 +10,9 @@ use huddle_problem::workload::outcome::Execution;
 use huddle_runtime::timing::slow_hop;
 use itertools::Itertools;
 
-use crate::invariant::{self, Status};
-use super::{Checker, PATIENCE};
 use super::neighbours::Neighbours;
+use super::{Checker, PATIENCE};
+use crate::invariant::Status;
 
 /// Within this time a job starts for which a scheduler on a node has chosen a place, or which must
 /// wait for a quorum lease.

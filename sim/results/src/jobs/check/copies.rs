@@ -4,9 +4,9 @@ use huddle_problem::faults::FaultTimeline;
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 
-use crate::invariant::{self, Status};
-use crate::jobs::disruption::used_reservations;
 use super::{Checker, ms};
+use crate::invariant::Status;
+use crate::jobs::disruption::used_reservations;
 
 impl Checker<'_> {
     /// A reservation that is not released is known to last until `end`.

@@ -1,14 +1,14 @@
 //! A running job is only interrupted for a reason.
 
 use huddle_problem::model::{Composition, Enforce};
-use huddle_problem::workload::{Relation, Workload};
 use huddle_problem::workload::outcome::{Execution, JobsOutcome, Reservation};
+use huddle_problem::workload::{Relation, Workload};
 use itertools::Itertools;
 
-use crate::invariant::{self, Status};
-use super::{Checker, ms, PATIENCE};
 use super::neighbours::Neighbours;
 use super::promises::Promises;
+use super::{Checker, PATIENCE, ms};
+use crate::invariant::Status;
 
 impl Checker<'_> {
     pub(super) fn stays_put(&self) -> Status {

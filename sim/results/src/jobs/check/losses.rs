@@ -6,8 +6,8 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{Execution, JobState};
 use itertools::Itertools;
 
-use crate::invariant::{self, Status};
 use super::{Checker, ms};
+use crate::invariant::Status;
 
 impl Checker<'_> {
     pub(super) fn none_is_lost(&self) -> Status {

@@ -7,8 +7,6 @@ use huddle_problem::model::{Composition, Container, ContainerId, Enforce, Reques
 use huddle_problem::workload::{Kind, Relation};
 use itertools::Itertools;
 
-use crate::invariant::self;
-
 /// What the entry of a job knew when it started.
 pub(super) struct Neighbours<'a> {
     pub container: &'a Container,

@@ -10,7 +10,6 @@ use huddle_problem::run::Run;
 use huddle_runtime::timing::{lease, long_round_trip};
 use itertools::Itertools;
 
-use crate::invariant::self;
 use super::PATIENCE;
 
 /// What failed when, and which nodes could reach each other.
