@@ -41,6 +41,7 @@ mod overlay;
 mod pairs;
 mod processes;
 mod published_rule;
+mod quiet_period;
 mod real_topologies;
 mod related_jobs;
 mod request_graphs;
