@@ -261,3 +261,26 @@ fn real_clusters_and_a_real_shop_run() {
         }
     }
 }
+
+#[test]
+fn a_large_cluster_is_imported_with_a_scheduler_in_place_of_bidding() {
+    let imported = |replicas: usize| {
+        let node = |number| {
+            format!(
+                "{{apiVersion: v1, kind: Node, metadata: {{name: n{number}}},
+                  status: {{allocatable: {{cpu: 64, memory: 64Gi, pods: 110}}}}}}\n---\n"
+            )
+        };
+        let nodes: String = (0..60).map(node).collect();
+        let objects = format!(
+            "{nodes}{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}},
+              spec: {{replicas: {replicas}, template: {{spec: {{containers: [{{name: web}}]}}}}}}}}"
+        );
+        let place = Place::with(&[("cluster.yaml", &objects)]);
+        let ended = place.run("import cluster.yaml");
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        ended.output
+    };
+    assert!(imported(100).contains("bidding: {strategy: {contract_net: {reach: all}}}"));
+    assert!(imported(3_000).contains("bidding: {strategy: central}"));
+}

@@ -16,6 +16,23 @@ use huddle_scenario::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
 /// The most units of a resource that a node can have.
 const MAX_UNITS: i128 = 1_024_000;
 
+/// Every node bids on every pod up to so many pairs of them. Beyond that, the messages would take
+/// far longer to simulate than the placement.
+const MAX_BIDS: usize = 100_000;
+
+const BY_BIDDING: &str = "\
+# No scheduler places the jobs: nodes bid for them, as much as the scheduler of Kubernetes would give them points.
+credits: least_allocated
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+
+const BY_A_SCHEDULER: &str = "\
+# One scheduler places the jobs, by the points that the scheduler of Kubernetes would give to nodes. To let the nodes
+# bid instead, write {contract_net: {reach: 2}}; with `reach: all`, a cluster of this size takes long.
+credits: least_allocated
+bidding: {strategy: central}
+";
+
 /// The kind that stands in for pods if there are none.
 pub(super) const EXAMPLE: &str = "example";
 
@@ -65,6 +82,12 @@ pub(super) fn write(
             braces(in_units.then_some("units: true"))
         )
     }));
+    let pods: usize = kinds.iter().map(|kind| kind.replicas).sum();
+    let placement = if pods.saturating_mul(cluster.nodes.len()) <= MAX_BIDS {
+        BY_BIDDING
+    } else {
+        BY_A_SCHEDULER
+    };
     let title = writing::name(name);
     let container = container(cluster);
     format!(
@@ -73,10 +96,7 @@ pub(super) fn write(
          of pods; of each what a node has for pods.\nresources: {resources}\n\n# Each Deployment, \
          StatefulSet, Job or single pod is a kind of job. They are placed one after another. \
          Those without a place wait.\nworkload:\n  order: listed\n  arrivals: {{interval: \
-         10ms}}\n  when_full: wait\n  overtaking: true\n  jobs:\n{jobs}\n# No scheduler places \
-         the jobs: nodes bid for them, as much as the scheduler of Kubernetes would give them \
-         points.\ncredits: least_allocated\nbidding: {{strategy: {{contract_net: {{reach: \
-         all}}}}}}\n\n# How nodes reach each other is not in the files. These links are made up: \
+         10ms}}\n  when_full: wait\n  overtaking: true\n  jobs:\n{jobs}\n{placement}\n# How nodes reach each other is not in the files. These links are made up: \
          a few between the nodes of a zone, and slower ones\n# from zone to zone. Replace them, \
          or the latencies, with your own.\n{container}"
     )
