@@ -44,9 +44,10 @@ Examples:
   huddle check --crashes 1 scenarios/strategies/path-of-four.yaml
       also crash any one node at any time, for good (with --restarts, the
       node comes back; this has many times as many states)
-  huddle check --false-alarms 1 scenarios/strategies/triangle.yaml
+  huddle check --false-alarms 1 scenarios/strategies/first-node-cannot-bid.yaml
       also let any one node falsely suspect a neighbour, as when a link fails
-      for some time, until it hears from that neighbour again
+      for some time, until it hears from that neighbour again (this has very
+      many states: over a million for the triangle)
   huddle check --max-states 100000 --random-schedules 5000 --seed 7 large.yaml
       if there are more states, try 5,000 random schedules from seed 7; this
       is a search, not a proof
