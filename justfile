@@ -53,9 +53,14 @@ train:
     .ci/train
 
 # Compare the runtimes with bare loops and actors: --quick takes two minutes, --goals compares with goals and other
-# simulators, --write updates docs/performance.md, --help lists more
+# simulators, --help lists more
 bench *arguments:
     cargo bench --profile dist --workspace --bench runtimes -- {{arguments}}
+
+# Time every command on a small and a tenfold input: --write updates docs/performance.md, --help lists more
+commands *arguments:
+    cargo build --release
+    python3 benches/commands/main.py {{arguments}}
 
 # Time single steps of a run: just parts merge
 parts *arguments:

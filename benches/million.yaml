@@ -1,4 +1,4 @@
-# A million nodes agree on one request: the problem `30 groups` of docs/performance.md on a Barabási–Albert graph.
+# A million nodes agree on one request: the problem `30 groups` of `just bench` on a Barabási–Albert graph.
 version: 1
 name: million
 container:

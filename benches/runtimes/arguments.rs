@@ -1,6 +1,6 @@
 //! The command line, and the measurements that it selects.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum};
 
@@ -37,7 +37,7 @@ pub struct Arguments {
     #[arg(long, value_name = "MINUTES", value_parser = positive)]
     minutes: Option<f64>,
     /// Measure only the work that has a goal, and the same work by other simulators
-    #[arg(long, conflicts_with = "write")]
+    #[arg(long, conflicts_with = "chart")]
     pub goals: bool,
     /// The build of `huddle` for the goals, such as that of `just train` [default: that of the
     /// profile `dist`]
@@ -49,12 +49,9 @@ pub struct Arguments {
     /// A checkout of DSLab with the program target/release/iaas-benchmark, to compare with
     #[arg(long, value_name = "FOLDER")]
     pub dslab: Option<PathBuf>,
-    /// Measure the goals, too, and write performance.md and its charts
-    #[arg(long)]
-    pub write: bool,
-    /// Folder for `--write`
-    #[arg(long, default_value = "docs", value_name = "FOLDER")]
-    pub output: PathBuf,
+    /// Draw how the times grow with the number of nodes, into this SVG file
+    #[arg(long, value_name = "FILE")]
+    pub chart: Option<PathBuf>,
 
     /// In a measuring process: what to measure
     #[arg(long, hide = true)]
@@ -180,27 +177,6 @@ impl Arguments {
             .into_iter()
             .filter(|subject| asked.contains(subject) || followed.contains(subject))
             .collect()
-    }
-
-    /// The command line, for readers of the results.
-    pub fn format(&self) -> String {
-        // An absolute path says nothing to readers on other machines.
-        let shown = |word: String| match Path::new(&word) {
-            path if path.is_absolute() => {
-                path.file_name().unwrap_or_default().display().to_string()
-            }
-            _ => word,
-        };
-        let words: Vec<String> = std::env::args()
-            .skip(1)
-            .filter(|word| word != "--bench")
-            .map(shown)
-            .collect();
-        if words.is_empty() {
-            "just bench".to_owned()
-        } else {
-            format!("just bench {}", words.join(" "))
-        }
     }
 }
 

@@ -24,12 +24,6 @@ pub fn describe() -> Vec<String> {
     lines
 }
 
-/// The load average of the last minute.
-pub fn load() -> Option<String> {
-    let text = std::fs::read_to_string("/proc/loadavg").ok()?;
-    text.split_whitespace().next().map(str::to_owned)
-}
-
 /// Bytes of available memory, as estimated by the system.
 pub fn free_bytes() -> Option<u64> {
     line_of("/proc/meminfo", "MemAvailable")

@@ -1,15 +1,15 @@
 //! Measures what the runtimes cost, compared with the least that such machinery can cost.
 //!
 //! ```text
-//! arguments ──▶ settings × subjects ──▶ session ──▶ cells ──▶ tables, growth ──▶ screen, page
+//! arguments ──▶ settings × subjects ──▶ session ──▶ cells ──▶ tables, growth ──▶ screen, chart
 //!                                          │  ▲
 //!                        one process each  ▼  │ one line of JSON
 //!                                  measure (graph, problem, run)
 //! ```
 //!
 //! `just bench` measures the whole grid in about 15 minutes, `just bench --quick` a small one in
-//! two. Options such as `--only`, `--topologies` and `--nodes` select parts of it, and `--write`
-//! writes `docs/performance.md`. `--goals` measures only the table of goals, and the same work by
+//! two. Options such as `--only`, `--topologies` and `--nodes` select parts of it, and `--chart`
+//! draws how times grow. `--goals` measures only the table of goals, and the same work by
 //! other simulators.
 //!
 //! - *virtual*: a strategy in the virtual runtime, compared with a bare event loop (`floor`) that
@@ -17,7 +17,7 @@
 //! - *live*: the same under actix, compared with bare actors (`actors`) that forward as many
 //!   messages of the same size.
 //!
-//! `benches/parts` measures single parts of a run.
+//! `benches/parts` measures single parts of a run, and `benches/commands` whole commands.
 
 mod actors;
 mod arguments;
@@ -26,7 +26,6 @@ mod goals;
 mod growth;
 mod machine;
 mod measure;
-mod page;
 mod problem;
 mod session;
 mod setting;
@@ -36,13 +35,12 @@ mod tables;
 mod topology;
 
 use std::process::ExitCode;
-use std::time::Instant;
 
 use clap::Parser;
 use huddle_sim::Registry;
+use huddle_sim::report::study::StudyChart;
 
 use self::arguments::Arguments;
-use self::page::Circumstances;
 
 /// The same as in the program.
 #[global_allocator]
@@ -78,9 +76,9 @@ fn measure_one(arguments: &Arguments) -> Result<(), String> {
 
 fn measure_all(arguments: &Arguments) -> Result<(), String> {
     refuse_unknown_strategies(arguments)?;
-    let (machine, load, begun) = (machine::describe(), machine::load(), Instant::now());
+    let machine = machine::describe();
     let mut sections = Vec::new();
-    if arguments.goals || arguments.write {
+    if arguments.goals {
         sections.extend(goals::measure(arguments)?);
     }
     let cells = if arguments.goals {
@@ -88,27 +86,22 @@ fn measure_all(arguments: &Arguments) -> Result<(), String> {
     } else {
         session::measure(arguments)
     };
-    let minutes = begun.elapsed().as_secs_f64() / 60.0;
     sections.extend(tables::sections(&cells));
     for line in &machine {
         println!("{line}");
     }
     for section in &sections {
         println!(
-            "\n{}\n\n{}",
+            "\n{}\n\n{}\n\n{}",
             section.title,
+            section.reading,
             section.table.markdown().trim_end()
         );
     }
-    if arguments.write {
-        let chart = growth::chart(&cells, &machine[0]);
-        let circumstances = Circumstances {
-            machine,
-            load,
-            minutes,
-        };
-        page::write(arguments, &circumstances, &sections, chart.as_ref())
-            .map_err(|error| format!("{}: {error}", arguments.output.display()))?;
+    if let Some(file) = &arguments.chart {
+        let chart = growth::chart(&cells, &machine[0]).ok_or("too few sizes for a chart")?;
+        let svg = chart.svg("growth").map_err(|error| error.to_string())?;
+        std::fs::write(file, svg).map_err(|error| format!("{}: {error}", file.display()))?;
     }
     Ok(())
 }

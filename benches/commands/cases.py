@@ -1,0 +1,136 @@
+"""What is timed: each command, on an input of some size and on one ten times as large."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+import inputs
+from inputs import Document
+
+
+@dataclass(frozen=True)
+class Case:
+    """One row of the table.
+
+    Command lines run in a folder in which `it.yaml` is the input, and may use `{size}` and `{seed}`.
+    """
+
+    command: str
+    """The words after `huddle`, or `python` for `Scenario.run`."""
+    what: str
+    """The input in words, with `{}` for its two sizes."""
+    size: int
+    """The smaller size."""
+    make: Callable[[int], Document] | None = None
+    """Makes the input of a size."""
+    options: str = "it.yaml"
+    before: str | None = None
+    """A command line that prepares the input, and is not timed."""
+
+
+RECORD = "run it.yaml --record events"
+PARTS = "5 parts on {} hosts"
+SUMMARY = "it.yaml --no-charts --record summary"
+
+
+def run(what: str, size: int, make: Callable[[int], Document]) -> Case:
+    """A run that records only its summary."""
+    return Case("run", what, size, make, SUMMARY)
+
+
+def all_cases(seed: int) -> list[Case]:
+    """The rows of the table, in its order."""
+
+    def cluster(pods: int) -> Document:
+        return inputs.cluster(pods, seed)
+
+    def asking_once(hosts: int) -> Document:
+        return {**inputs.services(hosts), "bidding": {"strategy": {"contract_net": {"reach": "all"}}}}
+
+    def expecting(tasks: int) -> Document:
+        return {**inputs.assignment(100, tasks), "expect": {"optimal": True}}
+
+    return [
+        Case(
+            "new",
+            "a random problem on {} nodes",
+            1_000,
+            None,
+            "--random --feasible --nodes {size} --seed {seed} -",
+        ),
+        Case("import", "{} pods", 1_000, cluster),
+        Case("validate", PARTS, 10_000, inputs.services),
+        Case("run", PARTS + ", with events, charts and page", 100, inputs.services),
+        run(PARTS + ", `contract_net`", 100_000, asking_once),
+        run(PARTS + ", `coalition`", 10_000, inputs.services),
+        run(PARTS + ", `cbba`", 500, lambda hosts: inputs.services(hosts, strategy="cbba")),
+        run(PARTS + ", `classic`", 10, lambda hosts: inputs.services(hosts, strategy="classic")),
+        run(PARTS + ", `classic_sync`", 10, lambda hosts: inputs.services(hosts, strategy="classic_sync")),
+        run("5 parts with paths on {} hosts, `coalition`", 100, inputs.services_with_paths),
+        run("{} parts on 1,000 hosts, `coalition`", 5, lambda parts: inputs.services(1_000, parts)),
+        run("{} tasks for 10 robots, `cbba`", 25, inputs.robots),
+        run("{} jobs, `central`", 10_000, lambda count: inputs.jobs(count, "central")),
+        run("{} jobs, `contract_net`", 3_000, lambda count: inputs.jobs(count, "contract_net")),
+        run("{} waiting graph jobs, `central`", 300, inputs.waiting_graphs),
+        Case(
+            "run", "{} imported pods", 1_000, cluster, "pods.yaml --no-charts", "import it.yaml -o pods.yaml"
+        ),
+        Case("test", "{} tasks for 100 workers, with a proof of the optimum", 10, expecting),
+        Case(
+            "check",
+            "{} random schedules of a ring of 30",
+            200,
+            lambda _: inputs.highest_bid(30),
+            "it.yaml --max-states 100 --random-schedules {size} --seed {seed}",
+        ),
+        Case("compare", PARTS + ", 20 seeds", 10, inputs.services),
+        Case(
+            "compare",
+            "`exact` on {} tasks for 1,000 workers",
+            100,
+            lambda tasks: inputs.assignment(1_000, tasks),
+            "it.yaml --with exact --seeds 1 --no-charts",
+        ),
+        Case(
+            "sweep",
+            "5 parts on 20 hosts, two latencies with {} seeds",
+            20,
+            lambda _: inputs.services(20),
+            "it.yaml --vary network.latency=1ms,5ms --seeds {size} --fresh",
+        ),
+        Case(
+            "learn",
+            "{} episodes of 200 jobs",
+            60,
+            lambda _: inputs.jobs(200, "central"),
+            "it.yaml --episodes {size} --seed {seed}",
+        ),
+        Case(
+            "explain",
+            "{} tasks for 100 workers",
+            10,
+            lambda tasks: inputs.assignment(100, tasks),
+            "output/it",
+            RECORD,
+        ),
+        Case("report", PARTS, 100, inputs.services, "output/it", RECORD),
+        Case(
+            "figure",
+            PARTS,
+            100,
+            inputs.services,
+            "output/it/seed{seed}-coalition-virtual/convergence.svg",
+            RECORD,
+        ),
+        Case("profile", PARTS, 100, inputs.services, "output/it", RECORD),
+        Case(
+            "serve",
+            "the list of {} runs",
+            30,
+            lambda _: inputs.services(10),
+            "--port 0",
+            "run it.yaml --no-charts --seeds {size}",
+        ),
+        Case("ask", "`lose --each zone`, {} pods", 200, cluster, "lose --each zone -f it.yaml"),
+        Case("ask", "`shrink`, {} pods", 50, cluster, "shrink -f it.yaml"),
+        Case("python", PARTS + ", `Scenario.run`", 100, inputs.services),
+    ]

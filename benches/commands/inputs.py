@@ -1,0 +1,165 @@
+"""Inputs of any size, generated from a seed. Scenarios are written as JSON, which is YAML too."""
+
+import random
+from typing import Any
+
+Document = dict[str, Any]
+
+PLACES = {"x": {"uniform": [0, 1000]}, "y": {"uniform": [0, 1000]}}
+
+
+def scenario(**sections: Any) -> Document:
+    """A scenario with these sections, and latencies from 1 to 10 ms."""
+    return {"version": 1, "name": "it", "network": {"latency": {"uniform": ["1ms", "10ms"]}}, **sections}
+
+
+def services(hosts: int, parts: int = 5, strategy: str = "coalition") -> Document:
+    """Parts with demands and conditions, on a small world of hosts."""
+    return scenario(
+        container={
+            "generate": {
+                "topology": "watts_strogatz",
+                "nodes": hosts,
+                "k": 4,
+                "rewire": 0.2,
+                "connected": True,
+            },
+            "attributes": {
+                "type": {"constant": "host"},
+                "zone": {"uniform_int": [0, 4]},
+                "cpu": {"uniform_int": [8, 64]},
+                "speed": {"uniform": [1.0, 10.0]},
+                "price": {"uniform": [1.0, 10.0]},
+            },
+        },
+        resources={"cpu": {}},
+        request={
+            "nodes": {"t": {"type": "part", "replicas": parts}},
+            "attributes": {"w": {"uniform": [0.0, 1.0]}, "cpu": {"uniform_int": [4, 16]}},
+        },
+        mapping={"part": "host"},
+        credits="20 + request.w * speed - (1 - request.w) * price",
+        conditions=[
+            {"share": {"nodes": ["t-1", "t-2"], "attribute": "zone"}},
+            {"diff": {"nodes": ["t-2", "t-3", "t-4"]}},
+        ],
+        bidding={"strategy": strategy},
+    )
+
+
+def services_with_paths(hosts: int) -> Document:
+    """The same for five parts, four edges between which need bandwidth."""
+    document = services(hosts)
+    document["container"]["edge_attributes"] = {"bw": {"uniform_int": [50, 100]}}
+    document["resources"]["bw"] = {"of": "edges"}
+    ends = [(1, 2), (1, 3), (1, 4), (3, 5)]
+    document["request"]["edges"] = [{"from": f"t-{a}", "to": f"t-{b}", "demand": {"bw": 5}} for a, b in ends]
+    return document
+
+
+def assignment(workers: int, tasks: int) -> Document:
+    """Each worker takes one task at most, the nearer the better."""
+    return scenario(
+        container={
+            "generate": {"topology": "random_regular", "nodes": workers, "degree": 4, "connected": True},
+            "attributes": {"type": {"constant": "worker"}, **PLACES},
+        },
+        request={"nodes": {"t": {"type": "task", "replicas": tasks}}, "attributes": PLACES},
+        mapping={"task": "worker"},
+        capacity=1,
+        credits="1500 - distance(x, y, request.x, request.y)",
+    )
+
+
+def robots(tasks: int) -> Document:
+    """Ten robots plan their routes by `cbba`."""
+    document = assignment(10, tasks)
+    del document["capacity"], document["credits"]
+    document["container"]["attributes"]["speed"] = {"constant": 30}
+    return {**document, "routes": {"discount": 0.99}, "bidding": {"strategy": "cbba"}}
+
+
+def highest_bid(nodes: int) -> Document:
+    """A ring agrees on who holds one request node."""
+    document = assignment(nodes, 1)
+    document["container"]["generate"] = {"topology": "ring", "nodes": nodes}
+    return {**document, "bidding": {"gossip_interval": "0ms"}}
+
+
+def jobs(count: int, strategy: str) -> Document:
+    """Ten jobs for each host arrive within 100 s, and run for 50 s on average."""
+    return scenario(
+        container={
+            "pools": {"host": {"count": count // 10, "cpu": 16}},
+            "generate": {"topology": "random_regular", "degree": 4},
+        },
+        resources={"cpu": {}},
+        workload={
+            "jobs": {"small": {"weight": 3, "demand": {"cpu": 1}}, "large": {"demand": {"cpu": 8}}},
+            "arrivals": {"rate": count / 100},
+            "lifetime": {"exponential": {"mean": "50s"}},
+            "until": {"jobs": count},
+        },
+        credits="best_fit",
+        bidding={"strategy": strategy},
+    )
+
+
+def waiting_graphs(count: int) -> Document:
+    """Jobs of two to five connected tasks arrive much faster than 20 hosts finish them, and may overtake."""
+    return scenario(
+        container={
+            "generate": {"topology": "random_regular", "nodes": 20, "degree": 4, "connected": True},
+            "attributes": {"cpu": {"constant": 50}},
+            "edge_attributes": {"bw": {"constant": 1000}},
+        },
+        resources={"cpu": {}, "bw": {"of": "edges"}},
+        workload={
+            "generate": {
+                "nodes": [2, 5],
+                "probability": 0.5,
+                "demand": {"cpu": {"uniform_int": [5, 20]}, "bw": {"uniform_int": [1, 20]}},
+            },
+            "apart": True,
+            "when_full": "wait",
+            "overtaking": True,
+            "arrivals": {"rate": 10},
+            "lifetime": {"exponential": {"mean": "100s"}},
+            "until": {"jobs": count},
+        },
+        bidding={"strategy": "central"},
+    )
+
+
+def cluster(pods: int, seed: int) -> Document:
+    """Kubernetes objects: for every ten pods one deployment, and one node in one of three zones."""
+    source = random.Random(seed)
+    items = []
+    for number in range(pods // 10):
+        name = f"n{number}"
+        labels = {"kubernetes.io/hostname": name, "topology.kubernetes.io/zone": f"z{number % 3}"}
+        status = {
+            "allocatable": {"cpu": "32", "memory": "128Gi", "pods": "110"},
+            "conditions": [{"type": "Ready", "status": "True"}],
+        }
+        items.append(
+            {
+                "apiVersion": "v1",
+                "kind": "Node",
+                "metadata": {"name": name, "labels": labels},
+                "status": status,
+            }
+        )
+
+        app = {"app": f"d{number}"}
+        requests = {"cpu": f"{source.randint(1, 30) * 100}m", "memory": f"{source.randint(1, 8)}Gi"}
+        pod = {"containers": [{"name": "main", "image": "app", "resources": {"requests": requests}}]}
+        spec = {
+            "replicas": 10,
+            "selector": {"matchLabels": app},
+            "template": {"metadata": {"labels": app}, "spec": pod},
+        }
+        items.append(
+            {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": app["app"]}, "spec": spec}
+        )
+    return {"apiVersion": "v1", "kind": "List", "items": items}
