@@ -48,10 +48,12 @@ pub mod grc;
 mod links;
 mod preemption;
 mod queue;
+mod sizes;
 mod waiting;
 
 pub use events::events;
 
+use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::sync::Arc;
@@ -82,6 +84,7 @@ use huddle_runtime::job_tracker::{JobTracker, full_capacities};
 use huddle_runtime::{Control, Progress, follow};
 use links::Links;
 use queue::Queue;
+use sizes::{Needs, Spare};
 use waiting::Line;
 
 /// The description of this scheduler, which plans can name as their strategy.
@@ -193,6 +196,8 @@ struct Central {
     instance: Arc<Instance>,
     scorer: Arc<Scorer>,
     shapes: Arc<[Shape]>,
+    /// For each kind of several tasks, what these need.
+    needs: Arc<[Option<Needs>]>,
     job_tracker: JobTracker,
     /// What nodes have free now, and what they have when nothing runs.
     free_capacities: Vec<FreeCapacity>,
@@ -277,6 +282,7 @@ impl Central {
             instance: Arc::clone(&plan.instance),
             scorer: scorer.into(),
             shapes: workload.kinds.iter().map(Shape::of).collect(),
+            needs: counted.kinds.iter().map(Needs::of).collect(),
             job_tracker: JobTracker::new(workload, container, &jobs),
             is_up: container.nodes().map(is_up).collect(),
             links: Links::new(container, timeline),
@@ -845,14 +851,27 @@ impl Central {
             self.tenants[place.node.index()].retain(|tenant| *tenant as usize != job);
         }
         self.return_places(kind, &places);
-        // With `overtaking`, a try takes time even if it fails, so none may be left out.
+        let spare = OnceCell::new();
         for stuck in self.queue.stuck() {
+            if self.is_ruled_out(stuck, &spare) {
+                continue;
+            }
+            // With `overtaking`, a try takes time even if it fails, so no other may be left out.
             if self.workload.overtaking
                 || places.iter().any(|place| self.may_gain(stuck, place.node))
             {
                 self.queue.set_free(stuck);
             }
         }
+    }
+
+    /// Whether a kind of several tasks cannot fit, by its size alone. `spare` remembers what nodes
+    /// have free, and must not outlast a change of that.
+    fn is_ruled_out(&self, kind: usize, spare: &OnceCell<Spare>) -> bool {
+        let spare = || spare.get_or_init(|| Spare::of(&self.free_capacities));
+        self.needs[kind]
+            .as_ref()
+            .is_some_and(|needs| needs.exceed(spare()))
     }
 
     /// Whether a kind that has found no capacity may find some now that a job has left this node.

@@ -4,6 +4,7 @@
 //! a cache would hold up that cache for ever, so such kinds have lines of their own. With
 //! `overtaking`, jobs wait in the [`Queue`](super::queue::Queue) instead.
 
+use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -194,8 +195,9 @@ impl Central {
 
     /// Starts the first job in the queue for which there is capacity; returns whether there is one.
     pub(super) fn start_next(&mut self) -> bool {
+        let spare = OnceCell::new();
         while let Some((job, kind)) = self.queue.next() {
-            if self.start(job as usize) {
+            if !self.is_ruled_out(kind, &spare) && self.start(job as usize) {
                 self.queue.pop(kind);
                 return true;
             }
