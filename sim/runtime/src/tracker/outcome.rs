@@ -13,6 +13,9 @@ use crate::error::RuntimeError;
 /// Search steps for the decisions of the sample at the end of a run, for each component.
 const FINAL_STEPS: u64 = 10 * 20_000_000;
 
+const SAMPLED: &str = "To search every passing view would take too long, so views were sampled. The \
+                       time of convergence may be too late, and reassignments may be missing.";
+
 /// What the nodes of a component believe at the end.
 struct Belief {
     leading_view: Stitching,
@@ -88,6 +91,9 @@ impl ViewTracker {
             Ending::Limit | Ending::Undelivered | Ending::Cancelled => Verdict::Exhausted,
         };
         let converged_at = (verdict == Verdict::Converged).then_some(self.last_view_change);
+        if converged_at.is_some() && self.samples.has_become_coarse() {
+            ended.warnings.push(SAMPLED.to_owned());
+        }
         self.add_messages(at, traffic.sent);
         let mut time_series = self.time_series(at);
         // Only now is it known whether an empty view is a result, and what the nodes that are not

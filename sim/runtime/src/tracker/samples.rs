@@ -47,6 +47,11 @@ impl Samples {
         self.interval.max(self.kept_every)
     }
 
+    /// Whether a container that is usually sampled at every change is not any more.
+    pub fn has_become_coarse(&self) -> bool {
+        self.is_exact && self.interval > 0
+    }
+
     pub fn last_at(&self) -> Option<Nanos> {
         self.samples.last().map(|last| last.at)
     }

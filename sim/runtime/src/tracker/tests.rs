@@ -291,7 +291,8 @@ fn passing_views_of_a_small_container_share_one_budget_and_the_last_is_decided()
             tracker.sample(at, Traffic::default(), &mut decide).unwrap();
         }
     }
-    tracker.finish(silent(50_000_000), &mut decide).unwrap();
+    let outcome = tracker.finish(silent(50_000_000), &mut decide).unwrap();
+    assert!(outcome.warnings[0].contains("views were sampled"));
     assert!(decided.len() < 40, "{} decisions", decided.len());
     assert_eq!(decided[..10], (1..=10).collect_vec());
     assert_eq!(decided.last(), Some(&5_000));
