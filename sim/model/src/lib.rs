@@ -37,6 +37,7 @@ mod expression;
 mod gap;
 pub mod grouping;
 mod id;
+pub mod interruption;
 pub mod job;
 mod link;
 mod link_cost;

@@ -94,7 +94,8 @@ pub struct Solution {
 /// request nodes, then the most that are not optional, then the highest welfare.
 ///
 /// A step is one look at one bid, and takes about ten nanoseconds. The set-up and a few passes
-/// over the bids and edges count towards `budget`, but are made even if they exceed it.
+/// over the bids and edges count towards `budget`, but are made even if they exceed it. A search
+/// with more than the default budget also ends at an [interruption](huddle_model::interruption).
 ///
 /// Of equally good choices, the one with the lowest nodes in the order of the items is taken, if
 /// the items are few and a small part of the budget suffices to find it. But if edges have demands,
@@ -114,7 +115,8 @@ pub fn search(problem: &Problem, budget: u64) -> Solution {
     for (position, part) in parts.iter().enumerate() {
         // Small parts come first, and leave to the large ones what they do not need.
         let parts_left = (parts.len() - position) as u64;
-        let mut share = Budget::new(budget.saturating_sub(steps) / parts_left);
+        let mut share = Budget::new(budget.saturating_sub(steps) / parts_left)
+            .interruptible(budget > DEFAULT_BUDGET);
         let component = Component::compile(problem, &network, part, &ends);
         let solved = solve::solve(&component, &mut share);
 

@@ -8,6 +8,7 @@ use huddle_agent::{AnyJobProtocol, AnyStrategy, Hints, Inspect, JobProtocol};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::model::Instance;
+use huddle_problem::model::interruption;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Auction, Bidding, Plan, RuntimeKind, Transport};
@@ -232,6 +233,23 @@ impl Registry {
             let (outcome, _) = self.run_with_clients(run, Vec::new(), observer, control)?;
             return Ok(outcome);
         }
+        if control.peers().is_some() {
+            // Checkpoints and other processes rely on whole steps.
+            return self.bid_on_request(run, observer, control);
+        }
+        let bid = || self.bid_on_request(run, observer, control);
+        let mut outcome = interruption::with_flag(Some(control.cancel_flag()), bid)?;
+        outcome.partial |= control.is_cancelled();
+        Ok(outcome)
+    }
+
+    fn bid_on_request(
+        &self,
+        run: &Arc<Run>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        let plan = &run.plan;
         let ForRequests { make, fast_path } = self.registered(plan)?;
         if let Some(fast_path) = fast_path
             && plan.run.runtime == RuntimeKind::Virtual

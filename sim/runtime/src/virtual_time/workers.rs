@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::{self, Scope};
 
+use huddle_problem::model::interruption;
 use parking_lot::Mutex;
 
 type Job<'scope> = Arc<dyn Fn() + Send + Sync + 'scope>;
@@ -28,8 +29,9 @@ impl<'scope> Workers<'scope> {
                     }
                 }
             };
+            let flag = interruption::flag();
             thread::Builder::new()
-                .spawn_scoped(scope, work)
+                .spawn_scoped(scope, || interruption::with_flag(flag, work))
                 .ok()
                 .map(|_| (give, results))
         };

@@ -1,8 +1,10 @@
 //! Assignment problems: linear, generalised, and of many replicas.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
-use huddle_model::Composition;
+use huddle_model::{Composition, interruption};
 
 use crate::case::{Case, Dice, Task, capacity, credits};
 
@@ -51,6 +53,21 @@ fn the_steps_for_replicas_are_linear_in_their_number() {
         );
         assert!(solution.steps < 10 * replicas as u64, "{}", solution.steps);
     }
+}
+
+#[test]
+fn only_a_raised_budget_ends_when_the_run_is_cancelled() {
+    // Far too many tasks for equal nodes: no bound proves how many fit.
+    let mut case = planted(12, 60, false, 0, 1);
+    case.tasks.extend(planted(12, 30, false, 0, 2).tasks);
+    let cancelled = || Some(Arc::new(AtomicBool::new(true)));
+    let plain = case.solve_within(1_000_000);
+    assert!(plain.gap.is_some());
+    let within = |budget| interruption::with_flag(cancelled(), || case.solve_within(budget));
+    assert_eq!(within(1_000_000), plain);
+    let interrupted = within(1 << 40);
+    assert!(interrupted.steps < 2_000_000, "{}", interrupted.steps);
+    assert!(interrupted.gap.is_some());
 }
 
 /// A problem in which the tasks fit if they are dealt to the nodes in turn, with `slack` percent to
