@@ -31,6 +31,7 @@ mod losses;
 mod neighbours;
 mod network;
 mod promises;
+mod quorums;
 
 use std::borrow::Cow;
 

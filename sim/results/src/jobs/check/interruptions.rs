@@ -12,6 +12,10 @@ use crate::invariant::Status;
 
 impl Checker<'_> {
     pub(super) fn stays_put(&self) -> Status {
+        if let Some(node) = self.node_with_wrong_quorum() {
+            let name = self.name(node);
+            return Status::Violated(format!("the quorum of {name} is not the promised one"));
+        }
         let mut status = Status::Holds;
         let by_job = self
             .outcome

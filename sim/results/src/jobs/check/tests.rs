@@ -193,3 +193,20 @@ fn a_job_may_leave_its_nodes_only_if_one_of_them_fails() {
     let is_noticed = |node| broken(&with_crash(node), moved).contains(&"stays_put".to_owned());
     assert!(is_noticed(other.expect("there are three")) && !is_noticed(place));
 }
+
+#[test]
+fn a_declared_quorum_that_leaves_out_its_node_or_has_too_few_members_is_noticed() {
+    let plan = with_crash(ContainerId(0));
+    let outcome = central::run(&plan, 1, &Control::default()).unwrap();
+    let stays_put = |quorum_of_a: &[u32]| {
+        let mut run = oracle(&plan);
+        let quorums = [quorum_of_a, &[0, 1, 2], &[0, 1, 2]];
+        let members = |quorum: &[u32]| quorum.iter().copied().map(ContainerId).collect();
+        run.protocol.quorums = quorums.map(members).into();
+        let found = invariants(&run, outcome.jobs(), Nanos::MAX, true);
+        found.iter().find(|it| it.name == "stays_put").unwrap().ok
+    };
+    assert_eq!(stays_put(&[0, 1, 2]), Some(true));
+    assert_eq!(stays_put(&[1, 2]), Some(false));
+    assert_eq!(stays_put(&[0, 1, 1]), Some(false));
+}
