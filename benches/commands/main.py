@@ -176,7 +176,7 @@ def main() -> int:
         "--repetitions", type=int, default=REPETITIONS, help="the most runs of a short measurement"
     )
     parser.add_argument(
-        "--limit", type=float, default=30, help="the seconds after which a command is stopped"
+        "--limit", type=float, default=60, help="the seconds after which a command is stopped"
     )
     selection = parser.add_mutually_exclusive_group()
     selection.add_argument("--only", default="", help="a regular expression for the rows to measure")
