@@ -15,6 +15,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
+use huddle_screen::{table, wording, wrap};
 use huddle_sim::plan::Plan;
 use huddle_sim::results::experiment::StudySummary;
 use huddle_sim::scenario::shell;
@@ -34,9 +35,6 @@ mod options;
 mod own;
 mod pipeline;
 mod progress;
-mod table;
-mod wording;
-mod wrap;
 
 pub use caller::Caller;
 pub use commands::command_line;

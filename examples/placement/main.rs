@@ -17,7 +17,7 @@ use std::process::ExitCode;
 use clap::Parser;
 use huddle_sim::Registry;
 use huddle_sim::learning::{Evolution, Learner, Training};
-use huddle_sim::metric::{self, Metrics};
+use huddle_sim::metric::Metrics;
 use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{Lines, Panel, Places, Point, Series, StudyChart, Words};
 use huddle_sim::results::expectation::Judge;
@@ -224,7 +224,7 @@ impl Study {
                     &Control::default(),
                 )
             });
-            each.map(|found| Ok(metric::read(&found?)))
+            each.map(|found| Ok(registry.facets().metrics().read(&found?)))
                 .collect::<io::Result<Vec<Metrics>>>()
         };
         let runs = in_parallel(draws, run)?;

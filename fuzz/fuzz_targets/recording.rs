@@ -9,9 +9,10 @@ use std::{fs, panic};
 
 use huddle_fuzz::{seed, shipped};
 use huddle_sim::Registry;
+use huddle_sim::facets::Facets;
+use huddle_sim::facets::views::explanation::{Explainer, Settings};
 use huddle_sim::plan::{Plan, RecordLevel};
 use huddle_sim::record::{EventFormat, Measured, Recording, RunFolder};
-use huddle_sim::results::explanation::{Explainer, Settings};
 use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 use libfuzzer_sys::fuzz_target;
@@ -35,7 +36,7 @@ fuzz_target!(init: start(), |data: &[u8]| {
     let choice = usize::from(*choice) % FILES.len();
     let folder = &FOLDERS[choice];
     fs::write(folder.join(FILES[choice]), bytes).expect("the folder can be written to");
-    match Recording::read(folder) {
+    match Facets::default().read(folder) {
         Ok(recording) => explain(&recording),
         Err(error) => assert!(!error.reason.to_string().is_empty()),
     }

@@ -33,8 +33,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
+use huddle_scenario::Specs;
 use itertools::Itertools;
 
 use crate::directory::{Directory, NodeBoundPods, Owner};
@@ -101,14 +101,10 @@ impl Source {
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
-pub fn adopt(
-    sources: &[Source],
-    name: &str,
-    strategies: &[StrategySpec],
-) -> Result<Converted, Diagnostics> {
+pub fn adopt(sources: &[Source], name: &str, specs: &Specs) -> Result<Converted, Diagnostics> {
     convert(sources, name, Interest::Waiting(""))?
         .0
-        .checked(strategies)
+        .checked(specs)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the
@@ -120,10 +116,10 @@ pub fn read(
     sources: &[Source],
     name: &str,
     interest: Interest,
-    strategies: &[StrategySpec],
+    specs: &Specs,
 ) -> Result<(Plan, Directory), Diagnostics> {
     let (Converted { text, warnings }, directory) = convert(sources, name, interest)?;
-    let mut plan = writing::read_back(&text, strategies)?;
+    let mut plan = writing::read_back(&text, specs)?;
     // The answer says which labels are missing.
     plan.warnings
         .retain(|warning| !warning.contains(NO_ATTRIBUTE));

@@ -205,10 +205,7 @@ impl<'a> Cluster<'a> {
     /// # Errors
     /// [`Error::NoWorkload`] if the plan has no jobs of its own.
     pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> Result<Self, Error> {
-        let own = plan
-            .jobs()
-            .filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
-        let Some(workload) = own.map(|jobs| &jobs.workload) else {
+        let (Some(workload), []) = (plan.workload(), &*plan.work.extensions) else {
             return Err(Error::NoWorkload);
         };
         let jobs = workload

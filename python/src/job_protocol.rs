@@ -34,14 +34,15 @@ pub struct Worker {
 
 /// Refuses the plans that need an input for which a `JobNode` has no method.
 pub fn supports(plan: &Plan, _workload: &Workload) -> Result<(), Unsupported> {
-    if plan.frameworks().is_empty() {
+    let Some(clients) = plan.clients() else {
         return Ok(());
-    }
+    };
     Err(Unsupported::Custom {
-        field: "frameworks",
-        reason:
-            "a class in Python is not told when a framework withdraws a job; use `contract_net`"
-                .into(),
+        field: clients.field,
+        reason: format!(
+            "a class in Python is not told when a {} withdraws a job; use `contract_net`",
+            clients.noun
+        ),
     })
 }
 

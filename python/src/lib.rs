@@ -22,10 +22,11 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use huddle::{Caller, Failure, Registration};
+use huddle_sim::facets::Facets;
 use huddle_sim::model::{Container, Request, Value};
 use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds};
 use huddle_sim::plan::SECOND;
-use huddle_sim::record::{GraphRecord, Recording};
+use huddle_sim::record::GraphRecord;
 use huddle_sim::report::charts::{Chart, draw_all};
 use huddle_sim::{Registry, solver};
 use pyo3::call::PyCallArgs;
@@ -202,12 +203,14 @@ fn draw_charts(py: Python<'_>, folder: PathBuf) -> PyResult<()> {
         let file = folder.join(chart.name());
         file.with_extension("svg").exists() || file.with_extension("png").exists()
     };
-    if Chart::ALL.iter().any(is_drawn) {
+    let mut charts = Facets::default().all().flat_map(|facet| facet.charts());
+    if charts.any(is_drawn) {
         return Ok(());
     }
     py.detach(|| {
-        let recording =
-            Recording::read(&folder).map_err(|error| PyValueError::new_err(error.to_string()))?;
+        let recording = Facets::default()
+            .read(&folder)
+            .map_err(|error| PyValueError::new_err(error.to_string()))?;
         let charts =
             draw_all(&recording, &folder).map_err(|error| PyOSError::new_err(error.to_string()))?;
         Ok(huddle_sim::record::Manifest::add(&folder, &charts)?)

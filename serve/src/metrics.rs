@@ -8,7 +8,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use huddle_sim::metric;
+use huddle_sim::facets::Facets;
 use prometheus_client::encoding::text::encode;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -163,7 +163,12 @@ impl Metrics {
             Unit::Seconds,
             self.time,
         );
-        let about = |key: &str| metric::find(key).map_or("", |metric| metric.about);
+        let about = |key: &str| {
+            Facets::default()
+                .metrics()
+                .find(key)
+                .map_or("", |metric| metric.about)
+        };
         registry.register("messages", about("messages"), self.messages);
         let ratio = || Unit::Other("ratio".to_owned());
         registry.register_with_unit("agreement", about("agreement"), ratio(), self.agreement);

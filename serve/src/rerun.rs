@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use huddle_sim::Registry;
+use huddle_sim::facets::Facets;
 use huddle_sim::plan::RuntimeKind;
 use huddle_sim::record::Recording;
 use huddle_sim::recorder::{Recorder, default_level};
@@ -19,14 +20,16 @@ use super::refusal::Refusal;
 
 /// The page of the run with this number, of the study in a folder.
 pub fn page(folder: &Path, number: u64) -> Result<String, Refusal> {
-    let study = StoredStudy::read(folder, MAX_RUNS).map_err(Refusal::invalid)?;
+    let study = StoredStudy::read(folder, Facets::default(), MAX_RUNS).map_err(Refusal::invalid)?;
     let Some(row) = study.runs.iter().find(|row| row.run == number) else {
         return Err(Refusal::invalid(format!("The study has no run {number}.")));
     };
     let recipe = study.recipe.as_ref();
     let recorded = recipe.and_then(|recipe| recipe.folder(number));
     let recording = match recorded {
-        Some(name) => Recording::read(&folder.with_file_name(name)).map_err(Refusal::invalid)?,
+        Some(name) => Facets::default()
+            .read(&folder.with_file_name(name))
+            .map_err(Refusal::invalid)?,
         None => {
             let rerun = recipe.and_then(|recipe| recipe.rerun(number, row.seed));
             let Some(rerun) = rerun.filter(Rerun::is_built_in_strategy) else {
@@ -75,12 +78,14 @@ fn record(rerun: &Rerun, seed: u64) -> Result<Recording, Refusal> {
         .run(&plan, seed, &Arc::new(Judge::new(&plan)))
         .and_then(|finished| finished.save(&plan, seed))
         .map_err(Refusal::invalid)?;
-    Recording::read(&saved.folder).map_err(Refusal::system)
+    Facets::default()
+        .read(&saved.folder)
+        .map_err(Refusal::system)
 }
 
 /// Whether a recording has the verdict and the metrics of a row. Only the row knows the optimum.
 fn is_run_of(row: &StoredRun, metrics: &[String], recording: &Recording) -> bool {
-    let again = Run::of(&json!(recording.summary), metrics);
+    let again = Run::of(&json!(recording.summary), metrics, Facets::default());
     let mut pairs = row.values.iter().zip(again.values);
     again.verdict == row.verdict
         && pairs.all(|(before, now)| {

@@ -16,13 +16,15 @@ use actix_web::web::{
 use actix_web::{HttpRequest, HttpResponse, ResponseError, guard};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
+use huddle_sim::facets::Facets;
+use huddle_sim::facets::jobs::results::auctions;
 use huddle_sim::plan::RuntimeKind;
 use huddle_sim::profile::perf::GZIP;
 use huddle_sim::record::{Measured, Recording, Summary};
 use huddle_sim::report::page::comparison::{self, CompareError, MAX_RUNS};
 use huddle_sim::report::page::study::Links;
 use huddle_sim::report::page::{self, Live, Module, Sheet, served};
-use huddle_sim::results::{RunWriter, auctions, summarise};
+use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides, source};
 use itertools::Itertools;
@@ -308,7 +310,7 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Response {
             let text = source::read_text_up_to(&file, MAX_REPORT_BYTES);
             return Ok(text.map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?);
         }
-        let mut recording = Recording::read(&folder).map_err(Refusal::invalid)?;
+        let mut recording = Facets::default().read(&folder).map_err(Refusal::invalid)?;
         if let Some(job) = query.auction {
             trace_auction(&folder, job, &mut recording)?;
         }
@@ -346,11 +348,8 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
     // Reading JSON can change the last bit of a number, so the new summary is written and read,
     // too.
     let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
-    if serde_json::from_str::<Summary>(&again)
-        .map_err(Refusal::system)?
-        .placed
-        != recording.summary.placed
-    {
+    let again: Summary = serde_json::from_str(&again).map_err(Refusal::system)?;
+    if again.jobs != recording.summary.jobs || again.sections != recording.summary.sections {
         return Err(Refusal::invalid(
             "The run went differently this time. Huddle, or a file that the scenario names, has \
              changed since it was recorded.",

@@ -9,14 +9,14 @@ use std::thread::{self, JoinHandle};
 use std::time::Instant;
 
 use huddle_sim::Registry;
-use huddle_sim::outcome::Placed;
+use huddle_sim::facets::views::chart::headline::Headline;
+use huddle_sim::facets::views::explanation::Unstitched;
+use huddle_sim::facets::views::page::history::History;
 use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{Recording, TimeSeriesRecord};
 use huddle_sim::recorder::{Recorder, default_level, run_name};
-use huddle_sim::report::page::{Headline, History};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
-use huddle_sim::results::explanation::Unstitched;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::follow::{Follower, JobsSnapshot};
 use parking_lot::Mutex;
@@ -170,7 +170,7 @@ impl RunHandle {
             Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         let outcome = &finished.outcome;
         let mut series = None;
-        if let Placed::Request(request) = &outcome.placed {
+        if let Some(request) = &outcome.request {
             let series =
                 series.insert(TimeSeriesRecord::of(&request.problem, &request.time_series));
             let now = Now {
@@ -297,10 +297,10 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has entities and no jobs. All their trajectories are computed at once, so there is
+/// Whether a run has no jobs, but only the protocol beside them. That is computed at once, so there is
 /// nothing to follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
-    plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
+    plan.work.side_protocol.is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
 }
 
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.
@@ -315,7 +315,6 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "runtime": plan.run.runtime.name(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves(plan),
         "has_jobs": plan.workload().is_some(),
-        "has_frameworks": !plan.frameworks().is_empty(),
         "only_moves": only_moves(plan),
     })
 }

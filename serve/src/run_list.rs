@@ -11,8 +11,10 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use actix_web::http::StatusCode;
+use huddle_sim::facets::Facets;
+use huddle_sim::facets::jobs::JobRole;
+use huddle_sim::record::Summary;
 use huddle_sim::record::jobs::JobsSummary;
-use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::results::experiment::StudySummary;
 use parking_lot::Mutex;
 use serde::Serialize;
@@ -187,25 +189,28 @@ pub fn id(all: &Path, folder: &Path) -> String {
 
 /// A run and its result, as the list and the live page show them.
 pub fn describe(summary: &Summary) -> Json {
-    let mut run = match &summary.placed {
-        PlacedSummary::Request(request) => json!({
-            "complete": request.complete,
-            "valid": request.valid,
-            "stitched": request.stitching.len(),
-            "requests": request.request_nodes,
-            "welfare": request.welfare,
-        }),
-        PlacedSummary::Jobs(jobs) => json!({
-            "sound": summary.has_no_violations(),
-            "arrived": jobs.counts.arrived,
-            "refused": jobs.counts.refused,
-            "lost": jobs.counts.lost,
-            "waiting": jobs.counts.waiting,
-            "allocated": allocated(jobs),
-            "has_frameworks": !jobs.frameworks.is_empty(),
-            "failed_jobs": failed_jobs(jobs),
-        }),
-    };
+    let mut run = json!({});
+    if let Some(request) = &summary.request {
+        run["complete"] = json!(request.complete);
+        run["valid"] = json!(request.valid);
+        run["stitched"] = json!(request.stitching.len());
+        run["requests"] = json!(request.request_nodes);
+        run["welfare"] = json!(request.welfare);
+    }
+    if let Some(jobs) = &summary.jobs {
+        let role = Facets::default().job_role(summary);
+        run["sound"] = json!(summary.has_no_violations());
+        run["arrived"] = json!(jobs.counts.arrived);
+        run["refused"] = json!(jobs.counts.refused);
+        run["lost"] = json!(jobs.counts.lost);
+        run["waiting"] = json!(jobs.counts.waiting);
+        run["allocated"] = json!(allocated(jobs));
+        run["job_noun"] = json!(role.noun());
+        run["failed_jobs"] = match role {
+            JobRole::OfClients { failed, .. } => json!(failed),
+            JobRole::Own | JobRole::Absent => json!(0),
+        };
+    }
     run["scenario"] = json!(summary.scenario);
     // As text, because numbers in a script are not exact enough for all seeds.
     run["seed"] = json!(summary.seed.to_string());
@@ -229,12 +234,4 @@ fn allocated(jobs: &JobsSummary) -> Vec<Json> {
         .iter()
         .map(|(resource, share)| json!({"resource": resource, "share": share}))
         .collect()
-}
-
-/// The jobs of all frameworks that were refused or lost.
-fn failed_jobs(jobs: &JobsSummary) -> u64 {
-    jobs.frameworks
-        .values()
-        .map(|framework| framework.jobs.refused + framework.jobs.lost)
-        .sum()
 }

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use huddle_sim::facets::views::chart::headline::Headline;
 use huddle_sim::plan::Nanos;
 use huddle_sim::record::Summary;
-use huddle_sim::report::page::Headline;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 

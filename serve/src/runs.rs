@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use huddle_sim::Registry;
+use huddle_sim::facets::Facets;
 use huddle_sim::model::Container;
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::scenario::{self, Overrides};
@@ -220,8 +221,7 @@ impl Runs {
 fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let container = &plan.instance.container;
     let seed = plan.run.seed;
-    let frameworks = plan.frameworks().iter().enumerate();
-    let lists = frameworks.map(|(number, framework)| framework.jobs(number, container, seed));
+    let lists = Facets::used_by(plan).map(|facet| facet.jobs(plan, seed));
     let own = workload.jobs(container, seed);
     let in_queue = time_in_queue(workload, &own, container);
     let jobs = lists.chain([own]).flatten();

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A [`plan::Plan`] is made from YAML by [`scenario`] or by hand, run by
-//! [`Registry::run`](runtime::Registry::run) with the strategy and the runtime that it names, and
+//! [`Registry::run`] with the strategy and the runtime that it names, and
 //! ends in an [`outcome::Outcome`]:
 //!
 //! ```
@@ -29,13 +29,15 @@
 #![forbid(unsafe_code)]
 
 pub mod recorder;
-mod registry;
 
 pub use huddle_agent as agent;
+pub use huddle_chart as chart;
+pub use huddle_facets as facets;
+pub use huddle_facets::{Registry, frameworks as framework, handovers as mobility};
 pub use huddle_learning as learning;
 pub use huddle_problem::{
-    diagnostic, event, faults, framework, metric, mobility, model, outcome, parameter, plan,
-    random, run, wording, workload,
+    diagnostic, event, faults, metric, model, outcome, parameter, plan, random, run, sections,
+    wording, workload,
 };
 pub use huddle_profile as profile;
 pub use huddle_record as record;
@@ -43,8 +45,8 @@ pub use huddle_refusals as refusals;
 pub use huddle_report as report;
 pub use huddle_results as results;
 pub use huddle_scenario as scenario;
+pub use huddle_screen as screen;
 pub use huddle_solver as solver;
-pub use registry::Registry;
 
 /// What drives a run: simulated time, live actors, the model checker and the oracle.
 pub mod runtime {

@@ -18,16 +18,17 @@ use std::time::Instant;
 
 use crate::Registry;
 use crate::event::Observer;
+use crate::facets::Facets;
+use crate::facets::views::invariant::{self, Invariants};
 use crate::model::Instance;
-use crate::outcome::{Outcome, Placed};
+use crate::outcome::Outcome;
 use crate::parameter::StrategySpec;
 use crate::plan::{Plan, RecordLevel};
 use crate::record::InvariantSummary;
 use crate::record::file::write_file;
-use crate::record::{Change, Disruption, EventFormat, Measured, Recording, RunFolder, Summary};
+use crate::record::{Change, Disruption, EventFormat, Measured, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
-use crate::results::invariant::{self, Invariants};
 use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::schedule::{Replay, StepKind};
 use crate::runtime::{Control, RuntimeError};
@@ -254,7 +255,7 @@ impl FinishedRun {
         summary.disruptions.extend(disruptions);
         summary.invariants.extend(not_checked);
         // Only the time series shows the optimum.
-        if let Placed::Request(request) = &outcome.placed
+        if let Some(request) = &outcome.request
             && writer.level() >= RecordLevel::Metrics
         {
             writer.optimum = judge.known_optimum(plan, request);
@@ -264,13 +265,13 @@ impl FinishedRun {
             folder.mark_interrupted();
         }
         let drawn = if charts {
-            draw(folder.path())?
+            draw(folder.path(), Facets::of(&plan.sections))?
         } else {
             Vec::new()
         };
-        let problem = match outcome.placed {
-            Placed::Request(request) => request.problem,
-            Placed::Jobs(_) => Arc::clone(&plan.instance),
+        let problem = match outcome.request {
+            Some(request) => request.problem,
+            None => Arc::clone(&plan.instance),
         };
         let has_replaced = folder.target().exists();
         let folder = folder.commit()?;
@@ -291,9 +292,9 @@ impl FinishedRun {
 
 /// Draws the charts and the page from the files just written, as `huddle report` does later.
 /// Returns the files of the charts.
-fn draw(folder: &Path) -> io::Result<Vec<PathBuf>> {
+fn draw(folder: &Path, facets: Facets) -> io::Result<Vec<PathBuf>> {
     let started = Instant::now();
-    let recording = Recording::read(folder).map_err(io::Error::other)?;
+    let recording = facets.read(folder).map_err(io::Error::other)?;
     let charts = draw_all(&recording, folder).map_err(io::Error::other)?;
     tracing::info!(files = charts.len(), took = ?started.elapsed(), "charts drawn");
     let started = Instant::now();

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::builder::TypedValueParser;
+use huddle_sim::facets::{Facets, Purpose};
 use huddle_sim::plan::{Expectations, Plan, RecordLevel, RuntimeKind};
-use huddle_sim::record::{Recording, RunFolder};
+use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{Recorder, folder_name};
 use huddle_sim::report::page::comparison::{self, Compared};
 use huddle_sim::report::study::draw_candidates;
@@ -287,15 +288,12 @@ impl Arguments {
         else {
             bail!("some of these scenarios have a request, others jobs; compare them separately");
         };
-        let only_moves = |plan: &Plan| {
-            plan.workload()
-                .is_some_and(|workload| workload.kinds.is_empty())
-        };
-        ensure!(
-            !self.vary.is_empty() || !plans.clone().any(only_moves),
-            "entities without jobs move alike under every strategy; compare values of a field, as \
-             in --vary clusters.hysteresis=0m,200m"
-        );
+        let refusal = |plan| Facets::refusal(plan, Purpose::ComparingStrategies);
+        if self.vary.is_empty()
+            && let Some(why) = plans.clone().find_map(refusal)
+        {
+            bail!("{why}");
+        }
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
             with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS }, strategies)
@@ -532,7 +530,9 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
         let saved = recorder
             .run(&plan, seed, &Arc::new(Judge::new(&plan)))?
             .save(&plan, seed)?;
-        let recording = Recording::read_outline(&saved.folder).map_err(Failure::system)?;
+        let recording = Facets::default()
+            .read_outline(&saved.folder)
+            .map_err(Failure::system)?;
         Ok(Compared {
             name: study.values(variant).join(", "),
             recording,

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use huddle_sim::agent::strategy::QRouting;
+use huddle_sim::facets::jobs::results::repeats;
+use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::record::{FormatVersion, Measured, Recording, Summary};
-use huddle_sim::results::explanation::{ExplainError, Explainer, Mismatch, Settings};
-use huddle_sim::results::{RunWriter, repeats, summarise};
+use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 
 use crate::console::{self, Console, json_line};

@@ -3,8 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use huddle_sim::facets::views::chart::CONVERGENCE;
 use huddle_sim::record::{FormatVersion, Recording, Summary};
-use huddle_sim::report::charts::{Chart, Panel, convergence_for_print};
+use huddle_sim::report::charts::{Panel, convergence_for_print};
 use huddle_sim::report::figure::Figure;
 use huddle_sim::report::study::{Markup, Paper, PaperError};
 use itertools::Itertools;
@@ -244,7 +245,7 @@ fn check_replaces(file: &Path) -> Result<(), Failure> {
 
 /// Whether a file is the convergence chart of a run, with its recording beside it.
 fn is_convergence(file: &Path) -> bool {
-    file.file_stem() == Some(Chart::Convergence.name().as_ref())
+    file.file_stem() == Some(CONVERGENCE.name().as_ref())
         && file.with_file_name(Summary::FILE_NAME).is_file()
 }
 
@@ -262,7 +263,7 @@ fn of_convergence(arguments: &Arguments, file: &Path) -> Result<Output, Failure>
         };
         panels.push(panel);
     }
-    let name = std::iter::once(Chart::Convergence.name())
+    let name = std::iter::once(CONVERGENCE.name())
         .chain(panels.iter().map(|panel| panel.name()))
         .join("-");
     if panels.is_empty() {

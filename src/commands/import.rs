@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use huddle_kubernetes::import::{self as kubernetes, Source};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
-use huddle_sim::parameter::StrategySpec;
+use huddle_sim::scenario::Specs;
 use huddle_sim::scenario::gap::{self, Sense};
 use huddle_sim::scenario::graph_stitcher::{self, Converted, Files};
 use huddle_sim::scenario::source::{self, streams};
@@ -151,7 +151,7 @@ fn convert_assignment(
     number: Option<NonZeroUsize>,
     sense: Sense,
     name: &str,
-    strategies: &[StrategySpec],
+    strategies: &Specs,
 ) -> Result<Converted, Failure> {
     let problems = gap::parse(&source.text, &source.file)?;
     let file = source.file.display();

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Instant;
 
+use huddle_sim::facets::{Facets, Purpose};
 use huddle_sim::learning::{Evolution, Learner, Training, reward_in_words};
 use huddle_sim::metric::Unit;
 use huddle_sim::results::experiment::{Difference, change, holm};
@@ -157,17 +158,8 @@ pub fn learn(
         chain([credits], assignments).collect(),
         strategies,
     )?;
-    if !plan.frameworks().is_empty() {
-        bail!(
-            "{} has frameworks; bids can only be learned for the jobs of a top-level `workload`",
-            file.display()
-        );
-    }
-    if plan.mobility().is_some() {
-        bail!(
-            "{} has entities, which episodes leave out; learn from a scenario without them",
-            file.display()
-        );
+    if let Some(why) = Facets::refusal(&plan, Purpose::Learning) {
+        bail!("{} {why}", file.display());
     }
     let Some(workload) = plan
         .workload()

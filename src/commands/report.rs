@@ -4,7 +4,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use huddle_sim::record::{Recording, Summary};
+use huddle_sim::facets::Facets;
+use huddle_sim::record::Summary;
 use huddle_sim::report::page;
 use huddle_sim::report::page::comparison::{self, CompareError, MAX_RUNS};
 use huddle_sim::report::page::study::Links;
@@ -78,7 +79,7 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     }
     let runs: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).try_collect()?;
     let file = if let [run] = &runs[..] {
-        let html = page::html(&Recording::read(run).map_err(Failure::input)?);
+        let html = page::html(&Facets::default().read(run).map_err(Failure::input)?);
         output.write(&html, run.join(page::FILE_NAME))?
     } else {
         let (folder, names) = common_folder(&runs, output.file.is_some())?;

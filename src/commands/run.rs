@@ -1,8 +1,6 @@
 //! `huddle run`: runs scenarios, records them, and prints the results.
 
-mod jobs;
 mod processes;
-mod request;
 mod screen;
 
 use std::collections::BTreeMap;
@@ -10,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
+use huddle_sim::facets::{Facets, Purpose};
 use huddle_sim::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{EventFormat, RunFolder, TimeSeriesRecord};
 use huddle_sim::recorder::{
@@ -35,7 +34,6 @@ use crate::own::Strategies;
 use crate::pipeline::{Pipeline, last_seed};
 
 use processes::{Division, ProcessGroup};
-pub use request::{cycle_rows, quality};
 
 pub const HELP: &str = "\
 Examples:
@@ -159,14 +157,12 @@ pub fn run(
         " and have the same seed, strategy and runtime",
     )?;
     for (file, plan) in &plans {
-        ensure!(
-            !wants_events
-                || plan.mobility().is_none()
-                || plan.workload().is_some_and(|it| !it.kinds.is_empty()),
-            "{}: entities without jobs have no events, since those of elections are not recorded; \
-             leave out --record-format, --record-node and --record-sample",
-            file.display()
-        );
+        if wants_events && let Some(why) = Facets::refusal(plan, Purpose::RecordingEvents) {
+            bail!(
+                "{}: {why}; leave out --record-format, --record-node and --record-sample",
+                file.display()
+            );
+        }
         Scope::named(&plan.instance.container, &arguments.record_node)
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
@@ -399,7 +395,7 @@ fn read_schedule(file: &Path, plans: &mut [(PathBuf, Plan)]) -> Result<(Replay, 
     };
     ensure!(
         plan.jobs().is_none(),
-        "--schedule replays the bidding on a request, but no jobs or elections"
+        "--schedule replays the bidding on a request, but no jobs"
     );
     // The schedule takes the place of seeds and of the runtime.
     plan.run.runtime = RuntimeKind::Virtual;

@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use huddle_sim::Registry;
 use huddle_sim::results::experiment::STUDY;
-use huddle_sim::scenario::{SCENARIO, format};
+use huddle_sim::scenario::format;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
@@ -55,8 +55,9 @@ enum SchemaFormat {
 
 /// Prints the description.
 pub fn schema(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
+    let specs = Registry::default().specs();
     let (root, strategies) = match arguments.what {
-        What::Scenario => (&SCENARIO, Registry::default().specs()),
+        What::Scenario => (specs.format.scenario, specs.strategies),
         What::Study => (&STUDY, Vec::new()),
     };
     let text = match arguments.format {

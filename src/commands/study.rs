@@ -3,7 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use huddle_sim::metric::{self, Unit};
+use huddle_sim::facets::Facets;
+use huddle_sim::facets::views::screen::{cycle_rows, quality};
+use huddle_sim::metric::Unit;
 use huddle_sim::record::RunFolder;
 use huddle_sim::report::page::{self, study::Links};
 use huddle_sim::report::study::draw_study;
@@ -13,7 +15,6 @@ use huddle_sim::results::experiment::{
 };
 use itertools::{Itertools, chain};
 
-use super::run::{cycle_rows, quality};
 use crate::caller::Caller;
 use crate::console::{
     self, Console, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name,
@@ -127,7 +128,7 @@ pub fn screen(summary: &StudySummary) -> String {
         .join("");
     let mut rows = Rows::default();
     let table = match summary.variants.as_slice() {
-        [only] => distribution(only),
+        [only] => distribution(only, summary.facets),
         variants if variants.len() <= MAX_VARIANTS => table(summary, &mut rows),
         _ => String::new(),
     };
@@ -305,10 +306,10 @@ fn intervals(summary: &StudySummary) -> &'static str {
 }
 
 /// The metrics of a single variant, with their distributions.
-fn distribution(variant: &VariantSummary) -> String {
+fn distribution(variant: &VariantSummary, facets: Facets) -> String {
     let mut table = vec![heads(&["", "mean", "median", "p90", "range"])];
     for (key, MetricSummary { spread, .. }) in &variant.metrics {
-        let Some(metric) = metric::find(key) else {
+        let Some(metric) = facets.metrics().find(key) else {
             continue;
         };
         if !(metric.is_main || metric.key == "reassignments") || !variant.shows(key) {

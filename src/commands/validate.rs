@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use huddle_sim::plan::{Jobs, Plan};
+use huddle_sim::facets::Facets;
+use huddle_sim::plan::Plan;
 use itertools::Itertools;
 use serde_json::json;
 
@@ -68,23 +69,8 @@ pub fn validate(
 
 /// What is to be placed.
 fn work(plan: &Plan) -> String {
-    let Some(Jobs {
-        workload,
-        frameworks,
-        mobility,
-    }) = plan.jobs()
-    else {
-        return counted(plan.instance.request.len() as u64, "request node");
-    };
-    let jobs = match (frameworks.len() as u64, workload.kinds.len() as u64) {
-        (0, 0) => None,
-        (0, kinds) => Some(counted(kinds, "kind") + " of jobs"),
-        (frameworks, _) => Some(counted(frameworks, "framework")),
-    };
-    let entities = mobility
-        .as_ref()
-        .map(|mobility| counted(mobility.entities.len() as u64, "entity"));
-    jobs.into_iter().chain(entities).join(", ")
+    let mut sizes = Facets::used_by(plan).filter_map(|facet| facet.size(plan));
+    sizes.join(", ")
 }
 
 /// A valid scenario in one line, and its warnings.

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use huddle_sim::record::Recording;
+use huddle_sim::facets::Facets;
 use walkdir::WalkDir;
 
 use crate::place::Place;
@@ -73,7 +73,7 @@ fn no_cell_is_a_formula_and_names_read_back_exactly() {
         {
             assert!(cell.parse::<f64>().is_ok(), "{cell} in {rest}");
         }
-        let recording = Recording::read(tables[0].parent().unwrap()).unwrap();
+        let recording = Facets::default().read(tables[0].parent().unwrap()).unwrap();
         let recording = format!("{recording:?}");
         assert!(
             recording.contains("\"=A1\"") && !recording.contains("'=A1"),

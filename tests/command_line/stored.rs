@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use huddle_sim::record::{FormatVersion, Recording};
+use huddle_sim::facets::Facets;
+use huddle_sim::record::FormatVersion;
 use serde_json::{Value as Json, json};
 
 use crate::place::{Ended, Place, files_below};
@@ -84,7 +85,7 @@ fn assert_includes(found: &Json, stored: &Json, path: &str) {
 fn the_library_reads_all_that_the_folders_have() {
     let place = released();
     for folder in [REQUEST, ROUTES, PATHS, JOBS] {
-        let recording = Recording::read(&place.path(folder)).unwrap();
+        let recording = Facets::default().read(&place.path(folder)).unwrap();
         assert_eq!(recording.summary.format_version, FormatVersion::FIRST);
         let stored = |file| read_json(&place, &format!("{folder}/{file}"));
         assert_includes(&json!(recording.summary), &stored("summary.json"), folder);

@@ -154,7 +154,7 @@ export function outcomeText({
   lost,
   waiting,
   allocated,
-  has_frameworks: hasHosts,
+  job_noun: noun,
   failed_jobs: failed,
   expectations: { met, all },
 }) {
@@ -177,7 +177,7 @@ export function outcomeText({
   );
   return [
     ...shares,
-    `${formatNumber(refused + lost)} of ${counted(arrived, hasHosts ? "host" : "job")} refused or lost`,
+    `${formatNumber(refused + lost)} of ${counted(arrived, noun)} refused or lost`,
     failed > 0 && `${counted(failed, "job")} refused or lost`,
     waiting > 0 && `${formatNumber(waiting)} waiting`,
     expected,

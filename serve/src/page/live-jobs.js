@@ -1,7 +1,6 @@
 // Starts the live page of a run of jobs.
 
 import { LEVELS } from "huddle/cluster.js";
-import { chooseViewer } from "huddle/jobs-viewer.js";
 import { TIME_SERIES, hasMapAt } from "huddle/jobs.js";
 import { beginLive } from "huddle/live.js";
 import { MOVES } from "huddle/tiles.js";
@@ -48,7 +47,7 @@ function updateScene({ scene }) {
   MOVES.sort((one, other) => one.lost - other.lost);
 }
 
-beginLive(chooseViewer(), {
+beginLive({
   update: updateScene,
   isMissing: (time) => !hasMapAt(time),
 });

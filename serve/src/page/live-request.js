@@ -27,4 +27,4 @@ function updateRequest({ now, history, ended }) {
   }
 }
 
-beginLive(REQUEST_VIEWER, { update: updateRequest, isMissing: () => false });
+beginLive({ update: updateRequest, isMissing: () => false });

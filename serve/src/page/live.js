@@ -14,7 +14,7 @@ import {
 } from "huddle/connection.js";
 
 import { KEYS, begin, headlineText } from "huddle/frame.js";
-import { RUN } from "huddle/run.js";
+import { RUN, viewerOfRun } from "huddle/run.js";
 import {
   CLOCK,
   MAP_IS_MISSING,
@@ -241,7 +241,8 @@ const canStep = () =>
  * viewer, where `since` is the time of the previous one. `isMissing(time)` says
  * whether the page has missed a moment.
  */
-export function beginLive(viewer, { update, isMissing }) {
+export function beginLive({ update, isMissing }) {
+  const viewer = viewerOfRun();
   const replay = { ...KEYS };
   Object.assign(KEYS, {
     " ": (event) =>

@@ -9,14 +9,12 @@
 //! | [`resilient`] | retransmission, failure detection and epochs around any protocol |
 //! | [`contract_net`] | placing jobs by auctions, without a scheduler |
 //! | [`control_plane`] | placing jobs by a replicated scheduler, as in Kubernetes |
-//! | [`election`] | electing cluster heads |
 //! | [`description`] | how agents describe their states to the model checker |
 #![forbid(unsafe_code)]
 
 mod anti_entropy;
 pub mod contract_net;
 pub mod control_plane;
-pub mod election;
 pub mod strategy;
 mod wire;
 

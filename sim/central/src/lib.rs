@@ -60,10 +60,11 @@ use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{ContainerId, Instance, LinkOffer, Paths};
-use huddle_problem::outcome::{Outcome, Placed, Verdict};
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::{Purpose, draw};
+use huddle_problem::sections::Sections;
 use huddle_problem::workload::affinity::{Tally, TieBreak};
 use huddle_problem::workload::initial_placements;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
@@ -351,7 +352,9 @@ impl Central {
             lost: 0,
             duplicated: 0,
             bytes: 0,
-            placed: Placed::Jobs(Box::new(jobs)),
+            request: None,
+            jobs: Some(Box::new(jobs)),
+            sections: Sections::default(),
             bytes_per_node: 0.0,
             warnings: Vec::new(),
         }

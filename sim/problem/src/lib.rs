@@ -11,9 +11,8 @@
 //! - [`event`]: what a run reports while it is going on.
 //! - [`outcome`]: the result of a run.
 //! - [`workload`]: streams of jobs, in place of one request.
-//! - [`metric`]: the metrics of a run.
-//! - [`mobility`]: mobile entities, and the cluster heads that they attach to.
-//! - [`framework`]: two-level scheduling: job queues that acquire hosts from the cluster.
+//! - [`metric`]: how metrics are declared.
+//! - [`sections`]: what facets add to plans and outcomes.
 //! - [`parameter`]: settings of strategies and solvers.
 //! - [`diagnostic`]: mistakes in a user's file, with their place.
 //! - [`random`]: random streams, all split from one seed.
@@ -27,12 +26,11 @@ pub use huddle_model::{event, grouping, parameter, random, wording};
 
 pub mod diagnostic;
 pub mod faults;
-pub mod framework;
 pub mod metric;
-pub mod mobility;
 pub mod model;
 pub mod outcome;
 pub mod plan;
 pub mod run;
+pub mod sections;
 pub mod thinned;
 pub mod workload;

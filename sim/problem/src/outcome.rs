@@ -1,4 +1,4 @@
-//! The result of a run: its verdict, its cost, and what became of the request or of the jobs.
+//! The result of a run: its verdict, its cost, and a section for each kind of work that it had.
 //!
 //! A run is *quiescent* when no message is in flight and no timer is set, apart from heartbeats.
 //! What became of a request is what the nodes hold at the end, whether or not they agree: see
@@ -8,7 +8,7 @@ mod holdings;
 mod time_series;
 
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 pub use self::holdings::Holdings;
 pub use self::time_series::{
@@ -17,6 +17,7 @@ pub use self::time_series::{
 use crate::model::{ContainerId, Credits, Gap, Instance, RequestId, Stitching};
 use crate::plan::Nanos;
 use crate::run::Run;
+use crate::sections::Sections;
 use crate::workload::outcome::JobsOutcome;
 
 named! {
@@ -69,22 +70,17 @@ pub struct Outcome {
     pub duplicated: u64,
     /// Bytes of the messages, acknowledgements and retransmissions sent.
     pub bytes: u64,
-    /// What became of the request or of the jobs.
-    pub placed: Placed,
+    /// What became of the request, if the plan has one.
+    pub request: Option<Box<RequestOutcome>>,
+    /// What became of the jobs, if the plan has any.
+    pub jobs: Option<Box<JobsOutcome>>,
+    /// What other facets have found.
+    pub sections: Sections,
     /// Mean memory per node at the end in bytes, as counted by the strategy; 0 if it does not
     /// count.
     pub bytes_per_node: f64,
     /// Warnings for the user, one sentence each.
     pub warnings: Vec<String>,
-}
-
-/// What became of the [`Work`](crate::plan::Work) of a plan.
-#[derive(Clone, Debug)]
-pub enum Placed {
-    /// The stitching of the request.
-    Request(Box<RequestOutcome>),
-    /// All jobs.
-    Jobs(Box<JobsOutcome>),
 }
 
 impl Outcome {
@@ -95,55 +91,36 @@ impl Outcome {
         self.delivered.max(sent.saturating_sub(self.delivered)) >= limit
     }
 
-    /// What became of the request.
-    ///
-    /// # Panics
-    /// When the plan had jobs.
+    /// What became of the request; empty if the plan has none.
     pub fn request(&self) -> &RequestOutcome {
-        let Placed::Request(request) = &self.placed else {
-            panic!("the plan had jobs, and no request")
-        };
-        request
+        static EMPTY: LazyLock<RequestOutcome> = LazyLock::new(RequestOutcome::default);
+        self.request.as_deref().unwrap_or_else(|| &EMPTY)
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestOutcome {
-        let Placed::Request(request) = &mut self.placed else {
-            panic!("the plan had jobs, and no request")
-        };
-        request
+        self.request.get_or_insert_default()
     }
 
-    /// What became of the jobs.
-    ///
-    /// # Panics
-    /// When the plan had a request.
+    /// What became of the jobs; empty if the plan has none.
     pub fn jobs(&self) -> &JobsOutcome {
-        let Placed::Jobs(jobs) = &self.placed else {
-            panic!("the plan had a request, and no jobs")
-        };
-        jobs
+        static EMPTY: LazyLock<JobsOutcome> = LazyLock::new(JobsOutcome::default);
+        self.jobs.as_deref().unwrap_or_else(|| &EMPTY)
     }
 
     /// As [`jobs`](Self::jobs), to be kept.
     pub fn into_jobs(self) -> JobsOutcome {
-        let Placed::Jobs(jobs) = self.placed else {
-            panic!("the plan had a request, and no jobs")
-        };
-        *jobs
+        *self.jobs.unwrap_or_default()
     }
 
     /// What the nodes hold at the end. Of several holders, it names the most valuable one.
-    ///
-    /// # Panics
-    /// When the plan had jobs.
     pub fn stitching(&self) -> &Stitching {
         &self.request().holdings.stitching
     }
 }
 
 /// What became of a request.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct RequestOutcome {
     /// The problem at the end of the run. Events may have changed that of the plan.
     pub problem: Arc<Instance>,

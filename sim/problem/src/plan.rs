@@ -22,9 +22,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::framework::Framework;
-use crate::mobility::Mobility;
 use crate::model::{Container, ContainerId, Instance, LinkId, Local, LocalLink};
+use crate::sections::Sections;
 use crate::workload::Workload;
 use faults::{Faults, Impairment};
 
@@ -56,6 +55,8 @@ pub struct Plan {
     pub instance: Arc<Instance>,
     /// What nodes bid on.
     pub work: Work,
+    /// The settings of the facets that the scenario uses.
+    pub sections: Sections,
     /// How nodes bid.
     pub bidding: Bidding,
     /// Parameters of solvers, by the name of the solver.
@@ -84,10 +85,7 @@ impl Plan {
 
     /// Jobs that come and go, if there are any.
     pub fn jobs(&self) -> Option<&Jobs> {
-        match &self.work {
-            Work::Request | Work::Election => None,
-            Work::Jobs(jobs) => Some(jobs),
-        }
+        self.work.jobs.as_ref()
     }
 
     /// What jobs need and when they arrive, if there are any.
@@ -95,40 +93,20 @@ impl Plan {
         self.jobs().map(|jobs| &jobs.workload)
     }
 
-    /// What jobs need and when they arrive, to be changed.
-    ///
-    /// # Panics
-    /// When the plan has a request, and no jobs.
+    /// What jobs need and when they arrive, to be changed. A plan without jobs gets an empty
+    /// workload.
     pub fn workload_mut(&mut self) -> &mut Workload {
-        let Work::Jobs(jobs) = &mut self.work else {
-            panic!("the plan has a request, and no jobs")
-        };
-        Arc::make_mut(&mut jobs.workload)
+        Arc::make_mut(&mut self.work.jobs.get_or_insert_default().workload)
     }
 
-    /// The frameworks that jobs come from, if there are any.
-    pub fn frameworks(&self) -> &[Framework] {
-        self.jobs().map_or(&[], |jobs| &jobs.frameworks)
+    /// Who submits the jobs, if they do not arrive by themselves.
+    pub fn clients(&self) -> Option<&Clients> {
+        self.jobs()?.clients.as_ref()
     }
 
-    /// Entities that move, if there are any.
-    pub fn mobility(&self) -> Option<&Arc<Mobility>> {
-        self.jobs()?.mobility.as_ref()
-    }
-
-    /// The names of the extensions that its jobs come from, the outermost first.
-    pub fn extensions(&self) -> impl Iterator<Item = &'static str> {
-        let mobility = self.mobility().map(|_| Mobility::EXTENSION);
-        let frameworks = self.frameworks().first().map(|_| Framework::EXTENSION);
-        mobility.into_iter().chain(frameworks)
-    }
-
-    /// What a log or a table calls each job of a run; empty if that is not known. Entities hold
-    /// jobs back and cut them, so that they lose the order of the list.
+    /// What a log or a table calls each job of a run; empty if that is not known.
     pub fn job_ids(&self) -> &[Box<str>] {
-        self.workload()
-            .filter(|_| self.mobility().is_none())
-            .map_or(&[], |workload| &workload.ids)
+        self.workload().map_or(&[], |workload| &workload.ids)
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
@@ -179,38 +157,62 @@ impl Plan {
     }
 }
 
-/// What nodes bid on.
+/// What nodes bid on, besides the request of the problem.
 #[derive(Clone, Debug, Default)]
-pub enum Work {
-    /// The request of the problem.
-    #[default]
-    Request,
-    /// The [role](Mobility::role) of a cluster head. Only the runtime makes such a plan, from one
-    /// with entities.
-    Election,
-    /// Jobs that come and go.
-    Jobs(Jobs),
+pub struct Work {
+    /// Jobs that come and go, if there are any.
+    pub jobs: Option<Jobs>,
+    /// The names of the extensions that carry out the run, the outermost first.
+    pub extensions: Vec<&'static str>,
+    /// The name of a protocol that an extension runs beside the jobs, on the request of the problem.
+    /// It needs the network even if jobs do not, and a check explores it in their place.
+    pub side_protocol: Option<&'static str>,
+    /// Whether the request is a standing role, which nodes fill until the time limit. Such a run
+    /// does not end when it falls silent.
+    pub is_standing: bool,
+}
+
+impl Work {
+    /// Whether it is a request, and the run is judged by how that ends.
+    pub fn is_one_request(&self) -> bool {
+        self.jobs.is_none() && !self.is_standing
+    }
 }
 
 /// Jobs that come and go, and where they come from.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Jobs {
     /// What they need, what they are worth, and when they arrive.
     pub workload: Arc<Workload>,
-    /// Frameworks that share the container. The kinds of the workload are then their hosts, in the
-    /// same order, and it provides no job by itself.
-    pub frameworks: Arc<[Framework]>,
-    /// Entities that move, and the clusters that they attach to. The workload may then be empty.
-    pub mobility: Option<Arc<Mobility>>,
+    /// Who submits them on demand. The workload then provides no job by itself.
+    pub clients: Option<Clients>,
+}
+
+/// Clients that submit jobs and withdraw them: one for each kind of the workload.
+#[derive(Clone, Debug)]
+pub struct Clients {
+    /// The field of the scenario that has them.
+    pub field: &'static str,
+    /// What messages call a client.
+    pub noun: &'static str,
+    /// What they call one of its jobs.
+    pub job_noun: &'static str,
+    /// Why it is not checked that none of their jobs is lost.
+    pub why_unchecked: &'static str,
+    /// The node at which each client runs.
+    pub entries: Vec<ContainerId>,
 }
 
 impl From<Workload> for Work {
     fn from(workload: Workload) -> Self {
-        Self::Jobs(Jobs {
+        let jobs = Jobs {
             workload: workload.into(),
-            frameworks: Arc::default(),
-            mobility: None,
-        })
+            clients: None,
+        };
+        Self {
+            jobs: Some(jobs),
+            ..Self::default()
+        }
     }
 }
 

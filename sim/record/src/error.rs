@@ -69,8 +69,8 @@ pub enum FileError {
         from: u32,
         to: u32,
     },
-    #[error("a link or a cluster head names a node that it does not list")]
-    DanglingMapNode,
+    #[error("{0} names a node that it does not list")]
+    UnlistedNode(&'static str),
 
     // The file contradicts the summary, so it probably belongs to another run.
     #[error("node {0}: no such node")]

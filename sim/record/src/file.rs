@@ -121,14 +121,18 @@ pub(crate) fn read_file<T>(
     })
 }
 
-pub(crate) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
+/// Reads a JSON file.
+///
+/// # Errors
+/// When it is missing or damaged.
+pub fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
     read_file(path, MAX_WHOLE_BYTES, |file| {
         Ok(serde_json::from_reader(BufReader::new(file))?)
     })
 }
 
 /// Reads all rows of a CSV file with a header, in a folder of this format.
-pub(crate) fn read_rows<T: DeserializeOwned>(
+pub fn read_rows<T: DeserializeOwned>(
     path: &Path,
     version: FormatVersion,
 ) -> Result<Vec<T>, ReadError> {
@@ -158,7 +162,7 @@ pub(crate) fn read_csv(
 }
 
 /// Reads a file that not every run has; `None` if it is not there.
-pub(crate) fn if_present<T>(
+pub fn if_present<T>(
     path: &Path,
     read: impl FnOnce(&Path) -> Result<T, ReadError>,
 ) -> Result<Option<T>, ReadError> {

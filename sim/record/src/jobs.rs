@@ -24,11 +24,8 @@ use std::path::Path;
 use indexmap::{IndexMap, IndexSet};
 use serde::{Deserialize, Serialize};
 
-use crate::FileError;
 use crate::Summary;
-use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
-use crate::frameworks::{FrameworkSampleRecord, FrameworkSummary, TIME_SERIES_FILE_NAME};
-use crate::mobility::{MapRecord, MobilityRecording, MobilitySummary};
+use crate::file::{ReadError, if_present, read_csv, read_json};
 
 pub use auction::{AuctionMessageRecord, AuctionRecord};
 pub use disruption::{DisruptionImpact, DisruptionSummary, Unplaced};
@@ -80,12 +77,6 @@ pub struct JobsSummary {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "disturbed")]
     pub disruptions: Option<DisruptionSummary>,
-    /// The metrics of entities, if there are any. Their keys are flattened into the summary.
-    #[serde(flatten)]
-    pub mobility: Option<MobilitySummary>,
-    /// Metrics of each framework, by name. The jobs above are then their hosts.
-    #[serde(default, skip_serializing_if = "IndexMap::is_empty")]
-    pub frameworks: IndexMap<String, FrameworkSummary>,
 }
 
 /// Means up to the last message or the end of the run, in kilobits per second.
@@ -151,28 +142,9 @@ impl JobsSummary {
     /// The most kinds in `unplaced`.
     pub const MAX_UNPLACED: usize = 20;
 
-    /// Whether it is about jobs, and not only about entities.
-    pub fn has_jobs(&self) -> bool {
-        self.mobility.is_none() || self.counts.arrived > 0
-    }
-
-    /// How many jobs wait at the end, at nodes or in the queues of frameworks.
-    pub fn waiting(&self) -> u64 {
-        if self.frameworks.is_empty() {
-            self.counts.waiting
-        } else {
-            self.frameworks.values().map(|it| it.jobs.waiting).sum()
-        }
-    }
-
     /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within
     /// 97 ms`. Refused ones do not count.
-    pub fn waits(&self, time: impl Fn(f64) -> String) -> Option<String> {
-        let noun = if self.frameworks.is_empty() {
-            "job"
-        } else {
-            "host"
-        };
+    pub fn waits(&self, noun: &str, time: impl Fn(f64) -> String) -> Option<String> {
         let Quantiles { median, p99, .. } = self.time_to_place_ms?;
         let median = time(median);
         let p99 = time(p99);
@@ -235,10 +207,6 @@ pub struct JobsRecording {
     pub replay: Replay,
     /// How some jobs found their nodes.
     pub auctions: Vec<AuctionRecord>,
-    /// The time series of each framework, by time.
-    pub frameworks: IndexMap<String, Vec<FrameworkSampleRecord>>,
-    /// Entities that move, if there are any.
-    pub mobility: Option<MobilityRecording>,
 }
 
 /// The column `why` of `jobs.csv`. Many jobs have the same reason, so each is kept once.
@@ -324,38 +292,6 @@ impl JobsRecording {
         }
         recording.auctions =
             if_present(&folder.join(AuctionRecord::FILE_NAME), read_json)?.unwrap_or_default();
-        recording.frameworks = summary
-            .frameworks
-            .keys()
-            .map(|name| (name.clone(), Vec::new()))
-            .collect();
-        if !summary.frameworks.is_empty() {
-            for moment in read_rows::<FrameworkSampleRecord>(
-                &folder.join(TIME_SERIES_FILE_NAME),
-                run.format_version,
-            )? {
-                recording
-                    .frameworks
-                    .entry(moment.framework.clone())
-                    .or_default()
-                    .push(moment);
-            }
-        }
-        if summary.mobility.is_some() {
-            let path = folder.join(MobilityRecording::MAP_FILE_NAME);
-            let map: MapRecord = read_json(&path)?;
-            if !map.has_all_nodes() {
-                return Err(ReadError {
-                    path,
-                    reason: FileError::DanglingMapNode,
-                });
-            }
-            let attachments = read_rows(
-                &folder.join(MobilityRecording::ATTACHMENTS_FILE_NAME),
-                run.format_version,
-            )?;
-            recording.mobility = Some(MobilityRecording { attachments, map });
-        }
         Ok(recording)
     }
 }
@@ -377,7 +313,7 @@ mod tests {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
         let summary = Summary {
-            placed: crate::PlacedSummary::Jobs(Box::default()),
+            jobs: Some(Box::default()),
             ..Summary::default()
         };
         let recording = JobsRecording::read(folder.path(), &summary).unwrap();

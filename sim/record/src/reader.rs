@@ -12,11 +12,12 @@ use crate::events::read_events;
 use crate::file::{ReadError, if_present, read_json};
 use crate::jobs::JobsRecording;
 use crate::recording::{BidRecord, GraphRecord, Recording, TimeSeriesRecord, TrafficRecord};
-use crate::summary::{PlacedSummary, Summary};
+use crate::summary::Summary;
 use crate::traffic::TrafficSelection;
 
 impl Recording {
-    /// Reads a run's folder. Only `summary.json` is required. All files must be undamaged and
+    /// Reads a run's folder. Only `summary.json` is required, and
+    /// the files of other facets than views and jobs are left to these. All files must be undamaged and
     /// belong to the same run.
     ///
     /// # Errors
@@ -25,7 +26,7 @@ impl Recording {
         let mut recording = Self::read_outline(folder)?;
         let summary = &recording.summary;
         let graph = recording.graph.as_ref();
-        let has_request = !summary.has_jobs();
+        let has_request = summary.request.is_some();
         let mut bids = BidSelection::new(
             summary.nodes,
             summary.request_nodes_named(),
@@ -70,7 +71,7 @@ impl Recording {
         }
         let path = folder.join(Self::REASONS_FILE_NAME);
         recording.reasons = if_present(&path, read_json)?.unwrap_or_default();
-        let holder = |request| has_request.then(|| summary.request().stitching.get(request))?;
+        let holder = |request| summary.request().stitching.get(request);
         for (request, rivals) in &recording.reasons {
             if let Some(node) = holder(request).filter(|node| rivals.contains_key(*node)) {
                 let reason = FileError::ContradictsStitching {
@@ -93,9 +94,10 @@ impl Recording {
             GraphRecord::read(path, &summary)
         })?;
         let time_series = TimeSeriesRecord::read(folder, &summary)?;
-        let jobs = match &summary.placed {
-            PlacedSummary::Jobs(_) => JobsRecording::read(folder, &summary)?,
-            PlacedSummary::Request(_) => JobsRecording::default(),
+        let jobs = if summary.has_jobs() {
+            JobsRecording::read(folder, &summary)?
+        } else {
+            JobsRecording::default()
         };
         let unstitched = if_present(&folder.join(Self::UNSTITCHED_FILE_NAME), read_json)?;
         Ok(Self {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use huddle_problem::outcome::MessageHistogram;
 use huddle_problem::plan::Nanos;
+use huddle_problem::sections::Sections;
 use huddle_profile::Profile;
 
 use super::jobs::JobsRecording;
@@ -35,6 +36,8 @@ pub struct Recording {
     pub reasons: Reasons,
     /// `unstitched.json`: why request nodes have no holder, by their names.
     pub unstitched: BTreeMap<String, String>,
+    /// What other facets have read from files of their own.
+    pub sections: Sections,
 }
 
 /// For each request node, the container nodes that could have it but do not, each with the reason.

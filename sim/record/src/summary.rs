@@ -4,19 +4,22 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use huddle_problem::plan::RuntimeKind;
 use huddle_problem::wording::{amount, counted, subject};
-use serde::{Deserialize, Serialize};
+use serde::de::{DeserializeOwned, Error as _};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::file::{ReadError, read_json};
 use crate::jobs::JobsSummary;
 use crate::paths::{LinkLoadSummary, PathSummary};
-use crate::{FileError, FormatVersion};
+use crate::{FileError, FormatVersion, SummarySections};
 
 /// The summary of one run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub struct Summary {
     /// The format of the files in its folder.
     #[serde(default = "FormatVersion::unstated")]
@@ -48,9 +51,15 @@ pub struct Summary {
     pub verdict: String,
     /// Whether the run was interrupted. All other fields then describe its state at that moment.
     pub partial: bool,
-    /// What became of the request or of the jobs. Its keys stand beside the others.
+    /// What became of the request, if the run had one. Its keys stand beside the others.
     #[serde(flatten)]
-    pub placed: PlacedSummary,
+    pub request: Option<Box<RequestSummary>>,
+    /// The same for jobs.
+    #[serde(flatten)]
+    pub jobs: Option<Box<JobsSummary>>,
+    /// The same for all other facets.
+    #[serde(flatten)]
+    pub sections: SummarySections,
     /// The protocol's own messages, without acknowledgements, retransmissions and heartbeats.
     pub messages: u64,
     /// Acknowledgements and retransmissions.
@@ -88,23 +97,35 @@ pub struct Summary {
     pub measured: Measured,
 }
 
-/// What became of the request or of the jobs of a run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(
-    untagged,
-    expecting = "it has neither all fields of a request nor all fields of jobs"
-)]
-pub enum PlacedSummary {
-    /// Of a request.
-    Request(Box<RequestSummary>),
-    /// Of jobs.
-    Jobs(Box<JobsSummary>),
+impl Serialize for Summary {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Self::serialize(self, serializer)
+    }
 }
 
-impl Default for PlacedSummary {
-    fn default() -> Self {
-        Self::Request(Box::default())
+impl<'de> Deserialize<'de> for Summary {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut summary = Self::deserialize(deserializer)?;
+        // A flattened section is `None` if it is damaged, and it leaves its keys to the other
+        // sections in any case. Each of its keys that is still there afterwards shows damage.
+        let sections = &mut summary.sections;
+        sections.remove_keys_of(&summary.request);
+        sections.remove_keys_of(&summary.jobs);
+        if sections.has("stitching") || sections.has("request_nodes") {
+            let error = sections.parse::<RequestSummary>().err();
+            return Err(D::Error::custom(damage("a request", error)));
+        }
+        if sections.has("jobs") || sections.has("allocated") {
+            let error = sections.parse::<JobsSummary>().err();
+            return Err(D::Error::custom(damage("jobs", error)));
+        }
+        Ok(summary)
     }
+}
+
+fn damage(subject: &str, error: Option<serde_json::Error>) -> String {
+    let detail = error.map(|error| format!(": {error}")).unwrap_or_default();
+    format!("it does not have all fields of {subject}{detail}")
 }
 
 /// What became of a request.
@@ -260,11 +281,12 @@ impl Summary {
     /// other value of `bidding.auction`, all bids are made at once and no price rises, so that is no
     /// English auction in the usual sense.
     pub fn strategy_in_words(&self) -> String {
-        match (&self.placed, self.strategy.as_str()) {
-            (
-                PlacedSummary::Request(request),
-                "coalition" | "classic" | "classic_sync" | "cbba",
-            ) if request.auction == "dutch" => format!("{}, Dutch auction", self.strategy),
+        match (&self.request, self.strategy.as_str()) {
+            (Some(request), "coalition" | "classic" | "classic_sync" | "cbba")
+                if request.auction == "dutch" =>
+            {
+                format!("{}, Dutch auction", self.strategy)
+            }
             _ => self.strategy.clone(),
         }
     }
@@ -283,57 +305,52 @@ impl Summary {
         read_json(&folder.join(Self::FILE_NAME))
     }
 
-    /// What became of the request.
-    ///
-    /// # Panics
-    /// When the run had jobs.
+    /// What became of the request; empty if the run had none.
     pub fn request(&self) -> &RequestSummary {
-        let PlacedSummary::Request(request) = &self.placed else {
-            panic!("the run has no request")
-        };
-        request
+        static EMPTY: LazyLock<RequestSummary> = LazyLock::new(RequestSummary::default);
+        self.request.as_deref().unwrap_or_else(|| &EMPTY)
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestSummary {
-        let PlacedSummary::Request(request) = &mut self.placed else {
-            panic!("the run has no request")
-        };
-        request
+        self.request.get_or_insert_default()
     }
 
-    /// What became of the jobs.
-    ///
-    /// # Panics
-    /// When the run had a request.
+    /// What became of the jobs; empty if the run had none.
     pub fn jobs(&self) -> &JobsSummary {
-        let PlacedSummary::Jobs(jobs) = &self.placed else {
-            panic!("the run has no jobs")
-        };
-        jobs
+        static EMPTY: LazyLock<JobsSummary> = LazyLock::new(JobsSummary::default);
+        self.jobs.as_deref().unwrap_or_else(|| &EMPTY)
     }
 
-    /// Whether the run had jobs, and not a request.
+    /// The keys of a facet in the summary that was read from a folder.
+    ///
+    /// # Errors
+    /// When one of them is missing or damaged.
+    pub fn section<T: DeserializeOwned>(&self, folder: &Path) -> Result<T, ReadError> {
+        self.sections.parse().map_err(|error| ReadError {
+            path: folder.join(Self::FILE_NAME),
+            reason: error.into(),
+        })
+    }
+
+    /// Whether the run had jobs.
     pub fn has_jobs(&self) -> bool {
-        matches!(self.placed, PlacedSummary::Jobs(_))
+        self.jobs.is_some()
     }
 
     /// Whether the run had a request with routes.
     pub fn has_routes(&self) -> bool {
-        matches!(&self.placed, PlacedSummary::Request(request) if request.routes.is_some())
+        self.request().routes.is_some()
     }
 
     /// Whether the run had a request with edges that need paths.
     pub fn has_paths(&self) -> bool {
-        matches!(&self.placed, PlacedSummary::Request(request) if request.paths.is_some())
+        self.request().paths.is_some()
     }
 
     /// Number of request nodes in the run's other files.
     pub fn request_nodes_named(&self) -> usize {
-        match &self.placed {
-            PlacedSummary::Request(request) => request.request_nodes + request.withdrawn.len(),
-            PlacedSummary::Jobs(_) => 0,
-        }
+        self.request().request_nodes + self.request().withdrawn.len()
     }
 
     /// Checks that a file has as many of something as this summary says. Live and interrupted runs
@@ -563,7 +580,7 @@ pub struct ExpectationSummary {
 /// The verdict on one invariant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct InvariantSummary {
-    /// Its name, as listed in `huddle_results::invariant`.
+    /// Its name, as listed in the reference of results.
     pub name: String,
     /// Whether it holds; `null` if it was not checked.
     pub ok: Option<bool>,

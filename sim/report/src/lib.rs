@@ -1,18 +1,12 @@
 //! Charts and pages of recorded runs, drawn only from a [`Recording`](huddle_record::Recording).
 //!
 //! ```text
-//! Recording ──▶ chart::{convergence, stability, stitching} ──▶ Scene ──▶ paint ──▶ SVG, PNG
-//!                 (pure: where each mark goes)        (list of marks)   (plotters backends)
-//!          ──▶ page::html ──▶ `report.html`                                              └──▶ figure ──▶ PDF
+//! Recording ──▶ charts: those of its facets ──▶ Scene ──▶ paint ──▶ SVG, PNG ──▶ figure ──▶ PDF
+//!          ──▶ page: the data and scripts of its facets, in one frame ──▶ `report.html`
 //! ```
 //!
-//! A chart is composed once, as a list of marks, and [`huddle_paint`] paints it with the SVG and
-//! the bitmap backend of plotters. Composing cannot fail and does not touch the disk. So tests can
-//! check the marks (does any text overlap another?), and files are written in one place.
-//!
-//! All charts are made of the same pieces: a `heading`, then `plot`s with two `axis` each, a
-//! `legend`, and notes. A chart of a single run goes into `chart` and [`charts::Chart`]. [`study`]
-//! has the charts over many runs, which are drawn from counts.
+//! The charts of a single run belong to the facets ([`huddle_facets`]). [`study`] has the charts over
+//! many runs, which are drawn from counts. All are made of the pieces in [`huddle_chart`].
 #![forbid(unsafe_code)]
 
 pub mod charts;
@@ -20,17 +14,9 @@ pub mod figure;
 pub mod page;
 pub mod study;
 
-mod adjacency;
-mod axis;
 mod chart;
-mod groups;
-mod heading;
-mod layout;
-mod legend;
-mod plot;
-mod shape;
 #[cfg(test)]
 mod tests;
-mod wording;
 
+use huddle_chart::{axis, heading, legend, plot, shape, wording};
 use huddle_paint::{font, geometry, paint, scene, style};

@@ -1,20 +1,23 @@
-//! `report.html`: a self-contained page for each run, whether it placed a request, jobs or
-//! frameworks, or let entities move; and a page that compares several runs ([`comparison`]).
+//! `report.html`: a self-contained page for each run; and a page that compares several runs
+//! ([`comparison`]).
 //!
 //! ```text
-//! Recording ──▶ every run: summary, metrics, colours, profile
-//!          ├──▶ a request: graph, time series, traffic ──▶ request-page.js ──┬──▶ frame.js
-//!          └──▶ jobs: nodes, stays, trajectories ────────▶ jobs-page.js ─────╯
+//! Recording ──▶ every run: summary, metrics, colours, profile ──┬──▶ frame.js
+//!          └──▶ each facet: its data ──▶ its entry module ──────╯
 //! ```
 //!
 //! `frame.js` draws what the pages of all runs share: the header with its numbers, the map, the
 //! inspector beside it, and the band that is the slider. A *viewer*, described in `run.js`, fills
-//! them for one kind of run. The scripts are ES modules; a new one is listed in `modules.rs`.
+//! them; the facets of the run build it. The scripts are ES modules, listed in `modules.rs` or by
+//! their facet.
 //!
 //! Names come from scenarios and may contain any characters. They are in the page as JSON with `<`,
 //! `>` and `&` escaped, so they cannot end the script element. Scripts only insert them as text. A
 //! content security policy forbids all requests.
 
+use huddle_facets::Facets;
+use huddle_facets::jobs::{self, JobRole};
+use huddle_facets::page::{PageData, micros};
 use huddle_problem::metric;
 use huddle_record::{Measured, Recording, Summary};
 use serde::Serialize;
@@ -28,21 +31,10 @@ pub mod comparison;
 pub mod profile;
 pub mod study;
 
-mod cluster_heads;
-mod graph;
-
-mod history;
-mod jobs;
 mod modules;
-mod paths;
-mod request;
-mod traffic;
 
 #[cfg(test)]
 mod tests;
-
-pub use crate::chart::headline::Headline;
-pub use history::History;
 
 /// Name of the file in the run's folder.
 pub const FILE_NAME: &str = "report.html";
@@ -55,15 +47,13 @@ const COLORS: usize = 300;
 
 /// The data for the scripts. Times are in microseconds since the start of the run.
 #[derive(Serialize)]
-struct Data<'r, T> {
+struct Data<T> {
     /// `summary.json`. Measured metrics are zero, so that the same run gives the same page.
     summary: Summary,
     /// The seed as text, as JavaScript numbers are not exact enough.
     seed: String,
     /// The strategy in words.
     strategy: String,
-    /// The time of the last event.
-    end: u64,
     /// Colours of unordered kinds.
     palette: Vec<String>,
     /// All metrics of the run.
@@ -71,16 +61,17 @@ struct Data<'r, T> {
     /// Where messages went; `None` if no delivery was recorded.
     profile: Option<profile::Views>,
     #[serde(flatten)]
-    request: Option<Value>,
-    #[serde(flatten)]
-    jobs: Option<jobs::Data<'r>>,
+    facets: PageData,
     #[serde(flatten)]
     more: T,
 }
 
 /// All metrics of a run, in the order in which they are declared. The scripts write their values in
 /// words.
-fn metrics(summary: &Summary) -> Vec<Value> {
+fn metrics(recording: &Recording) -> Vec<Value> {
+    let summary = &recording.summary;
+    let facets = Facets::of(&recording.sections);
+    let role = facets.job_role(summary);
     let mut values = serde_json::to_value(summary).unwrap_or_default();
     // The optimum is known where the scenario expects a share of it.
     if let Some(judged) = summary
@@ -94,7 +85,7 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     if values["jobs"]["finished"].as_u64() > Some(0) {
         values["requested"] = json!({});
     }
-    if summary.has_jobs() && !summary.jobs().has_jobs() {
+    if role == JobRole::Absent {
         for key in [
             "jobs",
             "refused",
@@ -107,16 +98,16 @@ fn metrics(summary: &Summary) -> Vec<Value> {
             values[key] = Value::Null;
         }
     }
-    let all = metric::read(&values);
-    let has_frameworks = summary.has_jobs() && !summary.jobs().frameworks.is_empty();
+    let all = facets.metrics().read(&values);
+    let has_clients = matches!(role, JobRole::OfClients { .. });
     let described = |(key, value): (&String, &Option<f64>)| {
-        let metric = metric::find(key)?;
-        // To the cluster, each host of a framework is a job. The real jobs have metrics of their
-        // own, so only those that count no jobs stay.
+        let metric = facets.metrics().find(key)?;
+        // The real jobs of clients have metrics of their own,
+        // so only those that count no jobs stay.
         let is_of_cluster = ["allocated.", "kbit_per_s."]
             .iter()
             .any(|it| key.starts_with(it));
-        if has_frameworks && metric.section == metric::Section::Jobs && !is_of_cluster {
+        if has_clients && metric.is_of(&jobs::METRICS) && !is_of_cluster {
             return None;
         }
         let name = metric.label(key);
@@ -149,11 +140,6 @@ fn end(recording: &Recording) -> u64 {
     )
 }
 
-/// Milliseconds as microseconds.
-fn micros(milliseconds: f64) -> u64 {
-    (milliseconds * 1e3).round() as u64
-}
-
 /// What a server adds to the page of a run that it follows.
 #[derive(Clone, Copy, Debug)]
 pub struct Live<'a, T> {
@@ -172,15 +158,10 @@ pub struct Live<'a, T> {
 /// The page of a run as an HTML document. The same recording gives the same bytes, even if times
 /// and memory differ.
 pub fn html(recording: &Recording) -> String {
-    let script = if recording.summary.has_jobs() {
-        include_str!("page/jobs-page.js")
-    } else {
-        include_str!("page/request-page.js")
-    };
     let report = Live {
         body: "",
         style: "",
-        script,
+        script: include_str!("page/run-page.js"),
         modules: &[],
         data: serde_json::Map::new(),
     };
@@ -194,7 +175,19 @@ pub fn live(recording: &Recording, live: &Live<'_, impl Serialize>) -> String {
 
 fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str) -> String {
     let summary = &recording.summary;
-    let has_jobs = recording.summary.has_jobs();
+    let facets = Facets::of(&recording.sections);
+    let mut of_facets = PageData::default();
+    of_facets.last_until(end(recording));
+    let mut script = String::new();
+    for facet in facets.found_in(summary) {
+        facet.page_data(recording, &mut of_facets);
+        script.extend(
+            facet
+                .entry_module()
+                .map(|name| format!("import \"{name}\";\n")),
+        );
+    }
+    script += live.script;
     let data = Data {
         summary: Summary {
             measured: Measured::default(),
@@ -202,16 +195,10 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
         },
         seed: summary.seed.to_string(),
         strategy: summary.strategy_in_words(),
-        end: end(recording).max(if has_jobs {
-            jobs::last_event(recording)
-        } else {
-            traffic::last_event(recording)
-        }),
         palette: (0..COLORS).map(style::kind).map(style::css).collect(),
-        metrics: metrics(summary),
+        metrics: metrics(recording),
         profile: profile::Views::of_run(recording),
-        request: (!has_jobs).then(|| request::data(recording)),
-        jobs: has_jobs.then(|| jobs::Data::of(recording)),
+        facets: of_facets,
         more: &live.data,
     };
     let body = BODY.replace("<!-- live -->", live.body);
@@ -220,9 +207,10 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
             title: "Huddle",
             body: &body,
             style: live.style,
-            script: live.script,
+            script: &script,
             modules: live.modules,
         },
+        facets,
         &data,
         connect,
     )
@@ -249,23 +237,23 @@ const CONNECT: &str = " connect-src 'self';";
 
 /// A self-contained page in the same style. Its script gets `data` from `readData()`.
 pub fn standalone(sheet: &Sheet<'_>, data: &impl Serialize) -> String {
-    composed(sheet, data, "")
+    composed(sheet, Facets::default(), data, "")
 }
 
 /// A page for a server, in the same style. It may only send requests to that server.
 pub fn served(sheet: &Sheet<'_>, data: &impl Serialize) -> String {
-    composed(sheet, data, CONNECT)
+    composed(sheet, Facets::default(), data, CONNECT)
 }
 
 /// Assembles a page. `connect` is the content security policy's rule for requests.
-fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
+fn composed(sheet: &Sheet<'_>, facets: Facets, data: &impl Serialize, connect: &str) -> String {
     let json = serde_json::to_string(data).expect("the data of a page is plain JSON");
     // Without characters that have a meaning in HTML.
     let json = json
         .replace('<', "\\u003c")
         .replace('>', "\\u003e")
         .replace('&', "\\u0026");
-    let import_map = modules::import_map(sheet.script, sheet.modules);
+    let import_map = modules::import_map(sheet.script, facets, sheet.modules);
     let scripts = [
         format!(r#"<script type="application/json" id="run">{json}</script>"#),
         format!(r#"<script type="importmap">{import_map}</script>"#),

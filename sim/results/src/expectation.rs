@@ -18,7 +18,7 @@
 //! use huddle_results::expectation::{Tally, bless};
 //! use huddle_results::summarise;
 //! use huddle_runtime::Control;
-//! use huddle_strategies::Registry;
+//! use huddle_facets::Registry;
 //! use huddle_scenario::{Overrides, load_text};
 //!
 //! let text = "\

@@ -20,23 +20,20 @@
 //! # }
 //! ```
 
-use std::borrow::Cow;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use huddle_facets::views::invariant::Invariants;
+use huddle_facets::{Facets, Files};
 use huddle_problem::event::{Event, Observer};
-use huddle_problem::model::{ContainerId, Request};
-use huddle_problem::outcome::{Outcome, Placed};
+use huddle_problem::model::ContainerId;
+use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_problem::run::Characteristics;
 use huddle_record::file::{write_file, write_json};
-use huddle_record::{
-    EventFormat, EventLog, GraphRecord, Optimum, Recording, Summary, write_paths, write_timeline,
-};
+use huddle_record::{EventFormat, EventLog, GraphRecord, Summary};
 
-use crate::explanation::{Unstitched, reasons};
-use crate::invariant::Invariants;
-use crate::{Scope, jobs};
+use crate::Scope;
 
 /// Writes the files of one run.
 pub struct RunWriter {
@@ -96,9 +93,9 @@ impl RunWriter {
         })
     }
 
-    /// Completes the events, and writes `scenario.yaml`, `graph.json`, `summary.json`, any
-    /// `paths.csv` and, from [`RecordLevel::Metrics`] on, `timeline.csv`. Interrupted runs are
-    /// written too. Returns the summary with what the recording adds to it.
+    /// Completes the events, and writes `scenario.yaml`, the files of the run's facets and
+    /// `summary.json`. Interrupted runs are written too.
+    /// Returns the summary with what the recording adds to it.
     ///
     /// # Errors
     /// When a file cannot be written; the error names it. The folder must not be committed then.
@@ -131,44 +128,13 @@ impl RunWriter {
         if !folder.join(Self::SCENARIO_FILE_NAME).is_file() {
             Self::write_scenario(folder, plan, &outcome.run.protocol)?;
         }
-        match &outcome.placed {
-            Placed::Request(request) => {
-                let graph =
-                    crate::graph_with_cuts(&outcome.run, &request.problem, outcome.ended_at);
-                graph.map(|graph| graph.write(folder)).transpose()?;
-                if let Some(paths) = &summary.request().paths {
-                    write_paths(folder, paths)?;
-                }
-                let unstitched = &summary.request().unstitched;
-                if !unstitched.is_empty() {
-                    let reasons = Unstitched::new(&request.problem, &summary).recorded(unstitched);
-                    write_json(&folder.join(Recording::UNSTITCHED_FILE_NAME), &reasons)?;
-                }
-                if self.level >= RecordLevel::Metrics {
-                    let since_ms = summary.disruptions.last().map_or(0.0, |last| last.at_ms);
-                    let optimum = self.optimum.map(|welfare| Optimum { welfare, since_ms });
-                    write_timeline(folder, &request.problem, &request.time_series, optimum)?;
-                }
-                if self.level >= RecordLevel::Events {
-                    write_json(
-                        &folder.join(Recording::REASONS_FILE_NAME),
-                        &reasons(plan, &summary),
-                    )?;
-                }
-            }
-            Placed::Jobs(found) => {
-                let mut instance = Cow::Borrowed(&*plan.instance);
-                if plan.mobility().is_some() {
-                    // Entities look for cluster heads with a request of their own.
-                    instance.to_mut().request = Request::default();
-                }
-                GraphRecord::of(&instance)
-                    .map(|graph| graph.write(folder))
-                    .transpose()?;
-                if self.level >= RecordLevel::Metrics {
-                    jobs::write(folder, &outcome.run, found, &summary)?;
-                }
-            }
+        let files = Files {
+            folder,
+            level: self.level,
+            optimum: self.optimum,
+        };
+        for facet in Facets::used_by(plan) {
+            facet.write(plan, outcome, &summary, &files)?;
         }
         write_json(&folder.join(Summary::FILE_NAME), &summary)?;
         Ok(summary)

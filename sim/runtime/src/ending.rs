@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use huddle_problem::outcome::{Cycle, Outcome, Placed, Verdict};
+use huddle_problem::outcome::{Cycle, Outcome, Verdict};
 use huddle_problem::plan::{MAX_RUN_TIME, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_problem::run::Run;
+use huddle_problem::sections::Sections;
 use huddle_problem::wording::{counted, milliseconds};
 use huddle_protocol::Footprint;
 use serde::{Deserialize, Serialize};
@@ -138,8 +139,8 @@ pub struct Ended {
 }
 
 impl Ended {
-    /// The outcome of the run, with what its tracker has found.
-    pub fn into_outcome(self, verdict: Verdict, placed: Placed) -> Outcome {
+    /// The outcome of the run, without the sections that trackers add.
+    pub fn into_outcome(self, verdict: Verdict) -> Outcome {
         Outcome {
             run: self.run,
             verdict,
@@ -152,7 +153,9 @@ impl Ended {
             lost: self.traffic.lost,
             duplicated: self.traffic.duplicated,
             bytes: self.traffic.bytes,
-            placed,
+            request: None,
+            jobs: None,
+            sections: Sections::default(),
             bytes_per_node: self.footprints.bytes as f64 / self.footprints.agents.max(1) as f64,
             warnings: self.warnings,
         }

@@ -16,7 +16,7 @@
 //! job. If a protocol for jobs states none, the run also waits for the long timers that its nodes
 //! set. A run in which no event at all is pending is over at once.
 
-use huddle_problem::plan::{Limits, Nanos, Work};
+use huddle_problem::plan::{Limits, Nanos};
 use serde::{Deserialize, Serialize};
 
 use crate::environment::Environment;
@@ -101,10 +101,10 @@ impl Quiescence {
     pub fn new(environment: &Environment) -> Self {
         let plan = &environment.plan;
         let timeline = environment.faults.as_deref();
-        let quiet_period = match plan.work {
-            // Cluster heads are needed for as long as entities move.
-            Work::Election => Nanos::MAX,
-            _ => quiet_period(&environment.run),
+        let quiet_period = if plan.work.is_standing {
+            Nanos::MAX
+        } else {
+            quiet_period(&environment.run)
         };
         Self {
             has_jobs: plan.jobs().is_some(),

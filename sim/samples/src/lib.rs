@@ -1,5 +1,6 @@
 //! Small plans, outcomes and names for tests, and random problems.
 
+pub mod graphs;
 pub mod instances;
 pub mod missions;
 
@@ -12,12 +13,13 @@ use huddle_problem::model::{
     Value,
 };
 use huddle_problem::outcome::{
-    ComponentOutcome, Holdings, MessageHistogram, NodeView, Outcome, Placed, RequestOutcome,
-    Sample, TimeSeries, Verdict, View, ViewHistory,
+    ComponentOutcome, Holdings, MessageHistogram, NodeView, Outcome, RequestOutcome, Sample,
+    TimeSeries, Verdict, View, ViewHistory,
 };
 use huddle_problem::plan::{
     Bidding, Expectations, Expected, MILLISECOND, Network, Plan, Range, RunSettings, Work,
 };
+use huddle_problem::sections::Sections;
 use proptest::prelude::*;
 
 /// The allocator of the program, for all tests that use this crate. With that of the system, they
@@ -130,7 +132,8 @@ pub fn plan() -> Plan {
         description: "two request nodes on three nodes".to_owned(),
         source: Arc::from("version: 1\nname: pair\n"),
         instance: Arc::new(instance()),
-        work: Work::Request,
+        work: Work::default(),
+        sections: Sections::default(),
         variant: String::new(),
         bidding: Bidding::default(),
         solvers: Default::default(),
@@ -205,7 +208,9 @@ pub fn outcome() -> Outcome {
         lost: 0,
         duplicated: 0,
         bytes: 320,
-        placed: Placed::Request(Box::new(request)),
+        request: Some(Box::new(request)),
+        jobs: None,
+        sections: Sections::default(),
         bytes_per_node: 0.0,
         warnings: vec!["the run has something to say".to_owned()],
     }

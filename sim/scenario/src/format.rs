@@ -19,7 +19,7 @@ use serde_json::Value;
 use shape::Section;
 
 /// The JSON Schema (draft 2020-12) of a format, given by its root section, such as
-/// [`SCENARIO`](crate::schema::SCENARIO). A scenario may name these strategies.
+/// [`Format::scenario`](crate::Format::scenario). A scenario may name these strategies.
 pub fn json_schema(root: &'static Section, strategies: &[StrategySpec]) -> Value {
     json_schema::render(root, strategies)
 }

@@ -261,7 +261,9 @@ mod tests {
     fn rows_are_agents_and_columns_are_jobs() {
         let problem = &read(SINGLE).unwrap()[0];
         for (sense, score) in [(Sense::Maximise, 7.0), (Sense::Minimise, -7.0)] {
-            let plan = writing::read_back(&problem.scenario("gap", sense), &[]).unwrap();
+            let plan =
+                writing::read_back(&problem.scenario("gap", sense), &crate::tests::strategies())
+                    .unwrap();
             let instance = &plan.instance;
             let third = RequestId(2);
             let credits = instance.base_credits(ContainerId(0), third).unwrap();

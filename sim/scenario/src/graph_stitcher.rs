@@ -23,9 +23,9 @@ mod tests;
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
+use crate::Specs;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics, TextPosition, escaped, quoted};
 use huddle_problem::model::{Condition, Container, Instance, Request, TYPE_ATTRIBUTE, Tender};
-use huddle_problem::parameter::StrategySpec;
 
 use super::context::{Context, FieldLocation};
 use super::import::scanner::{ParseError, Scanner, locator};
@@ -58,9 +58,9 @@ pub struct Converted {
 
 impl Converted {
     /// Reads the text back as a scenario, and adds the warnings of that.
-    pub fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
+    pub fn checked(mut self, specs: &Specs) -> Result<Self, Diagnostics> {
         self.warnings
-            .extend(writing::read_back(&self.text, strategies)?.warnings);
+            .extend(writing::read_back(&self.text, specs)?.warnings);
         Ok(self)
     }
 }
@@ -69,11 +69,7 @@ impl Converted {
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
-pub fn convert(
-    files: &Files,
-    name: &str,
-    strategies: &[StrategySpec],
-) -> Result<Converted, Diagnostics> {
+pub fn convert(files: &Files, name: &str, specs: &Specs) -> Result<Converted, Diagnostics> {
     let mut found = Vec::new();
     let mut warnings = Vec::new();
     let [container, graph] = [&files.container, &files.request].map(|path| {
@@ -144,7 +140,7 @@ pub fn convert(
             .filter_map(|each| conditions::difference(each, &instance)),
     );
     let text = write(name, files, &instance, &mut warnings);
-    Converted { text, warnings }.checked(strategies)
+    Converted { text, warnings }.checked(specs)
 }
 
 /// The conditions that a text states in the tool's notation, on a request and a container; `file`

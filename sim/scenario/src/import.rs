@@ -16,7 +16,7 @@
 //! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a
 //! `Draft`.
 
-pub(super) mod cells;
+pub mod cells;
 mod csv_edges;
 mod dot;
 mod draft;
@@ -27,7 +27,7 @@ mod graphml;
 pub(super) mod literal;
 mod node_link;
 pub(super) mod position;
-pub(super) mod scanner;
+pub mod scanner;
 mod untyped;
 
 use std::path::Path;

@@ -24,11 +24,12 @@ mod overrides;
 mod pattern;
 mod recorded;
 pub mod rewrite;
-mod schema;
+pub mod schema;
 pub mod settings;
 pub mod shell;
 pub mod source;
-mod spelling;
+mod specs;
+pub mod spelling;
 pub mod strategy_file;
 pub mod synthetic;
 pub mod tree;
@@ -40,7 +41,6 @@ mod tests;
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
@@ -49,11 +49,11 @@ pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use recorded::{
     shareable_text, shareable_warnings, standalone, with_settings, without_folders,
 };
-pub use schema::SCENARIO;
 pub use schema::duration::{DurationError, parse as parse_duration};
 pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
 pub use schema::resources::MAX_TOTAL_AMOUNT;
+pub use specs::{AddedKey, Format, Keys, Specs};
 
 use context::{Context, FieldLocation};
 use tree::SyntaxError;
@@ -70,13 +70,9 @@ pub mod reading {
 ///
 /// # Errors
 /// All diagnostics, in the scenario, its overrides and its graph file.
-pub fn load(
-    path: &Path,
-    overrides: &Overrides,
-    strategies: &[StrategySpec],
-) -> Result<Plan, Diagnostics> {
+pub fn load(path: &Path, overrides: &Overrides, specs: &Specs) -> Result<Plan, Diagnostics> {
     let text = source::read_text(path).map_err(|diagnostic| Diagnostics::new(vec![diagnostic]))?;
-    load_text(&text, path, overrides, strategies)
+    load_text(&text, path, overrides, specs)
 }
 
 /// Reads a scenario from its text; `file` names it in messages, and paths in it are relative to the
@@ -88,7 +84,7 @@ pub fn load_text(
     text: &str,
     file: &Path,
     overrides: &Overrides,
-    strategies: &[StrategySpec],
+    specs: &Specs,
 ) -> Result<Plan, Diagnostics> {
     let edits = overrides.edits();
     let mut context = Context::new(file, text, edits.iter().map(|edit| edit.label.clone()));
@@ -97,8 +93,8 @@ pub fn load_text(
     if let Some(name) = strategy_file::name_mut(&mut root) {
         *name = strategy_file::resolve(name, context.folder());
     }
-    overrides::apply(&mut root, &edits, strategies, &context);
-    let plan = schema::read(&root, strategies, &context);
+    overrides::apply(&mut root, &edits, specs, &context);
+    let plan = schema::read(&root, specs, &context);
     for warning in plan.iter().flat_map(spelling::warnings) {
         context.warn(warning);
     }
@@ -121,14 +117,14 @@ pub fn load_text(
 pub fn refuse(
     file: &Path,
     overrides: &Overrides,
-    strategies: &[StrategySpec],
+    specs: &Specs,
     (field, message): (&str, String),
 ) -> Diagnostics {
     let text = source::read_text(file).unwrap_or_default();
     let edits = overrides.edits();
     let context = Context::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
     let mark = tree::parse(&text, 0).ok().and_then(|mut root| {
-        overrides::apply(&mut root, &edits, strategies, &context);
+        overrides::apply(&mut root, &edits, specs, &context);
         Some(
             field
                 .split('.')

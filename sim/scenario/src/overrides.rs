@@ -14,7 +14,9 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, RunSettings};
 use itertools::Itertools;
 
+use super::Specs;
 use super::context::{Context, FieldLocation};
+use super::format::shape::Form;
 use super::generate::Limits;
 use super::schema::{FORM, duration};
 use super::tree::{self, Content, Key, Mark, Node, SyntaxError};
@@ -163,7 +165,7 @@ pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it ke
 
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the
 /// origin of what it sets.
-pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], context: &Context) {
+pub fn apply(root: &mut Node, edits: &[Edit], strategies: &Specs, context: &Context) {
     let numbered = edits.iter().enumerate();
     for (position, edit) in
         numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some())
@@ -320,7 +322,7 @@ impl OverrideError {
 fn apply_one(
     root: &mut Node,
     edit: &Edit,
-    strategies: &[StrategySpec],
+    strategies: &Specs,
     mark: Mark,
 ) -> Result<(), OverrideError> {
     // A dash is standard input, and not a list with an empty entry.
@@ -362,7 +364,7 @@ fn apply_one(
             .into();
     }
     if edit.option == "--seed" {
-        keep_container(root, mark);
+        keep_container(root, strategies, mark);
     }
     let mut target = root;
     for position in 0..path.len() {
@@ -415,7 +417,7 @@ fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Over
 }
 
 /// The declared default of a field or of a strategy's parameter, as YAML.
-fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
+fn default(path: &[Segment], strategies: &Specs) -> Option<String> {
     let (Segment::Key(last), before) = path.split_last()? else {
         return None;
     };
@@ -431,10 +433,13 @@ fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
             .parameter(last)?;
         return parameter.default.as_ref().map(ToString::to_string);
     }
-    let section = before.iter().fold(FORM, |form, segment| match segment {
-        Segment::Key(key) => form.under(key),
-        Segment::Index(_) => form.item(),
-    });
+    let section = before.iter().fold(
+        Form::Section(strategies.format.scenario),
+        |form, segment| match segment {
+            Segment::Key(key) => form.under(key),
+            Segment::Index(_) => form.item(),
+        },
+    );
     section.key(last)?.default.map(str::to_owned)
 }
 
@@ -454,7 +459,7 @@ pub fn parameter_name(path: &str) -> Option<&str> {
 }
 
 /// Writes the old seed into `container`, unless that has a seed or nothing is sampled from it.
-fn keep_container(root: &mut Node, mark: Mark) {
+fn keep_container(root: &mut Node, specs: &Specs, mark: Mark) {
     let fallback = Content::Integer(RunSettings::default().seed.into());
     let seed = root.get("run").and_then(|run| run.get("seed")).cloned();
     let seed = seed.unwrap_or(Node {
@@ -464,19 +469,22 @@ fn keep_container(root: &mut Node, mark: Mark) {
     let overlay = root
         .get("network")
         .and_then(|network| network.get("overlay"));
-    let entities = root.get("entities").map(Node::entries).unwrap_or_default();
-    let walks = entities.iter().filter_map(|(_, entity)| entity.get("walk"));
     let request = root
         .get("request")
         .filter(|request| request.get("attributes").is_some());
     let workload = root
         .get("workload")
         .filter(|workload| workload.get("generate").is_some());
-    let has_random_parts = walks
-        .chain(overlay)
+    let has_random_parts = overlay
+        .into_iter()
         .chain(request)
         .chain(workload)
-        .any(|is_random| is_random.get("seed").is_none());
+        .any(|is_random| is_random.get("seed").is_none())
+        || specs
+            .format
+            .facets
+            .iter()
+            .any(|facet| facet.uses_container_seed(root));
     let Some(container) = root.get_mut("container") else {
         return;
     };

@@ -20,6 +20,7 @@ use huddle_problem::diagnostic::escaped;
 use huddle_problem::model::{Container, Value};
 use huddle_problem::plan::Plan;
 
+use super::Specs;
 use super::context::Context;
 use super::overrides::{self, Edit, Overrides};
 use super::tree::{self, Content, Node};
@@ -129,7 +130,7 @@ fn set(root: &mut Node, text: &str, settings: Vec<(String, String)>) {
     .edits();
     let labels = edits.iter().map(|edit| edit.label.clone());
     let context = Context::new(Path::new(""), text, labels);
-    overrides::apply(root, &edits, &[], &context);
+    overrides::apply(root, &edits, &Specs::default(), &context);
 }
 
 /// The text of a changed document.

@@ -6,53 +6,50 @@
 //! JSON Schema and the reference page.
 //!
 //! Sections are read in an order in which each can look up what it refers to: first the container,
-//! then the mapping and the request, then all others. Reading never stops at a diagnostic: what
+//! then the mapping and the request, then all others, and the [keys of facets](Keys). Reading never stops at a diagnostic: what
 //! does not fit is left out, and what refers to it is not checked, so that one reading reports
 //! every error once.
 
 pub(super) mod bidding;
-mod calendar;
-mod clusters;
+pub mod calendar;
 mod comparable;
 mod condition;
 mod container;
 mod distribution;
-pub(super) mod duration;
-mod entities;
+pub mod duration;
 mod event;
-mod expect;
-mod formula;
-mod frameworks;
+pub(crate) mod expect;
+pub mod formula;
 mod latency;
 mod links;
-pub(crate) mod lookup;
+pub mod lookup;
 pub(crate) mod network;
 mod out_of_range;
 mod pairs;
-mod prelude;
+pub mod prelude;
 pub(super) mod reader;
 mod request;
-pub(crate) mod resources;
+pub mod resources;
 mod routes;
 mod section;
 pub mod topology;
 mod types;
-mod unused;
+pub mod unused;
 mod validate;
-mod workload;
+pub mod workload;
 
 use std::sync::Arc;
 
-use huddle_problem::mobility::Mobility;
 use huddle_problem::model::route::Routes;
 use huddle_problem::model::{Capacity, Condition, Instance, Request, Tender};
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::faults::RequestChange;
 use huddle_problem::plan::{
-    Bidding, Jobs, Limits, MAX_RUN_TIME, Plan, RunSettings, RuntimeKind, Work,
+    Bidding, Expectations, Limits, MAX_RUN_TIME, Plan, RunSettings, RuntimeKind,
 };
+use huddle_problem::workload::{Until, Workload};
 
 use super::context::Context;
+use super::{Keys, Specs};
 use expect::Subject;
 pub use lookup::BuiltContainer;
 use prelude::*;
@@ -70,11 +67,9 @@ const NAME: Form = Form::Any(&[
     i64::FORM,
 ]);
 
-/// The whole scenario.
-pub static SCENARIO: Section = *FORM.section();
-
-/// The valid values as a scenario.
-pub const FORM: Form = declare! {
+/// The keys of the core. A [`Format`](crate::Format) adds those of facets, the keys under `expect`,
+/// and the [`rules`].
+pub(crate) const FORM: Form = declare! {
     /// The container and the request, the conditions, how to run them, and the expected outcome.
     ("scenario") {
         /// the version of the format
@@ -94,12 +89,6 @@ pub const FORM: Form = declare! {
         "resources" = resources::RESOURCES.such_as(&["{cpu: {}, gpu: {units: true}}", "{bw: {of: edges}}"]),
         /// a stream of jobs, instead of `request`
         "workload" = workload::WORKLOAD.form,
-        /// mobile entities, such as vehicles
-        "entities" = entities::ENTITIES.such_as(&["{car: {way: [[0s, 0, 0], [60s, 500, 0]]}}"]),
-        /// how container nodes form clusters, and how entities attach to cluster heads
-        "clusters" = clusters::CLUSTERS.form,
-        /// queues of jobs that share the container, each with hosts of its own
-        "frameworks" = frameworks::FRAMEWORKS,
         /// hard and soft constraints on the stitching
         "conditions" = condition::CONDITIONS,
         /// a formula for the value of a bid, over the sum `base` that it replaces, attributes of
@@ -129,20 +118,29 @@ pub const FORM: Form = declare! {
         /// validators, which judge the finished stitching
         "validate" = validate::VALIDATE,
         /// the expected outcome; omitted keys are not checked
-        "expect" = Listed(expect::section),
+        "expect" = Anything,
     }
-    Some(&["request", "workload", "entities", "frameworks"]);
-    With("request", &["mapping"]);
-    With("workload", &["resources"]);
-    With("frameworks", &["resources"]);
-    With("entities", &["clusters"]);
-    With("clusters", &["entities"]);
-    Without("request", &["workload", "entities", "frameworks"]);
-    Without("frameworks", &["workload", "entities"]);
-    Without("workload", &OF_REQUESTS);
-    Without("entities", &OF_REQUESTS);
-    Without("frameworks", &OF_REQUESTS);
 };
+
+/// The keys that make a scenario one of jobs.
+fn keys_of_jobs(facets: &[&dyn Keys]) -> impl Iterator<Item = &'static str> {
+    let of_facets = facets.iter().filter_map(|facet| facet.key_of_jobs());
+    std::iter::once("workload").chain(of_facets)
+}
+
+/// Which keys of a scenario go together.
+pub(crate) fn rules(facets: &[&dyn Keys]) -> Vec<Rule> {
+    let of_jobs: &[&str] = keys_of_jobs(facets).collect_vec().leak();
+    let mut rules = vec![
+        Rule::Some([&["request"], of_jobs].concat().leak()),
+        Rule::With("request", &["mapping"]),
+        Rule::With("workload", &["resources"]),
+        Rule::Without("request", of_jobs),
+    ];
+    rules.extend(facets.iter().flat_map(|facet| facet.rules()));
+    rules.extend(of_jobs.iter().map(|key| Rule::Without(key, &OF_REQUESTS)));
+    rules
+}
 
 /// The keys that only go with a request.
 const OF_REQUESTS: [&str; 6] = [
@@ -186,9 +184,9 @@ section! {
 
 /// Reads a scenario; `None` when there are diagnostics. The plan's `source` and `warnings` are left
 /// empty.
-pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Option<Plan> {
+pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan> {
     let at = Cursor {
-        strategies,
+        strategies: specs,
         ..Cursor::root(root, context)
     };
     at.refuse_duplicate_keys();
@@ -198,7 +196,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
             "run it with `huddle sweep`",
         );
     }
-    let at = at.fields(&SCENARIO)?;
+    let at = at.fields(specs.format.scenario)?;
     at.required("version", read_version);
     let name = at.required("name", read_name);
     let description = at.field("description");
@@ -224,18 +222,17 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
         ..at
     };
 
-    let has_jobs = ["workload", "entities", "frameworks"]
-        .iter()
-        .any(|key| at.has(key));
+    let has_jobs = keys_of_jobs(&specs.format.facets).any(|key| at.has(key));
     let plan = Plan {
         network,
         run,
+        sections: specs.sections.clone(),
         ..Plan::default()
     };
     let plan = if has_jobs {
-        read_jobs(&at, plan)
+        read_jobs(&at, specs, plan)
     } else {
-        read_request(&at, plan)
+        read_request(&at, specs, plan)
     };
     let mut plan = Plan {
         name: name?,
@@ -245,7 +242,7 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
     plan.faults.detector = detector;
     Arc::make_mut(&mut plan.instance).container = built?.container;
     let scenario = Cursor {
-        form: FORM,
+        form: Form::Section(specs.format.scenario),
         ..Cursor::root(root, context)
     };
     links::offer(&scenario, &link_terms, &mut plan)?;
@@ -260,12 +257,12 @@ pub fn read(root: &Node, strategies: &[StrategySpec], context: &Context) -> Opti
 }
 
 /// The time limit that the scenario around `at` sets itself.
-fn time_limit(at: &Cursor) -> Option<Nanos> {
+pub fn time_limit(at: &Cursor) -> Option<Nanos> {
     duration::of(at.document().node.get("run")?.get("until")?.get("time")?)
 }
 
 /// Reads the sections about a request into a plan; its container stays empty.
-fn read_request(at: &Cursor, mut plan: Plan) -> Option<Plan> {
+fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     let (mut problem, names) = read_conditioned(at);
     let at = Cursor {
         requests: names.as_ref(),
@@ -300,15 +297,7 @@ fn read_request(at: &Cursor, mut plan: Plan) -> Option<Plan> {
     });
     resources::check(&at, &faults);
     let validators = at.optional("validate", validate::read).unwrap_or_default();
-    let request = names.as_ref().map(|_| &problem.request);
-    let subject = Subject::Request(request, at.types().map(|_| validators.as_slice()));
     let last = names.as_ref().map(|names| names.at_the_end(&faults));
-    let expect = Cursor {
-        requests: last.as_ref(),
-        ..at
-    }
-    .optional("expect", |at| expect::read(at, subject))
-    .unwrap_or_default();
     let conditions = event::in_force(&problem);
     let request = problem.request;
     if let Some(formula) = &credits {
@@ -323,7 +312,7 @@ fn read_request(at: &Cursor, mut plan: Plan) -> Option<Plan> {
         credits.as_ref(),
     );
     let container = Container::default();
-    let resources = at.resources?.to_vec();
+    let resources = at.resources.unwrap_or_default().to_vec();
     let instance = Arc::new(Instance {
         container,
         tender: Tender {
@@ -336,14 +325,32 @@ fn read_request(at: &Cursor, mut plan: Plan) -> Option<Plan> {
             routes,
         },
     });
-    Some(Plan {
+    let is_valid = bidding.is_some() && at.resources.is_some();
+    let mut plan = Plan {
         instance,
-        bidding: bidding?,
+        bidding: bidding.unwrap_or_default(),
         solvers,
         faults,
-        expect,
         ..plan
-    })
+    };
+    for facet in &specs.format.facets {
+        facet.read_keys(&at, &mut plan);
+    }
+    let at = Cursor {
+        requests: last.as_ref(),
+        ..at
+    };
+    plan.expect = read_expect(&at, specs, &plan);
+    is_valid.then_some(plan)
+}
+
+fn read_expect(at: &Cursor, specs: &Specs, plan: &Plan) -> Expectations {
+    let subject = Subject {
+        plan,
+        metrics: specs.format.metrics,
+    };
+    at.optional("expect", |at| expect::read(at, subject))
+        .unwrap_or_default()
 }
 
 /// Reads the request with all its conditions, and the names of its nodes. Where it has diagnostics,
@@ -377,7 +384,7 @@ fn read_conditioned(at: &Cursor) -> (RequestChange, Option<request::RequestNames
 }
 
 /// Reads the request of a document and its conditions, on a container that is given.
-pub fn read_problem(
+pub(crate) fn read_problem(
     root: &Node,
     built: Option<&BuiltContainer>,
     context: &Context,
@@ -396,57 +403,26 @@ pub fn read_problem(
     names.map(|_| (problem.request, conditions))
 }
 
-/// Reads the sections about jobs and entities into a plan.
-fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
+/// Reads the sections about jobs into a plan.
+fn read_jobs(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
-    let limit = time_limit(at);
-    plan.run.until.time = limit.unwrap_or(MAX_RUN_TIME);
-    let frameworks = at
-        .optional("frameworks", |at| frameworks::read_all(at, limit))
-        .unwrap_or_default();
-    let mut workload = match at.get("workload") {
-        Some(at) => workload::read(&at),
-        None => Some(frameworks::hosts(
-            &frameworks,
-            at.resources.unwrap_or_default(),
-        )),
+    plan.run.until.time = time_limit(at).unwrap_or(MAX_RUN_TIME);
+    let own = at.optional("workload", workload::read);
+    let is_valid = own.is_some() || !at.has("workload");
+    let without_jobs = || Workload {
+        resources: at.resources.unwrap_or_default().to_vec(),
+        until: Until {
+            jobs: Some(0),
+            ..Until::default()
+        },
+        ..Workload::default()
     };
-    let mobility = at
-        .optional("entities", |at| {
-            clusters::read(at, limit, workload.as_mut())
-        })
-        .map(Arc::new);
-    if mobility
-        .as_ref()
-        .is_some_and(|mobility| mobility.jobs_follow)
-        && !at.has("workload")
-    {
-        at.context
-            .warn("`clusters.jobs` has no effect without a `workload`".to_owned());
+    plan.work = own.unwrap_or_else(without_jobs).into();
+    for facet in &specs.format.facets {
+        facet.read_keys(at, &mut plan);
     }
-    if let Some(workload) = at.get("workload").filter(|_| at.has("entities")) {
-        workload::kind::refuse_entry_nodes(
-            &workload,
-            "the jobs of entities arrive at their cluster heads",
-            "remove `entry`",
-        );
-    }
-    let once = workload
-        .iter()
-        .flat_map(|workload| &workload.kinds)
-        .find(|kind| kind.at_most_once);
-    if let (Some(kind), Some(clusters)) = (once, at.get("clusters"))
-        && let Some(jobs) = clusters.get("jobs")
-        && mobility
-            .as_ref()
-            .is_some_and(|mobility| mobility.jobs_follow)
-    {
-        let why = "a job that follows its entity can run on two nodes during a handover";
-        jobs.refuse(
-            format!("{why}, but {} is `at_most_once`", quoted(&kind.name)),
-            "jobs: stay",
-        );
-    }
+    // What refers to a workload with mistakes is not checked.
+    let mut workload = is_valid.then(|| plan.workload_mut());
     if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
         if credits.is_mapping() && !at.has("workload") {
             credits.refuse("a learned table is for the jobs of a `workload`", None);
@@ -469,27 +445,17 @@ fn read_jobs(at: &Cursor, mut plan: Plan) -> Option<Plan> {
         workload::warn_about_overfull_nodes(at, workload);
         unused::warning(at, workload);
     }
-    if let Some(network) = at.get("network").filter(|_| !at.has("entities"))
+    if let Some(network) = at.get("network")
         && let Some(detector) = network.get("detector")
+        && plan.work.side_protocol.is_none()
     {
         let hint = "set `lease` of `contract_net`, or `not_ready_after` of `central`";
         detector
             .on_key()
             .refuse("strategies for jobs have their own failure detection", hint);
     }
-    let expect = at
-        .optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks)))
-        .unwrap_or_default();
-    if mobility.is_some() {
-        Arc::make_mut(&mut plan.instance).request = Mobility::role();
-    }
-    let work = Work::Jobs(Jobs {
-        workload: Arc::new(workload?),
-        frameworks: frameworks.into(),
-        mobility,
-    });
-    Some(Plan {
-        work,
+    let expect = read_expect(at, specs, &plan);
+    is_valid.then_some(Plan {
         bidding: bidding?,
         faults,
         expect,

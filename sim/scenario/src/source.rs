@@ -97,7 +97,7 @@ fn read_up_to(input: impl Read, max: u64) -> io::Result<Vec<u8>> {
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its
 /// end.
-pub(super) fn xml_error(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
+pub fn xml_error(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
     if matches!(
         error,
         roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream

@@ -17,11 +17,11 @@ mod container;
 #[cfg(test)]
 mod tests;
 
+use crate::Specs;
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::{
     Condition, Container, ContainerId, Request, RequestId, Stitching, Value,
 };
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::random::{Purpose, stream};
 use huddle_solver::instances::{self, SLOTS};
 use rand::RngExt;
@@ -150,7 +150,7 @@ pub fn generate_scenario(
     recipe: &Recipe,
     name: &str,
     origin: &str,
-    strategies: &[StrategySpec],
+    specs: &Specs,
 ) -> Result<String, RecipeError> {
     check(recipe)?;
     let generated = SyntheticContainer::new(recipe)?;
@@ -166,7 +166,7 @@ pub fn generate_scenario(
         }
     };
     let text = write(name, origin, recipe, &generated, &problem);
-    let plan = writing::read_back(&text, strategies)?;
+    let plan = writing::read_back(&text, specs)?;
     let is_valid = problem
         .plant
         .is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));

@@ -8,18 +8,22 @@ mod robustness;
 mod topologies;
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::Value;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_problem::plan::Plan;
 
-use super::{Overrides, load_text};
+use super::{Format, Overrides, Specs, load_text};
 
 /// A scenario that uses every section.
 const FULL: &str = include_str!("tests/full.yaml");
 
-pub fn strategies() -> Vec<StrategySpec> {
+/// Two strategies, and the metrics of the built-in facets, but not their keys.
+pub fn strategies() -> Specs {
+    static FORMAT: LazyLock<Format> =
+        LazyLock::new(|| Format::new(Vec::new(), huddle_facets::Facets::default().metrics()));
     let parameter = |name, kind| ParameterSpec {
         name,
         summary: "a summary",
@@ -35,7 +39,7 @@ pub fn strategies() -> Vec<StrategySpec> {
         finds_paths: false,
         takes: WorkKinds::Request,
     };
-    vec![
+    let strategies = vec![
         strategy("coalition", vec![]),
         strategy(
             "classic",
@@ -51,7 +55,12 @@ pub fn strategies() -> Vec<StrategySpec> {
                 parameter("several", ParameterKind::ContainerNodes(2)),
             ],
         ),
-    ]
+    ];
+    Specs {
+        strategies,
+        format: &FORMAT,
+        ..Specs::default()
+    }
 }
 
 fn load(text: &str) -> Result<Plan, Diagnostics> {

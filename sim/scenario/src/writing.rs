@@ -7,12 +7,12 @@
 use std::fmt::Display;
 use std::path::Path;
 
+use crate::Specs;
 use huddle_problem::diagnostic::{Diagnostics, is_terminal_control};
 use huddle_problem::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Edge,
     Enforce, Request, Test, Value,
 };
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
@@ -22,12 +22,12 @@ use crate::{Overrides, load_text};
 pub const MAX_WIDTH: usize = 110;
 
 /// Reads a scenario that was just written, so that none is handed out that cannot be run.
-pub fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
+pub fn read_back(text: &str, specs: &Specs) -> Result<Plan, Diagnostics> {
     load_text(
         text,
         Path::new("the scenario made of these files"),
         &Overrides::default(),
-        strategies,
+        specs,
     )
 }
 

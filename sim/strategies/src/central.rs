@@ -83,9 +83,9 @@ fn unused_keys(plan: &Plan) -> Option<String> {
         || network.has_processing()
         || network.impairment.worst_loss() > 0.0
         || network.impairment.bandwidth.is_some();
-    // Entities and the latencies of paths need a network, even if jobs do not.
+    // A protocol beside the jobs and the latencies of paths need a network, even if jobs do not.
     let mut edges = workload.kinds.iter().flat_map(|kind| &kind.request.edges);
-    let needs_network = plan.mobility().is_some() || edges.any(|edge| edge.reads_latency());
+    let needs_network = plan.work.side_protocol.is_some() || edges.any(|edge| edge.reads_latency());
 
     let mut keys = Vec::new();
     if workload.guarded_over.is_some() {

@@ -1,7 +1,8 @@
-//! Extensions: sources of jobs that the core does not know, such as frameworks or moving entities.
+//! Extensions: sources of jobs that the core does not know.
 //!
-//! A plan [names](Plan::extensions) those that it needs, as it names its strategy. The registry
-//! hands it to the first of them, which makes [clients](huddle_runtime::client) or a list of jobs from its
+//! A plan [names](huddle_problem::plan::Work::extensions) those that it needs, as it names its
+//! strategy. The registry hands it to the first of them, which makes
+//! [clients](huddle_runtime::client) or a list of jobs from its
 //! part of the plan, lets the registry place the jobs, and adds its own results.
 
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::model::Instance;
 use huddle_problem::model::interruption;
-use huddle_problem::outcome::{Outcome, Placed, Verdict};
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Auction, Bidding, Plan, RuntimeKind, Transport};
 use huddle_problem::run::Run;
@@ -160,8 +160,8 @@ impl Registry {
     }
 
     /// Adds an extension under a name, or replaces the one of that name.
-    pub fn register_extension(&mut self, name: &str, extension: impl Extension + 'static) {
-        self.extensions.insert(name.to_owned(), Box::new(extension));
+    pub fn register_extension(&mut self, name: &str, extension: Box<dyn Extension>) {
+        self.extensions.insert(name.to_owned(), extension);
     }
 
     /// The specs of all strategies, sorted by name.
@@ -266,7 +266,7 @@ impl Registry {
     /// # Errors
     /// The first reason why not.
     pub fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
-        for name in plan.extensions() {
+        for name in &plan.work.extensions {
             self.extension(name)?.can_run(plan)?;
         }
         let supports = || {
@@ -314,7 +314,7 @@ impl Registry {
             jobs::run(make, run, clients, observer, control)
         }?;
         let is_complete = outcome.verdict == Verdict::Completed;
-        if let Placed::Jobs(jobs) = &mut outcome.placed {
+        if let Some(jobs) = &mut outcome.jobs {
             huddle_refusals::explain(run, jobs, is_complete);
         }
         Ok((outcome, clients))
@@ -392,7 +392,7 @@ impl Registry {
     }
 
     fn outermost_extension(&self, plan: &Plan) -> Result<Option<&dyn Extension>, Unsupported> {
-        let name = plan.extensions().next();
+        let name = plan.work.extensions.first();
         name.map(|name| self.extension(name)).transpose()
     }
 

@@ -253,7 +253,7 @@ fn the_invariants_notice_what_is_wrong_with_links() {
     ));
     let violated = |spoil: fn(&mut JobsOutcome)| {
         let mut outcome = outcome(&plan, None);
-        let huddle_sim::outcome::Placed::Jobs(jobs) = &mut outcome.placed else {
+        let Some(jobs) = &mut outcome.jobs else {
             unreachable!("the plan has a workload");
         };
         spoil(jobs);

@@ -6,6 +6,7 @@
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
+use huddle_sim::facets::views::invariant::Invariants;
 use huddle_sim::model::{ContainerId, Credits, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
@@ -13,7 +14,6 @@ use huddle_sim::plan::{
     Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND,
 };
 use huddle_sim::record::{InvariantSummary, Summary};
-use huddle_sim::results::invariant::Invariants;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};

@@ -8,14 +8,17 @@ use huddle_samples::real_data;
 use huddle_sim::Registry;
 use huddle_sim::framework::{
     Backlog, Controller, Fixed, Framework, FrameworkOutcome, Greedy, Pid, Proportional,
+    add_frameworks, frameworks_of, outcomes_of,
 };
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Instance, Value};
+use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::faults::{Fault, FaultEvent};
-use huddle_sim::plan::{Bidding, Distribution, Jobs, Nanos, Plan, SECOND, Work};
+use huddle_sim::plan::{Bidding, Distribution, Nanos, Plan, SECOND};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::{Execution, JobState, JobsOutcome};
+use huddle_sim::scenario::{self, Overrides};
+use huddle_sim::workload::outcome::{Execution, JobState};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, Workload};
 
 use crate::support::{Dice, plan_of_text};
@@ -76,18 +79,6 @@ fn framework(
 }
 
 fn plan(container: Container, frameworks: Vec<Framework>, strategy: &str) -> Plan {
-    let hosts = frameworks
-        .iter()
-        .map(|framework| Kind::single(&framework.name, [WHOLE]));
-    let workload = Workload {
-        resources: cpu(),
-        kinds: hosts.collect(),
-        until: Until {
-            jobs: Some(0),
-            ..Until::default()
-        },
-        ..Workload::default()
-    };
     let mut plan = Plan::new(
         "small",
         Instance {
@@ -95,11 +86,7 @@ fn plan(container: Container, frameworks: Vec<Framework>, strategy: &str) -> Pla
             ..Instance::default()
         },
     );
-    plan.work = Work::Jobs(Jobs {
-        workload: workload.into(),
-        frameworks: frameworks.into(),
-        mobility: None,
-    });
+    add_frameworks(&mut plan, frameworks, &cpu());
     plan.bidding = Bidding {
         strategy: strategy.to_owned(),
         ..Bidding::default()
@@ -145,7 +132,7 @@ fn random_plan(dice: &mut Dice, strategy: &str) -> Plan {
 }
 
 /// Runs a plan, and checks what must hold for every run.
-fn run(plan: &Plan, seed: u64) -> JobsOutcome {
+fn run(plan: &Plan, seed: u64) -> Outcome {
     let outcome = Registry::default()
         .run(plan, seed, None, &Control::default())
         .expect("it can be run");
@@ -173,7 +160,7 @@ fn run(plan: &Plan, seed: u64) -> JobsOutcome {
             plan.bidding.strategy
         );
     }
-    outcome.into_jobs()
+    outcome
 }
 
 #[test]
@@ -181,9 +168,12 @@ fn every_job_finishes_or_is_too_large_and_every_host_is_released() {
     for strategy in ["central", "contract_net"] {
         for seed in 0..80 {
             let plan = random_plan(&mut Dice { seed, thrown: 0 }, strategy);
-            for (framework, found) in plan.frameworks().iter().zip(run(&plan, seed).frameworks) {
+            for (framework, found) in frameworks_of(&plan)
+                .iter()
+                .zip(outcomes_of(&run(&plan, seed)))
+            {
                 let most = framework.controller.max_hosts().unwrap_or(u32::MAX);
-                for job in found.jobs {
+                for job in &found.jobs {
                     let is_right = match job.state {
                         JobState::Finished => job.needs <= most,
                         state => state == JobState::TooLarge,
@@ -221,10 +211,8 @@ bidding: {{strategy: {strategy}}}
             let plan = plan_of_text("small", &text);
             let summary = crate::support::run(&plan);
             assert!(summary.has_no_violations(), "{strategy}, {rest}");
-            let jobs = crate::support::outcome(&plan, None)
-                .into_jobs()
-                .frameworks
-                .remove(0)
+            let jobs = outcomes_of(&crate::support::outcome(&plan, None))[0]
+                .clone()
                 .jobs;
             (
                 summary.verdict == "completed",
@@ -279,7 +267,7 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
             let outcome = run(&plan, seed);
             for FrameworkOutcome {
                 jobs, executions, ..
-            } in &outcome.frameworks
+            } in outcomes_of(&outcome)
             {
                 for (number, job) in jobs
                     .iter()
@@ -303,7 +291,7 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
                             && execution.started < execution.ended
                             && plan.faults.events.iter().any(crashes)
                     };
-                    let cut = outcome.interrupted.iter().find(is_cut);
+                    let cut = outcome.jobs().interrupted.iter().find(is_cut);
                     assert!(
                         cut.is_none(),
                         "{strategy}, seed {seed}: {job:?} finishes although {cut:?}"
@@ -347,12 +335,10 @@ bidding: {{strategy: {strategy}}}
 events: [{{at: 1s, {event}}}]
 run: {{until: {{time: 5min}}}}"
             );
-            let mut outcome =
-                crate::support::outcome(&plan_of_text("small", &text), None).into_jobs();
+            let outcome = crate::support::outcome(&plan_of_text("small", &text), None);
             Vec::from_iter(
-                outcome
-                    .frameworks
-                    .remove(0)
+                outcomes_of(&outcome)[0]
+                    .clone()
                     .jobs
                     .iter()
                     .filter_map(|job| Some(job.ended? / SECOND)),
@@ -410,7 +396,7 @@ frameworks:
         time_series,
         ratio,
         ..
-    } = &outcome.frameworks[0];
+    } = &outcomes_of(&outcome)[0];
     assert!(time_series.len() < jobs.len());
     let drawn: f64 = time_series
         .windows(2)
@@ -488,7 +474,7 @@ fn jobs_of_a_greedy_framework_start_as_on_a_cluster_of_their_own() {
         let hosts: f64 = cores.sum();
         for (strategy, late) in [("central", 0), ("contract_net", SECOND)] {
             let plan = plan(container.clone(), vec![greedy.clone()], strategy);
-            let jobs = &run(&plan, seed).frameworks[0].jobs;
+            let jobs = &outcomes_of(&run(&plan, seed))[0].jobs.clone();
             let described: Vec<_> = jobs
                 .iter()
                 .map(|job| (job.job.arrives, job.job.runs.expect("it ends"), job.needs))
@@ -520,7 +506,7 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
         );
         let plan = plan_of_text("frameworks", &text);
         let outcome = run(&plan, 0);
-        let jobs = &outcome.frameworks[0].jobs;
+        let jobs = &outcomes_of(&outcome)[0].jobs;
         assert!(
             jobs.len() == 1_162 && jobs.iter().all(|job| job.state == JobState::Finished),
             "{control}"
@@ -547,14 +533,14 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
 }
 
 /// The outcome of a scenario with these lines on three nodes, whoever places the jobs.
-fn under_both_strategies(lines: &str) -> [JobsOutcome; 2] {
+fn under_both_strategies(lines: &str) -> [Outcome; 2] {
     ["central", "{contract_net: {reach: all}}"].map(|strategy| {
         let text = format!(
             "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: \
              {{topology: ring}}}}
 resources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\n{lines}"
         );
-        crate::support::outcome(&plan_of_text("small", &text), None).into_jobs()
+        crate::support::outcome(&plan_of_text("small", &text), None)
     })
 }
 
@@ -581,14 +567,16 @@ events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
     for outcome in under_both_strategies(lines) {
         assert!(
             outcome
+                .jobs()
                 .jobs
                 .iter()
                 .all(|host| host.state != JobState::Waiting),
             "{:?}",
-            outcome.jobs
+            outcome.jobs().jobs
         );
         assert!(
             outcome
+                .jobs()
                 .time_series
                 .iter()
                 .all(|load| load.at < 200 * SECOND || load.waiting == 0)
@@ -610,7 +598,7 @@ bidding: {strategy: contract_net}
 run: {runtime: live, until: {time: 200ms}}";
     let outcome =
         Registry::default().run(&plan_of_text("limit", text), 0, None, &Control::default());
-    let jobs = &outcome.expect("the plan can be run").into_jobs().frameworks[0].jobs;
+    let jobs = &outcomes_of(outcome.as_ref().expect("the plan can be run"))[0].jobs;
     assert!(
         !jobs.is_empty() && jobs.iter().all(|job| job.state != JobState::EntryDown),
         "{jobs:?}"
@@ -634,7 +622,7 @@ fn a_framework_waits_for_a_node_that_returns_after_more_than_a_day() {
          {{cpu: {{}}}}\n{lines}"
     );
     assert_eq!(
-        run(&plan_of_text("small", &text), 0).frameworks[0].jobs[0].state,
+        outcomes_of(&run(&plan_of_text("small", &text), 0))[0].jobs[0].state,
         JobState::Finished
     );
 }
@@ -645,7 +633,7 @@ fn jobs_that_lose_their_hosts_together_start_again_in_their_order() {
         + "events: [{at: 10s, drain: [n-0, n-1, n-2], lasts: 10s}, {at: 15s, crash: [n-1, n-2]}]";
     for outcome in under_both_strategies(&lines) {
         let ends = Vec::from_iter(
-            outcome.frameworks[0]
+            outcomes_of(&outcome)[0]
                 .jobs
                 .iter()
                 .filter_map(|job| job.ended),
@@ -659,7 +647,7 @@ fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
     let [central, _] = under_both_strategies(
         &(framework_of(1, 3, "") + "events: [{at: 100s, crash: n-1, lasts: 10s}]"),
     );
-    assert_eq!(central.frameworks[0].jobs[0].ended, Some(100 * SECOND));
+    assert_eq!(outcomes_of(&central)[0].jobs[0].ended, Some(100 * SECOND));
 }
 
 #[test]
@@ -695,4 +683,44 @@ run: {{until: {{time: {limit}}}}}
             .ok
     };
     assert_eq!(["2s", "10s", "2min"].map(judged), [None, None, Some(true)]);
+}
+
+/// What is reported of a scenario whose framework has these settings besides its jobs.
+fn mistakes(settings: &str, rest: &str) -> String {
+    let jobs =
+        "{jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, until: {jobs: 9}}";
+    let text = format!(
+        "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: \
+         {{}}}}\nframeworks: {{f: {{workload: {jobs}, {settings}}}}}\n{rest}"
+    );
+    let specs = Registry::default().specs();
+    let plan = scenario::load_text(&text, "hosts.yaml".as_ref(), &Overrides::default(), &specs);
+    plan.expect_err("it has a mistake").to_string()
+}
+
+#[test]
+fn a_controller_with_too_many_steps_is_refused() {
+    let found = mistakes("host: {cpu: 1}, control: {pid: {interval: 0s}}", "");
+    let expected = "interval: found the string `0s`, expected a duration of at least `1ms`";
+    assert!(found.contains(expected), "{found}");
+    let found = mistakes(
+        "host: {cpu: 1}, control: {pid: {interval: 1ms}}",
+        "run: {until: {time: 365d}}",
+    );
+    let expected = "frameworks.f.control: too many control steps: 31536000000";
+    assert!(found.contains(expected), "{found}");
+}
+
+#[test]
+fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
+    for (host, error) in [
+        ("host: {cpu: 2e9}", "cpu: found the float"),
+        ("host: {cpus: 1}", "cpus: unknown resource"),
+    ] {
+        let found = mistakes(host, "");
+        assert!(
+            found.contains(error) && found.matches("frameworks.f").count() == 1,
+            "{found}"
+        );
+    }
 }

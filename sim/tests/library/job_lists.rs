@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use huddle_sim::Registry;
+use huddle_sim::framework::{FrameworkOutcome, outcomes_of};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::record::Measured;
@@ -59,6 +60,10 @@ fn run(plan: &Plan) -> JobsOutcome {
 
 /// Runs a whole scenario, given as text.
 fn run_text(text: &str) -> JobsOutcome {
+    run(&read_text(text))
+}
+
+fn read_text(text: &str) -> Plan {
     let resources = if text.contains("gpu") {
         "{gpu: {units: true}}"
     } else {
@@ -71,7 +76,17 @@ fn run_text(text: &str) -> JobsOutcome {
         &Overrides::default(),
         &Registry::default().specs(),
     );
-    run(&plan.unwrap_or_else(|diagnostics| panic!("{diagnostics}")))
+    plan.unwrap_or_else(|diagnostics| panic!("{diagnostics}"))
+}
+
+/// What became of the frameworks of a scenario, which must keep all invariants.
+fn run_frameworks(text: &str) -> Vec<FrameworkOutcome> {
+    let plan = read_text(text);
+    let outcome = support::outcome(&plan, None);
+    let summary = summarise(&plan, plan.run.seed, &outcome, Measured::default());
+    assert_eq!(outcome.verdict, Verdict::Completed);
+    assert!(summary.has_no_violations(), "{:?}", summary.invariants);
+    outcomes_of(&outcome).to_vec()
 }
 
 const FOUR: &str = "{pools: {node: {count: 4, cpu: 8}}}";
@@ -600,7 +615,7 @@ bidding: {{strategy: {{contract_net: {{reach: {reach}}}}}}}
 #[test]
 fn frameworks_end_jobs_that_take_no_time_and_then_their_run() {
     for strategy in ["central", "contract_net"] {
-        let outcome = run_text(&format!(
+        let frameworks = run_frameworks(&format!(
             "container: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: {{topology: ring}}}}
 frameworks:
   batch:
@@ -613,7 +628,7 @@ bidding: {{strategy: {strategy}}}
 run: {{until: {{time: 20h}}}}
 "
         ));
-        let jobs = &outcome.frameworks[0].jobs;
+        let jobs = &frameworks[0].jobs;
         assert_eq!(
             jobs.iter()
                 .filter(|job| job.state == JobState::Finished)
@@ -646,14 +661,11 @@ fn a_framework_gets_the_hosts_of_a_node_that_grows_or_of_a_job_that_takes_days()
         .into_iter()
         .flat_map(|it| [(&behind, it), (&grows, it)])
     {
-        let outcome = run_text(&format!(
+        let frameworks = run_frameworks(&format!(
             "container: {{pools: {{n: {{count: 2, cpu: 1}}}}, generate: {{topology: \
              complete}}}}\n{rest}\nbidding: {{strategy: {strategy}}}"
         ));
-        let mut jobs = outcome
-            .frameworks
-            .iter()
-            .flat_map(|framework| &framework.jobs);
+        let mut jobs = frameworks.iter().flat_map(|framework| &framework.jobs);
         assert!(
             jobs.all(|job| job.state == JobState::Finished),
             "{strategy}: {rest}"

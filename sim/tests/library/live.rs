@@ -31,6 +31,7 @@ fn plan(instance: Instance) -> Plan {
         source: Arc::from(""),
         instance: Arc::new(instance),
         work: Default::default(),
+        sections: Default::default(),
         variant: String::new(),
         bidding: Bidding {
             gossip_interval: MILLISECOND,

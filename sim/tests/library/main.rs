@@ -16,6 +16,7 @@ mod disturbances;
 mod embedding;
 mod entries;
 mod explore;
+mod facets;
 mod failing_agents;
 mod fault_timelines;
 mod faults;

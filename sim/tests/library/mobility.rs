@@ -4,24 +4,23 @@
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::Arc;
 
 use huddle_samples::real_data;
 use huddle_sim::Registry;
+use huddle_sim::mobility::record::MobilitySummary;
 use huddle_sim::mobility::{
     ClusterHeads, Clusters, ElectionPolicy, Entity, Handover, HandoverPolicy, Mobility,
-    MobilityOutcome, Point, Signal, Waypoint,
+    MobilityOutcome, Point, Signal, Waypoint, add_mobility, mobility_of,
 };
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Instance, Tender};
 use huddle_sim::plan::faults::{Fault, FaultEvent};
-use huddle_sim::plan::{Distribution, Jobs, Latency, MILLISECOND, Nanos, Plan, SECOND, Work};
+use huddle_sim::plan::{Distribution, Latency, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::random::{Purpose, draw, unit};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{Conclusion, FaultBudget, Settings};
 use huddle_sim::scenario::{Overrides, load, load_text};
-use huddle_sim::workload::Workload;
 use proptest::prelude::*;
 
 const STRAIGHT_DRIVE: &str = "\
@@ -96,12 +95,7 @@ fn plan(
         jobs_follow: false,
         is_truncated: false,
     };
-    let workload = Workload::default().into();
-    plan.work = Work::Jobs(Jobs {
-        workload,
-        frameworks: Arc::default(),
-        mobility: Some(mobility.into()),
-    });
+    add_mobility(&mut plan, mobility);
     plan.bidding.strategy = "central".to_owned();
     plan.run.until.time = Nanos::MAX;
     plan
@@ -135,11 +129,15 @@ fn run(plan: &Plan, seed: u64) -> MobilityOutcome {
     let outcome = Registry::default()
         .run(plan, seed, None, &Control::default())
         .expect("the plan can be run");
-    outcome.into_jobs().mobility.expect("the plan has entities")
+    outcome
+        .sections
+        .get()
+        .cloned()
+        .expect("the plan has entities")
 }
 
 fn handovers(plan: &Plan) -> Vec<Handover> {
-    run(plan, 0).handovers(&plan.mobility().expect("the plan has entities").entities)
+    run(plan, 0).handovers(&mobility_of(plan).expect("the plan has entities").entities)
 }
 
 fn of_text(text: &str) -> Plan {
@@ -678,11 +676,9 @@ fn a_dead_cluster_head_keeps_its_entities_for_400_to_500_ms() {
         // A path: n0 leads all.
         let mut plan = elected(path(3), 2);
         if seed % 2 == 0 {
-            let Work::Jobs(jobs) = &mut plan.work else {
-                panic!("there are entities")
-            };
-            let mobility = Arc::make_mut(jobs.mobility.as_mut().expect("there are entities"));
+            let mut mobility = mobility_of(&plan).expect("there are entities").clone();
             mobility.heads = ClusterHeads::Given(vec![ContainerId(0), ContainerId(2)]);
+            plan.sections.insert(mobility);
         }
         let at = 20 * SECOND + (random(seed, 0) * 1e9) as Nanos;
         plan.faults.events = vec![FaultEvent {
@@ -835,7 +831,10 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
             .run(&plan, 0, None, &Control::default())
             .expect("it can be run");
         let summary = summarise(&plan, 0, &outcome, Measured::default());
-        let summary = summary.jobs().mobility.as_ref().expect("there are taxis");
+        let summary = summary
+            .sections
+            .get::<MobilitySummary>()
+            .expect("there are taxis");
         assert_eq!(
             summary.handovers.len() as u64,
             figures["hand_offs"].as_u64().expect("a number")
@@ -854,13 +853,13 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
 }
 
 /// The summary of entities between two masts that lead.
-fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::MobilitySummary {
+fn between_masts(entities: &str, rest: &str) -> MobilitySummary {
     let text = format!(
         "version: 1\nname: masts\ncontainer: {{nodes: {{e: {{x: 400, y: 0}}, w: {{x: 0, y: \
          0}}}}}}\nentities: {entities}\n{rest}"
     );
     let summary = crate::support::run(&crate::support::plan_of_text("masts", &text));
-    summary.jobs().mobility.clone().expect("there are entities")
+    summary.sections.get().expect("there are entities")
 }
 
 #[test]
@@ -1082,9 +1081,7 @@ fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String
 }
 
 fn entities_in(file: &str, text: &str) -> Vec<Entity> {
-    traced(&[(file, text)], ["", ""])
-        .unwrap()
-        .mobility()
+    mobility_of(&traced(&[(file, text)], ["", ""]).unwrap())
         .expect("there are entities")
         .entities
         .clone()
@@ -1179,8 +1176,7 @@ fn two_files_of_sumo_keep_their_common_clock() {
         ("b.xml", &export(&["110", "111"])),
     ];
     let plan = traced(&files, ["", ""]).unwrap();
-    let starts: Vec<_> = plan
-        .mobility()
+    let starts: Vec<_> = mobility_of(&plan)
         .unwrap()
         .entities
         .iter()
@@ -1269,7 +1265,7 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
             .expect("there are jobs")
             .jobs(&plan.instance.container, 0);
         [
-            plan.mobility().expect("there are entities").entities[0].trajectory[0].at / SECOND,
+            mobility_of(&plan).expect("there are entities").entities[0].trajectory[0].at / SECOND,
             jobs[0].arrives / SECOND,
         ]
     };
@@ -1315,8 +1311,7 @@ entities: {car: {walk: {speed: [5, 20], time: 10min}}}\nclusters: {leaders: all}
             &overrides,
             &Registry::default().specs(),
         );
-        plan.expect("it is valid")
-            .mobility()
+        mobility_of(&plan.expect("it is valid"))
             .expect("there are entities")
             .entities
             .clone()
@@ -1383,9 +1378,7 @@ fn a_trajectory_in_degrees_is_short_on_both_sides_of_the_earth() {
             &Overrides::default(),
             &Registry::default().specs(),
         );
-        let metres = plan
-            .expect("it is valid")
-            .mobility()
+        let metres = mobility_of(&plan.expect("it is valid"))
             .expect("there are entities")
             .entities[0]
             .metres();

@@ -7,12 +7,12 @@ use std::ops::Range;
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
+use huddle_sim::facets::views::explanation::{Explainer, Explanation, Settings, Shortfall};
 use huddle_sim::model::{ContainerId, EdgeId, Path, Paths};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::faults::{Fault, FaultEvent};
 use huddle_sim::plan::{Auction, MILLISECOND, Nanos, Plan, SECOND, Start};
 use huddle_sim::record::{Recording, Summary};
-use huddle_sim::results::explanation::{Explainer, Explanation, Settings, Shortfall};
 use huddle_sim::solver::conflict::{self, Feasibility};
 use huddle_sim::solver::{self, Limits, Status, exact, exhaustive};
 use itertools::Itertools;

@@ -57,7 +57,7 @@ fn trace(columns: &str, table: &str) -> Result<Plan, String> {
 fn entities(columns: &str, table: &str) -> String {
     format!(
         "{:?}",
-        trace(columns, table).unwrap().jobs().unwrap().mobility
+        huddle_sim::mobility::mobility_of(&trace(columns, table).unwrap())
     )
 }
 

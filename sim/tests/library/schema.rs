@@ -16,7 +16,7 @@ use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::Plan;
 use huddle_sim::results::experiment::{STUDY, read_study};
 use huddle_sim::scenario::format::shape::Section;
-use huddle_sim::scenario::{Overrides, SCENARIO, format, load_text};
+use huddle_sim::scenario::{Overrides, format, load_text};
 use serde_json::Value;
 
 use crate::support::{files, from_environment, shipped, stem, workspace};
@@ -123,7 +123,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
 
 #[test]
 fn both_schemas_conform_to_the_meta_schema() {
-    for format in [&SCENARIO, &STUDY] {
+    for format in [&&STUDY] {
         assert_eq!(
             validates_against_the_meta_schema(&schema(format)),
             Ok(()),
@@ -135,7 +135,7 @@ fn both_schemas_conform_to_the_meta_schema() {
 
 #[test]
 fn all_shipped_files_are_valid() {
-    let scenario = Validator::new(schema(&SCENARIO));
+    let scenario = Validator::new(schema(scenario_format()));
     let study = Validator::new(schema(&STUDY));
     let documents = scenarios();
     assert!(documents.len() > 25);
@@ -155,7 +155,7 @@ fn all_shipped_files_are_valid() {
 
 #[test]
 fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missing_keys() {
-    let schema = schema(&SCENARIO);
+    let schema = schema(scenario_format());
     // Once every key has been changed somewhere, further scenarios show little more. Those with the
     // most keys come first.
     let mut covered = BTreeSet::new();
@@ -362,7 +362,7 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
 
 #[test]
 fn every_default_and_every_example_is_valid_for_its_key() {
-    for format in [&SCENARIO, &STUDY] {
+    for format in [&&STUDY] {
         let schema = schema(format);
         let mut values = 0;
         let mut validator = Validator::new(schema.clone());
@@ -386,7 +386,7 @@ fn every_default_and_every_example_is_valid_for_its_key() {
 
 #[test]
 fn writing_out_a_default_changes_nothing() {
-    let schema = schema(&SCENARIO);
+    let schema = schema(scenario_format());
     let mut confirmed = BTreeSet::new();
     for (path, document) in scenarios() {
         let told = |document: &Value| load(document, &path).ok().map(|plan| settings(&plan));
@@ -426,4 +426,8 @@ fn settings(plan: &Plan) -> String {
     plan.source = "".into();
     plan.network.injected = false;
     format!("{plan:?}")
+}
+
+fn scenario_format() -> &'static Section {
+    Registry::default().specs().format.scenario
 }

@@ -2,11 +2,12 @@
 //! one; it may still break a hard condition, or not be what the scenario expects.
 
 use huddle_sim::Registry;
+use huddle_sim::facets::views::summary::violations;
 use huddle_sim::model::Stitching;
 use huddle_sim::outcome::Holdings;
 use huddle_sim::plan::{self, Plan, RuntimeKind};
 use huddle_sim::record::{ExpectationSummary, Measured, Summary};
-use huddle_sim::results::{summarise, violations};
+use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{CheckResult, FinalViews};
 use huddle_sim::solver::{Limits, exact};
@@ -70,7 +71,7 @@ impl Judgement {
             unchecked: expected.map(str::to_owned).collect(),
             ..Self::default()
         };
-        // Checks of jobs and elections prove invariants, and have no single outcome.
+        // Checks of jobs and of protocols beside them prove invariants, and have no single outcome.
         if plan.jobs().is_some() {
             return judgement;
         }
@@ -129,7 +130,7 @@ impl Judgement {
 
 /// The rules that the holdings of some component violate, in words.
 pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
-    if plan.mobility().is_some() {
+    if plan.work.side_protocol.is_some() {
         return Vec::new();
     }
     end.holdings(&plan.instance)
@@ -152,7 +153,7 @@ pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
 pub fn is_invalid_by_split(plan: &Plan, end: &FinalViews) -> bool {
     let problem = &plan.instance;
     let is_valid = |holdings: &Holdings| holdings.violations(problem).is_empty();
-    plan.mobility().is_none()
+    plan.work.side_protocol.is_none()
         && end.holdings(problem).iter().all(is_valid)
         && !is_valid(&Holdings::of(problem, end.survivors()))
 }

@@ -212,7 +212,7 @@ impl Screen<'_> {
             restarts,
             false_alarms,
         } = self.settings.faults;
-        let has_jobs = self.plan.workload().is_some() && self.plan.mobility().is_none();
+        let has_jobs = self.plan.workload().is_some() && self.plan.work.side_protocol.is_none();
         let jobs = format!(
             "the jobs and entries of seed {}, all arriving at the start; messages in any order",
             self.seed()
@@ -398,7 +398,7 @@ impl fmt::Display for Screen<'_> {
             row("schedule", &format!("{steps}, in {}", file.display()))?;
             let scenario = shell::path(self.file);
             let file = shell::path(file);
-            if self.plan.mobility().is_none() {
+            if self.plan.work.side_protocol.is_none() {
                 row(
                     "replay",
                     &format!("huddle run {scenario}{} --schedule {file}", self.options),
@@ -425,13 +425,9 @@ impl fmt::Display for Screen<'_> {
     }
 }
 
-/// The name of what was checked: of entities and clusters, the election of cluster heads.
+/// The name of what was checked: the protocol beside the jobs, if there is one.
 pub fn strategy(plan: &Plan) -> &str {
-    if plan.mobility().is_some() {
-        "election"
-    } else {
-        &plan.bidding.strategy
-    }
+    plan.work.side_protocol.unwrap_or(&plan.bidding.strategy)
 }
 
 /// A limit of faults, as a further clause; empty if there are none.

@@ -77,18 +77,17 @@ pub fn explain(
     let workload = &plan.workload().expect("its jobs have run").with_counts();
     let jobs = &outcome.jobs().jobs;
     let noun = noun(plan);
-    let has_hosts = !plan.frameworks().is_empty();
-    let none = if has_hosts {
-        "no framework asked for a host"
-    } else {
-        "this run has no jobs"
+    let clients = plan.clients();
+    let none = match clients {
+        Some(clients) => format!("no {} asked for a {noun}", clients.noun),
+        None => "this run has no jobs".to_owned(),
     };
     ensure!(!jobs.is_empty(), "{none}, so there is nothing to explain");
     let last = count(jobs.len() as u64 - 1);
-    let group = if has_hosts { "framework" } else { "kind" };
+    let group = clients.map_or("kind", |clients| clients.noun);
     let numbers = format!(
         "their numbers from 0 to {last}{}",
-        only_if(has_hosts, " as in jobs.csv".to_owned())
+        only_if(clients.is_some(), " as in jobs.csv".to_owned())
     );
     ensure!(
         !names.is_empty(),
@@ -147,11 +146,7 @@ pub fn explain(
 
 /// What the run places on nodes.
 fn noun(plan: &Plan) -> &'static str {
-    if plan.frameworks().is_empty() {
-        "job"
-    } else {
-        "host"
-    }
+    plan.clients().map_or("job", |clients| clients.job_noun)
 }
 
 /// Puts the moment of a job into words.
@@ -354,7 +349,15 @@ impl Screen<'_> {
             .first()
             .map(|place| container.name(place.node));
         let why = if self.moment.is_orphan {
-            Some("its framework went down, so nobody looked for another node".to_owned())
+            let client = self
+                .moment
+                .run
+                .plan
+                .clients()
+                .map_or("client", |it| it.noun);
+            Some(format!(
+                "its {client} went down, so nobody looked for another node"
+            ))
         } else if let Some(reason) = stranded {
             Some(reason.to_string())
         } else {

@@ -1,10 +1,10 @@
 //! The screen of an explanation: who holds a request node, who could not hold it and why, and who
 //! else could have.
 
-use huddle_sim::record::Summary;
-use huddle_sim::results::explanation::{
+use huddle_sim::facets::views::explanation::{
     Bid, EdgePath, Explanation, Reassignment, RuledOut, Shortfall,
 };
+use huddle_sim::record::Summary;
 use itertools::Itertools;
 
 use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};

@@ -1,14 +1,14 @@
-//! The screen of a run: verdict, what became of the request or of the jobs, expectations, and the
+//! The screen of a run: verdict, the rows of its facets, expectations, and the
 //! folder with the rest.
 
 use std::time::Duration;
 
+use huddle_sim::facets::{Facets, Outline, Shown};
 use huddle_sim::plan::Plan;
-use huddle_sim::record::{PlacedSummary, Summary};
+use huddle_sim::record::Summary;
 use huddle_sim::recorder::SavedRun;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
-use super::{jobs, request};
 use crate::console::{
     self, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name,
 };
@@ -30,14 +30,13 @@ pub fn text(plan: &Plan, run: &SavedRun, waited: Duration, printing: Printing) -
                 .map(|problem| name.clone() + problem + "\n")
                 .collect()
         }
-        Printing::Screen if plan.run.repeat > 1 => line(summary),
+        Printing::Screen if plan.run.repeat > 1 => line(summary, Facets::of(&plan.sections)),
         Printing::Screen => whole(plan, run, waited),
     }
 }
 
 fn whole(plan: &Plan, run: &SavedRun, waited: Duration) -> String {
     let summary @ Summary {
-        strategy,
         runtime,
         seed,
         measured,
@@ -49,29 +48,21 @@ fn whole(plan: &Plan, run: &SavedRun, waited: Duration) -> String {
         counted(summary.edges as u64, "edge")
     );
     let mut rows = Rows::default();
-    let mut flaw = None;
-    let facts = match &summary.placed {
-        PlacedSummary::Request(found) => {
-            request::add(&mut rows, run, found);
-            flaw = request::flaw(found);
-            let shortcuts = only_if(
-                summary.shortcuts > 0,
-                counted(summary.shortcuts as u64, "shortcut") + ", ",
-            );
-            let requests = counted(found.request_nodes as u64, "request node");
-            format!(
-                "{}, {common}, {shortcuts}{requests}",
-                summary.strategy_in_words()
-            )
-        }
-        PlacedSummary::Jobs(found) => {
-            jobs::add(&mut rows, found);
-            only_if(
-                found.has_jobs(),
-                format!("{strategy}, credits {}, ", found.credits),
-            ) + &common
-        }
+    let facets = Facets::of(&plan.sections);
+    let outline = facets.outline(summary);
+    let facts = chain!(&outline.method, [&common], &outline.size).join(", ");
+    let shown = Shown {
+        summary,
+        problem: &run.problem,
+        folder: &run.folder,
+        facets,
     };
+    for facet in facets.found_in(summary) {
+        facet.result_rows(&shown, &mut rows);
+    }
+    for facet in facets.found_in(summary) {
+        facet.detail_rows(&shown, &mut rows);
+    }
     rows.add("transport", transport(summary));
     let rate = count(measured.messages_per_second.round() as u64);
     let rate = only_if(summary.messages > 0, format!(", {rate} messages/s"));
@@ -128,7 +119,7 @@ fn whole(plan: &Plan, run: &SavedRun, waited: Duration) -> String {
     let facts = styled(FAINT, printable(&facts));
     format!(
         "{name}: {}\n{description}{facts}\n{}\n",
-        verdict(summary, flaw),
+        verdict(summary, &outline),
         rows.text
     )
 }
@@ -151,39 +142,37 @@ fn transport(summary: &Summary) -> Option<String> {
 }
 
 /// One line, for repeated runs.
-fn line(summary: &Summary) -> String {
+fn line(summary: &Summary, facets: Facets) -> String {
     let unexpected = only_if(
         !unmet(summary).is_empty(),
         format!(", {}", styled(WRONG, "not as expected")),
     );
-    let result = match &summary.placed {
-        PlacedSummary::Request(found) => request::line(summary, found),
-        PlacedSummary::Jobs(found) => jobs::line(found),
+    // The result already says what is wrong with the outcome.
+    let outline = Outline {
+        flaw: None,
+        ..facets.outline(summary)
     };
     format!(
-        "seed {}  {}  {result}{unexpected}\n",
+        "seed {}  {}  {}{unexpected}\n",
         summary.seed,
-        verdict(summary, None)
+        verdict(summary, &outline),
+        outline.result
     )
 }
 
 /// How the run ended, and what is wrong with its outcome.
-fn verdict(summary: &Summary, flaw: Option<String>) -> String {
+fn verdict(summary: &Summary, outline: &Outline) -> String {
     let Summary {
         verdict, partial, ..
     } = summary;
-    let waiting = match &summary.placed {
-        PlacedSummary::Jobs(jobs) => jobs.waiting(),
-        PlacedSummary::Request(_) => 0,
-    };
     let mut text = verdict.clone();
-    if waiting > 0 && !partial {
-        text += &format!(" with {} waiting", counted(waiting, "job"));
+    if !partial && let Some(pending) = &outline.pending {
+        text += &format!(" with {pending}");
     }
     if *partial {
         text += " (interrupted, partial result)";
     }
-    if let Some(flaw) = flaw {
+    if let Some(flaw) = &outline.flaw {
         let link = if verdict == "converged" { ", but" } else { "," };
         text += &format!("{link} {flaw}");
     }

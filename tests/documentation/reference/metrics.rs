@@ -1,21 +1,20 @@
 //! The tables of metrics, from their declarations.
 
-use huddle_sim::metric::{self, Better, METRICS, Metric, Section, Unit};
+use huddle_sim::facets::Facets;
+use huddle_sim::metric::{Better, Metric, Unit};
+use itertools::Itertools;
 
 use super::table;
 
 pub fn tables() -> String {
-    let mut sections = vec![Section::Run];
-    for metric in METRICS.iter() {
-        if !sections.contains(&metric.section) {
-            sections.push(metric.section);
-        }
-    }
+    let all = Facets::default().metrics().all();
+    let subject_of = |metric: &Metric| metric.section.map(|section| section.subject);
+    let subjects = std::iter::once(None).chain(all.iter().map(subject_of));
     let mut text = String::new();
-    for section in sections {
+    for subject in subjects.unique() {
         let mut rows = Vec::new();
         let mut last_group = "";
-        for metric in METRICS.iter().filter(|metric| metric.section == section) {
+        for metric in all.iter().filter(|metric| subject_of(metric) == subject) {
             let group = metric.key.rsplit_once('.').map_or("", |(group, _)| group);
             if group != last_group && !group.is_empty() {
                 rows.push(group_row(group));
@@ -23,26 +22,18 @@ pub fn tables() -> String {
             last_group = group;
             rows.push(row(metric));
         }
-        text += &format!("### {}\n\n", heading(section));
+        text += &match subject {
+            Some(subject) => format!("### Runs with {subject}\n\n"),
+            None => "### Every run\n\n".to_owned(),
+        };
         text += &table(&["Key", "Unit", "Better", "Meaning"], &rows);
     }
     text
 }
 
-fn heading(section: Section) -> &'static str {
-    match section {
-        Section::Run => "Every run",
-        Section::Request => "Runs with a request",
-        Section::Routes => "Runs with routes",
-        Section::Jobs => "Runs with jobs",
-        Section::Frameworks => "Runs with frameworks",
-        Section::Clusters => "Runs with entities",
-    }
-}
-
 /// What the metrics of a group have in common; their own rows only say how they differ.
 fn group_row(group: &str) -> Vec<String> {
-    let about = metric::about_group(group).to_owned();
+    let about = Facets::default().metrics().about_group(group).to_owned();
     vec![
         format!("**`{group}`**"),
         String::new(),

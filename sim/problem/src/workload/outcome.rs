@@ -10,8 +10,6 @@ use super::Place;
 use super::refusal::Refusal;
 use super::{Demand, FreeCapacity, HeldUnits, Job, Workload};
 pub use crate::event::AuctionStep;
-use crate::framework::FrameworkOutcome;
-use crate::mobility::MobilityOutcome;
 use crate::model::{Container, ContainerId, EdgeId, Paths, link_loads};
 use crate::plan::Nanos;
 
@@ -231,10 +229,6 @@ pub struct JobsOutcome {
     pub truncated_searches: u64,
     /// Reservations that jobs asked for.
     pub awards: ReservationCounts,
-    /// What became of entities, if there are any.
-    pub mobility: Option<MobilityOutcome>,
-    /// What became of each framework; then the jobs above are its hosts.
-    pub frameworks: Vec<FrameworkOutcome>,
     /// The auctions of up to [`JobsOutcome::MAX_AUCTIONS`] jobs, evenly over all that arrive, if
     /// nodes hold auctions.
     pub auctions: Vec<Auction>,

@@ -12,15 +12,15 @@ use huddle_results::experiment::{CandidateSummary, CandidatesSummary, StudySumma
 use itertools::Itertools;
 use plotters::style::Color as _;
 
-use super::stitching::container::{Drawing, Format};
-use super::stitching::traffic::Traffic;
-use super::stitching::{self, Stitches, request};
 use crate::font::Face;
 use crate::geometry::{Area, point};
 use crate::heading;
 use crate::scene::Scene;
 use crate::style::{self, HEADING};
 use crate::wording::{amount, count, counted, credits};
+use huddle_facets::views::chart::stitching::container::{Drawing, Format};
+use huddle_facets::views::chart::stitching::traffic::Traffic;
+use huddle_facets::views::chart::stitching::{self, Stitches, request};
 
 const COLUMNS: usize = 3;
 /// Height of the lines of text above a graph.

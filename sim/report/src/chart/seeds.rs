@@ -7,7 +7,6 @@ use huddle_record::TimeSeriesRecord;
 use huddle_results::experiment::{Results, Run};
 use itertools::Itertools;
 
-use super::holders::reassigned;
 use crate::axis::Axis;
 use crate::geometry::{Area, greatest, point, range};
 use crate::heading;
@@ -16,6 +15,7 @@ use crate::scene::Scene;
 use crate::study::which;
 use crate::style::{self, LABEL, NOTE};
 use crate::wording::{count, counted, milliseconds};
+use huddle_facets::views::chart::holders::reassigned;
 
 /// Maximum number of panels.
 pub const MAX_PANELS: usize = 12;

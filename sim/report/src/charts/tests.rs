@@ -8,8 +8,19 @@ use huddle_record::{
 };
 use proptest::prelude::*;
 
+use huddle_facets::routes;
+use huddle_facets::views::chart::{STABILITY, STITCHING};
+
 use super::*;
 use crate::tests::example::{self, clash};
+
+const CHARTS: [Chart; 5] = [
+    CONVERGENCE,
+    STABILITY,
+    STITCHING,
+    routes::MAP,
+    routes::SCHEDULE,
+];
 
 fn texts_of(svg: &str) -> Vec<String> {
     let document = roxmltree::Document::parse(svg).expect("the SVG is XML");
@@ -115,7 +126,7 @@ fn an_svg_has_real_text_within_its_edges() {
         in_parts(),
     ] {
         let recording = with_routes(recording);
-        for chart in Chart::ALL {
+        for chart in CHARTS {
             let scene = chart.compose(&recording).unwrap();
             let svg = chart.svg(&recording).unwrap().unwrap();
             let (_, [wide, high]) = size_of_svg(&svg);
@@ -156,7 +167,7 @@ fn charts_without_data_are_not_drawn() {
 #[test]
 fn an_error_names_the_file_that_could_not_be_written() {
     let recording = example::recording(4, example::path(4), 2);
-    let error = Chart::Convergence
+    let error = CONVERGENCE
         .draw(&recording, Path::new("/nonexistent/folder"))
         .unwrap_err();
     assert!(
@@ -185,7 +196,7 @@ fn the_same_recording_gives_the_same_bytes() {
 fn titles_state_the_result() {
     let recording = example::recording(4, example::path(4), 2);
     let texts = |chart: Chart| texts_of(&chart.svg(&recording).unwrap().unwrap()).join("\n");
-    let convergence = texts(Chart::Convergence);
+    let convergence = texts(CONVERGENCE);
     assert!(
         convergence.starts_with("Converged after 11 ms\nFinal view: r0 → "),
         "{convergence}"
@@ -193,10 +204,8 @@ fn titles_state_the_result() {
     assert!(
         convergence.contains("100%") && convergence.contains("time since the start of the run, ms")
     );
-    assert!(texts(Chart::Stability).starts_with("4 reassignments, the last at "));
-    assert!(
-        texts(Chart::Stitching).starts_with("2 request nodes stitched to 2 of 4 container nodes\n")
-    );
+    assert!(texts(STABILITY).starts_with("4 reassignments, the last at "));
+    assert!(texts(STITCHING).starts_with("2 request nodes stitched to 2 of 4 container nodes\n"));
 }
 
 #[test]
@@ -208,7 +217,7 @@ fn a_run_that_oscillates_says_so_and_has_one_period_marked() {
         changes: Vec::new(),
         changes_total: 0,
     });
-    for chart in [Chart::Convergence, Chart::Stability] {
+    for chart in [CONVERGENCE, STABILITY] {
         let texts = texts_of(&chart.svg(&recording).unwrap().unwrap());
         assert_eq!(texts[0], "Never settles: repeats every 586 ms");
         assert!(
@@ -254,12 +263,12 @@ fn in_one_column_no_text_of_the_convergence_chart_overlaps_another_or_is_below_t
 fn charts_of_a_large_run_say_that_they_are_excerpts() {
     let recording = example::recording(3_000, example::barabasi_albert(3_000, 2), 2);
     let texts = |chart: Chart| texts_of(&chart.svg(&recording).unwrap().unwrap()).join("\n");
-    assert!(texts(Chart::Stitching).contains("An excerpt of 600 of 3,000 nodes"));
+    assert!(texts(STITCHING).contains("An excerpt of 600 of 3,000 nodes"));
 }
 
 #[test]
 fn hostile_names_are_complete_and_do_not_break_the_svg() {
-    for chart in Chart::ALL {
+    for chart in CHARTS {
         let svg = chart.svg(&with_routes(hostile())).unwrap().unwrap();
         let document = roxmltree::Document::parse(&svg).expect("the SVG is XML");
         let known = [
@@ -298,7 +307,7 @@ fn no_text_overlaps_another_at_any_size() {
         in_parts(),
     ];
     for (position, recording) in recordings.into_iter().map(with_routes).enumerate() {
-        for chart in Chart::ALL {
+        for chart in CHARTS {
             let scene = chart.compose(&recording).unwrap();
             assert_eq!(clash(&scene), None, "{chart:?} of recording {position}");
         }
@@ -430,14 +439,14 @@ proptest! {
         recording.time_series = Some(time_series);
         recording.bids = Some(bids);
         recording.graph = Some(graph);
-        for chart in Chart::ALL {
+        for chart in CHARTS {
             let Some(scene) = chart.compose(&recording) else {
                 continue;
             };
             let svg = paint::svg(&scene).unwrap();
             prop_assert!(roxmltree::Document::parse(&svg).is_ok());
             // A hundred stitches into one small graph may crowd their labels; nothing else may.
-            if chart != Chart::Stitching {
+            if chart.name() != STITCHING.name() {
                 prop_assert_eq!(clash(&scene), None, "{:?}", chart);
             }
         }

@@ -5,7 +5,6 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use huddle_problem::diagnostic::Diagnostics;
-use huddle_problem::metric;
 use huddle_record::{ReadError, Recording};
 use huddle_results::RunWriter;
 use huddle_results::experiment::effect_size;
@@ -15,9 +14,11 @@ use itertools::Itertools;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::history::curves;
-use super::{Sheet, composed, end, metrics, request};
-use crate::chart::captions::CAPTIONS;
+use super::{Sheet, end, metrics, standalone};
+use huddle_facets::Facets;
+use huddle_facets::views::chart::captions::CAPTIONS;
+use huddle_facets::views::page as request;
+use huddle_facets::views::page::history::curves;
 
 /// Name of the file where none is given.
 pub const FILE_NAME: &str = "comparison.html";
@@ -95,7 +96,7 @@ pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
         "conditions": bounded(conditions),
         "panes": recordings().take(PANES).map(super::html).collect_vec(),
     });
-    composed(
+    standalone(
         &Sheet {
             title: "Huddle comparison",
             body: BODY,
@@ -104,7 +105,6 @@ pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
             modules: &[],
         },
         &data,
-        "",
     )
 }
 
@@ -118,7 +118,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
         "verdict": format!("{}{}", summary.verdict, suffix),
-        "metrics": metrics(summary),
+        "metrics": metrics(recording),
         "end": end(recording).max(1),
         "time_series": recording.time_series.as_ref().map(|series| curves(series, series.end_ms(recording.summary.ended_at_ms))),
     })
@@ -138,7 +138,7 @@ struct Difference {
 fn differences(runs: &[Compared]) -> Vec<Difference> {
     let mut values: IndexMap<String, Vec<(usize, f64)>> = IndexMap::new();
     for (position, run) in runs.iter().enumerate() {
-        for found in metrics(&run.recording.summary) {
+        for found in metrics(&run.recording) {
             if let (Some(key), Some(value)) = (found["key"].as_str(), found["value"].as_f64()) {
                 let known = values.entry(key.to_owned()).or_default();
                 known.push((position, value));
@@ -150,7 +150,10 @@ fn differences(runs: &[Compared]) -> Vec<Difference> {
         let extremes = values
             .iter()
             .minmax_by(|one, other| one.1.total_cmp(&other.1));
-        let metric = metric::find(&key).filter(|metric| metric.is_main);
+        let metric = Facets::of(&runs[0].recording.sections)
+            .metrics()
+            .find(&key)
+            .filter(|metric| metric.is_main);
         if let Some((metric, (lowest, highest))) = metric.zip(extremes.into_option()) {
             differences.push(Difference {
                 size: effect_size(&key, metric, lowest.1, highest.1),
@@ -225,7 +228,9 @@ pub enum CompareError {
 pub fn html_of_folders(folders: &[PathBuf], names: Vec<String>) -> Result<String, CompareError> {
     let settings = settings(folders)?;
     let read = |(folder, name): (&PathBuf, String)| {
-        Recording::read_outline(folder).map(|recording| Compared { name, recording })
+        Facets::default()
+            .read_outline(folder)
+            .map(|recording| Compared { name, recording })
     };
     let runs: Vec<Compared> = folders
         .iter()

@@ -474,7 +474,7 @@ function tellComparison(time) {
   window.parent.postMessage({ time }, "*");
 }
 
-/** Starts the page with the viewer of its kind of run. */
+/** Starts the page with the viewer of its run. */
 export function begin(viewer) {
   Object.assign(VIEWER, viewer);
   CLOCK.onFrame = paint;

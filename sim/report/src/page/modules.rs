@@ -6,17 +6,10 @@
 
 use std::collections::BTreeMap;
 
+use huddle_facets::Facets;
+pub use huddle_facets::page::Module;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use serde_json::json;
-
-/// A JavaScript module that scripts can import.
-#[derive(Clone, Copy, Debug)]
-pub struct Module {
-    /// The specifier in `import` statements, such as `huddle/charts.js`.
-    pub name: &'static str,
-    /// The source code.
-    pub source: &'static str,
-}
 
 macro_rules! modules {
     ($($file:literal),* $(,)?) => {
@@ -24,7 +17,8 @@ macro_rules! modules {
     };
 }
 
-/// The modules that every page can import. A page only contains those that it does import.
+/// The modules that every page can import, besides those of facets.
+/// A page only contains those that it does import.
 const BUILT_IN: &[Module] = modules![
     // For all pages.
     "basics.js",
@@ -42,42 +36,18 @@ const BUILT_IN: &[Module] = modules![
     "run.js",
     "time.js",
     "zoom.js",
-    // For a request.
-    "bids.js",
-    "curves.js",
-    "data.js",
-    "inspector.js",
-    "legend.js",
-    "outcome.js",
-    "paths.js",
-    "places.js",
-    "problem.js",
-    "replay.js",
-    "request.js",
-    "routes.js",
-    "schedule.js",
-    "summary.js",
-    "views.js",
-    // For jobs, frameworks and entities.
-    "auction.js",
-    "cluster.js",
-    "job.js",
-    "jobs.js",
-    "jobs-viewer.js",
-    "network.js",
-    "plane.js",
-    "tiles.js",
 ];
 
 /// Characters that would be dropped from a URL, have a meaning in it, or end the script element.
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(b'#').add(b'<');
 
 /// The import map, as JSON, with all modules that `script` imports directly or indirectly.
-pub(super) fn import_map(script: &str, additional: &[Module]) -> String {
+pub(super) fn import_map(script: &str, facets: Facets, additional: &[Module]) -> String {
+    let known = known(facets);
     let mut imports = BTreeMap::new();
     let mut pending = vec![script];
     while let Some(importer) = pending.pop() {
-        for module in BUILT_IN.iter().chain(additional) {
+        for module in known.iter().chain(additional) {
             let is_imported = importer.contains(&format!("\"{}\"", module.name));
             if is_imported && !imports.contains_key(module.name) {
                 imports.insert(module.name, data_url(module));
@@ -86,6 +56,11 @@ pub(super) fn import_map(script: &str, additional: &[Module]) -> String {
         }
     }
     json!({"imports": imports}).to_string()
+}
+
+fn known(facets: Facets) -> Vec<Module> {
+    let of_facets = facets.all().flat_map(|facet| facet.modules());
+    BUILT_IN.iter().chain(of_facets).copied().collect()
 }
 
 fn data_url(Module { name, source }: &Module) -> String {
@@ -100,7 +75,8 @@ mod tests {
     use super::*;
 
     fn imported_by(script: &str) -> Vec<String> {
-        let map: serde_json::Value = serde_json::from_str(&import_map(script, &[])).unwrap();
+        let map: serde_json::Value =
+            serde_json::from_str(&import_map(script, Facets::default(), &[])).unwrap();
         map["imports"]
             .as_object()
             .unwrap()
@@ -119,10 +95,11 @@ mod tests {
 
     #[test]
     fn every_import_names_a_module() {
-        for module in BUILT_IN {
+        let known = known(Facets::default());
+        for module in &known {
             for rest in module.source.split("} from \"").skip(1) {
                 let (name, _) = rest.split_once('"').unwrap();
-                let is_known = BUILT_IN.iter().any(|other| other.name == name);
+                let is_known = known.iter().any(|other| other.name == name);
                 assert!(is_known, "{} imports {name}", module.name);
             }
         }

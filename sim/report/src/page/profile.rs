@@ -11,11 +11,11 @@ use std::collections::{BTreeMap, HashMap};
 use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
 use huddle_profile::perf::Trace;
 use huddle_profile::{Profile, ROWS};
-use huddle_record::{PlacedSummary, Recording, Summary};
+use huddle_record::{Recording, Summary};
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::{Sheet, composed};
+use super::{Sheet, standalone};
 use crate::wording::counted;
 
 const BODY: &str = include_str!("profile.html");
@@ -100,7 +100,7 @@ struct View {
 /// # Panics
 /// When there are no profiles, or more than two.
 pub fn html(profiles: &[Shown<'_>]) -> String {
-    composed(
+    standalone(
         &Sheet {
             title: "Huddle profile",
             body: BODY,
@@ -109,17 +109,13 @@ pub fn html(profiles: &[Shown<'_>]) -> String {
             modules: &[],
         },
         &Views::of(profiles),
-        "",
     )
 }
 
 impl<'a> Shown<'a> {
     /// The deliveries of a run.
     pub fn of_run(name: String, summary: &Summary, profile: &'a Profile) -> Self {
-        let cycle = match &summary.placed {
-            PlacedSummary::Request(request) => request.cycle.as_ref(),
-            PlacedSummary::Jobs(_) => None,
-        };
+        let cycle = summary.request().cycle.as_ref();
         let period = cycle.map(|cycle| (cycle.period_ms * MILLISECOND as f64) as Nanos);
         let endless = cycle.map(|cycle| {
             format!(

@@ -50,3 +50,18 @@ export const PANE = {
  *   `highlighted()`.
  */
 export const VIEWER = {};
+
+/** What the facets of the run make of the viewer, in their order. */
+const EXTENSIONS = [];
+
+/**
+ * Lets a facet build on the viewer of those before it: `extend` gets that one,
+ * and returns the one to use.
+ */
+export function extendViewer(extend) {
+  EXTENSIONS.push(extend);
+}
+
+/** The viewer of all facets of the run. */
+export const viewerOfRun = () =>
+  EXTENSIONS.reduce((viewer, extend) => extend(viewer), {});

@@ -8,7 +8,8 @@ mod runs;
 use std::path::Path;
 use std::{fs, io};
 
-use huddle_problem::metric::{self, Unit};
+use huddle_facets::Facets;
+use huddle_problem::metric::Unit;
 use huddle_results::experiment::{StoredStudy, StudySummary, VariantSummary, read_text};
 use itertools::Itertools;
 use serde::Serialize;
@@ -87,7 +88,7 @@ struct KeyNumber {
 /// # Errors
 /// When a file of the study cannot be read; the error names it.
 pub fn html(folder: &Path, links: Links<'_>) -> io::Result<String> {
-    let study = StoredStudy::read(folder, MAX_RUNS)?;
+    let study = StoredStudy::read(folder, Facets::default(), MAX_RUNS)?;
     let summary = &study.summary;
     let table = summary.means_table(true);
     let notes = summary
@@ -139,7 +140,7 @@ fn key_numbers(summary: &StudySummary) -> Vec<KeyNumber> {
     let mut has_rate = false;
     let mut ranked = Vec::new();
     for key in &summary.main_metrics {
-        let Some(metric) = metric::find(key) else {
+        let Some(metric) = summary.facets.metrics().find(key) else {
             continue;
         };
         let shown = summary.variants.iter().filter(|variant| variant.shows(key));

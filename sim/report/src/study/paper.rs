@@ -5,7 +5,7 @@ mod markup;
 
 use std::collections::HashMap;
 
-use huddle_problem::metric::{self, Unit};
+use huddle_problem::metric::Unit;
 use huddle_problem::wording::{whole_percent, with_interval};
 use huddle_record::FormatVersion;
 use huddle_results::experiment::{
@@ -176,7 +176,11 @@ impl Paper {
             .flat_map(|variant| variant.metrics.keys())
             .unique()
             .filter_map(|key| {
-                let column = Column::of(key, metric::find(key)?, variants);
+                let column = Column::of(
+                    key,
+                    self.results.summary.facets.metrics().find(key)?,
+                    variants,
+                );
                 Some(if let Some(name) = self.names.get(key) {
                     column.named(name)
                 } else {

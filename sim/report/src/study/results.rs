@@ -351,7 +351,7 @@ fn with_unit(name: &str, unit: &str) -> String {
     }
 }
 
-/// The most panels of a chart. Each framework adds several.
+/// The most panels of a chart. Each name in the keys of metrics adds several.
 const MAX_PANELS: usize = 18;
 
 /// The metrics that differ between variants, and the texts of their chart, with a note for each of

@@ -8,8 +8,8 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw, unit};
 use huddle_record::jobs::JobsRecording;
 use huddle_record::{
-    BidRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid, RecordedView,
-    Recording, RequestSeries, RequestSummary, Summary, TimeSeriesRecord,
+    BidRecord, GraphNode, GraphRecord, Measured, RecordedBid, RecordedView, Recording,
+    RequestSeries, RequestSummary, Summary, TimeSeriesRecord,
 };
 use huddle_results::experiment::{
     About, CONTENDER, Factor, Levels, Results, Run as StudyRun, Study, StudySummary,
@@ -18,7 +18,7 @@ use huddle_results::experiment::{
 use crate::geometry::Area;
 use crate::scene::{Scene, Text};
 
-pub type Edges = Vec<(u32, u32)>;
+pub use huddle_samples::graphs::{Edges, barabasi_albert, grid, path};
 
 /// Describes the first text of a scene that overlaps another or leaves the picture.
 pub fn clash(scene: &Scene) -> Option<String> {
@@ -45,41 +45,6 @@ pub fn clash(scene: &Scene) -> Option<String> {
         }
     }
     None
-}
-
-/// A path of nodes.
-pub fn path(nodes: u32) -> Edges {
-    (1..nodes).map(|node| (node - 1, node)).collect()
-}
-
-/// A square grid.
-pub fn grid(side: u32) -> Edges {
-    let across = (0..side * side)
-        .filter(|node| node % side > 0)
-        .map(|node| (node - 1, node));
-    across
-        .chain((side..side * side).map(|node| (node - side, node)))
-        .collect()
-}
-
-/// A preferential-attachment graph (Barabási and Albert, 1999) with `links` links per new node.
-pub fn barabasi_albert(nodes: u32, links: usize) -> Edges {
-    let mut edges = Vec::new();
-    let mut ends = vec![0];
-    for node in 1..nodes {
-        let mut targets = BTreeSet::new();
-        for attempt in 0..links as u64 * 2 {
-            let pick = draw(7, Purpose::Topology, u64::from(node), attempt) % ends.len() as u64;
-            if targets.len() < links {
-                targets.insert(ends[pick as usize]);
-            }
-        }
-        for target in targets {
-            edges.push((target, node));
-            ends.extend([target, node]);
-        }
-    }
-    edges
 }
 
 /// A run over a graph with these numbers of container and request nodes.
@@ -363,6 +328,7 @@ impl Run {
             reasons: Default::default(),
             unstitched: Default::default(),
             jobs: JobsRecording::default(),
+            sections: Default::default(),
         }
     }
 
@@ -430,7 +396,9 @@ impl Run {
             components: 1,
             verdict: "converged".into(),
             partial: false,
-            placed: PlacedSummary::Request(Box::new(request)),
+            request: Some(Box::new(request)),
+            jobs: None,
+            sections: Default::default(),
             messages: self.sent,
             transport: None,
             acknowledgements: 0,

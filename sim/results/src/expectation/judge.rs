@@ -7,9 +7,11 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use huddle_agent::strategy::QRouting;
-use huddle_problem::metric;
+use huddle_facets::Facets;
+use huddle_facets::jobs::results::time_to_place;
+use huddle_facets::views::summary::names;
 use huddle_problem::model::{ContainerId, Instance, RequestId};
-use huddle_problem::outcome::{Outcome, Placed, RequestOutcome, Verdict};
+use huddle_problem::outcome::{Outcome, RequestOutcome, Verdict};
 use huddle_problem::plan::{Expected, ExpectedPaths, ExpectedStitching, ExpectedValidators, Plan};
 use huddle_record::jobs::Quantiles;
 use huddle_record::{ExpectationSummary, Summary, ValidatorSummary};
@@ -19,7 +21,6 @@ use parking_lot::Mutex;
 use serde_json::{Map, Value as Json, json};
 
 use crate::experiment::OptimumSummary;
-use crate::summarise::names;
 
 /// The work after which the search for an optimum gives up, if an expectation needs it. Unlike a
 /// time limit, this gives the same result on every machine.
@@ -108,14 +109,14 @@ impl Judge {
                 None => lacks_proof = !outcome.request().components.is_empty(),
             }
         }
-        let mut metrics = metric::read(&found);
+        let mut metrics = Facets::of(&plan.sections).metrics().read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
         let has_no_interruptions = !is_any("disturbed.interrupted");
         let is_open = is_any("disturbed.waiting") || is_any("disturbed.lost");
-        if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
+        if let (Some(found), Verdict::Completed) = (&outcome.jobs, outcome.verdict)
             && summary.jobs().counts.waiting > 0
             && let Some(Quantiles { median, p99, mean }) =
-                crate::jobs::time_to_place(found, summary.jobs().running_at_start, None)
+                time_to_place(found, summary.jobs().running_at_start, None)
         {
             // The wait of a job that never starts is within no upper bound.
             for (key, wait) in [("median", median), ("p99", p99), ("mean", mean)] {
@@ -167,7 +168,7 @@ impl Judge {
             .into_iter()
             .chain(booleans.into_iter().map(judged))
             .collect_vec();
-        if let Placed::Request(found) = &outcome.placed {
+        if let Some(found) = &outcome.request {
             all.extend(
                 expect
                     .stitching

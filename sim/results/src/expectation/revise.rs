@@ -7,7 +7,7 @@
 //! completeness, validity, stitching, paths, what is held twice, and welfare. One with a workload gets the verdict, how many
 //! jobs were refused or lost, and how much was allocated.
 
-use huddle_problem::metric;
+use huddle_facets::{Facets, jobs};
 use huddle_problem::plan::Plan;
 use huddle_scenario::rewrite::{Change, RewriteError, Written, rewrite};
 use itertools::Itertools;
@@ -63,6 +63,7 @@ pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, B
 fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
     let runs = tally.runs();
     let expect = &plan.expect;
+    let facets = Facets::of(&plan.sections);
     let unmet = tally.judged.iter().filter(|(_, found)| found.unmet > 0);
     let revisions = unmet.flat_map(|(name, found)| match name.as_str() {
         "verdict" => vec![one_of(
@@ -80,8 +81,8 @@ fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
             runs,
         )],
         "routes" | "paths" | "validators" => common(name, found, plan, runs),
-        name if is_boolean(name) => common(name, found, plan, runs),
-        name => vec![bounds(name, found, runs)],
+        name if is_boolean(facets, name) => common(name, found, plan, runs),
+        name => vec![bounds(facets, name, found, runs)],
     });
     let (changes, refused): (Vec<Change>, Vec<Inexpressible>) = revisions.partition_result();
     if refused.is_empty() {
@@ -178,21 +179,31 @@ fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
 }
 
 /// Expects a number within the bounds of those found, or `null` if no run has one.
-fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
-    let path = metric::find(name)
+fn bounds(facets: Facets, name: &str, found: &Found, runs: u64) -> Revision {
+    let path = facets
+        .metrics()
+        .find(name)
         .and_then(|metric| metric.path(name))
         .unwrap_or(vec![name.to_owned()]);
     match (found.bounds, found.absent) {
         _ if found.ranked().any(|one| one.value.is_string()) => Err(Inexpressible::OpenOutage {
             name: name.to_owned(),
         }),
-        (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
+        (None, _)
+            if facets
+                .metrics()
+                .find(name)
+                .is_some_and(|metric| metric.absent.is_none()) =>
+        {
             Err(Inexpressible::Absent {
                 name: name.to_owned(),
             })
         }
         (Some((_, most)), _)
-            if metric::find(name).is_some_and(|metric| most > metric.upper_bound()) =>
+            if facets
+                .metrics()
+                .find(name)
+                .is_some_and(|metric| most > metric.upper_bound()) =>
         {
             Err(Inexpressible::OutOfRange {
                 name: name.to_owned(),
@@ -252,39 +263,22 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 /// percent.
 fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let bounds = |name: &str| tally.whole.get(name).and_then(|found| found.bounds);
-    let verdict = tally
-        .whole
-        .get("verdict")
-        .map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
-    let counts = |section: &str, keys: &[&str]| {
-        let count = |key: &&str| {
-            let (least, most) = bounds(&format!("{section}{key}"))?;
-            Some(((*key).to_owned(), Written::bounds(least, most)))
-        };
-        keys.iter().filter_map(count).collect_vec()
-    };
-    // With frameworks, these would be their hosts.
-    let has_jobs =
-        plan.frameworks().is_empty() && bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
-    let jobs = counts("jobs.", if has_jobs { &["refused", "lost"] } else { &[] });
-    let frameworks = plan.frameworks().iter().map(|framework| {
-        let jobs = counts(
-            &format!("frameworks.{}.jobs.", framework.name),
-            &["finished", "refused", "lost"],
-        );
-        (
-            framework.name.to_string(),
-            Written::Map(vec![("jobs".to_owned(), Written::Map(jobs))]),
-        )
-    });
-    let entities = counts(
-        "",
-        if plan.mobility().is_some() {
-            &["hand_offs"]
-        } else {
-            &[]
-        },
-    );
+    let mut entries = Vec::new();
+    if let Some(verdict) = tally.whole.get("verdict") {
+        entries.push(("verdict".to_owned(), choice(verdict, plan)));
+    }
+    let has_jobs = bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
+    let declared = Facets::of(&plan.sections).metrics().all();
+    for metric in declared.iter().filter(|metric| metric.is_blessed) {
+        if metric.is_of(&jobs::METRICS) && !has_jobs {
+            continue;
+        }
+        for key in metric.keys_in(plan) {
+            if let Some((path, (least, most))) = metric.path(&key).zip(bounds(&key)) {
+                insert(&mut entries, &path, Written::bounds(least, most));
+            }
+        }
+    }
     let resources = plan
         .workload()
         .into_iter()
@@ -297,18 +291,29 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
         );
         Some((resource.name.to_string(), Written::Map(vec![least])))
     });
-    let maps = [
-        ("jobs", jobs),
-        ("allocated", allocated.collect()),
-        ("frameworks", frameworks.collect()),
-    ]
-    .into_iter()
-    .filter(|(_, map)| !map.is_empty());
-    verdict
-        .into_iter()
-        .chain(entities)
-        .chain(maps.map(|(key, map)| (key.to_owned(), Written::Map(map))))
-        .collect()
+    let allocated = allocated.collect_vec();
+    if !allocated.is_empty() {
+        entries.push(("allocated".to_owned(), Written::Map(allocated)));
+    }
+    entries
+}
+
+/// Adds a value at a path of keys, and the mappings on the way that are not there yet.
+fn insert(entries: &mut Vec<(String, Written)>, path: &[String], value: Written) {
+    let [key, rest @ ..] = path else {
+        return;
+    };
+    if rest.is_empty() {
+        entries.push((key.clone(), value));
+        return;
+    }
+    if let Some((_, Written::Map(inner))) = entries.iter_mut().find(|(known, _)| known == key) {
+        insert(inner, rest, value);
+        return;
+    }
+    let mut inner = Vec::new();
+    insert(&mut inner, rest, value);
+    entries.push((key.clone(), Written::Map(inner)));
 }
 
 /// One value, or a list of several.

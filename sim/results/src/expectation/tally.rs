@@ -2,8 +2,9 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::metric::{self, Unit};
-use huddle_record::{PlacedSummary, Summary};
+use huddle_facets::Facets;
+use huddle_problem::metric::Unit;
+use huddle_record::Summary;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use serde_json::{Value as Json, json};
@@ -14,6 +15,7 @@ const MAX_VALUES: usize = 64;
 /// The runs of one plan so far. Memory does not grow with their number.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
+    facets: Facets,
     runs: u64,
     met: u64,
     /// The values found for each expectation, by its name.
@@ -25,6 +27,14 @@ pub struct Tally {
 }
 
 impl Tally {
+    /// No runs yet, of a plan with other facets than the built-in ones.
+    pub fn new(facets: Facets) -> Self {
+        Self {
+            facets,
+            ..Self::default()
+        }
+    }
+
     /// Adds a run that was not interrupted. It meets the expectations only if it also violates no
     /// invariant.
     pub fn add(&mut self, summary: &Summary) {
@@ -50,7 +60,7 @@ impl Tally {
                 .add(&value, true);
         };
         add("verdict", json!(summary.verdict));
-        if let PlacedSummary::Request(request) = &summary.placed {
+        if let Some(request) = &summary.request {
             let stitched = request
                 .stitching
                 .iter()
@@ -70,10 +80,10 @@ impl Tally {
                 add("paths", by_ends);
             }
         }
-        for (key, value) in metric::read(&json!(summary)) {
+        for (key, value) in self.facets.metrics().read(&json!(summary)) {
             add(
                 &key,
-                if is_boolean(&key) {
+                if is_boolean(self.facets, &key) {
                     json!(value.map(|value| value == 1.0))
                 } else {
                     json!(value)
@@ -99,8 +109,11 @@ impl Tally {
 }
 
 /// Whether this is the key of a metric that is yes or no.
-pub(super) fn is_boolean(key: &str) -> bool {
-    metric::find(key).is_some_and(|metric| metric.unit == Unit::Boolean)
+pub(super) fn is_boolean(facets: Facets, key: &str) -> bool {
+    facets
+        .metrics()
+        .find(key)
+        .is_some_and(|metric| metric.unit == Unit::Boolean)
 }
 
 /// A value, and the number of runs that had it.

@@ -8,7 +8,7 @@ use huddle_solver::exhaustive::{Candidate, candidates, count_candidates};
 use indexmap::IndexMap;
 use serde::Serialize;
 
-use crate::summarise::{by_name, validators, violations};
+use huddle_facets::views::summary::{by_name, validators, violations};
 
 /// The most candidates to judge.
 const MAX_JUDGED: usize = 100_000;

@@ -13,7 +13,7 @@
 //!   and then what they cost. A title, too, prefers the outcome to its cost.
 //! - If the order of two values depends on another field, a sentence gives both directions.
 
-use huddle_problem::metric::{self, Better, Metric, Unit};
+use huddle_problem::metric::{Better, Metric, Unit};
 use huddle_problem::wording::{count, counted, decimal, list};
 use itertools::{Itertools, chain};
 
@@ -306,7 +306,7 @@ impl StudySummary {
             Some(Effect {
                 contrast,
                 key,
-                metric: metric::find(key)?,
+                metric: self.facets.metrics().find(key)?,
                 test: contrast.metrics.get(key)?,
             })
         })
@@ -551,7 +551,11 @@ impl StudySummary {
             .iter()
             .sorted_by_key(|(key, _)| !is_failure(key));
         let means = metrics.filter_map(|(key, found)| {
-            let metric = metric::find(key).filter(|metric| metric.is_main)?;
+            let metric = self
+                .facets
+                .metrics()
+                .find(key)
+                .filter(|metric| metric.is_main)?;
             let mean = found.estimate.mean;
             let is_wanted = if is_failure(key) {
                 true

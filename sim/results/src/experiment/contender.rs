@@ -1,11 +1,11 @@
 //! A contender: a strategy or a solver, with its settings.
 
+use huddle_facets::Registry;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::{Bidding, Plan};
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
-use huddle_strategies::Registry;
 use itertools::Itertools;
 
 use super::error::ContenderError;

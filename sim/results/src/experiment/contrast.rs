@@ -254,7 +254,10 @@ impl Contrast {
             .iter()
             .enumerate()
             .filter_map(|(position, key)| {
-                Some((key.clone(), sample.test(position, metric::find(key)?)?))
+                Some((
+                    key.clone(),
+                    sample.test(position, study.facets.metrics().find(key)?)?,
+                ))
             });
         let fields = study.factors.iter().map(|factor| factor.field.clone());
         let mut at = fields.zip(study.values(variants.baseline)).collect_vec();
@@ -364,7 +367,7 @@ impl<'a> PairedRuns<'a> {
     }
 
     fn cut_pairs(&self) -> u64 {
-        // Each framework has such a metric, in place of that of the whole run.
+        // Each queue of jobs has such a metric, in place of that of the whole run.
         let arrived = self
             .study
             .metrics

@@ -1,6 +1,6 @@
 //! The table of a study that people read: the mean of each main metric for each variant.
 
-use huddle_problem::metric::{self, Metric};
+use huddle_problem::metric::Metric;
 use huddle_problem::wording::{count, with_interval};
 use itertools::{Itertools, chain};
 
@@ -22,7 +22,7 @@ impl StudySummary {
             .main_metrics
             .iter()
             .filter(|key| self.variants.iter().any(|variant| variant.shows(key)))
-            .filter_map(|key| Some((key.as_str(), metric::find(key)?)));
+            .filter_map(|key| Some((key.as_str(), self.facets.metrics().find(key)?)));
         let (mut constant, mut differing): (Vec<_>, Vec<_>) = metrics.partition(|(key, _)| {
             let means = self.variants.iter().map(|variant| {
                 let found = variant.metrics.get(*key)?;

@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use huddle_facets::Registry;
 use huddle_record::file::write_json;
 use huddle_scenario::strategy_file::SEPARATOR;
 use huddle_scenario::{Overrides, parameter, shell, tree};
-use huddle_strategies::Registry;
 use serde::{Deserialize, Serialize};
 
 use super::{About, CONTENDER, Contender, Study};

@@ -4,6 +4,7 @@
 use std::io;
 use std::path::Path;
 
+use huddle_facets::Facets;
 use huddle_problem::plan::Plan;
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -53,6 +54,7 @@ impl Repetition {
     pub fn new(plan: &Plan, runs: u64) -> Self {
         let metrics = metrics_of(plan, false);
         let study = Study {
+            facets: Facets::of(&plan.sections),
             name: plan.name.clone(),
             seeds: runs,
             metrics,
@@ -81,7 +83,7 @@ impl Repetition {
         if summary["partial"] == true {
             return;
         }
-        let run = Run::of(&summary, &self.study.metrics);
+        let run = Run::of(&summary, &self.study.metrics, self.study.facets);
         if let Some(outcome) = run.outcome {
             let count = self
                 .outcomes

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
+use huddle_facets::Facets;
 use huddle_problem::metric::{self, Unit};
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::{count, counted};
@@ -119,6 +120,9 @@ pub struct StudySummary {
     /// Whether a run has violated an invariant, also one of a variant that is not listed.
     #[serde(skip)]
     pub is_broken: bool,
+    /// The facets that declare its metrics.
+    #[serde(skip)]
+    pub facets: Facets,
     /// Each value of a field against its baseline, at each combination of the other fields.
     #[serde(skip_deserializing)]
     pub contrasts: Vec<Contrast>,
@@ -392,6 +396,7 @@ impl Results {
             ));
         }
         let mut summary = StudySummary {
+            facets: study.facets,
             name: study.name.clone(),
             description: study.description.clone(),
             fields: fields.collect(),
@@ -506,7 +511,7 @@ impl VariantSummary {
 
 /// A metric over the runs that have it; `None` if their mean would mislead.
 fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSummary> {
-    let metric = metric::find(&study.metrics[position])?;
+    let metric = study.facets.metrics().find(&study.metrics[position])?;
     let values = runs
         .iter()
         .filter_map(|run| Some((run.run, run.values[position]?)))

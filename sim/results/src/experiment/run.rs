@@ -9,7 +9,8 @@
 //! | never stops sending | has no cost |
 //! | oscillates | is not `optimal` and has no `optimality`, even if its cycle passes the optimum |
 
-use huddle_problem::metric::{self, Metrics};
+use huddle_facets::Facets;
+use huddle_problem::metric::Metrics;
 use huddle_problem::outcome::Verdict;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -51,8 +52,8 @@ pub struct Run {
 
 impl Run {
     /// The row of a run, from the contents of its `summary.json`. `keys` are the metrics of the
-    /// study.
-    pub fn of(summary: &Json, keys: &[String]) -> Self {
+    /// study, which these facets declare.
+    pub fn of(summary: &Json, keys: &[String], facets: Facets) -> Self {
         let list = |key: &str| summary[key].as_array().into_iter().flatten();
         let broken = list("properties")
             .filter(|invariant| invariant["ok"] == false)
@@ -63,7 +64,7 @@ impl Run {
             .iter()
             .filter_map(|key| Some(summary.get(key)?.to_string()))
             .collect();
-        let metrics = metric::read(summary);
+        let metrics = facets.metrics().read(summary);
         Self {
             run: 0,
             seed: summary["seed"].as_u64().unwrap_or_default(),

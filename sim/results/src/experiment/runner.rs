@@ -7,19 +7,19 @@ use std::time::Instant;
 use std::{fs, io};
 
 use huddle_agent::control_plane::ControlPlane;
+use huddle_facets::Registry;
+use huddle_facets::views::summary::by_name;
+use huddle_facets::{paths, routes};
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
-use huddle_problem::metric::METRICS;
 use huddle_problem::model::Instance;
 use huddle_problem::outcome::Holdings;
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RuntimeKind, Transport};
 use huddle_problem::random::fingerprint;
 use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
 use huddle_runtime::{Control, RuntimeError};
-use huddle_scenario::{Overrides, load_text, parameter, source};
+use huddle_scenario::{Overrides, Specs, load_text, parameter, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
-use huddle_strategies::Registry;
 use itertools::Itertools;
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
@@ -28,7 +28,7 @@ use super::results::{About, ConflictSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
 use super::{CandidatesSummary, Contender, Design, Factor, Levels, OptimumSummary, Run};
 use crate::expectation::Judge;
-use crate::summarise::{by_name, summarise_by};
+use crate::summarise::summarise_by;
 
 /// The field that varies if strategies and solvers are compared.
 pub const CONTENDER: &str = "contender";
@@ -67,7 +67,7 @@ pub struct Runner<'a> {
     /// The files that the scenarios name, with their checksums when they were first read.
     files: Mutex<Vec<(PathBuf, u32)>>,
     registry: &'a Registry,
-    specs: Vec<StrategySpec>,
+    specs: Specs,
     exact: Option<Limits>,
     /// The plan of the first variant.
     pub first: Plan,
@@ -115,7 +115,10 @@ impl<'a> Runner<'a> {
             |path: &PathBuf| source::read_text(path).map_err(|found| Diagnostics::new(vec![found]));
         let texts = study.scenarios.iter().map(read).collect::<Result<_, _>>()?;
         let mut runner = Self {
-            study,
+            study: Study {
+                facets: registry.facets(),
+                ..study
+            },
             varied_by,
             texts,
             files: Mutex::default(),
@@ -239,7 +242,12 @@ impl<'a> Runner<'a> {
             ));
         }
         self.refuse_copies()?;
-        let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
+        let declared = self.study.facets.metrics().all();
+        let position = |key: &String| {
+            declared
+                .iter()
+                .position(|metric| metric.path(key).is_some())
+        };
         self.study.metrics = metrics
             .into_iter()
             .unique()
@@ -314,7 +322,12 @@ impl<'a> Runner<'a> {
                 let task = self.task(0, scenario * problems + number);
                 task.map(|Task { plan, .. }| {
                     let instance = &plan.instance;
-                    fingerprint(&(&instance.container, &instance.request, &plan.work))
+                    fingerprint(&(
+                        &instance.container,
+                        &instance.request,
+                        &plan.work,
+                        &plan.sections,
+                    ))
                 })
             };
             let first = generated(0)?;
@@ -584,7 +597,7 @@ impl<'a> Runner<'a> {
             run: number,
             is_random,
             warnings,
-            ..Run::of(&summary, &self.study.metrics)
+            ..Run::of(&summary, &self.study.metrics, self.study.facets)
         }))
     }
 
@@ -816,12 +829,12 @@ fn solved(problem: &Instance, (solved, wall_seconds): &(Solved, f64), seed: u64)
         "valid": solved.status() != Status::Invalid,
         "stitching": by_name(problem, stitching),
         "held_twice": holdings.held_twice.len(),
-        "routes": crate::routes::by_name(problem, &holdings),
-        "paths": crate::paths_by_name(problem, stitching),
+        "routes": routes::summary::by_name(problem, &holdings),
+        "paths": paths::summary::paths_by_name(problem, stitching),
         "welfare": solved.welfare().to_f64(),
         "measured": {"wall_seconds": wall_seconds},
     });
-    if let Json::Object(travel) = json!(crate::routes::travel(problem, &holdings)) {
+    if let Json::Object(travel) = json!(routes::summary::travel(problem, &holdings)) {
         for (key, value) in travel {
             summary[key] = value;
         }

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use special::Beta;
 
 use self::signed_rank::SignedRanks;
-use crate::percentile;
+use huddle_facets::percentile;
 
 /// The confidence level of every interval.
 pub const CONFIDENCE: f64 = 0.95;

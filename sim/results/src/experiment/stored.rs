@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use csv::StringRecord;
-use huddle_problem::metric;
+use huddle_facets::Facets;
 use huddle_record::FormatVersion;
 use huddle_record::file::{located, open_regular};
 use itertools::Itertools;
@@ -59,15 +59,16 @@ struct Layout {
 }
 
 impl StoredStudy {
-    /// Reads a folder, with at most this many runs.
+    /// Reads a folder, with the metrics of these facets, and at most this many runs.
     ///
     /// # Errors
     /// When a file cannot be read or is damaged; the error names it.
-    pub fn read(folder: &Path, max_runs: usize) -> io::Result<Self> {
+    pub fn read(folder: &Path, facets: Facets, max_runs: usize) -> io::Result<Self> {
         let mut summary: StudySummary = read_text(&folder.join(StudySummary::FILE_NAME), |text| {
             FormatVersion::of_json(&text)?;
             Ok(serde_json::from_str(&text)?)
         })?;
+        summary.facets = facets;
         if summary.format_version == FormatVersion::FIRST {
             summary.shorten_names();
         }
@@ -89,7 +90,7 @@ impl StoredStudy {
     fn read_runs(&mut self, file: File, max_runs: usize) -> io::Result<()> {
         let mut table = csv::Reader::from_reader(file);
         let header = table.headers()?.clone();
-        let layout = Layout::of(&header)?;
+        let layout = Layout::of(&header, self.summary.facets)?;
         let keys = layout.metrics.iter().map(|column| &header[*column]);
         self.metrics = keys.map(str::to_owned).collect();
         for row in table.records().take(max_runs) {
@@ -112,13 +113,13 @@ impl StoredStudy {
 }
 
 impl Layout {
-    fn of(header: &StringRecord) -> io::Result<Self> {
+    fn of(header: &StringRecord, facets: Facets) -> io::Result<Self> {
         let column = |name: &str| {
             let found = header.iter().position(|it| it == name);
             found.ok_or_else(|| damaged(format!("it has no column `{name}`")))
         };
         let verdict = column("verdict")?;
-        let is_metric = |column: &usize| metric::find(&header[*column]).is_some();
+        let is_metric = |column: &usize| facets.metrics().find(&header[*column]).is_some();
         Ok(Self {
             run: column("run")?,
             problem: column("problem")?,

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use huddle_problem::metric::{self, METRICS, Metric, Section};
+use huddle_facets::Facets;
+use huddle_problem::metric::Metric;
 use huddle_problem::plan::Plan;
 use huddle_scenario::parameter_name;
 use itertools::Itertools;
@@ -59,6 +60,9 @@ pub struct Study {
     /// they are done.
     #[serde(skip)]
     pub holds_twice: bool,
+    /// The facets that declare its metrics.
+    #[serde(skip)]
+    pub facets: Facets,
 }
 
 /// The coordinates of a run in its study.
@@ -152,7 +156,9 @@ impl Study {
     /// The metrics that tables and charts show, with their positions and keys.
     pub fn main_metrics(&self) -> impl Iterator<Item = (usize, &str, &'static Metric)> {
         let all = self.metrics.iter().enumerate();
-        let all = all.filter_map(|(position, key)| Some((position, &**key, metric::find(key)?)));
+        let all = all.filter_map(|(position, key)| {
+            Some((position, &**key, self.facets.metrics().find(key)?))
+        });
         all.filter(|(.., metric)| self.is_main(metric))
     }
 
@@ -293,40 +299,10 @@ pub(super) fn short_field<'f, 'o>(
         .map_or(field, |suffix| &suffix[1..])
 }
 
-/// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs
-/// would be about hosts.
+/// The keys of all metrics that a run of this plan may have.
 pub fn metrics_of(plan: &Plan, has_optimum: bool) -> Vec<String> {
-    let jobs = plan
-        .workload()
-        .filter(|jobs| !jobs.kinds.is_empty() && plan.frameworks().is_empty());
-    let resources = jobs
-        .into_iter()
-        .flat_map(|jobs| &jobs.resources)
-        .map(|resource| &*resource.name);
-    let resources: Vec<&str> = resources.collect();
-    let frameworks: Vec<&str> = plan
-        .frameworks()
-        .iter()
-        .map(|framework| &*framework.name)
-        .collect();
-    let keys = METRICS.iter().flat_map(|metric| {
-        let (is_there, names) = match metric.section {
-            Section::Run => (true, &resources),
-            Section::Request => (plan.jobs().is_none(), &resources),
-            Section::Routes => (plan.instance.routes.is_some(), &resources),
-            Section::Jobs => (jobs.is_some(), &resources),
-            Section::Frameworks => (true, &frameworks),
-            Section::Clusters => (plan.mobility().is_some(), &resources),
-        };
-        match metric.key.contains('*') {
-            true => names
-                .iter()
-                .map(|name| metric.key.replacen('*', name, 1))
-                .collect(),
-            false if is_there => vec![metric.key.to_string()],
-            false => Vec::new(),
-        }
-    });
+    let declared = Facets::of(&plan.sections).metrics().all();
+    let keys = declared.iter().flat_map(|metric| metric.keys_in(plan));
     keys.filter(|key: &String| has_optimum || !OF_OPTIMUM.contains(&key.as_str()))
         .collect()
 }

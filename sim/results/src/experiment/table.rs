@@ -4,7 +4,7 @@
 use std::io;
 use std::path::Path;
 
-use huddle_problem::metric::{self, Unit};
+use huddle_problem::metric::Unit;
 use huddle_record::table::{Columns, Table};
 
 use super::{Factor, Levels, Run, Study, VariantSummary};
@@ -38,7 +38,7 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     }
     columns.text("verdict", |run| run.verdict.clone());
     for (at, key) in study.metrics.iter().enumerate() {
-        match metric::find(key).map(|metric| metric.unit) {
+        match study.facets.metrics().find(key).map(|metric| metric.unit) {
             Some(Unit::Boolean) => {
                 columns.boolean(key, move |run| run.values[at].map(|value| value == 1.0));
             }

@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use huddle_facets::Registry;
 use huddle_problem::random::{Purpose, stream};
 use huddle_runtime::Control;
 use huddle_solver::Limits;
-use huddle_strategies::Registry;
 use rand::RngExt;
 
 use super::contrast::contrasts;
@@ -60,7 +60,7 @@ fn a_violated_invariant_counts_also_in_a_variant_that_is_not_listed() {
         std::io::Result::Ok(Run {
             run,
             broken: broken(run),
-            ..Run::of(&serde_json::Value::Null, &study.metrics)
+            ..Run::of(&serde_json::Value::Null, &study.metrics, study.facets)
         })
     };
     let Results { summary, .. } = Results::of(
@@ -703,7 +703,7 @@ fn a_row_has_the_outcome_of_its_run_with_every_verdict_and_a_cost_if_it_stops() 
             "verdict": verdict, "converged_at_ms": null, "valid": valid, "optimal": valid,
             "welfare": 7, "messages": 28,
         });
-        Run::of(&summary, &keys).values
+        Run::of(&summary, &keys, huddle_facets::Facets::default()).values
     };
     assert_eq!(row("converged", true), [1.0, 1.0, 7.0, 28.0].map(Some));
     assert_eq!(row("converged", false), [0.0, 0.0, 7.0, 28.0].map(Some));
@@ -973,7 +973,7 @@ fn a_study_stops_if_a_file_changes_between_its_runs() {
         seeds: 1,
         ..Study::default()
     };
-    let registry = huddle_strategies::Registry::default();
+    let registry = huddle_facets::Registry::default();
     let control = huddle_runtime::Control::default();
     let runner = Runner::new(study, "vary", &registry, None).unwrap();
     assert!(runner.run(0, &control).is_ok());

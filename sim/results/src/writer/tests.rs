@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
-use huddle_record::{Measured, Recording, RunFolder};
+use huddle_record::{Measured, RunFolder};
 use huddle_samples as samples;
 
 use huddle_problem::event::MessageKind;
@@ -77,7 +77,7 @@ fn a_run_reads_back_from_its_folder() {
     for format in EventFormat::ALL {
         let folder = tempfile::tempdir().unwrap();
         let summary = write_run(folder.path(), RecordLevel::Events, format, &samples::plan());
-        let recording = Recording::read(folder.path()).unwrap();
+        let recording = Facets::default().read(folder.path()).unwrap();
         assert_eq!(recording.summary, summary);
         assert_eq!(recording.graph, GraphRecord::of(&samples::instance()));
         assert_eq!(
@@ -131,7 +131,7 @@ fn each_record_level_adds_its_files() {
         let folder = tempfile::tempdir().unwrap();
         write_run(folder.path(), level, EventFormat::Parquet, &samples::plan());
         assert_eq!(files(folder.path()).keys().collect::<Vec<_>>(), names);
-        let recording = Recording::read(folder.path()).unwrap();
+        let recording = Facets::default().read(folder.path()).unwrap();
         assert_eq!(
             recording.time_series.is_some(),
             level >= RecordLevel::Metrics
@@ -161,7 +161,13 @@ fn an_interrupted_run_is_written_and_says_that_it_is_partial() {
         ..samples::outcome()
     };
     finish(writer, &samples::plan(), &outcome).unwrap();
-    assert!(Recording::read(folder.path()).unwrap().summary.partial);
+    assert!(
+        Facets::default()
+            .read(folder.path())
+            .unwrap()
+            .summary
+            .partial
+    );
 }
 
 #[test]
@@ -190,7 +196,7 @@ fn files_of_another_run_are_refused_with_their_path() {
     for name in ["events.parquet", "timeline.csv", "graph.json"] {
         let kept = fs::read(other.path().join("graph.json")).unwrap();
         fs::copy(one.path().join(name), other.path().join(name)).unwrap();
-        let error = Recording::read(other.path()).unwrap_err();
+        let error = Facets::default().read(other.path()).unwrap_err();
         assert_eq!(error.path, other.path().join(name), "{error}");
         fs::remove_file(other.path().join(name)).unwrap();
         fs::write(other.path().join("graph.json"), kept).unwrap();
@@ -210,7 +216,7 @@ fn damaged_json_is_refused_with_path_and_line() {
         let path = folder.path().join(name);
         let whole = fs::read(&path).unwrap();
         fs::write(&path, &whole[..whole.len() / 2]).unwrap();
-        let error = Recording::read(folder.path()).unwrap_err();
+        let error = Facets::default().read(folder.path()).unwrap_err();
         assert_eq!(error.path, path);
         assert!(error.reason.to_string().contains("line"), "{error}");
         fs::write(&path, whole).unwrap();
@@ -218,7 +224,7 @@ fn damaged_json_is_refused_with_path_and_line() {
     let path = folder.path().join("graph.json");
     let graph = fs::read_to_string(&path).unwrap().replace("[1,2]", "[1,3]");
     fs::write(&path, graph).unwrap();
-    let error = Recording::read(folder.path()).unwrap_err();
+    let error = Facets::default().read(folder.path()).unwrap_err();
     assert_eq!(
         error.reason.to_string(),
         "container edge [1, 3] names a node that does not exist"
@@ -228,7 +234,7 @@ fn damaged_json_is_refused_with_path_and_line() {
 #[test]
 fn a_folder_without_a_summary_is_no_run() {
     let folder = tempfile::tempdir().unwrap();
-    let error = Recording::read(folder.path()).unwrap_err();
+    let error = Facets::default().read(folder.path()).unwrap_err();
     assert!(error.path.ends_with("summary.json"), "{error}");
 }
 

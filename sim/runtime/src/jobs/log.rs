@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use huddle_problem::event::{AuctionStep, TrafficClass};
 use huddle_problem::model::{ContainerId, LinkId};
-use huddle_problem::outcome::{Outcome, Placed, Verdict};
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{AuctionMessage, JobsOutcome};
@@ -226,7 +226,10 @@ impl JobLog {
         } else {
             Verdict::Exhausted
         };
-        ended.into_outcome(verdict, Placed::Jobs(Box::new(jobs)))
+        Outcome {
+            jobs: Some(Box::new(jobs)),
+            ..ended.into_outcome(verdict)
+        }
     }
 
     /// Gives up the jobs that nobody looks after, and lets time pass to the end of the run. Returns

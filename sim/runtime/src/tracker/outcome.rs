@@ -1,9 +1,7 @@
 //! The end of the run of a request: the last views, the verdict on them, and what the nodes hold.
 
 use huddle_problem::model::{ContainerId, Gap, Stitching};
-use huddle_problem::outcome::{
-    ComponentOutcome, Holdings, Outcome, Placed, RequestOutcome, Verdict,
-};
+use huddle_problem::outcome::{ComponentOutcome, Holdings, Outcome, RequestOutcome, Verdict};
 
 use super::views::Views;
 use super::{Decide, TrackedNode, ViewTracker};
@@ -132,7 +130,10 @@ impl ViewTracker {
             cycle: ended.cycle.take(),
             time_series,
         };
-        Ok(ended.into_outcome(verdict, Placed::Request(Box::new(request))))
+        Ok(Outcome {
+            request: Some(Box::new(request)),
+            ..ended.into_outcome(verdict)
+        })
     }
 
     fn agreement(&self, agreeing: usize, live: usize) -> Option<f64> {

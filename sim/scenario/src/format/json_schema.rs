@@ -111,7 +111,6 @@ impl Renderer<'_> {
             Form::Section(section) => {
                 self.defined(section.name, |renderer| renderer.section(section))
             }
-            Form::Listed(section) => self.form(&Form::Section(section())),
             Form::Any(forms) => {
                 let forms: Vec<Value> = forms.iter().map(|form| self.form(form)).collect();
                 json!({"anyOf": forms})

@@ -46,8 +46,6 @@ pub enum Form {
     Map(&'static Map),
     /// A mapping with known keys.
     Section(&'static Section),
-    /// The same, if its keys come from a list elsewhere.
-    Listed(fn() -> &'static Section),
     /// One of several.
     Any(&'static [Form]),
     /// The name of a registered strategy, alone or with its parameters.
@@ -171,7 +169,6 @@ impl Form {
     pub fn mapping(self) -> Option<&'static Section> {
         match self {
             Self::Section(section) => Some(section),
-            Self::Listed(section) => Some(section()),
             _ => None,
         }
     }
@@ -348,7 +345,7 @@ impl Key {
 }
 
 /// A name in Rust as a key: without the `r#` before words of the language.
-pub(crate) const fn plain(name: &'static str) -> &'static str {
+pub const fn plain(name: &'static str) -> &'static str {
     match name.as_bytes() {
         [b'r', b'#', ..] => name.split_at(2).1,
         _ => name,

@@ -50,7 +50,6 @@ fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
         Form::Pair(entry) => format!("a list of two, each {}", inner(entry)),
         Form::Map(map) => format!("a mapping from {} to {}", map.from, inner(&map.to)),
         Form::Section(inner) => section(inner),
-        Form::Listed(inner) => section(inner()),
         Form::Any(forms) => forms
             .iter()
             .map(|form| described(form, section))

@@ -23,7 +23,7 @@ static THOUSANDS: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"^-?[1-9][0-9]{0,2}\.[0-9]{3}$").expect("the pattern is correct"));
 
 /// A value of a row.
-pub(crate) struct Cell<'t> {
+pub struct Cell<'t> {
     /// The byte at which it starts.
     pub at: usize,
     /// Without quotes, and without spaces around it.
@@ -36,8 +36,10 @@ pub(crate) struct Cell<'t> {
 const MAX_TITLE_LINES: usize = 30;
 
 /// A table whose header has been found.
-pub(crate) struct CsvTable<'t> {
+pub struct CsvTable<'t> {
+    /// The names of the columns.
     pub header: Vec<Cell<'t>>,
+    /// What stands between cells.
     pub separator: &'t str,
     text: &'t str,
     /// The byte after the header.
@@ -150,14 +152,14 @@ fn declared_separator(line: &str) -> Option<&str> {
 }
 
 /// Whether a row says anything. A spreadsheet writes an empty one as `;;`.
-pub(crate) fn has_values(cells: &[Cell]) -> bool {
+pub fn has_values(cells: &[Cell]) -> bool {
     cells
         .iter()
         .any(|cell| cell.is_open || !cell.text.is_empty())
 }
 
 /// Refuses a row that has swallowed the lines after a stray quote.
-pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), ParseError> {
+pub fn check_closed(cells: &[Cell]) -> Result<(), ParseError> {
     cells
         .iter()
         .find(|cell| cell.is_open)

@@ -10,17 +10,19 @@ pub(super) const NO_CLOSING_QUOTE: &str = "unterminated string";
 
 /// An error at a byte offset of a text.
 #[derive(Debug)]
-pub(crate) struct ParseError {
+pub struct ParseError {
     /// The byte at which it starts; `None` if it is about the whole file.
     pub at: Option<usize>,
     /// The path of the field; may be empty.
     pub field: String,
+    /// What is wrong.
     pub message: String,
     /// How to fix it, if there is more to say.
     pub hint: Option<String>,
 }
 
 impl ParseError {
+    /// An error at a byte of the text, if it has a place.
     pub fn new(at: impl Into<Option<usize>>, message: impl Into<String>) -> Self {
         Self {
             at: at.into(),
@@ -30,10 +32,12 @@ impl ParseError {
         }
     }
 
+    /// The error that something else stands at a byte than should.
     pub fn unexpected(at: usize, found: &str, expected: &str) -> Self {
         Self::new(at, format!("found {found}, expected {expected}"))
     }
 
+    /// The same with a suggestion.
     pub fn with_hint(self, hint: impl Into<String>) -> Self {
         Self {
             hint: Some(hint.into()),
@@ -68,7 +72,7 @@ impl ParseError {
 }
 
 /// A function that gives the line and column of a byte of this text.
-pub(crate) fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
+pub fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
     // Old Macs, and spreadsheets that write for them, end lines with a carriage return alone.
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let starts: Vec<usize> = [0]

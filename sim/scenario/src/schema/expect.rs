@@ -1,15 +1,13 @@
 //! The section `expect`: what the outcome is checked against. Its keys are `verdict`, `stitching`,
-//! `routes`, `paths`, `validators`, and every metric in [`METRICS`]; a mapping inside it has the metrics whose
+//! `routes`, `paths`, `validators`, and every metric in the [`Catalogue`]; a mapping inside it has the metrics whose
 //! keys begin alike.
 
-use std::sync::LazyLock;
-
-use huddle_problem::framework::Framework;
-use huddle_problem::metric::{self, Better, METRICS, Metric, Section as Of, Unit};
+use huddle_problem::metric::{Better, Catalogue, Metric, Unit};
 use huddle_problem::model::{Request, RequestId, Validator};
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{
-    Expectations, Expected, ExpectedPaths, ExpectedStitching, ExpectedValidators, Quota, Range,
+    Expectations, Expected, ExpectedPaths, ExpectedStitching, ExpectedValidators, Plan, Quota,
+    Range,
 };
 
 use super::duration::{PERCENT, millionths};
@@ -17,16 +15,11 @@ use super::prelude::*;
 use super::request::resolve;
 
 /// The section, with the metrics as they are listed.
-pub fn section() -> &'static Section {
-    static EXPECT: LazyLock<Section> = LazyLock::new(|| {
-        let section = *WITHOUT_METRICS.section();
-        let (before, runs) = section.keys.split_at(section.keys.len() - 1);
-        Section {
-            keys: [before, &keys_under(""), runs].concat().leak(),
-            ..section
-        }
-    });
-    &EXPECT
+pub fn form(metrics: &Catalogue) -> Form {
+    let section = *WITHOUT_METRICS.section();
+    let (before, runs) = section.keys.split_at(section.keys.len() - 1);
+    let keys = [before, &keys_under(metrics, ""), runs].concat().leak();
+    Form::Section(Box::leak(Box::new(Section { keys, ..section })))
 }
 
 const WITHOUT_METRICS: Form = declare! {
@@ -53,8 +46,8 @@ const WITHOUT_METRICS: Form = declare! {
 };
 
 /// What follows a beginning in the keys of metrics, each once, in the order of the list.
-fn keys_under(beginning: &str) -> Vec<Key> {
-    let below = METRICS.iter().filter_map(|metric| {
+fn keys_under(metrics: &Catalogue, beginning: &str) -> Vec<Key> {
+    let below = metrics.all().iter().filter_map(|metric| {
         Some((
             metric,
             metric.key.strip_prefix(beginning)?.split('.').next()?,
@@ -62,18 +55,18 @@ fn keys_under(beginning: &str) -> Vec<Key> {
     });
     let keys = below.unique_by(|(_, name)| *name).map(|(metric, name)| {
         let whose = match metric.section {
-            Of::Routes => "of routes: ",
-            Of::Jobs if beginning.is_empty() => "of jobs: ",
-            Of::Frameworks if beginning.is_empty() => "of frameworks: ",
-            Of::Clusters if beginning.is_empty() => "of entities: ",
-            _ => "",
+            // Most of the reference is about a request anyway.
+            Some(section) if beginning.is_empty() && section.subject != "a request" => {
+                format!("of {}: ", section.subject)
+            }
+            _ => String::new(),
         };
         let path = format!("{beginning}{name}");
         if path != metric.key {
             return Key::new(
                 name,
-                format!("{whose}{}", metric::about_group(&path)).leak(),
-                mapping_under(&path),
+                format!("{whose}{}", metrics.about_group(&path)).leak(),
+                mapping_under(metrics, metric, &path),
             );
         }
         let absent = metric
@@ -90,26 +83,23 @@ fn keys_under(beginning: &str) -> Vec<Key> {
     keys.collect()
 }
 
-/// The metrics whose keys begin with a path: by the names of resources or frameworks, or by the
+/// The metrics whose keys begin with a path: by names, such as those of resources, or by the
 /// rest of their keys.
-fn mapping_under(path: &str) -> Form {
-    let keys = Vec::leak(keys_under(&format!("{path}.")));
+fn mapping_under(metrics: &Catalogue, first: &Metric, path: &str) -> Form {
+    let keys = Vec::leak(keys_under(metrics, &format!("{path}.")));
     if let [
         Key {
             name: "*", form, ..
         },
     ] = keys
     {
-        let from = if path == "frameworks" {
-            "names of frameworks"
-        } else {
-            "resources"
-        };
+        let names = first.section.and_then(|section| section.names);
+        let from = names.map_or("names", |names| names.plural);
         return Form::Map(Box::leak(Box::new(by(from, *form, 1))));
     }
     let section = Section::new(
         format!("expect.{path}").leak(),
-        metric::about_group(path),
+        metrics.about_group(path),
         keys,
         &[],
     );
@@ -192,65 +182,66 @@ const SHARE: Form = declare! {
     }
 };
 
-/// What a scenario is about, and the names that its expectations may use.
+/// What expectations may refer to.
 #[derive(Clone, Copy)]
-pub enum Subject<'a> {
-    /// A request and its validators. If either is missing, the scenario has diagnostics.
-    Request(Option<&'a Request>, Option<&'a [Validator]>),
-    /// Jobs, with or without frameworks, and entities.
-    Jobs(&'a [Framework]),
+pub struct Subject<'a> {
+    /// The plan so far, with defaults where the scenario has diagnostics.
+    pub plan: &'a Plan,
+    /// The metrics of all facets.
+    pub metrics: &'a Catalogue,
+}
+
+impl Subject<'_> {
+    /// The first metric whose key begins with these steps.
+    fn first_under(&self, path: &str) -> Option<&Metric> {
+        self.metrics.all().iter().find(|metric| {
+            let rest = metric.key.strip_prefix(path);
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        })
+    }
+
+    /// Why runs of this scenario have nothing under a key of the section, if that is so.
+    fn misfit(&self, at: &Cursor) -> Option<String> {
+        let key = at.key();
+        let (is_of_jobs, requires) = match self.first_under(key) {
+            Some(metric) => metric.section.map(|it| (it.is_of_jobs, it.requires))?,
+            None => (false, None),
+        };
+        match (is_of_jobs, self.plan.jobs().is_some(), requires) {
+            (true, false, _) => Some(format!("`{key}` applies only to the jobs of a workload")),
+            (false, true, _) => Some(format!("`{key}` applies only to a request, not to jobs")),
+            (.., Some(required)) if !at.document().has(required) => {
+                Some(format!("`{key}` requires `{required}`"))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Reads the section; what is invalid is left out.
 pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
-    let at = at.fields(section())?;
+    let at = at.declared_fields()?;
+    let problem = &subject.plan.instance;
     let mut expect = Expectations::default();
-    for at in section().names().filter_map(|key| at.get(key)) {
+    for at in at.form.section().names().filter_map(|key| at.get(key)) {
         let key = at.key();
-        let metric = METRICS
-            .iter()
-            .find(|metric| metric.key.split('.').next() == Some(key));
-        match (
-            key,
-            subject,
-            metric.map_or(Of::Request, |metric| metric.section),
-        ) {
-            ("jobs" | "refused_share" | "time_to_place_ms", Subject::Jobs([first, ..]), _) => {
-                let hint = format!(
-                    "put expectations on their jobs under `frameworks.{}`",
-                    first.name
-                );
-                at.on_key().refuse(
-                    format!("with frameworks, `{key}` would refer to their hosts"),
-                    Some(hint),
-                );
-            }
-            ("verdict", ..) => expect.verdict = each(&at, |at| read_verdict(at, subject)),
-            ("runs", ..) => expect.runs = read_quota(&at).unwrap_or_default(),
-            (_, Subject::Request(..), Of::Jobs | Of::Frameworks | Of::Clusters) => {
-                at.on_key().refuse(
-                    format!("`{key}` applies only to the jobs of a workload"),
-                    None,
-                );
-            }
-            (_, Subject::Jobs(_), Of::Request) => at.on_key().refuse(
-                format!("`{key}` applies only to a request, not to jobs"),
-                None,
-            ),
-            (_, _, Of::Clusters) if !at.document().has("entities") => at
-                .on_key()
-                .refuse(format!("`{key}` requires `entities`"), None),
-            ("stitching", ..) => expect.stitching = each(&at, read_stitching),
-            ("routes", ..) if !at.document().has("routes") => {
+        match key {
+            "verdict" => expect.verdict = each(&at, |at| read_verdict(at, subject)),
+            "runs" => expect.runs = read_quota(&at).unwrap_or_default(),
+            _ if let Some(misfit) = subject.misfit(&at) => at.on_key().refuse(misfit, None),
+            "stitching" => expect.stitching = each(&at, read_stitching),
+            "routes" if !at.document().has("routes") => {
                 at.on_key()
                     .refuse("`expect.routes` requires `routes`", None);
             }
-            ("routes", ..) => expect.routes = at.read_entries(read_route),
-            ("paths", Subject::Request(request, _), _) => {
-                expect.paths = request.and_then(|request| read_paths(&at, request));
+            "routes" => expect.routes = at.read_entries(read_route),
+            "paths" => {
+                expect.paths = at.requests.and_then(|_| read_paths(&at, &problem.request));
             }
-            ("validators", Subject::Request(_, known), _) => {
-                expect.validators = known.and_then(|known| read_validators(&at, known));
+            "validators" => {
+                expect.validators = at
+                    .types()
+                    .and_then(|_| read_validators(&at, &problem.validators));
             }
             _ => _ = read_metrics(&at, key, subject, &mut expect.metrics),
         }
@@ -261,10 +252,10 @@ pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
 /// Reads a verdict that such a run can have.
 fn read_verdict(at: &Cursor, subject: Subject) -> Option<String> {
     let verdict = Verdict::read(at)?;
-    let (of, fits) = match (subject, verdict) {
-        (Subject::Request(..), Verdict::Completed) => ("a request", "converged"),
-        (Subject::Jobs(_), Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => {
-            ("jobs or entities", "completed")
+    let (of, fits) = match (subject.plan.jobs(), verdict) {
+        (None, Verdict::Completed) => ("a request", "converged"),
+        (Some(_), Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => {
+            ("jobs", "completed")
         }
         _ => return Some(verdict.to_string()),
     };
@@ -286,43 +277,28 @@ fn read_metrics(
     subject: Subject,
     found: &mut Vec<(String, Expected)>,
 ) -> Option<()> {
-    if let Some(metric) = metric::find(key) {
+    if let Some(metric) = subject.metrics.find(key) {
         return read_metric(at, metric).map(|expected| found.push((key.to_owned(), expected)));
     }
-    let entries = match (at.form.mapping(), subject) {
-        (Some(section), _) => at.fields(section).map(|_| {
+    let entries = match at.form.mapping() {
+        Some(section) => at.fields(section).map(|_| {
             section
                 .names()
                 .filter_map(|name| at.get(name))
                 .collect_vec()
         })?,
-        (None, Subject::Jobs(frameworks)) => {
-            let (unknown, known) = match key {
-                "frameworks" => (
-                    "unknown framework",
-                    frameworks
-                        .iter()
-                        .map(|framework| &*framework.name)
-                        .collect_vec(),
-                ),
-                _ => (
-                    "unknown resource",
-                    at.resources
-                        .unwrap_or_default()
-                        .iter()
-                        .map(|resource| &*resource.name)
-                        .collect(),
-                ),
-            };
+        None => {
+            let names = subject.first_under(key)?.section?.names?;
+            let known = (names.of)(subject.plan);
+            let unknown = format!("unknown {}", names.noun);
             at.each_entry()
                 .inspect(|entry| {
                     _ = entry
                         .on_key()
-                        .find(unknown, entry.key(), known.iter().copied());
+                        .find(&unknown, entry.key(), known.iter().copied());
                 })
                 .collect()
         }
-        (None, Subject::Request(..)) => return None,
     };
     for entry in &entries {
         _ = read_metrics(entry, &format!("{key}.{}", entry.key()), subject, found);

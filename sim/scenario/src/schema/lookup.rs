@@ -53,7 +53,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// The container, where it could be built.
-    pub(super) fn container(&self) -> Option<&'a Container> {
+    pub fn container(&self) -> Option<&'a Container> {
         Some(&self.built?.container)
     }
 
@@ -65,7 +65,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// The container node of that name, of several the first.
-    pub(super) fn node_named(&self, name: &str) -> Option<ContainerId> {
+    pub fn node_named(&self, name: &str) -> Option<ContainerId> {
         let nodes = self.nodes?;
         nodes
             .find(name)
@@ -93,7 +93,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// The name of an attribute that some container node has.
-    pub(super) fn known_attribute(&self) -> Option<String> {
+    pub fn known_attribute(&self) -> Option<String> {
         let name = self.name()?;
         self.check_attribute(&name).map(|()| name.into())
     }
@@ -177,7 +177,7 @@ impl<'a> Cursor<'a> {
 
     /// Adds a warning if a formula cannot read an attribute: no container node has it, or it is
     /// text. Refuses text that is meant as a number.
-    pub(super) fn check_input(&self, name: &str) {
+    pub fn check_input(&self, name: &str) {
         self.warn_about_attribute(name, "credits");
         let Some(container) = self.container() else {
             return;

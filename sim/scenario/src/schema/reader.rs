@@ -38,16 +38,17 @@ pub struct Cursor<'a> {
     pub(crate) mark: Mark,
     pub(crate) parent: Option<(&'a Cursor<'a>, Position<'a>)>,
     /// What is declared to fit here.
-    pub(crate) form: Form,
+    pub form: Form,
     /// A declared value that fits here, as YAML.
     pub(crate) example: Option<&'static str>,
-    pub(crate) built: Option<&'a BuiltContainer>,
+    /// The container, with the seed that it was generated from.
+    pub built: Option<&'a BuiltContainer>,
     /// The container nodes; they have names before the container is built.
     pub(crate) nodes: Option<&'a NodeNames>,
     pub(crate) requests: Option<&'a RequestNames>,
     pub(crate) mapping: Option<&'a Mapping>,
     /// The resources of container nodes.
-    pub(crate) resources: Option<&'a [Resource]>,
+    pub resources: Option<&'a [Resource]>,
     pub(crate) links: Option<&'a LinkTerms>,
     pub(crate) strategies: &'a [StrategySpec],
     /// The names of the columns of a table of jobs.
@@ -386,6 +387,16 @@ impl<'a> Cursor<'a> {
                 words.iter().copied(),
             )?],
         )
+    }
+
+    /// The value as one of the declared words, each of which is the name of a variant.
+    pub fn variant<T: Copy>(
+        &self,
+        variants: impl IntoIterator<Item = T>,
+        name: fn(T) -> &'static str,
+    ) -> Option<T> {
+        let word = self.word()?;
+        variants.into_iter().find(|known| name(*known) == word)
     }
 
     /// The value as an attribute value.

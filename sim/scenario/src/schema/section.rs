@@ -67,6 +67,8 @@ macro_rules! declare {
 }
 
 /// The [`Reader`] of a section whose keys become the fields of a struct or of a variant.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! reader {
     ($(#[doc = $about:literal])+ $($name:ident)::+ ($($head:tt)+) {
         $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident)? = $fits:expr $(=> $read:expr)?,)+
@@ -85,6 +87,8 @@ macro_rules! reader {
 }
 
 /// What is read under a key: nothing, its type, or what a function makes of it.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! field {
     ($fields:ident) => {};
     ($fields:ident, $key:ident) => {
@@ -97,12 +101,15 @@ macro_rules! field {
 
 /// Makes a struct [`Readable`] as a section, and declares it first if `struct` stands before its
 /// name.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! section {
     ($(#[doc = $about:literal])+ $visible:vis struct $name:ident $head:tt {
         $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident: $type:ty)? = $fits:expr $(=> $read:expr)?,)+
     } $($rules:tt)*) => {
         $(#[doc = $about])+
         #[allow(dead_code, reason = "some keys are only checked")]
+        #[allow(missing_docs, reason = "the keys have them")]
         $visible struct $name { $($(pub $key: $type,)?)+ }
         section! {
             $(#[doc = $about])+
@@ -119,6 +126,8 @@ macro_rules! section {
 
 /// Makes a type [`Readable`] as a mapping with a single key, each with the function that reads what
 /// stands under it; with a short form before it, if there is one.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! choice {
     ($(#[doc = $about:literal])+ $name:ident $head:tt $(or $short:expr => $read_short:expr)?;
         $($(#[doc = $key_about:literal])* $key:literal = $fits:expr => $read:expr,)+
@@ -154,17 +163,21 @@ macro_rules! shared_keys {
 }
 
 /// Makes the variants of an enum [`Readable`] as words, by their `name`.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! words {
     ($type:ident { $($variant:ident),+ }) => {
         readable! {
             $type: Form::Word(&[$($type::$variant.name()),+]) => |at| {
-                at.word().and_then(|word| [$($type::$variant),+].into_iter().find(|known| known.name() == word))
+                at.variant([$($type::$variant),+], $type::name)
             },
         }
     };
 }
 
 /// Makes types [`Readable`], each with what is valid and a function that reads it.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! readable {
     ($($type:ty: $form:expr => $read:expr,)+) => {$(
         impl Readable for $type {
@@ -178,7 +191,8 @@ macro_rules! readable {
     )+};
 }
 
-pub(crate) use {choice, declare, field, readable, reader, section, shared_keys, words};
+pub(crate) use shared_keys;
+pub use {choice, declare, field, readable, reader, section, words};
 
 readable! {
     bool: Form::Boolean => Cursor::boolean,

@@ -58,7 +58,7 @@ pub fn warning(at: &Cursor, workload: &Workload) {
 }
 
 /// Adds the warnings about which jobs arrive; `at` is the workload, which may be that of a
-/// framework.
+/// client.
 pub fn warn_about_arrivals(at: &Cursor, workload: &Workload) {
     let Workload { kinds, source, .. } = workload;
     let field = at.path();

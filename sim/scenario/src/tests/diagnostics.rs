@@ -369,45 +369,6 @@ fn what_would_never_end_is_refused_at_its_place() {
         crowded.ends_with("too many jobs: about 60000000, the limit is 50000000"),
         "{crowded}"
     );
-    let framework = "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, \
-                     until: {jobs: 9}}";
-    let text = format!(
-        "{nodes}\nframeworks: {{f: {{{framework}, host: {{cpu: 1}}, control: {{pid: {{interval: \
-         0s}}}}}}}}"
-    );
-    let steps = reported(&without_request(&text));
-    assert!(
-        steps.ends_with(
-            "interval: found the string `0s`, expected a duration of at least `1ms`, such as `10s`"
-        ),
-        "{steps}"
-    );
-    let text = text.replace("interval: 0s", "interval: 1ms") + "\nrun: {until: {time: 365d}}";
-    let steps = reported(&without_request(&text));
-    assert!(
-        steps.contains("frameworks.f.control: too many control steps: 31536000000"),
-        "{steps}"
-    );
-}
-
-#[test]
-fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
-    for (host, error) in [
-        ("cpu: 2e9", "cpu: found the float"),
-        ("cpus: 1", "cpus: unknown resource"),
-    ] {
-        let text = format!(
-            "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: \
-             {{}}}}\nframeworks:\n  f:\n    host: {{{host}}}
-    workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 1}}, until: \
-             {{jobs: 9}}}}"
-        );
-        let found = reported(&text);
-        assert!(
-            found.contains(error) && found.matches("frameworks.f").count() == 1,
-            "{found}"
-        );
-    }
 }
 
 /// The least scenario without its request.

@@ -2,7 +2,6 @@
 //! those that it had, or is changed.
 
 use huddle_sim::Registry;
-use huddle_sim::outcome::Placed;
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
@@ -18,7 +17,7 @@ fn violated(ran: &str, judged: &str, change: impl Fn(&mut JobsOutcome)) -> Vec<S
     let plan = |text| plan_of_text("sites", &format!("version: 1\nname: sites\n{text}"));
     let outcome = Registry::default().run(&plan(ran), 0, None, &Control::default());
     let mut outcome = outcome.expect("the plan can be run");
-    if let Placed::Jobs(jobs) = &mut outcome.placed {
+    if let Some(jobs) = &mut outcome.jobs {
         change(jobs);
     }
     let summary = summarise(&plan(judged), 0, &outcome, Measured::default());

@@ -30,21 +30,18 @@ fn the_title_on_stability_counts_reassignments() {
         let recording = changed(reassignments);
         let last = recording.time_series.as_ref().unwrap().end_ms(0.0);
         assert_eq!(
-            title(Chart::Stability, &recording),
+            title(STABILITY, &recording),
             format!("{begins} {}", crate::wording::milliseconds(last))
         );
     }
-    assert_eq!(
-        title(Chart::Stability, &changed(&[0, 0])),
-        "No reassignments"
-    );
+    assert_eq!(title(STABILITY, &changed(&[0, 0])), "No reassignments");
 }
 
 #[test]
 fn an_axis_of_welfare_that_does_not_start_at_0_says_so() {
     let mut recording = example::recording(6, example::path(6), 3);
     let cut = |recording: &Recording| {
-        let scene = Chart::Convergence.compose(recording).unwrap();
+        let scene = CONVERGENCE.compose(recording).unwrap();
         scene.texts().find_map(|text| {
             text.text
                 .split_once("credits (axis from ")
@@ -70,7 +67,7 @@ fn the_title_on_stability_counts_request_nodes_that_lost_their_holder() {
     }
     *requests[1].holder.last_mut().unwrap() = None;
     assert_eq!(
-        title(Chart::Stability, &recording),
+        title(STABILITY, &recording),
         "No reassignments; 1 request node lost its holder"
     );
 }
@@ -82,7 +79,17 @@ fn without_any_holder_the_title_claims_no_reassignment() {
         request.holder.fill(None);
     }
     assert_eq!(
-        title(Chart::Stability, &recording),
+        title(STABILITY, &recording),
         "No request node ever had a holder"
     );
+}
+
+#[test]
+fn an_auction_is_only_named_where_prices_move() {
+    let mut summary = example::recording(2, example::path(2), 1).summary;
+    assert_eq!(summary.strategy_in_words(), "coalition");
+    summary.request_mut().auction = "dutch".to_owned();
+    assert_eq!(summary.strategy_in_words(), "coalition, Dutch auction");
+    summary.strategy = "contract_net".to_owned();
+    assert_eq!(summary.strategy_in_words(), "contract_net");
 }

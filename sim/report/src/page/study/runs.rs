@@ -1,6 +1,6 @@
 //! The table of all runs, as the page of a study embeds it. What many rows share is stored once.
 
-use huddle_problem::metric::{self, Unit};
+use huddle_problem::metric::Unit;
 use huddle_results::experiment::{StoredRun, StoredStudy};
 use indexmap::IndexSet;
 use itertools::Itertools;
@@ -125,7 +125,7 @@ fn encoded(text: &str) -> String {
 fn metric_columns(study: &StoredStudy) -> Vec<MetricColumn> {
     let summary = &study.summary;
     let columns = study.metrics.iter().enumerate().filter_map(|(at, key)| {
-        let metric = metric::find(key)?;
+        let metric = summary.facets.metrics().find(key)?;
         let is_main = summary.main_metrics.contains(key)
             && summary.variants.iter().any(|variant| variant.shows(key));
         if !is_main && study.runs.len() > MAX_RUNS_WITH_ALL_METRICS {

@@ -162,6 +162,9 @@ impl<'a> Cursor<'a> {
                 Some(_) => format!("a mapping such as `{}`", section.example()),
             });
         }
+        // What is declared here may be the same section with the keys that facets have added.
+        let declared = self.form.mapping().filter(|it| it.name == section.name);
+        let section = declared.unwrap_or(section);
         let fields = Self {
             form: Form::Section(section),
             ..*self

@@ -91,7 +91,7 @@ const TASKS: Form = declare! {
     }
 };
 
-pub const TASK: Reader<RequestNode> = reader! {
+pub(crate) const TASK: Reader<RequestNode> = reader! {
     /// A task of a job. Any other key is an attribute, as for the nodes of a `request`.
     RequestNode("workload.jobs.request.nodes", others: Value) {
         /// a key of the mapping; without a type, the task may run on nodes of any type

@@ -1,0 +1,42 @@
+//! The metrics of routes.
+
+use huddle_problem::metric::Better::Less;
+use huddle_problem::metric::Unit::{Milliseconds, Number};
+use huddle_problem::metric::{Group, Section, main, metric};
+
+/// The metrics of runs with routes.
+pub static METRICS: Section = Section {
+    subject: "routes",
+    applies: |plan| plan.instance.routes.is_some(),
+    groups: GROUPS,
+    ..Section::DEFAULT
+};
+
+const GROUPS: &[Group] = &[Group {
+    prefix: "",
+    about: "",
+    metrics: &[
+        main(
+            "distance",
+            "distance",
+            Number,
+            Less,
+            "the length of all routes together, in the unit of `x` and `y`; a task that is held \
+                 twice is driven to twice",
+        ),
+        metric(
+            "longest_distance",
+            "longest route",
+            Number,
+            Less,
+            "the length of the longest route",
+        ),
+        main(
+            "makespan_ms",
+            "makespan",
+            Milliseconds,
+            Less,
+            "milliseconds from the start of the routes until the last robot has done its tasks",
+        ),
+    ],
+}];

@@ -1,0 +1,81 @@
+//! Routes: container nodes are robots, which visit their request nodes in some order.
+//!
+//! They are part of the problem, so [`huddle_scenario`] reads the key `routes` with the request.
+
+pub mod map;
+mod metrics;
+mod schedule;
+mod screen;
+pub mod summary;
+
+use huddle_chart::Chart;
+use huddle_problem::metric::Section;
+use huddle_problem::outcome::{Holdings, Outcome};
+use huddle_problem::plan::Plan;
+use huddle_problem::run::Run;
+use huddle_record::{Recording, Summary};
+use huddle_screen::table::Rows;
+
+use crate::page::{Module, modules};
+use crate::{Facet, Keys, Presentation, Results, Shown};
+
+/// A map of robots, tasks and routes.
+pub const MAP: Chart = Chart::new("routes", map::compose);
+
+/// A Gantt chart of when each robot travels, waits and works.
+pub const SCHEDULE: Chart = Chart::new("schedule", schedule::compose);
+
+/// The facet.
+pub struct Routes;
+
+impl Facet for Routes {
+    fn name(&self) -> &'static str {
+        "routes"
+    }
+
+    fn is_used(&self, plan: &Plan) -> bool {
+        plan.instance.routes.is_some()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        summary.has_routes()
+    }
+}
+
+impl Keys for Routes {}
+
+impl Results for Routes {
+    fn metrics(&self) -> Option<&'static Section> {
+        Some(&metrics::METRICS)
+    }
+
+    fn begin(&self, run: &Run, recording: &mut Recording) {
+        let plan = &run.plan;
+        let routes = summary::by_name(&plan.instance, &Holdings::default());
+        recording.summary.request_mut().routes = routes;
+    }
+
+    fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
+        let request = outcome.request();
+        let section = summary.request_mut();
+        section.routes = summary::by_name(&request.problem, &request.holdings);
+        section.schedules = summary::schedules(&request.problem, &request.holdings);
+        section.travel = summary::travel(&request.problem, &request.holdings);
+    }
+}
+
+impl Presentation for Routes {
+    fn result_rows(&self, run: &Shown, rows: &mut Rows) {
+        let request = run.summary.request();
+        rows.add("routes", screen::routes(request));
+        rows.add("distance", request.travel.map(screen::travel));
+    }
+
+    fn charts(&self) -> &'static [Chart] {
+        &[MAP, SCHEDULE]
+    }
+
+    fn modules(&self) -> &'static [Module] {
+        modules!["routes.js", "schedule.js"]
+    }
+}

@@ -1,0 +1,38 @@
+//! The routes of robots on the screen of a run.
+
+use huddle_problem::metric::Unit;
+use huddle_record::{RequestSummary, Travel};
+use huddle_screen::console::printable;
+use huddle_screen::wording::{amount, at_most, count, milliseconds};
+
+use crate::views::screen::{MAX_CHAIN, MAX_NAME_WIDTH, MAX_ROWS, first_rows};
+
+/// One row per route: its tasks, what they are worth, and when the last one ends.
+pub fn routes(request: &RequestSummary) -> Vec<String> {
+    if request.schedules.is_empty() {
+        return vec!["none".to_owned()];
+    }
+    let width = |name: &String| printable(name).chars().count().min(MAX_NAME_WIDTH);
+    let robots = request.schedules.keys().take(MAX_ROWS);
+    let left = robots.map(width).max().unwrap_or(0);
+    first_rows(request.schedules.iter().map(|(robot, visits)| {
+        let tasks = visits.iter().map(|visit| printable(&visit.task));
+        let tasks = at_most(MAX_CHAIN, tasks, |more| format!("{} more", count(more)));
+        let worth = amount(visits.iter().map(|visit| visit.worth).sum());
+        let ends = milliseconds(visits.last().map_or(0.0, |visit| visit.ends_s * 1e3));
+        format!(
+            "{:<left$} → {}; worth {worth}, done after {ends}",
+            printable(robot),
+            tasks.join(" → ")
+        )
+    }))
+}
+
+pub fn travel(travel: Travel) -> String {
+    format!(
+        "{} in all, {} on the longest route; all are done after {}",
+        Unit::Number.text(travel.distance),
+        Unit::Number.text(travel.longest_distance),
+        milliseconds(travel.makespan_ms)
+    )
+}

@@ -1,0 +1,54 @@
+//! The routes that robots drive, by name: their tasks, their times and their lengths.
+
+use huddle_problem::model::route::Visit;
+use huddle_problem::model::{Credits, Instance};
+use huddle_problem::outcome::Holdings;
+use huddle_problem::plan::{Nanos, SECOND};
+use huddle_record::{Travel, VisitSummary};
+use indexmap::IndexMap;
+
+use crate::milliseconds;
+use crate::views::summary::names;
+
+/// The tasks of each robot that has any, in order; `None` if the problem has no routes.
+pub fn by_name(instance: &Instance, holdings: &Holdings) -> Option<IndexMap<String, Vec<String>>> {
+    instance.routes.as_ref()?;
+    let named = holdings.by_node.iter().map(|(robot, tasks)| {
+        let name = instance.container.name(*robot).to_owned();
+        (name, names(instance, tasks.iter().copied()))
+    });
+    Some(named.collect())
+}
+
+/// The times of all routes.
+pub fn schedules(instance: &Instance, holdings: &Holdings) -> IndexMap<String, Vec<VisitSummary>> {
+    let seconds = |time: Nanos| time as f64 / SECOND as f64;
+    let summarise = |visit: &Visit| VisitSummary {
+        task: instance.request.name(visit.task.request).to_owned(),
+        arrives_s: seconds(visit.arrives),
+        starts_s: seconds(visit.starts),
+        ends_s: seconds(visit.ends()),
+        earliest_s: seconds(visit.task.earliest),
+        latest_s: visit.task.latest.map(seconds),
+        travelled: visit.travelled,
+        worth: Credits::rounded(visit.worth).to_f64(),
+    };
+    let schedules = holdings.routes(instance).map(|(robot, route)| {
+        let name = instance.container.name(robot).to_owned();
+        (name, route.visits.iter().map(summarise).collect())
+    });
+    schedules.collect()
+}
+
+/// How far and for how long the robots travel; `None` if the problem has no routes.
+pub fn travel(instance: &Instance, holdings: &Holdings) -> Option<Travel> {
+    instance.routes.as_ref()?;
+    let mut travel = Travel::default();
+    for (_, route) in holdings.routes(instance) {
+        let ends = route.visits.last().map_or(0, Visit::ends);
+        travel.distance += route.length();
+        travel.longest_distance = travel.longest_distance.max(route.length());
+        travel.makespan_ms = travel.makespan_ms.max(milliseconds(ends));
+    }
+    Some(travel)
+}
