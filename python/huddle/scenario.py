@@ -432,7 +432,7 @@ def where(node: str, attribute: str, **test: Any) -> Condition:
 
 _FILES = re.compile(
     r"(container|request)\.file|credits\.learned|"
-    r"(frameworks\.[^.]+\.)?workload\.file|entities\.[^.]+\.trace\.file"
+    r"workload\.file|\w+\.[^.]+\.(workload|trace)\.file"
 )
 
 

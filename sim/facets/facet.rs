@@ -154,7 +154,8 @@ pub trait Presentation {
         &[]
     }
 
-    /// The name of the one among them that a page loads. It calls `extendViewer` of `huddle/run.js`.
+    /// The name of the one among them that a page loads. It can change the viewer with
+    /// `extendViewer` of `huddle/run.js`.
     fn entry_module(&self) -> Option<&'static str> {
         None
     }

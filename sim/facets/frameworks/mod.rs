@@ -28,7 +28,7 @@ use indexmap::IndexMap;
 use self::record::{FrameworksRecording, FrameworksSummary};
 use crate::jobs::JobRole;
 use crate::jobs::results::{detection_time, if_promised};
-use crate::page::PageData;
+use crate::page::{Module, PageData, modules};
 use crate::{Facet, Facets, Files, Outline, Presentation, Purpose, Results, Shown, invariant};
 
 /// The facet.
@@ -140,5 +140,13 @@ impl Presentation for Frameworks {
         let series = recorded.into_iter().flat_map(|recorded| &recorded.0);
         let queues: IndexMap<_, _> = series.map(|(name, it)| (name, page::queue(it))).collect();
         data.insert("frameworks", &queues);
+    }
+
+    fn modules(&self) -> &'static [Module] {
+        modules!["frameworks-page.js"]
+    }
+
+    fn entry_module(&self) -> Option<&'static str> {
+        Some("huddle/frameworks-page.js")
     }
 }

@@ -69,13 +69,13 @@ pub enum Purpose {
     Pause,
     /// Random credits for jobs.
     JobCredits,
-    /// The entity that a job belongs to.
-    Entity,
-    /// The random waypoints of entities.
+    /// Who submits a job.
+    Submitter,
+    /// The random waypoints of what moves.
     Waypoints,
-    /// The jobs of each framework.
-    Framework,
-    /// How long the hosts of a framework take to start.
+    /// Each client's own jobs.
+    ClientJobs,
+    /// How long the jobs of a client take until it can use them.
     Startup,
     /// What learners try, and the jobs of their episodes.
     Learning,

@@ -17,7 +17,7 @@ import {
   PLANE,
   PLANE_VIEWER,
 } from "huddle/plane.js";
-import { SUMMARY, VIEWER, extendViewer } from "huddle/run.js";
+import { SUMMARY, VIEWER, addSelectable, extendViewer } from "huddle/run.js";
 import { MAP } from "huddle/tiles.js";
 
 /** Entities without jobs: the plane takes the place of the tiles. */
@@ -73,6 +73,8 @@ function tilesAndPlane() {
     },
   };
 }
+
+addSelectable("e", "entity");
 
 extendViewer((viewer) => {
   if (!PLANE) {

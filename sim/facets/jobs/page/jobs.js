@@ -42,10 +42,8 @@ import {
 import { showExpectations } from "huddle/expectations.js";
 import { foldedTable } from "huddle/folded.js";
 import {
-  atLeast,
   counted,
   formatDuration,
-  formatMetric,
   formatNumber,
   formatPercent,
   formatSignificant,
@@ -102,10 +100,27 @@ import {
   seek,
 } from "huddle/time.js";
 
-/** In a run with frameworks, the jobs of the cluster are their hosts. */
-const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {});
+/**
+ * The clients that submit the jobs of the cluster, to serve jobs of their own.
+ * Their facet fills this in.
+ *
+ * - `series`: for each client, its own jobs that run and wait over time.
+ * - `numbers(time)`, `inspect(time)`: the headline numbers, and their part of
+ *   the inspector.
+ * - `addTables()`, `addCharts()`: add these to the page.
+ */
+export const CLIENTS = {
+  series: [],
+  numbers: null,
+  inspect: () => [],
+  addTables() {},
+  addCharts() {},
+};
+
+const hasClients = () => CLIENTS.series.length > 0;
 const JOB = RUN.job_noun;
-const JOBS_TITLE = JOB === "host" ? "Hosts" : "Jobs";
+const JOB_TITLE = JOB[0].toUpperCase() + JOB.slice(1);
+const JOBS_TITLE = `${JOB_TITLE}s`;
 const MOVED = `${JOBS_TITLE} that were interrupted`;
 export const TIME_SERIES = RUN.time_series;
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
@@ -115,7 +130,7 @@ const ARRIVED_AT = JOBS.map(({ arrivesAt }) => arrivesAt);
 const refusedAt = (job) => JOBS[job].givenUpAt ?? JOBS[job].arrivesAt;
 
 /** Time series count jobs that are lost as waiting. */
-const HAS_LOST = SUMMARY.jobs.lost > 0 && FRAMEWORKS.length === 0;
+const hasLost = () => SUMMARY.jobs.lost > 0 && !hasClients();
 
 /** The refused jobs, by the time of their refusal. */
 const REFUSED = [...JOBS.keys()]
@@ -159,13 +174,13 @@ function outagesAt(time) {
 }
 
 /** The mark before a number that is not exact. */
-const approximateUnless = (isExact) => (isExact ? "" : "≈ ");
+export const approximateUnless = (isExact) => (isExact ? "" : "≈ ");
 
 /**
  * "≈ " if a large run has changed since the last state that it has kept, so
  * that only means tell what it was like.
  */
-function approximateAt(time) {
+export function approximateAt(time) {
   if (
     JOBS.length > 0 ||
     RUN.isLive ||
@@ -240,7 +255,7 @@ function countsAt(time) {
 /**
  * The share of a resource that jobs hold. Live, the map only knows it roughly.
  */
-const shareAt = (time, resource) =>
+export const shareAt = (time, resource) =>
   JOBS.length === 0
     ? (seriesAt(time).allocated[resource]?.[sampleAt(time)] ?? 0)
     : Number(
@@ -256,17 +271,16 @@ const BAND_STEPS = 600;
 
 /**
  * The jobs that run and wait, as the band draws them. Time series with more
- * rows than steps, and those of frameworks, which are added up, become means
+ * rows than steps, and those of clients, which are added up, become means
  * over equal steps. Single moments would miss bursts, or show waves that are
  * not there.
  */
 function bandSeries() {
-  if (FRAMEWORKS.length === 0 && TIME_SERIES.at.length <= BAND_STEPS) {
+  if (!hasClients() && TIME_SERIES.at.length <= BAND_STEPS) {
     return { at: TIME_SERIES.at, ...TIME_SERIES.means };
   }
   const step = AXIS.end / BAND_STEPS;
-  const allSeries =
-    FRAMEWORKS.length > 0 ? Object.values(RUN.frameworks) : [TIME_SERIES];
+  const allSeries = hasClients() ? CLIENTS.series : [TIME_SERIES];
   const meansOf = (key) => {
     const all = new Array(BAND_STEPS).fill(0);
     for (const { at, means } of allSeries) {
@@ -298,81 +312,9 @@ function bandSeries() {
 const peakOf = ({ running, waiting }) =>
   Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
 
-/**
- * The state of a framework at a time. A long run keeps only some of its
- * changes; between those, there is only a mean, marked with ≈.
- */
-function frameworkAt(name, time) {
-  const series = RUN.frameworks[name];
-  const moment = Math.max(0, countUpTo(series.at, time) - 1);
-  const mean = (key) => series.means[key][moment] ?? 0;
-  const isKnown = (key) => mean(key) === (series[key][moment] ?? 0);
-  const isSteady = isKnown("waiting") && isKnown("running");
-  const now = (key) =>
-    approximateUnless(isKnown(key)) + formatNumber(mean(key), 0);
-  const ratio = (isSteady ? series : series.means).ratio[moment] ?? null;
-  return {
-    now,
-    isSteady,
-    waiting: mean("waiting"),
-    ratio:
-      ratio === null
-        ? "nothing pending"
-        : approximateUnless(isSteady) + formatSignificant(ratio),
-  };
-}
-
-function frameworkNumbers(time) {
-  const numbers = FRAMEWORKS.map(([name, { wait_s: waits, jobs }]) => {
-    return {
-      name,
-      ...frameworkAt(name, time),
-      waits: waits?.mean ?? 0,
-      mean: waits
-        ? atLeast(jobs.waiting > 0) + formatDuration(waits.mean * 1e6)
-        : "–",
-    };
-  });
-  if (numbers.length === 1) {
-    const [{ now, mean }] = numbers;
-    return [
-      [now("waiting"), `jobs wait, ${now("running")} run`],
-      [now("held"), `hosts held, ${now("wanted")} wanted`],
-      [mean, "mean wait over the whole run"],
-    ];
-  }
-  const slowest = numbers.reduce((one, other) =>
-    other.waits > one.waits ? other : one,
-  );
-  const queues =
-    numbers.length === 2
-      ? numbers.map(({ name, now, mean }) => [
-          now("waiting"),
-          `waiting in ${name}; the mean wait is ${mean}`,
-        ])
-      : [
-          [
-            approximateUnless(numbers.every(({ isSteady }) => isSteady)) +
-              formatNumber(
-                numbers.reduce((sum, { waiting }) => sum + waiting, 0),
-                0,
-              ),
-            `waiting in ${numbers.length} frameworks`,
-          ],
-          [slowest.mean, `the longest mean wait, in ${slowest.name}`],
-        ];
-  return [
-    ...queues,
-    [
-      approximateAt(time) + formatPercent(shareAt(time, MAP.resource)),
-      `of all ${RESOURCES[MAP.resource]} in use`,
-    ],
-  ];
-}
-
 function jobNumbers(time) {
-  if (FRAMEWORKS.length > 0) {
-    return frameworkNumbers(time);
+  if (hasClients()) {
+    return CLIENTS.numbers(time);
   }
   const scene = sceneAt(time);
   const main = RESOURCES[MAP.resource];
@@ -397,7 +339,7 @@ function jobNumbers(time) {
     const twice = DUPLICATED.findLast(({ at }) => at <= time)?.count ?? 0;
     const more = [
       [twice, "twice"],
-      [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"],
+      [waiting, hasLost() && gone === undefined ? "wait or are lost" : "wait"],
       [gone, "will never run again"],
     ]
       .filter(([count]) => count > 0)
@@ -464,14 +406,14 @@ function jobNumbers(time) {
 function jobBand(frame) {
   const { context, x, bottom, width } = frame;
   const { at: steps, running, waiting } = bandSeries();
-  const { at, refused, arrived } = FRAMEWORKS.length > 0 ? {} : TIME_SERIES;
+  const { at, refused, arrived } = hasClients() ? {} : TIME_SERIES;
   const hasRefused = refused?.at(-1) > 0;
   const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom };
   const max = Math.max(PANE.peak, peakOf({ running, waiting }));
   const runs = RUN.palette[4];
   const waits = RUN.palette[1];
   const runsTwice = RUN.palette[5];
-  const isTwice = FRAMEWORKS.length === 0 && DUPLICATED.length > 0;
+  const isTwice = !hasClients() && DUPLICATED.length > 0;
   if (steps.length > 0) {
     paintArea(
       above,
@@ -525,12 +467,12 @@ function jobBand(frame) {
       }
     }
   }
-  const jobs = FRAMEWORKS.length > 0 ? "jobs " : "";
+  const jobs = hasClients() ? "jobs " : "";
   paintBandLegend(frame, [
     [`${jobs}running`, runs],
     ...(isTwice ? [["some running twice", runsTwice]] : []),
     ...(waiting.some((count) => count > 0)
-      ? [[`${jobs}waiting${HAS_LOST ? " or lost" : ""}`, waits]]
+      ? [[`${jobs}waiting${hasLost() ? " or lost" : ""}`, waits]]
       : []),
     ...(hasRefused
       ? [
@@ -580,7 +522,7 @@ function inspectJob(job, time) {
   const { kind, entry, arrivesAt, state, stays } = JOBS[job];
   const auction = RUN.auctions.findIndex((one) => one.job === job);
   const parts = [
-    element("h3", `${JOB === "host" ? "Host" : "Job"} ${formatNumber(job)}`),
+    element("h3", `${JOB_TITLE} ${formatNumber(job)}`),
     definitionList([
       ["kind", STAGE.kinds[kind].name],
       ["needs", needsText(kind)],
@@ -724,7 +666,7 @@ function inspectAll(time) {
     `${JOB}s ${name === "lost" ? "that get lost" : name}`,
     count,
   ]);
-  if (hasJobs && FRAMEWORKS.length === 0) {
+  if (hasJobs && !hasClients()) {
     parts.push(
       definitionList(
         counts
@@ -736,19 +678,7 @@ function inspectAll(time) {
       ),
     );
   }
-  for (const [name] of FRAMEWORKS) {
-    const { now, ratio } = frameworkAt(name, time);
-    parts.push(
-      element("h3", name),
-      definitionList([
-        ["hosts held", now("held")],
-        ["hosts wanted", now("wanted")],
-        ["jobs running", now("running")],
-        ["jobs waiting", now("waiting")],
-        ["ratio", ratio],
-      ]),
-    );
-  }
+  parts.push(...CLIENTS.inspect(time));
   const isListed = !STAGE.omittedEvents || time <= STAGE.events.at(-1).at;
   const events = STAGE.events.filter(({ at }) => isListed && at <= time);
   if (events.length > 0) {
@@ -772,7 +702,7 @@ function inspectAll(time) {
       parts.push(element("p", note, "muted small"));
     }
   }
-  if (refused > 0 && FRAMEWORKS.length === 0) {
+  if (refused > 0 && !hasClients()) {
     parts.push(
       element("h3", "Refused last"),
       element(
@@ -947,123 +877,25 @@ function showUnplaced() {
   }
 }
 
-function showFrameworks() {
-  if (FRAMEWORKS.length === 0) {
-    return;
-  }
-  const metrics = RUN.metrics.filter(
-    ({ key, is_main: isMain }) =>
-      key.startsWith("frameworks.") &&
-      (isMain || /jobs\.(refused|lost)$/.test(key)),
+/** The style of one of the lines of a chart. */
+export const stroke = (position) => ({ color: COLORS[LINES[position]] });
+
+/** Names the lines of a plot, if it has several. */
+export const named = (plot, names) =>
+  names.length > 1 &&
+  addLegend(
+    plot,
+    names.map((name, position) => [name, COLORS[LINES[position]]]),
   );
-  const columns = [
-    ...new Set(metrics.map(({ name }) => name.split(": ").at(-1))),
-  ];
-  const rows = FRAMEWORKS.map(([framework]) => [
-    framework,
-    ...columns.map((column) =>
-      formatMetric(
-        metrics.find(({ name }) => name === `${framework}: ${column}`),
-      ),
-    ),
-  ]);
-  byId("tables").append(
-    element("h3", "Frameworks"),
-    scrollFrame(
-      "Frameworks",
-      table(["framework", ...columns.map((column) => `#${column}`)], rows),
-    ),
-    element(
-      "p",
-      "A host is a share of a node that a framework holds for its jobs, until it releases it.",
-      "muted small",
-    ),
-  );
-}
 
 function addJobCharts() {
-  const stroke = (position) => ({ color: COLORS[LINES[position]] });
   const use = (resource) => SUMMARY.allocated?.[resource] ?? 0;
   const fullest = RESOURCES.toSorted(
     (one, other) => use(other) - use(one),
   ).slice(0, LINES.length);
   const shown = RESOURCES.filter((resource) => fullest.includes(resource));
   const of = (series, resource) => series[RESOURCES.indexOf(resource)];
-  const named = (plot, names) =>
-    names.length > 1 &&
-    addLegend(
-      plot,
-      names.map((name, position) => [name, COLORS[LINES[position]]]),
-    );
-  for (const [
-    name,
-    {
-      ratio: { target },
-    },
-  ] of FRAMEWORKS) {
-    const { at, means: series } = RUN.frameworks[name];
-    const over = (caption, keys, max = Infinity) => {
-      const highest = Math.max(1, ...keys.flatMap((key) => series[key]));
-      addChart(
-        `${name}: ${caption}`,
-        highest > max
-          ? `more than ${formatNumber(max)} are drawn at the top`
-          : "",
-        150,
-        (plot) => {
-          named(plot, keys);
-          addYAxis(plot, 0, Math.min(highest, max));
-          keys.forEach((key, position) =>
-            addLine(
-              plot,
-              at,
-              series[key].map((value) => value && Math.min(value, max)),
-              stroke(position),
-              (_, sample) => `${formatSignificant(series[key][sample])} ${key}`,
-            ),
-          );
-        },
-      );
-    };
-    if (target !== null && series.ratio.some((value) => value !== null)) {
-      addChart(
-        `${name}: ratio`,
-        `the controller tries to reach ${formatNumber(target)}, the dashed line${series.ratio.some((value) => value > 4 * target) ? `; more than ${formatNumber(4 * target)} is cut off` : ""}`,
-        130,
-        (plot) => {
-          addYAxis(
-            plot,
-            0,
-            Math.min(4 * target, Math.max(target * 1.2, ...series.ratio)),
-          );
-          draw(plot.inner, "line", {
-            x1: 0,
-            x2: plot.width,
-            y1: plot.y(target),
-            y2: plot.y(target),
-            stroke: COLORS.line2,
-            "stroke-dasharray": "5 4",
-            "stroke-width": 1.5,
-          });
-          addLine(
-            plot,
-            at,
-            series.ratio,
-            stroke(0),
-            (value) => `ratio ${formatSignificant(value)}`,
-          );
-        },
-      );
-    }
-    // A framework can want far more than there is, which would flatten what it
-    // holds.
-    over(
-      "hosts",
-      ["held", "wanted"],
-      Math.ceil(2 * Math.max(1, ...series.held)),
-    );
-    over("jobs", ["running", "waiting"]);
-  }
+  CLIENTS.addCharts();
   if (
     (TIME_SERIES.at.length === 0 && !RUN.isLive) ||
     !hasJobs ||
@@ -1095,7 +927,7 @@ function addJobCharts() {
   if (
     SUMMARY.jobs.finished === 0 &&
     SUMMARY.jobs.refused > 0 &&
-    FRAMEWORKS.length === 0
+    !hasClients()
   ) {
     addChart(
       "Allocation against demand",
@@ -1137,7 +969,7 @@ function addJobCharts() {
   const longest = RUN.waits.time.at(-1) ?? 0;
   if (longest > 0) {
     addChart(
-      JOB === "host" ? "Time to get a host" : "Time to place",
+      JOB === "job" ? "Time to place" : `Time to get a ${JOB}`,
       `cumulative distribution of the time from arrival to start, over the ${JOB}s that ran`,
       200,
       (plot) => {
@@ -1185,7 +1017,7 @@ export const JOBS_VIEWER = {
   outages: OUTAGES,
   subtitle: [
     ...(SUMMARY.jobs.arrived > 0 ||
-    JOB === "host" ||
+    JOB !== "job" ||
     (RUN.isLive && !RUN.about.only_moves)
       ? [SUMMARY.strategy, SUMMARY.credits && `credits ${SUMMARY.credits}`]
       : []),
@@ -1360,7 +1192,7 @@ export const JOBS_VIEWER = {
     showDisruptions();
     showUnplaced();
     showExpectations(byId("conditions"));
-    showFrameworks();
+    CLIENTS.addTables();
     addJobCharts();
     beginAuctions(RUN.auctions);
   },
@@ -1386,7 +1218,7 @@ if (RUN.isStill) {
       showDisruptions();
       showUnplaced();
       showExpectations(byId("conditions"));
-      showFrameworks();
+      CLIENTS.addTables();
     },
   });
 }

@@ -333,9 +333,10 @@ function showMetrics() {
   );
   byId("metrics-note").textContent =
     "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
-  if ([...byKey.keys()].some((key) => key.startsWith("frameworks."))) {
+  const noun = RUNS.find((run) => run.job_noun !== "job")?.job_noun;
+  if (noun) {
     byId("metrics-note").append(
-      " Metrics about jobs count hosts, unless they name a framework.",
+      ` Metrics about jobs count ${noun}s, unless they name whose jobs these are.`,
     );
   }
   byId("metrics").append(sideBySide("Metrics", "metric", rows, 0, true));

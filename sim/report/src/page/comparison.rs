@@ -119,6 +119,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
         "verdict": format!("{}{}", summary.verdict, suffix),
         "metrics": metrics(recording),
+        "job_noun": Facets::of(&recording.sections).job_role(summary).noun(),
         "end": end(recording).max(1),
         "time_series": recording.time_series.as_ref().map(|series| curves(series, series.end_ms(recording.summary.ended_at_ms))),
     })

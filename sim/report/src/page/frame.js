@@ -23,6 +23,7 @@ import { counted, formatMetric } from "huddle/format.js";
 import { followPrinting } from "huddle/print.js";
 import { addProfile, drawProfile } from "huddle/profile.js";
 import {
+  LETTERS,
   NO_SELECTION,
   PANE,
   RUN,
@@ -43,9 +44,6 @@ import {
   setSpeed,
   stepTo,
 } from "huddle/time.js";
-
-/** The first letter of a choice in the list, and what it selects. */
-const LETTERS = { n: "node", r: "request", j: "job", e: "entity" };
 
 /**
  * Red is for what was not met. An unusual result that was expected has no
@@ -130,15 +128,13 @@ function showNumbers(numbers) {
 }
 
 /**
- * The metrics of the run. Those of frameworks stand in a table; a 0 is only
+ * The metrics of the run. Those that a facet has in a table are left out; a 0 is only
  * shown for main metrics.
  */
 function showMetrics() {
   const shown = RUN.metrics.filter(
-    ({ key, value, is_main: isMain }) =>
-      !key.startsWith("frameworks.") &&
-      value !== null &&
-      (isMain || value !== 0),
+    ({ value, is_main: isMain, is_in_table: isInTable }) =>
+      !isInTable && value !== null && (isMain || value !== 0),
   );
   for (const figure of shown) {
     byId("metrics").append(
@@ -406,7 +402,7 @@ function followLink() {
       seek(Number(time) * 1e3);
     }
   }
-  const kind = ["request", "node", "job", "entity"].find((kind) =>
+  const kind = ["request", ...Object.values(LETTERS)].find((kind) =>
     asked.has(kind),
   );
   if (kind) {

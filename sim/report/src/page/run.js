@@ -13,8 +13,17 @@ AXIS.to = AXIS.end;
 AXIS.isInstant = RUN.end === 0;
 
 /** What the reader has selected, by index. */
-export const SELECTION = { node: null, request: null, job: null, entity: null };
+export const SELECTION = { node: null, request: null, job: null };
 export const NO_SELECTION = { ...SELECTION };
+
+/** The first letter of a choice in the list, and what it selects. */
+export const LETTERS = { n: "node", r: "request", j: "job" };
+
+/** Lets the reader select another kind of thing, by a click, the list or a link. */
+export function addSelectable(letter, kind) {
+  LETTERS[letter] = kind;
+  SELECTION[kind] = NO_SELECTION[kind] = null;
+}
 
 /**
  * In a comparison, a page shows only its map and its band, and shares time and

@@ -67,7 +67,7 @@ impl Framework {
     /// frameworks, which get different jobs.
     pub fn jobs(&self, number: usize, container: &Container, seed: u64) -> Vec<Job> {
         self.workload
-            .jobs(container, draw(seed, Purpose::Framework, number as u64, 0))
+            .jobs(container, draw(seed, Purpose::ClientJobs, number as u64, 0))
     }
 }
 

@@ -90,7 +90,7 @@ fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usiz
     let drawn = (0..DRAWS).map(|number| {
         below(
             entities.len() as u64,
-            draw(seed, Purpose::Entity, job, number),
+            draw(seed, Purpose::Submitter, job, number),
         ) as usize
     });
     let mut drawn = drawn.filter(|entity| {
@@ -102,7 +102,7 @@ fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usiz
         let there: Vec<usize> = (0..entities.len())
             .filter(|entity| entities[*entity].is_present(at))
             .collect();
-        let bits = draw(seed, Purpose::Entity, job, DRAWS);
+        let bits = draw(seed, Purpose::Submitter, job, DRAWS);
         there
             .get(below(there.len().max(1) as u64, bits) as usize)
             .copied()
