@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Components, Container, Stitching};
+use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, Inspect, Strategy};
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -75,7 +76,7 @@ impl Endings {
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that
     /// differ although the same nodes remain. The last of its ends costs most.
     pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Conclusion, Vec<Ending>)> {
-        let has_parts = has_parts(rules.strategy);
+        let has_parts = has_parts(rules.strategy, rules.plan);
         let disagrees = |end: &&Ending| {
             if has_parts {
                 let parts = self.end(&end.views).holdings(&rules.plan.instance);
@@ -132,8 +133,9 @@ impl Endings {
 }
 
 /// Whether the ends of a strategy are judged by what its nodes hold, and not by their views.
-pub fn has_parts(strategy: &AnyStrategy) -> bool {
-    strategy.views_are_local() && !strategy.allows_several_holders()
+pub fn has_parts(strategy: &AnyStrategy, plan: &Plan) -> bool {
+    // Several nodes may fill a standing role.
+    strategy.views_are_local() && !plan.work.is_standing
 }
 
 /// Whether the remaining nodes agree on one view in each component that they form.

@@ -354,8 +354,4 @@ impl Inspect for Faulty {
     fn views_are_local(&self) -> bool {
         self.resilient.inner().views_are_local()
     }
-
-    fn allows_several_holders(&self) -> bool {
-        self.resilient.inner().allows_several_holders()
-    }
 }

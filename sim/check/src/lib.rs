@@ -268,7 +268,7 @@ pub fn check_all(
     settings: &Settings,
     control: &Control,
 ) -> CheckResult {
-    let has_parts = endings::has_parts(&strategy);
+    let has_parts = endings::has_parts(&strategy, plan);
     let result = if settings.faults.is_empty() {
         check(&strategy, plan, settings, None, control)
     } else {

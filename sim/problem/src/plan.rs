@@ -167,8 +167,8 @@ pub struct Work {
     /// The name of a protocol that an extension runs beside the jobs, on the request of the problem.
     /// It needs the network even if jobs do not, and a check explores it in their place.
     pub side_protocol: Option<&'static str>,
-    /// Whether the request is a standing role, which nodes fill until the time limit. Such a run
-    /// does not end when it falls silent.
+    /// Whether the request is a standing role, which several nodes may fill until the time limit.
+    /// Such a run does not end when it falls silent.
     pub is_standing: bool,
 }
 

@@ -333,10 +333,6 @@ impl<S: Inspect> Inspect for Erased<S> {
     fn views_are_local(&self) -> bool {
         self.0.views_are_local()
     }
-
-    fn allows_several_holders(&self) -> bool {
-        self.0.allows_several_holders()
-    }
 }
 
 /// Erases the type of the messages that an agent sends.
@@ -497,10 +493,6 @@ impl Inspect for AnyStrategy {
 
     fn views_are_local(&self) -> bool {
         self.0.views_are_local()
-    }
-
-    fn allows_several_holders(&self) -> bool {
-        self.0.allows_several_holders()
     }
 }
 

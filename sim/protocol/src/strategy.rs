@@ -163,12 +163,6 @@ pub trait Inspect: Strategy {
     fn views_are_local(&self) -> bool {
         false
     }
-
-    /// Whether a check accepts that nodes with local views name different holders, each also
-    /// itself, as those of an election do with their cluster heads.
-    fn allows_several_holders(&self) -> bool {
-        false
-    }
 }
 
 /// Makes large runs faster. Outcomes do not depend on it.

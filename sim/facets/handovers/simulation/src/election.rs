@@ -459,10 +459,6 @@ impl Inspect for Election {
         true
     }
 
-    fn allows_several_holders(&self) -> bool {
-        true
-    }
-
     fn notes_assignments(&self) -> bool {
         true
     }
