@@ -36,6 +36,8 @@ pub struct Case {
     pub quota: Quota,
     /// What was assumed or left out when it was read.
     pub warnings: Vec<String>,
+    /// The one among these that names the events which its time limit cuts off.
+    pub cut_off: Option<String>,
     /// The invariants that were not checked in some run, each with the reason in the first such
     /// run.
     pub not_checked: Vec<InvariantSummary>,
@@ -126,6 +128,7 @@ impl Case {
             Ok(plan) => {
                 case.scenario = Some(plan.name.clone());
                 case.warnings = plan.warnings.clone();
+                case.cut_off = plan.faults.cut_off.clone();
                 case.expectations = plan.expect.len();
                 case.quota = plan.expect.runs;
                 match last_seed(plan.run.seed, plan.run.repeat.into()) {

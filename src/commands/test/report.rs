@@ -184,10 +184,8 @@ fn details(case: &Case, is_coloured: bool) -> String {
         Ending::Invalid(diagnostics) => diagnostics.render(is_coloured),
         // The test may have passed only because these events never happened.
         Ending::Passed => {
-            let warnings = case.warnings.iter();
-            let cut_off = warnings.filter(|warning| warning.starts_with("run.until.time: "));
             let mut rows = Rows::default();
-            rows.add("warnings", cut_off.map(|warning| printable(warning)));
+            rows.add("warnings", case.cut_off.as_deref().map(printable));
             rows.text
         }
         _ => String::new(),

@@ -161,6 +161,8 @@ pub struct Faults {
     pub churn: Vec<Churn>,
     /// How nodes detect that a neighbour is gone.
     pub detector: Detector,
+    /// A sentence that names the events which the time limit cuts off, if there are any.
+    pub cut_off: Option<String>,
 }
 
 impl Faults {

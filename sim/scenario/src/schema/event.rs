@@ -194,11 +194,13 @@ pub fn read(at: &Cursor, start: Option<RequestChange>) -> Option<Faults> {
             0 => String::new(),
             more => format!(", and {more} more"),
         };
-        at.context.warn(format!(
+        let warning = format!(
             "run.until.time: the limit of {} cuts off {}{more}",
             in_words(limit),
             cut_off.iter().take(MAX_NAMED).join(", ")
-        ));
+        );
+        at.context.warn(warning.clone());
+        events.faults.cut_off = Some(warning);
     }
     Some(events.faults)
 }
