@@ -5,12 +5,13 @@
 //! real network would carry the news itself. An agent only ever acts by the version that it was
 //! told.
 
-use huddle_problem::event::Topic;
+use huddle_problem::event::{EventKind, Topic};
 use huddle_problem::model::Local;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::combine;
 use huddle_protocol::{
-    AnyStrategy, AnyValue, Decision, Effects, Footprint, Input, Inspect, Outbox, Protocol, Strategy,
+    AnyStrategy, AnyValue, Decision, Effects, Footprint, Input, Inspect, JobEvent, JobId, Protocol,
+    Strategy, Timer,
 };
 use serde::{Deserialize, Serialize};
 
@@ -41,6 +42,38 @@ impl Problems {
     }
 }
 
+/// Marks the messages that an agent sends with its problem.
+struct VersionedEffects<'a, E> {
+    problem: u32,
+    effects: &'a mut E,
+}
+
+impl<E: Effects<Versioned>> Effects<AnyValue> for VersionedEffects<'_, E> {
+    fn send(&mut self, neighbour: usize, value: AnyValue) {
+        let problem = self.problem;
+        self.effects.send(neighbour, Versioned { problem, value });
+    }
+
+    fn wake_after(&mut self, delay: Nanos, timer: Timer) {
+        self.effects.wake_after(delay, timer);
+    }
+
+    fn busy_until(&self, neighbour: usize) -> Nanos {
+        self.effects.busy_until(neighbour)
+    }
+
+    fn note(&mut self, what: EventKind) {
+        self.effects.note(what);
+    }
+
+    // A request has no tasks and no jobs.
+    fn start_task(&mut self, _job: JobId, _task: u16) {}
+
+    fn stop_task(&mut self, _job: JobId, _task: u16) {}
+
+    fn report(&mut self, _job: JobId, _event: JobEvent) {}
+}
+
 impl Protocol for Problems {
     type Agent = Agent;
     type Message = Versioned;
@@ -67,20 +100,11 @@ impl Protocol for Problems {
             return;
         }
 
-        let mut outbox = Outbox::default();
+        let problem = agent.inner.problem;
+        let mut effects = VersionedEffects { problem, effects };
         let input = input.map(|message| message.value);
         self.of(&agent.inner)
-            .step(&mut agent.inner.value, input, now, &mut outbox);
-        let problem = agent.inner.problem;
-        for (neighbour, value) in outbox.sent {
-            effects.send(neighbour, Versioned { problem, value });
-        }
-        for (delay, timer) in outbox.timers {
-            effects.wake_after(delay, timer);
-        }
-        for note in outbox.notes {
-            effects.note(note);
-        }
+            .step(&mut agent.inner.value, input, now, &mut effects);
     }
 
     fn wire_bytes(&self, message: &Versioned) -> u32 {

@@ -517,6 +517,10 @@ impl<M: Clone, E: Effects<Packet<M>>> Effects<M> for InnerEffects<'_, M, E> {
         self.effects.stop_task(job, task);
     }
 
+    fn busy_until(&self, neighbour: usize) -> Nanos {
+        self.effects.busy_until(neighbour)
+    }
+
     fn report(&mut self, job: JobId, event: JobEvent) {
         self.effects.report(job, event);
     }
