@@ -16,7 +16,7 @@ use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::node::{Effect, Node};
-use crate::value::{copied, describe, pickled, size, unpickled};
+use crate::value::{copied, describe, is_flat_dict, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
 const MAX_SUMMARY: usize = 80;
@@ -60,19 +60,21 @@ pub struct Agent {
 #[derive(Clone)]
 struct Object(Option<Arc<Py<PyAny>>>);
 
-/// What nodes send each other. Nobody changes the object in it.
+/// What nodes send each other. Nobody changes the object in it while it is shared.
 #[derive(Clone)]
 pub struct Message {
     pub content: Arc<Py<PyAny>>,
     pub bytes: u32,
+    /// Whether it is a dict in which nothing else can change, so that a shallow copy will do.
+    is_flat: bool,
 }
 
 impl Names {
-    fn new<'a>(py: Python<'_>, names: impl Iterator<Item = &'a str>) -> Self {
+    pub fn new(py: Python<'_>, names: impl Iterator<Item: AsRef<str>>) -> Self {
         let mut all = Vec::new();
         let positions = PyDict::new(py);
         for (position, name) in names.enumerate() {
-            let name = PyString::new(py, name);
+            let name = PyString::intern(py, name.as_ref());
             positions
                 .set_item(&name, position)
                 .expect("a text can be a key");
@@ -198,7 +200,7 @@ impl Class {
         let local = &agent.local;
         let name_of = |neighbour: usize| &self.nodes.all[local.links[neighbour].neighbour.index()];
         let receive = |sender: &Py<PyString>, message: Message| {
-            let content = copied(message.content.bind(py))?;
+            let content = message.into_own(py)?;
             node.call_method1(intern!(py, "receive"), (sender, content))
         };
         match input {
@@ -267,6 +269,7 @@ impl Class {
         };
         let bytes = HEADER_BYTES + size(content.bind(py), &is_name)?;
         Ok(Message {
+            is_flat: is_flat_dict(content.bind(py)),
             content: Arc::new(content),
             bytes: u32::try_from(bytes).unwrap_or(u32::MAX),
         })
@@ -307,6 +310,16 @@ impl Class {
 }
 
 impl Message {
+    /// Its content, as an object that nobody else has.
+    fn into_own(self, py: Python<'_>) -> PyResult<Bound<'_, PyAny>> {
+        match Arc::try_unwrap(self.content) {
+            // It was copied when it was sent, and no other receiver is left.
+            Ok(content) => Ok(content.into_bound(py)),
+            Err(shared) if self.is_flat => Ok(shared.bind(py).cast::<PyDict>()?.copy()?.into_any()),
+            Err(shared) => copied(shared.bind(py)),
+        }
+    }
+
     /// Its `repr`, cut to a length for stories.
     pub fn summary(&self) -> String {
         let text = Python::attach(|py| self.content.bind(py).repr().map(|text| text.to_string()));
@@ -333,6 +346,7 @@ impl<'de> Deserialize<'de> for Message {
         Ok(Self {
             content: Arc::new(content.map_err(D::Error::custom)?),
             bytes,
+            is_flat: false,
         })
     }
 }

@@ -7,6 +7,7 @@ use huddle_sim::model::{Local, Necessity, RequestId, Tender};
 use huddle_sim::plan::SECOND;
 use pyo3::exceptions::{PyNotImplementedError, PyValueError};
 use pyo3::prelude::*;
+use pyo3::sync::PyOnceLock;
 use pyo3::types::{PyDict, PyMappingProxy, PyString, PyTuple};
 
 use crate::agent::Names;
@@ -32,6 +33,8 @@ pub struct Node {
     pub now: f64,
     pub has_read_clock: bool,
     pub effects: Vec<Effect>,
+    /// A copy of what `holders` returned when the view last changed.
+    pub holders: Option<Py<PyDict>>,
 }
 
 /// What a node does in a step.
@@ -56,6 +59,9 @@ pub struct Site {
     neighbours: Py<PyTuple>,
     attributes: Py<PyMappingProxy>,
     bids: Py<PyMappingProxy>,
+    /// Made when the first name is looked up.
+    neighbour_names: PyOnceLock<Names>,
+    request_names: PyOnceLock<Names>,
 
     pub local: Arc<Local>,
     /// Without request nodes in a run of jobs.
@@ -80,7 +86,9 @@ impl Site {
         let bids = PyDict::new(py);
         for request in tender.request.requested() {
             if let Ok(credits) = tender.base_credits(local.host(), request) {
-                bids.set_item(tender.request.name(request), credits.to_f64())?;
+                // All nodes use the same object for a name, so dicts find it by its address.
+                let name = PyString::intern(py, tender.request.name(request));
+                bids.set_item(name, credits.to_f64())?;
             }
         }
         let neighbours = local
@@ -92,6 +100,8 @@ impl Site {
             neighbours: PyTuple::new(py, neighbours.collect::<Vec<_>>())?.unbind(),
             attributes: PyMappingProxy::new(py, attributes.as_mapping()).unbind(),
             bids: PyMappingProxy::new(py, bids.as_mapping()).unbind(),
+            neighbour_names: PyOnceLock::new(),
+            request_names: PyOnceLock::new(),
             local: Arc::clone(local),
             tender: Arc::clone(tender),
             link_resources: link_resources.to_vec(),
@@ -106,14 +116,32 @@ impl Site {
 
     /// The request nodes with these names.
     fn requests(&self, names: &Bound<'_, PyAny>) -> PyResult<Vec<RequestId>> {
-        let find = |name: String| {
-            let found = self.tender.request.find(&name);
-            found.ok_or_else(|| PyValueError::new_err(format!("there is no request node `{name}`")))
-        };
-        names
-            .try_iter()?
-            .map(|name| find(name?.extract()?))
-            .collect()
+        let py = names.py();
+        let request = &self.tender.request;
+        let known = self.request_names.get_or_init(py, || {
+            Names::new(py, request.ids().map(|wanted| request.name(wanted)))
+        });
+        let mut requests = Vec::new();
+        for name in names.try_iter()? {
+            let name = name?.cast_into::<PyString>()?;
+            let Some(position) = known.find(&name)? else {
+                let text = format!("there is no request node `{name}`");
+                return Err(PyValueError::new_err(text));
+            };
+            requests.push(RequestId(position));
+        }
+        Ok(requests)
+    }
+
+    /// The position of the neighbour with this name.
+    fn neighbour(&self, name: &Bound<'_, PyAny>) -> Option<usize> {
+        let py = name.py();
+        let known = self.neighbour_names.get_or_init(py, || {
+            let names = self.neighbours.bind(py).iter();
+            Names::new(py, names.map(|name| name.to_string()))
+        });
+        // What cannot be hashed is no name.
+        Some(known.find(name).ok()?? as usize)
     }
 }
 
@@ -352,16 +380,11 @@ impl Node {
     ///
     /// Raises `ValueError` if `to` is not the name of a neighbour.
     fn send(&mut self, to: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
-        let Site {
-            name, neighbours, ..
-        } = self.site()?;
-        let unknown = |_| {
-            PyValueError::new_err(format!(
-                "`{to}` is not a neighbour of `{name}`{}",
-                as_text(to)
-            ))
+        let site = self.site()?;
+        let Some(position) = site.neighbour(to) else {
+            let text = format!("`{to}` is not a neighbour of `{}`", site.name);
+            return Err(PyValueError::new_err(text + &as_text(to)));
         };
-        let position = neighbours.bind(to.py()).index(to).map_err(unknown)?;
         self.effects
             .push(Effect::Send(position, copied(message)?.unbind()));
         Ok(())

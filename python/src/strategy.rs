@@ -36,6 +36,7 @@ pub struct PythonStrategy {
 pub struct Bidder {
     agent: Agent,
     view: Stitching,
+    fingerprint: u64,
 }
 
 impl PythonStrategy {
@@ -51,8 +52,8 @@ impl PythonStrategy {
     }
 
     /// The stitching that a node gives: by `routes` if the problem has them, otherwise by `holders`
-    /// and any `paths`.
-    fn view(&self, node: &Bound<'_, Node>) -> PyResult<Stitching> {
+    /// and any `paths`. `None` if it is known to be the same as before.
+    fn view(&self, node: &Bound<'_, Node>) -> PyResult<Option<Stitching>> {
         let py = node.py();
         let has_routes = self.tender.routes.is_some();
         let (method, name) = if has_routes {
@@ -67,6 +68,15 @@ impl PythonStrategy {
                 "`{method}` must return a dict, not {found}"
             )));
         };
+        if !has_routes && !self.tender.request.has_paths() {
+            // Most steps change nothing, and Python compares faster than names are looked up.
+            let before = node.borrow().holders.as_ref().map(|it| it.bind(py).clone());
+            if before.is_some_and(|before| before.eq(given).unwrap_or(false)) {
+                return Ok(None);
+            }
+            let copy = given.copy()?.unbind();
+            node.borrow_mut().holders = Some(copy);
+        }
         let unknown = |method: &str, graph, name: &Bound<'_, PyAny>| {
             PyValueError::new_err(format!(
                 "`{method}` names `{name}`, which is no {graph} node{}",
@@ -95,7 +105,7 @@ impl PythonStrategy {
             }
             // The order of the dict must not tell views apart.
             routes.sort();
-            return Ok(Stitching::from_routes(requests, routes));
+            return Ok(Some(Stitching::from_routes(requests, routes)));
         }
         let mut view = Stitching::empty(requests);
         for (wanted, holder) in given.iter().filter(|(_, holder)| !holder.is_none()) {
@@ -110,7 +120,7 @@ impl PythonStrategy {
                     .ok_or_else(|| unknown("paths", "container", &name))
             })?);
         }
-        Ok(view)
+        Ok(Some(view))
     }
 
     fn note_changes(
@@ -139,9 +149,11 @@ impl Protocol for PythonStrategy {
     type Message = Message;
 
     fn agent(&self, local: &Local, _incarnation: u16) -> Bidder {
+        let view = Stitching::empty(self.tender.request.len());
         Bidder {
             agent: self.class.agent(local),
-            view: Stitching::empty(self.tender.request.len()),
+            fingerprint: fingerprint_of(&view),
+            view,
         }
     }
 
@@ -171,11 +183,12 @@ impl Protocol for PythonStrategy {
                     node.call_method0(intern!(node.py(), "start"))?;
                 }
                 self.class.deliver(agent, node, input)?;
-                view = Some(self.view(node)?);
+                view = self.view(node)?;
                 Ok(())
             });
         if let Some(view) = view {
             self.note_changes(&bidder.view, &view, effects);
+            bidder.fingerprint = fingerprint_of(&view);
             bidder.view = view;
         }
     }
@@ -210,18 +223,7 @@ impl Strategy for PythonStrategy {
     type Snapshot = Stitching;
 
     fn fingerprint(&self, bidder: &Bidder) -> u64 {
-        let holders = bidder.view.entries().iter();
-        let holders = holders.map(|holder| holder.map_or(0, |node| u64::from(node.0) + 1));
-        let order = bidder
-            .view
-            .order()
-            .iter()
-            .map(|request| u64::from(request.0));
-        let paths = bidder.view.paths().iter().flat_map(|(edge, path)| {
-            let nodes = path.nodes.iter().map(|node| u64::from(node.0));
-            nodes.chain([u64::MAX - *edge as u64])
-        });
-        holders.chain(order).chain(paths).fold(0, combine)
+        bidder.fingerprint
     }
 
     fn snapshot(&self, bidder: &Bidder) -> Stitching {
@@ -273,4 +275,15 @@ impl Inspect for PythonStrategy {
         // A recording of holders alone would lose the order of routes.
         self.tender.routes.is_none()
     }
+}
+
+fn fingerprint_of(view: &Stitching) -> u64 {
+    let holders = view.entries().iter();
+    let holders = holders.map(|holder| holder.map_or(0, |node| u64::from(node.0) + 1));
+    let order = view.order().iter().map(|request| u64::from(request.0));
+    let paths = view.paths().iter().flat_map(|(edge, path)| {
+        let nodes = path.nodes.iter().map(|node| u64::from(node.0));
+        nodes.chain([u64::MAX - *edge as u64])
+    });
+    holders.chain(order).chain(paths).fold(0, combine)
 }

@@ -47,14 +47,15 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
             .unwrap_or(false)
     };
     // Other keys may be the same objects as values, and must stay so.
-    if let Ok(dict) = value.cast_exact::<PyDict>()
-        && dict
-            .iter()
-            .all(|(key, _)| is_frozen(&key, depth) || is_member(&key))
-    {
+    if let Ok(dict) = value.cast_exact::<PyDict>() {
         let copy = dict.copy()?;
-        for (key, item) in dict.iter().filter(|(_, item)| !is_constant(item)) {
-            copy.set_item(key, copied_at(&item, depth)?)?;
+        for (key, item) in dict {
+            if !is_frozen(&key, depth) && !is_member(&key) {
+                return deep_copy(value, &PyDict::new(py));
+            }
+            if !is_frozen(&item, depth) {
+                copy.set_item(key, copied_at(&item, depth)?)?;
+            }
         }
         return Ok(copy.into_any());
     }
@@ -106,14 +107,22 @@ fn deeper(depth: u32) -> PyResult<u32> {
 
 /// Whether it is a constant, or made of nothing but constants, tuples and frozen sets.
 fn is_frozen(value: &Bound<'_, PyAny>, depth: u32) -> bool {
-    let inner = |item: Bound<'_, PyAny>| depth < MAX_DEPTH && is_frozen(&item, depth + 1);
+    let inner = |item: &Bound<'_, PyAny>| depth < MAX_DEPTH && is_frozen(item, depth + 1);
+    if let Ok(tuple) = value.cast_exact::<PyTuple>() {
+        return tuple.iter_borrowed().all(|item| inner(&item));
+    }
     is_constant(value)
         || value
-            .cast_exact::<PyTuple>()
-            .is_ok_and(|all| all.iter().all(inner))
-        || value
             .cast_exact::<PyFrozenSet>()
-            .is_ok_and(|all| all.iter().all(inner))
+            .is_ok_and(|all| all.iter().all(|item| inner(&item)))
+}
+
+/// Whether it is a dict of which only the dict itself can change.
+pub fn is_flat_dict(value: &Bound<'_, PyAny>) -> bool {
+    value.cast_exact::<PyDict>().is_ok_and(|dict| {
+        let mut entries = dict.iter();
+        entries.all(|(key, item)| is_frozen(&key, 1) && is_frozen(&item, 1))
+    })
 }
 
 /// Whether nobody can change the object, and it contains no other.
@@ -159,7 +168,7 @@ fn size_at(value: &Bound<'_, PyAny>, is_name: &IsName<'_>, depth: u32) -> PyResu
             .map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?))
             .sum()
     } else if let Ok(tuple) = value.cast_exact::<PyTuple>() {
-        tuple.iter().map(|item| size(&item)).sum()
+        tuple.iter_borrowed().map(|item| size(&item)).sum()
     } else if let Ok(list) = value.cast_exact::<PyList>() {
         list.iter().map(|item| size(&item)).sum()
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
