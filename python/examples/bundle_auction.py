@@ -1,4 +1,4 @@
-"""A variant of CBBA in a few lines: on any news, a robot builds its bundle again from nothing.
+"""A variant of CBBA in a few lines: when news can change it, a robot builds its bundle again from nothing.
 
     huddle compare --with bundle_auction.py:BundleAuction,cbba,greedy,exact ../../scenarios/robots/robots.yaml
 
@@ -11,6 +11,9 @@ import math
 
 import huddle
 
+# The rival on a task on which nobody bids.
+NOBODY = (math.inf, "")
+
 
 class BundleAuction(huddle.Node):
     """Each robot adds the task that gains most to its route, as long as it outbids all others."""
@@ -19,44 +22,86 @@ class BundleAuction(huddle.Node):
         """Starts without knowing anyone."""
         # For each robot: a version, its bid on each task of its bundle, and its route.
         self.known = {}
+        self.will_bid = False
 
     def start(self):
         """Makes the first bids."""
-        self.receive(self.name, {})
+        self.bid()
 
     def receive(self, sender, message):
-        """Takes over newer bundles, bids again, and passes on what was new."""
+        """Takes over newer bundles, and passes them on."""
+        if sender == self.name:
+            self.bid()
+            return
         news = {robot: it for robot, it in message.items() if it[0] > self.known.get(robot, (0,))[0]}
+        if not news:
+            return
+        before = self.rivals()
         self.known.update(news)
-        version, *before = self.known.get(self.name, (0, None, None))
-        bids, route = self.build()
-        if [bids, route] != before:
-            self.known[self.name] = news[self.name] = (version + 1, bids, route)
-        if news:
-            self.broadcast(news)
+        self.broadcast(news)
+        if self.is_outdated(self.known[self.name][1], before):
+            self.bid_soon()
 
-    def build(self):
+    def bid_soon(self):
+        """Planning is what takes time, so the robot collects more news first."""
+        if not self.will_bid:
+            self.will_bid = True
+            self.after(0.02, None)
+
+    def bid(self):
+        """Builds the bundle, and tells the neighbours if it has changed."""
+        self.will_bid = False
+        version, old_bids, old_route = self.known.get(self.name, (0, {}, None))
+        # A bundle grows gradually: most of a long one would be outbid anyway.
+        limit = len(old_bids) + 2
+        bids, route = self.build(limit)
+        if len(bids) == limit:
+            self.bid_soon()
+        if (bids, route) != (old_bids, old_route):
+            self.known[self.name] = (version + 1, bids, route)
+            self.broadcast({self.name: self.known[self.name]})
+
+    def rivals(self):
+        """The best bid of any other robot on each task, as (-bid, robot): the lower pair wins."""
+        best = {}
+        for robot, (_, bids, _) in self.known.items():
+            if robot != self.name:
+                for task, bid in bids.items():
+                    best[task] = min(best.get(task, NOBODY), (-bid, robot))
+        return best
+
+    def wins(self, task, bid, rivals):
+        """Whether a bid beats those of all other robots. Of equal bids, the first name wins."""
+        return (-bid, self.name) < rivals.get(task, NOBODY)
+
+    def is_outdated(self, bids, before):
+        """Whether this robot is outbid, or the bid to beat has fallen on some task."""
+        rivals = self.rivals()
+        is_outbid = any(not self.wins(task, bid, rivals) for task, bid in bids.items())
+        return is_outbid or any(rivals.get(task, NOBODY) > rival for task, rival in before.items())
+
+    def build(self, limit):
         """Returns the bids and the route that result from inserting one best task after the other."""
-        bids, route, last = {}, [], math.inf
-        while options := [it for it in self.insertions(route) if self.wins(it[1], min(it[0], last))]:
+        bids, route, last, rivals = {}, [], math.inf, self.rivals()
+        while len(bids) < limit:
+            # No bid exceeds the last one, so other tasks need not be tried.
+            tasks = [task for task in self.bids if task not in bids and self.wins(task, last, rivals)]
+            options = [it for it in self.insertions(route, tasks) if self.wins(it[1], it[0], rivals)]
+            if not options:
+                break
             gain, task, route = max(options, key=lambda it: it[0])
             bids[task] = last = min(gain, last)
         return bids, route
 
-    def insertions(self, route):
+    def insertions(self, route, tasks):
         """Yields the gain, the task and the new route for every feasible insertion that gains."""
         before = self.route_worth(route)
-        for task in self.bids:
-            for position in range(0 if task in route else len(route) + 1):
+        for task in tasks:
+            for position in range(len(route) + 1):
                 longer = [*route[:position], task, *route[position:]]
                 worth = self.route_worth(longer)
                 if worth is not None and worth > before:
                     yield worth - before, task, longer
-
-    def wins(self, task, bid):
-        """Whether a bid beats those of all other robots. Of equal bids, the first name wins."""
-        rivals = ((bids[task], robot) for robot, (_, bids, _) in self.known.items() if task in bids)
-        return all(robot == self.name or (-bid, self.name) < (-rival, robot) for rival, robot in rivals)
 
     def routes(self):
         """The route of each robot, as far as this one knows."""
