@@ -143,6 +143,15 @@ impl LinkHeader {
         state.aside(u64::from(self.sequence) << 32 | u64::from(self.acknowledged));
     }
 
+    /// Describes which message comes before this one, from the first node to the second.
+    pub(crate) fn describe_predecessor(
+        &self,
+        (from, to): (ContainerId, ContainerId),
+        state: &mut Description,
+    ) {
+        state.reading(sequence_counter(from, to), u64::from(self.sequence - 1));
+    }
+
     /// Describes the header of a message from the first node to the second.
     pub fn describe(&self, (from, to): (ContainerId, ContainerId), state: &mut Description) {
         state.word(self.fingerprint);

@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter;
 
-use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, RequestId};
+use huddle_problem::model::{
+    Composition, CompositionCondition, Condition, Enforce, RequestId, Value,
+};
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, AnyValue, Strategy};
 use huddle_samples::instances::{self, Mix};
@@ -162,6 +164,29 @@ fn states_with_equal_descriptions_behave_alike() {
         compared.iter().all(|compared| *compared > 20),
         "hardly any states were alike: {compared:?}"
     );
+}
+
+#[test]
+fn gossip_of_differences_is_described_soundly_and_converges() {
+    let mut compared = 0;
+    for seed in 0..8 {
+        let mut plan = tiny(seed);
+        let key = "whole_set_bytes".to_owned();
+        plan.bidding.parameters.insert(key, Value::Integer(0));
+        let strategy = coalition(&plan);
+        compared += alike(&strategy, &plan, None, 800);
+        let settings = Settings {
+            schedules: 0,
+            states: 20_000,
+            ..Settings::default()
+        };
+        let found = check(&strategy, &plan, &settings, None, &Control::default()).conclusion;
+        assert!(
+            matches!(found, Conclusion::Converges | Conclusion::Undecided),
+            "seed {seed}: {found:?}"
+        );
+    }
+    assert!(compared > 20, "only {compared} states were alike");
 }
 
 /// Unlimited faults, so that states do not differ in how many are left.

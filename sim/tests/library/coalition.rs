@@ -30,6 +30,13 @@ fn plan(instance: Instance, order: u64) -> Plan {
             .parameters
             .insert("hold_back".to_owned(), Value::Integer(5));
     }
+    if order % 7 < 4 {
+        // Small problems would never send a difference otherwise.
+        let bytes = Value::Integer([0, 0, 0, 100][order as usize % 7]);
+        plan.bidding
+            .parameters
+            .insert("whole_set_bytes".to_owned(), bytes);
+    }
     if order % 4 == 1 {
         plan.bidding.auction = Auction::Dutch {
             duration: 50 * MILLISECOND,
@@ -226,7 +233,7 @@ fn selecting_from_two_selections_gives_the_selection_from_all_their_bids() {
 fn check_join(seed: u64, instance: Instance) {
     let nodes: Vec<ContainerId> = instance.container.nodes().collect();
     let strategy = strategies::coalition(&Arc::new(instance), &Bidding::default());
-    let select = |bids: Vec<BidId>| Retained::select(strategy.problem(), bids).ids().to_vec();
+    let select = |bids: Vec<BidId>| Retained::select(strategy.problem(), bids).ids();
     let bids = |nodes: &[ContainerId]| -> Vec<BidId> {
         nodes
             .iter()
@@ -304,7 +311,7 @@ fn merging_sets_gives_the_selection_from_all_their_bids() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 600) {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
-        let all: Vec<BidId> = thirds.iter().flat_map(Retained::ids).copied().collect();
+        let all: Vec<BidId> = thirds.iter().flat_map(Retained::ids).collect();
         let sets: Vec<&Retained> = thirds.iter().collect();
         let merged = Retained::merge(problem, &sets, std::iter::empty());
         let selected = Retained::select(problem, all);
@@ -328,11 +335,12 @@ fn a_set_admits_exactly_the_bids_that_would_change_it() {
             let own = &thirds[own];
             let theirs = &thirds[theirs];
             let changes = |bid: &BidId| {
-                let with_it = [own.ids(), &[*bid]].concat();
+                let with_it = [own.ids(), vec![*bid]].concat();
                 Retained::select(problem, with_it).ids() != own.ids()
             };
             let changing: Vec<bool> = theirs.ids().iter().map(changes).collect();
-            let admitted: Vec<bool> = theirs.ids().iter().map(own.admission(problem)).collect();
+            let admits = |bid: &BidId| own.admits(problem, *bid);
+            let admitted: Vec<bool> = theirs.ids().iter().map(admits).collect();
             assert_eq!(admitted, changing, "seed {seed}");
             assert_eq!(
                 own.admits_some_of(problem, theirs),

@@ -11,6 +11,7 @@ mod check_jobs;
 mod classic;
 mod clients;
 mod coalition;
+mod coalition_traffic;
 mod control_plane;
 mod disturbances;
 mod embedding;

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
+use huddle_sim::parameter::ParameterKind;
 use huddle_sim::plan::Plan;
 use huddle_sim::results::experiment::{STUDY, read_study};
 use huddle_sim::scenario::format::shape::Section;
@@ -104,10 +105,11 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
     {
         let mut document = yaml(&walks);
         let parameters = strategy.parameters.iter().map(|parameter| {
-            let value = parameter
-                .default
-                .as_ref()
-                .map_or("lisbon".to_owned(), ToString::to_string);
+            let value = match (&parameter.default, &parameter.kind) {
+                (Some(default), _) => default.to_string(),
+                (None, ParameterKind::Integer(least, _)) => least.to_string(),
+                (None, _) => "lisbon".to_owned(),
+            };
             (
                 parameter.name.to_owned(),
                 serde_json::from_str(&value).unwrap_or(Value::String(value)),

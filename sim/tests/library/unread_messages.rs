@@ -4,15 +4,15 @@
 //! The test has its own runtime, which delivers messages late and in random order, so that many are
 //! superseded.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::Coalition;
-use huddle_sim::agent::strategy::coalition::CoalitionAgent;
+use huddle_sim::agent::strategy::coalition::{BidId, CoalitionAgent};
 use huddle_sim::agent::{Input, Outbox, Protocol, Timer};
 use huddle_sim::model::Container;
-use huddle_sim::model::ContainerId;
+use huddle_sim::model::{ContainerId, Value};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Network, Start};
 use huddle_sim::runtime::strategies;
 use rand::{RngExt, SeedableRng};
@@ -30,6 +30,8 @@ struct SlowRuntime<'a> {
     /// Starts (`None`) and timers.
     pending: Vec<(usize, Option<Timer>)>,
     superseded: u64,
+    /// By its ends, the members of all sets that a link has seen in either direction.
+    seen: BTreeMap<[ContainerId; 2], BTreeSet<BidId>>,
 }
 
 impl SlowRuntime<'_> {
@@ -56,6 +58,17 @@ impl SlowRuntime<'_> {
             .iter()
             .position(|node| *node == from)
             .unwrap();
+        let seen = self
+            .seen
+            .entry([from.min(target), from.max(target)])
+            .or_default();
+        let ids = message.retained.ids().into_iter();
+        let unseen = ids.filter(|id| seen.insert(*id)).count();
+        assert!(
+            self.strategy.wire_bytes(&message) as usize >= 16 + 20 * unseen,
+            "a message is too small for the {unseen} bids that its receiver lacks"
+        );
+
         // What matters at quiescence is the last message on each link.
         let supersedes =
             |later: &Message, earlier: &Message| later.header.sequence > earlier.header.sequence;
@@ -112,6 +125,11 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
             start: None,
         };
     }
+    if order >= 2 {
+        // A superseded difference is missed, and must be repaired.
+        let key = "whole_set_bytes".to_owned();
+        bidding.parameters.insert(key, Value::Integer(0));
+    }
     if order % 5 == 2 {
         bidding.start = Start::Nodes(Vec::new());
     }
@@ -135,6 +153,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
         unread: vec![VecDeque::new(); container.len()],
         pending: starts.into_iter().map(|node| (node, None)).collect(),
         superseded: 0,
+        seen: BTreeMap::new(),
     };
     runtime.run(
         &mut ChaCha8Rng::seed_from_u64(seed ^ (order << 32)),

@@ -249,7 +249,7 @@ impl Strategy for AskAll {
     fn footprint(&self, agent: &Asked) -> Footprint {
         let outcome = self.view(agent);
         Footprint {
-            bids: outcome.bids(self.rules.problem()).len(),
+            bids: outcome.bid_count(self.rules.problem()),
             capped: outcome.capped(),
             bytes: size_of::<Asked>() + outcome.bytes(),
         }

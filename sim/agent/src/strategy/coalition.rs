@@ -18,8 +18,8 @@
 //!    into *bundles*, and `diff` and `nshare` become *ties*. It also numbers every bid that can be
 //!    made, best first.
 //! 2. `gossip` is the agent. On its first `step`, it adds the node's own bids to its retained set.
-//!    When a gossip interval ends, `flush` merges the sets of neighbours into it and sends the
-//!    result on.
+//!    When a gossip interval ends, `flush` merges the sets of neighbours into it, and each
+//!    `channel` sends on what its neighbour lacks.
 //! 3. `retain` selects the bids to keep at each merge. For bundles of several items it computes a
 //!    `ceiling`, which the bundle reaches whatever ties take away. Bids that cannot reach it are
 //!    dropped.
@@ -35,6 +35,7 @@
 //! them may be what a cheap path needs.
 
 mod ceiling;
+mod channel;
 mod cover;
 mod decide;
 mod gossip;
@@ -48,17 +49,26 @@ use huddle_model::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKi
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Value};
 
+use self::ceiling::CeilingRule;
 use crate::Effects;
 use crate::clock::DutchClock;
 use crate::strategy::Hints;
 use crate::strategy::common::GossipSettings;
 
-pub use gossip::{CoalitionAgent, CoalitionMessage};
+pub use channel::CoalitionMessage;
+pub use gossip::CoalitionAgent;
 pub use problem::{Bid, BidId, ItemId, Problem};
 pub use retain::Retained;
 
 /// The version that every bid is recorded with.
 const BID_VERSION: u32 = 1;
+
+/// From this many nodes on, gossip is held back by default. Otherwise each node passes on many
+/// bids that better ones are about to replace, and simulating that takes most of the time.
+const LARGE_CONTAINER: usize = 100_000;
+
+/// The default `hold_back` of such a container.
+const LARGE_HOLD_BACK: u64 = 24;
 
 /// The `coalition` strategy for one problem.
 #[derive(Debug)]
@@ -68,9 +78,17 @@ pub struct Coalition {
     /// The extra delay before gossip, in gossip intervals, for a node with one link; it is divided
     /// by the number of links.
     hold_back: u64,
+    /// Whether that follows from the size of the container, and not from the scenario.
+    holds_back_unasked: bool,
     clock: Option<DutchClock>,
     /// The maximum number of search steps of one decision.
     budget: u64,
+    /// Sets up to this wire size are sent whole.
+    whole_set_bytes: u32,
+    /// Whether some set can be larger.
+    sends_differences: bool,
+    /// Whether some bundle has a ceiling. Otherwise a dropped bid never matters again.
+    has_ceilings: bool,
 }
 
 impl Coalition {
@@ -80,7 +98,10 @@ impl Coalition {
                        the same, best stitching";
         let cap = "the maximum number of bids retained per item (request nodes joined by `same`)";
         let hold_back = "extra delay before a node passes on news, in gossip intervals, divided \
-                         by the node's links; 0 turns it off";
+                         by the node's links; 0 turns it off. By default 0, or 24 on 100,000 nodes \
+                         and more with the default `gossip_interval`";
+        let whole = "sets up to this size are sent whole; of larger ones, a message carries only \
+                     what the neighbour lacks";
         let integer = |name, summary, least, most, default: i64| {
             ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default)
         };
@@ -93,7 +114,8 @@ impl Coalition {
             takes: WorkKinds::Request,
             parameters: vec![
                 integer("retention_cap", cap, 1, 1_000_000, 4096),
-                integer("hold_back", hold_back, 0, 1_000_000, 0),
+                ParameterSpec::new("hold_back", ParameterKind::Integer(0, 1_000_000), hold_back),
+                integer("whole_set_bytes", whole, 0, 1_000_000_000, 1024),
                 integer(
                     "decision_budget",
                     "the maximum number of search steps of one decision on a request",
@@ -113,7 +135,11 @@ impl Coalition {
             auction: Auction::English,
             ..bidding.clone()
         };
-        Self::new(problem, &bidding)
+        Self {
+            // Nothing is gossiped.
+            holds_back_unasked: false,
+            ..Self::new(problem, &bidding)
+        }
     }
 
     /// The strategy for a problem, with the parameters of `bidding` or their defaults.
@@ -128,12 +154,28 @@ impl Coalition {
         if let Some(clock) = &clock {
             problem.order_bids_of_nodes(|credits| clock.reaches(credits));
         }
-        let hold_back = parameter("hold_back");
+        let is_set = bidding.parameters.contains_key("hold_back");
+        let holds_back_unasked = !is_set
+            && problem.node_names.len() >= LARGE_CONTAINER
+            && bidding.gossip_interval == Bidding::default().gossip_interval;
+        let hold_back = if is_set {
+            parameter("hold_back")
+        } else if holds_back_unasked {
+            LARGE_HOLD_BACK
+        } else {
+            0
+        };
         let budget = parameter("decision_budget");
+        let whole_set_bytes = parameter("whole_set_bytes") as u32;
+        let mut rules = problem.bundles.iter().map(|bundle| &bundle.rule);
         Self {
+            whole_set_bytes,
+            sends_differences: problem.max_wire_bytes() > whole_set_bytes as usize,
+            has_ceilings: rules.any(|rule| !matches!(rule, CeilingRule::None)),
             problem,
             gossip: GossipSettings::new(bidding),
             hold_back,
+            holds_back_unasked,
             clock,
             budget,
         }

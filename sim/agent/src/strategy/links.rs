@@ -53,11 +53,6 @@ impl LinkTable {
         self.offers.len()
     }
 
-    /// Whether there are no offers.
-    pub fn is_empty(&self) -> bool {
-        self.offers.is_empty()
-    }
-
     /// The offer with a number.
     pub fn offer(&self, number: usize) -> &LinkOffer {
         &self.offers[number]

@@ -39,6 +39,7 @@ pub struct Total {
 
 impl Total {
     /// The total of these bids, one per item, in item order.
+    #[inline]
     pub fn of<'a>(bids: impl IntoIterator<Item = &'a Bid>) -> Self {
         let mut credits = Credits::ZERO;
         let mut nodes = SmallVec::new();
@@ -84,20 +85,16 @@ impl CeilingRule {
     }
 }
 
-/// Computes the ceiling of a bundle from the bids of all items. `None` if ties may leave no total
+/// Computes the ceiling of a bundle from the bids of each of its items. `None` if ties may leave no total
 /// at all. With more bids it can only rise.
 pub fn ceiling(problem: &Problem, bundle: &Bundle, by_item: &[&[BidId]]) -> Option<Total> {
-    if bundle.items.iter().any(|item| by_item[*item].is_empty()) {
+    if by_item.iter().any(|ids| ids.is_empty()) {
         return None;
     }
     match &bundle.rule {
-        CeilingRule::BestKey => best_key(problem, bundle, by_item),
+        CeilingRule::BestKey => best_key(problem, by_item),
         CeilingRule::Counted(counting) => {
-            let bids = bundle
-                .items
-                .iter()
-                .map(|item| problem.look_up(by_item[*item]));
-            let bids = bids.collect_vec();
+            let bids = by_item.iter().map(|ids| problem.look_up(ids)).collect_vec();
             let lists: Lists = bids.iter().map(Vec::as_slice).collect();
             counting.ceiling(problem, bundle, &lists)
         }
@@ -106,21 +103,20 @@ pub fn ceiling(problem: &Problem, bundle: &Bundle, by_item: &[&[BidId]]) -> Opti
 }
 
 /// The total of the best key that has a bid for every item. No item may have two bids with one key.
-fn best_key(problem: &Problem, bundle: &Bundle, by_item: &[&[BidId]]) -> Option<Total> {
-    let bids_for = |item: &usize| by_item[*item].iter().map(|id| problem.bid(*id));
-    let firsts = bids_for(&bundle.items[0]);
+fn best_key(problem: &Problem, by_item: &[&[BidId]]) -> Option<Total> {
+    let bids_for = |item: usize| by_item[item].iter().map(|id| problem.bid(*id));
+    let items = 0..by_item.len();
     // Sums of keys without a bid for the first item are never read.
-    let best = with_key_sums(problem, firsts.clone(), |sums| {
-        for item in &bundle.items {
+    let best = with_key_sums(problem, bids_for(0), |sums| {
+        for item in items.clone() {
             for bid in bids_for(item) {
                 sums[bid.key as usize].add(bid);
             }
         }
-        let complete = firsts.filter(|bid| sums[bid.key as usize].bids == bundle.items.len());
+        let complete = bids_for(0).filter(|bid| sums[bid.key as usize].bids == by_item.len());
         // Different keys have different nodes, so the first node decides between equal credits.
         complete.max_by_key(|bid| (sums[bid.key as usize].credits, Reverse(bid.node)))
     })?;
-    Some(Total::of(bundle.items.iter().filter_map(|item| {
-        bids_for(item).find(|bid| bid.key == best.key)
-    })))
+    let of_best_key = |item| bids_for(item).find(|bid| bid.key == best.key);
+    Some(Total::of(items.filter_map(of_best_key)))
 }

@@ -38,7 +38,9 @@ pub struct Rivals<'a> {
     problem: &'a Problem,
     node_ties: usize,
     value_ties: &'a [ValueTies],
-    bids: SmallVec<[&'a Bid; 16]>,
+    len: usize,
+    /// With ties over several attributes: the bids.
+    bids: Vec<&'a Bid>,
     /// With ties over one attribute: how many bids have each of its values, the most frequent value
     /// first.
     counts: SmallVec<[(usize, Symbol); 16]>,
@@ -51,34 +53,39 @@ impl<'a> Rivals<'a> {
             problem,
             node_ties,
             value_ties,
-            bids: SmallVec::new(),
+            len: 0,
+            bids: Vec::new(),
             counts: SmallVec::new(),
         }
     }
 
     pub fn add(&mut self, bid: &'a Bid) {
-        self.bids.push(bid);
+        self.len += 1;
         let [(attribute, _)] = self.value_ties else {
+            self.bids.push(bid);
             return;
         };
         let value = self.problem.symbol(bid, *attribute);
-        let Some(position) = self.counts.iter().position(|(_, known)| *known == value) else {
+        let counts = self.counts.as_mut_slice();
+        let Some(position) = counts.iter().position(|(_, known)| *known == value) else {
             self.counts.push((1, value));
             return;
         };
         // The first of the values that were equally frequent so far can become more frequent
         // without breaking the order.
-        let first = self
-            .counts
-            .partition_point(|(count, _)| *count > self.counts[position].0);
-        self.counts.swap(first, position);
-        self.counts[first].0 += 1;
+        let (count, _) = counts[position];
+        let mut first = 0;
+        for (other, _) in &counts[..position] {
+            first += usize::from(*other > count);
+        }
+        counts.swap(first, position);
+        counts[first].0 += 1;
     }
 
     /// Whether ties can take away all these bids, but neither the node nor a value of the `spared`
     /// bid.
     pub fn can_be_taken(&self, spared: Option<&Bid>) -> bool {
-        if self.bids.len() <= self.node_ties {
+        if self.len <= self.node_ties {
             return true;
         }
         let spared_value = |attribute| spared.map(|spared| self.problem.symbol(spared, attribute));
@@ -88,7 +95,7 @@ impl<'a> Rivals<'a> {
                 .counts
                 .iter()
                 .filter(|(_, value)| Some(*value) != spared);
-            return self.bids.len()
+            return self.len
                 <= self.node_ties + others.take(most).map(|(count, _)| count).sum::<usize>();
         }
         self.cover(&self.bids, self.value_ties, 0, spared, &mut Vec::new())

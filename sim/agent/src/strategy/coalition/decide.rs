@@ -11,20 +11,21 @@ use crate::strategy::Decision;
 /// The best stitching of a retained set, or the best one found within `budget` search steps.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let tender = problem.tender();
-    let bid = |id: &BidId| {
-        let bid = problem.bid(*id);
+    let bid = |id: BidId| {
+        let bid = problem.bid(id);
         huddle_search::Bid {
             node: bid.node,
             credits: bid.credits,
             demands: problem.bidders.demands(bid.node, &problem.items[bid.item]),
         }
     };
-    let bids = retained.bids(problem).iter().map(bid).collect_vec();
+    let bids = (0..problem.items.len())
+        .map(|item| retained.bids_for(item).map(bid).collect_vec())
+        .collect_vec();
     let links = retained.links(problem).cloned().collect_vec();
 
     let mut items = Vec::with_capacity(problem.items.len());
-    let mut rest = bids.as_slice();
-    for (item, ids) in problem.items.iter().zip(problem.by_item(retained.ids())) {
+    for (item, own) in problem.items.iter().zip(&bids) {
         let count = |item: &Item, necessity| {
             let nodes = item
                 .requests
@@ -32,8 +33,6 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
                 .map(|id| &tender.request.nodes[id.index()]);
             nodes.filter(|node| node.necessity == necessity).count()
         };
-        let (own, later) = rest.split_at(ids.len());
-        rest = later;
         items.push(huddle_search::Item {
             requests: &item.requests,
             required: count(item, Necessity::Required),

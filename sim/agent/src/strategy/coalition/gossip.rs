@@ -4,12 +4,12 @@
 //! ```text
 //! start        ──▶ make the own bids     ──╮
 //! message      ──▶ put it in the inbox   ──┼──▶ gossip interval ──▶ flush: merge the inbox,
-//! Dutch clock  ──▶ make the next own bid ──╯                        then send the set
+//! Dutch clock  ──▶ make the next own bid ──╯                        then send the news
 //! ```
 //!
-//! The retained set is a state-based CRDT, synchronised by anti-entropy: every message carries the
-//! sender's whole set, and the [`Link`] to each neighbour knows whether that neighbour lacks ours.
-//! Sets are reference counted, so sending one does not copy it.
+//! The retained set is a delta-state CRDT, synchronised by anti-entropy: the [`Channel`] to each
+//! neighbour knows whether that neighbour lacks our set, and which of its members. Sets are
+//! reference counted, so sending one does not copy it.
 //!
 //! Merging is the expensive part. So messages are collected for a gossip interval and merged at
 //! once; a hub with a thousand neighbours would otherwise merge a thousand times.
@@ -19,32 +19,30 @@ use huddle_model::Local;
 use huddle_model::event::{EventKind, MessageKind, Topic};
 use huddle_model::time::Nanos;
 use itertools::Itertools;
-use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use super::Coalition;
+use super::channel::{Channel, CoalitionMessage, News};
 use super::problem::{BidId, Problem};
 use super::retain::Retained;
-use crate::anti_entropy::{Link, LinkHeader};
 use crate::strategy::common::{CLOCK, FLUSH};
 use crate::strategy::{Decision, Footprint, Strategy};
-use crate::wire::HEADER;
+use crate::wire::{AMOUNT, HEADER};
 use crate::{DutchClock, Effects, Input, Protocol, Timer};
 
-/// A message to a neighbour.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct CoalitionMessage {
-    /// The whole set that the sender held when it sent this.
-    pub retained: Retained,
-    /// The fingerprint of that set, a sequence number and an acknowledgement.
-    pub header: LinkHeader,
-}
+/// The timers that end the wait for a late message, one for each neighbour, are numbered from here.
+const PATIENCE: Timer = Timer(1 << 31);
 
 /// The state of one node under `coalition`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CoalitionAgent {
     node: ContainerId,
     retained: Retained,
+    /// That of `retained`. Most steps need nothing else of the set, and then do not wait for memory.
+    fingerprint: u64,
+    /// The set at the end of the last gossip interval, which neighbours were told.
+    pub(super) told: Retained,
     pub(super) started: bool,
     /// How many of its own bids the node has made. It makes them in the order of
     /// [`Problem::ids_of`]. The set does not tell: a bid that it has dropped is known to its owner
@@ -57,9 +55,9 @@ pub struct CoalitionAgent {
     /// Whether the timer [`FLUSH`] is running.
     pub(super) flush_pending: bool,
     /// By the position of the neighbour.
-    pub(super) links: Box<[Link]>,
-    /// Their ids, by which the model checker matches the two ends of a link.
-    pub(super) neighbours: Box<[ContainerId]>,
+    pub(super) channels: Box<[Channel]>,
+    /// How long it waits for a message that was overtaken: the longest mean latency of its links.
+    patience: Nanos,
     /// Messages that wait for the next flush, each with the position of its sender.
     pub(super) inbox: Vec<(usize, CoalitionMessage)>,
 }
@@ -77,16 +75,21 @@ impl Protocol for Coalition {
             let ids = offered.map(|number| self.problem.id_of_link(number));
             retained = Retained::merge(&self.problem, &[&retained], ids);
         }
+        let neighbours = local.links.iter().map(|link| link.neighbour);
         CoalitionAgent {
             node: local.id,
+            fingerprint: retained.fingerprint(),
             retained,
+            told: self.problem.empty_set().clone(),
             started: false,
             bids_made: 0,
             scheduled_bid: None,
             has_flushed: false,
             flush_pending: false,
-            links: vec![link; local.links.len()].into(),
-            neighbours: local.links.iter().map(|link| link.neighbour).collect(),
+            channels: neighbours
+                .map(|it| Channel::new(link.clone(), it))
+                .collect(),
+            patience: local.links.iter().map(|it| it.latency).max().unwrap_or(0),
             inbox: Vec::new(),
         }
     }
@@ -107,6 +110,11 @@ impl Protocol for Coalition {
                 agent.receive(self, neighbour, message, now, effects);
             }
             Input::Timer(FLUSH) => agent.flush(self, now, effects),
+            Input::Timer(timer) if timer >= PATIENCE => {
+                let neighbour = (timer.0 - PATIENCE.0) as usize;
+                agent.channels[neighbour].lose_patience();
+                agent.answer(self, neighbour, now, effects);
+            }
             Input::Timer(timer) => {
                 agent.make_scheduled_bid(self, bid_of_timer(timer), now, effects);
             }
@@ -116,18 +124,12 @@ impl Protocol for Coalition {
     }
 
     fn wire_bytes(&self, message: &CoalitionMessage) -> u32 {
-        HEADER as u32 + message.retained.wire_bytes()
+        let wanted = message.wanted.map_or(0, |_| AMOUNT);
+        (HEADER + wanted) as u32 + message.carried_bytes
     }
 
     fn topic(&self, message: &CoalitionMessage) -> Topic {
-        // The bids are in the order of their items.
-        let bids = message.retained.bids(&self.problem);
-        let only = [bids.first(), bids.last()]
-            .into_iter()
-            .flatten()
-            .map(|id| self.problem.bid(*id).item)
-            .all_equal_value()
-            .ok();
+        let only = message.retained.only_item();
         let about =
             only.and_then(|item| self.problem.items[item].requests.iter().exactly_one().ok());
         Topic {
@@ -137,7 +139,14 @@ impl Protocol for Coalition {
     }
 
     fn summarise(&self, message: &CoalitionMessage) -> String {
-        message.retained.summarise(&self.problem)
+        let set = message.retained.summarise(&self.problem);
+        let news = if message.is_difference {
+            "what is new in "
+        } else {
+            ""
+        };
+        let request = message.wanted.map_or("", |_| "; asks for a repair");
+        format!("{news}{set}{request}")
     }
 
     fn warnings(&self) -> Vec<String> {
@@ -154,7 +163,15 @@ impl Protocol for Coalition {
                     .join(", ");
                 format!("{names} can never be stitched: their conditions contradict each other.")
             });
+        let held_back = self.holds_back_unasked.then(|| {
+            format!(
+                "On a container this large, `hold_back` is {}: nodes send fewer messages, and agree \
+                 later. `--strategy coalition:hold_back=0` gossips as on smaller ones.",
+                self.hold_back
+            )
+        });
         impossible
+            .chain(held_back)
             .chain(self.clock.iter().map(DutchClock::warning))
             .collect()
     }
@@ -164,7 +181,7 @@ impl Strategy for Coalition {
     type Snapshot = Retained;
 
     fn fingerprint(&self, agent: &CoalitionAgent) -> u64 {
-        agent.retained.fingerprint()
+        agent.fingerprint
     }
 
     fn snapshot(&self, agent: &CoalitionAgent) -> Retained {
@@ -177,12 +194,9 @@ impl Strategy for Coalition {
 
     fn footprint(&self, agent: &CoalitionAgent) -> Footprint {
         Footprint {
-            bids: agent.retained.bids(&self.problem).len(),
+            bids: agent.retained.bid_count(&self.problem),
             capped: agent.retained.capped(),
-            bytes: size_of_val(agent)
-                + size_of_val(&*agent.links)
-                + size_of_val(&*agent.neighbours)
-                + agent.retained.bytes(),
+            bytes: size_of_val(agent) + size_of_val(&*agent.channels) + agent.retained.bytes(),
         }
     }
 }
@@ -230,7 +244,36 @@ impl CoalitionAgent {
         now: Nanos,
         effects: &mut impl Effects<CoalitionMessage>,
     ) {
-        let fingerprint = self.retained.fingerprint();
+        let was_waiting = self.channels[neighbour].is_waiting();
+        let mut next = self.channels[neighbour].accept(message, self.fingerprint);
+        while let Some(message) = next {
+            self.read(strategy, neighbour, message);
+            next = self.channels[neighbour].release();
+        }
+        if !was_waiting && self.channels[neighbour].is_waiting() {
+            effects.wake_after(self.patience, Timer(PATIENCE.0 + neighbour as u32));
+        }
+        self.answer(strategy, neighbour, now, effects);
+    }
+
+    /// Begins a gossip interval if a neighbour has brought news, or is owed a message.
+    fn answer(
+        &mut self,
+        strategy: &Coalition,
+        neighbour: usize,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        // Without news, a neighbour needs an answer if it is behind, unless our set is already on
+        // its way there.
+        let fingerprint = self.fingerprint;
+        if !self.inbox.is_empty() || self.channels[neighbour].must_send(fingerprint) {
+            self.schedule_flush(strategy, now, effects);
+        }
+    }
+
+    fn read(&mut self, strategy: &Coalition, neighbour: usize, message: CoalitionMessage) {
+        let fingerprint = self.fingerprint;
         let may_change_set = if message.header.fingerprint == fingerprint {
             false
         } else if self.flush_pending {
@@ -245,15 +288,8 @@ impl CoalitionAgent {
             // The link is updated after the merge: only then is it known whether the neighbour
             // lacks anything.
             self.inbox.push((neighbour, message));
-            self.schedule_flush(strategy, now, effects);
         } else {
-            // The neighbour has nothing new. It needs an answer if it is behind, unless our set is
-            // already on its way there.
-            let link = &mut self.links[neighbour];
-            link.record_received(message.header, fingerprint);
-            if link.needs_sync(fingerprint) {
-                self.schedule_flush(strategy, now, effects);
-            }
+            self.channels[neighbour].record(message, fingerprint, false);
         }
     }
 
@@ -274,16 +310,16 @@ impl CoalitionAgent {
             return;
         }
 
-        let fingerprint = self.retained.fingerprint();
-        if !self.inbox.is_empty() || self.links.iter().any(|link| link.needs_sync(fingerprint)) {
+        let fingerprint = self.fingerprint;
+        if !self.inbox.is_empty() || self.channels.iter().any(|it| it.must_send(fingerprint)) {
             self.flush_pending = true;
-            let delay = strategy.gossip_delay(self.links.len(), self.has_flushed);
+            let delay = strategy.gossip_delay(self.channels.len(), self.has_flushed);
             effects.wake_after(delay, FLUSH);
         }
     }
 
-    /// Ends a gossip interval: merges the inbox, then sends the set to all neighbours that may not
-    /// hold it.
+    /// Ends a gossip interval: merges the inbox, then sends the news to all neighbours that may not
+    /// hold the set.
     fn flush(
         &mut self,
         strategy: &Coalition,
@@ -293,51 +329,75 @@ impl CoalitionAgent {
         self.has_flushed = true;
         self.flush_pending = false;
 
-        let before = self.retained.fingerprint();
-        self.merge_inbox(&strategy.problem);
-        let fingerprint = self.retained.fingerprint();
+        let before = self.fingerprint;
+        self.merge_inbox(strategy);
+        let fingerprint = self.fingerprint;
         if fingerprint != before {
             // The new set may admit an own bid that the old one ruled out.
             self.schedule_next_bid(strategy, now, effects);
         }
 
-        for (neighbour, link) in self.links.iter_mut().enumerate() {
-            if link.needs_sync(fingerprint) {
-                let message = CoalitionMessage {
-                    retained: self.retained.clone(),
-                    header: link.record_sent(fingerprint),
-                };
-                effects.send(neighbour, message);
+        let news = News::new(strategy, &self.retained, &self.told);
+        for (neighbour, channel) in self.channels.iter_mut().enumerate() {
+            channel.catch_up(fingerprint);
+            if channel.must_send(fingerprint) {
+                let free_at = effects.busy_until(neighbour);
+                if free_at > now {
+                    // By the time a queued message left, the neighbour may have much of it.
+                    if channel.postpone(&news, free_at, now) {
+                        effects.wake_after(free_at - now, FLUSH);
+                    }
+                    continue;
+                }
+                effects.send(neighbour, channel.message(&news));
             }
+            channel.settle(fingerprint);
         }
+        self.told = self.retained.clone();
     }
 
-    fn merge_inbox(&mut self, problem: &Problem) {
+    fn merge_inbox(&mut self, strategy: &Coalition) {
         let inbox = std::mem::take(&mut self.inbox);
 
         // Neighbours often send the same set, and each is merged only once.
-        let mut sets = vec![&self.retained];
-        let mut seen = FxHashSet::from_iter([self.retained.fingerprint()]);
-        for (_, message) in &inbox {
-            if seen.insert(message.header.fingerprint) {
-                sets.push(&message.retained);
-            }
-        }
-        if sets.len() > 1 {
+        let mut sets = SmallVec::<[&Retained; 8]>::new();
+        sets.push(&self.retained);
+        sets.extend(inbox.iter().map(|(_, message)| &message.retained));
+        sets.sort_unstable_by_key(|set| set.fingerprint());
+        sets.dedup_by_key(|set| set.fingerprint());
+        let merged = (sets.len() > 1).then(|| {
             // Own bids that were dropped take part again. With a new highest bid on another item of
             // their bundle, they may reach the ceiling after all, and nobody else knows them.
-            self.retained = Retained::merge(problem, &sets, self.own_bids(problem).iter().copied());
+            let own = if strategy.has_ceilings || strategy.clock.is_some() {
+                self.own_bids(&strategy.problem)
+            } else {
+                &[]
+            };
+            Retained::merge(&strategy.problem, &sets, own.iter().copied())
+        });
+        drop(sets);
+        if let Some(merged) = merged {
+            self.hold(merged);
         }
 
         for (neighbour, message) in inbox {
-            self.links[neighbour].record_received(message.header, self.retained.fingerprint());
+            self.channels[neighbour].record(message, self.fingerprint, true);
         }
+    }
+
+    fn hold(&mut self, set: Retained) {
+        self.fingerprint = set.fingerprint();
+        self.retained = set;
     }
 
     fn merge_own_bids(&mut self, problem: &Problem) {
         let bids = self.own_bids(problem);
-        if bids.iter().any(self.retained.admission(problem)) {
-            self.retained = Retained::merge(problem, &[&self.retained], bids.iter().copied());
+        if bids.iter().any(|bid| self.retained.admits(problem, *bid)) {
+            self.hold(Retained::merge(
+                problem,
+                &[&self.retained],
+                bids.iter().copied(),
+            ));
         }
     }
 
@@ -351,11 +411,11 @@ impl CoalitionAgent {
     ) {
         let Some(clock) = &strategy.clock else { return };
         let bids = strategy.problem.ids_of(self.node);
-        let admits = self.retained.admission(&strategy.problem);
+        let admits = |bid| self.retained.admits(&strategy.problem, bid);
 
         // If a timer is running, only an earlier bid needs another. Later ones follow from there.
         let end = self.scheduled_bid.unwrap_or(bids.len() as u32);
-        let next = (self.bids_made..end).find(|position| admits(&bids[*position as usize]));
+        let next = (self.bids_made..end).find(|position| admits(bids[*position as usize]));
         if let Some(position) = next {
             self.scheduled_bid = Some(position);
             let credits = strategy.problem.bid(bids[position as usize]).credits;
@@ -382,7 +442,7 @@ impl CoalitionAgent {
 
         // Better bids may have arrived since the timer was set.
         let bid = strategy.problem.ids_of(self.node)[position as usize];
-        if self.retained.admission(&strategy.problem)(&bid) {
+        if self.retained.admits(&strategy.problem, bid) {
             strategy.note_bid(bid, effects);
             self.merge_own_bids(&strategy.problem);
             self.schedule_flush(strategy, now, effects);

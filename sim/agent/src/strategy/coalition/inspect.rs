@@ -11,11 +11,14 @@
 //! already. A message with news is described by the set that results from merging it, and by
 //! whether the sender held exactly this set. Message numbers do not matter, since they only tell a
 //! neighbour that fell behind from one whose message was overtaken.
+//!
+//! That holds while sets are sent whole. A difference waits for the message before it, so where sets
+//! can be large enough for that, messages are described in full.
 
 use huddle_model::ContainerId;
 use itertools::Itertools;
 
-use super::ceiling::CeilingRule;
+use super::channel::{Backlog, Channel};
 use super::{Coalition, CoalitionAgent, CoalitionMessage, Retained};
 use crate::{Description, DutchClock, Inspect};
 
@@ -31,13 +34,18 @@ impl Inspect for Coalition {
         state.words([agent.bids_made, agent.scheduled_bid.unwrap_or(u32::MAX)]);
         describe_set(agent.retained(), state);
         let present = agent.retained().fingerprint();
-        for (link, neighbour) in agent.links.iter().zip(&agent.neighbours) {
+        state.aside(agent.told.fingerprint());
+        for (position, channel) in agent.channels.iter().enumerate() {
+            let link = &channel.link;
             link.set_aside(state);
             if self.is_join() {
                 state.word(u64::from(link.needs_sync(present)));
             } else {
                 state.words([link.last_received() == present, link.last_sent() == present]);
-                link.describe(node, *neighbour, state);
+                link.describe(node, channel.neighbour, state);
+            }
+            if self.sends_differences {
+                self.describe_backlog((node, agent), position, state);
             }
         }
         // The messages of the inbox are merged at once, so their order does not matter.
@@ -64,14 +72,19 @@ impl Inspect for Coalition {
             let all = [
                 message.retained.ids(),
                 receiver.retained().ids(),
-                receiver.own_bids(&self.problem),
+                receiver.own_bids(&self.problem).to_vec(),
             ];
             let merged = Retained::select(&self.problem, all.concat()).fingerprint();
             state.words([merged, u64::from(merged == message.retained.fingerprint())]);
         } else {
-            let sender = receiver.neighbours[neighbour];
+            let Channel {
+                link,
+                neighbour: sender,
+                ..
+            } = &receiver.channels[neighbour];
             describe_set(&message.retained, state);
-            receiver.links[neighbour].describe_header(node, sender, message.header, state);
+            link.describe_header(node, *sender, message.header, state);
+            self.describe_difference((*sender, node), message, state);
         }
     }
 
@@ -86,6 +99,7 @@ impl Inspect for Coalition {
         message.header.set_aside(state);
         if !self.is_join() {
             message.header.describe(link, state);
+            self.describe_difference(link, message, state);
         }
     }
 
@@ -95,11 +109,15 @@ impl Inspect for Coalition {
         neighbour: usize,
         message: &CoalitionMessage,
     ) -> bool {
+        let channel = &receiver.channels[neighbour];
+        if channel.is_outdated(message) {
+            return true;
+        }
         let held = receiver.retained();
         let said = &message.retained;
         // A message without news still has an effect if it saves the receiver from sending.
-        let may_silence_link = said.fingerprint() == held.fingerprint()
-            && receiver.links[neighbour].needs_sync(held.fingerprint());
+        let may_silence_link =
+            said.fingerprint() == held.fingerprint() && channel.link.needs_sync(held.fingerprint());
         receiver.started
             && self.is_join()
             && !may_silence_link
@@ -108,12 +126,46 @@ impl Inspect for Coalition {
 }
 
 impl Coalition {
-    /// Whether selection is a join, that is, no bundle has a ceiling.
+    /// Whether selection is a join, that is, no bundle has a ceiling, and every message can be read.
     fn is_join(&self) -> bool {
-        self.problem
-            .bundles
-            .iter()
-            .all(|bundle| matches!(bundle.rule, CeilingRule::None))
+        !self.has_ceilings && !self.sends_differences
+    }
+
+    /// What a message from the first node to the second waits for, and what it asks for.
+    fn describe_difference(
+        &self,
+        link: (ContainerId, ContainerId),
+        message: &CoalitionMessage,
+        state: &mut Description,
+    ) {
+        state.aside(message.carried_bytes.into());
+        state.word(message.wanted.map_or(0, u64::from));
+        state.word(message.is_difference.into());
+        if message.is_difference {
+            message.header.describe_predecessor(link, state);
+        }
+    }
+
+    /// The messages of a neighbour that wait, and what is owed to it. No link is ever busy in a check.
+    fn describe_backlog(
+        &self,
+        (node, agent): (ContainerId, &CoalitionAgent),
+        neighbour: usize,
+        state: &mut Description,
+    ) {
+        let none = Backlog::default();
+        let backlog = agent.channels[neighbour].backlog().unwrap_or(&none);
+        let is_wanted = backlog.wanted == Some(agent.retained().fingerprint());
+        state.words([
+            backlog.is_overdue,
+            backlog.must_ask,
+            is_wanted,
+            is_wanted && backlog.must_repair,
+        ]);
+        state.word(backlog.early.len() as u64);
+        for message in &backlog.early {
+            self.describe_message((node, agent), neighbour, message, state);
+        }
     }
 }
 

@@ -13,11 +13,11 @@
 mod bidders;
 mod compile;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use huddle_model::{ContainerId, Credits, LinkOffer, NodeNames, RequestId, Tender};
 use serde::{Deserialize, Serialize};
-use smallvec::SmallVec;
 
 use self::bidders::Bidders;
 use super::ceiling::CeilingRule;
@@ -34,13 +34,9 @@ pub type AttributeId = usize;
 pub type Symbol = u32;
 
 /// The number of a bid among all that can be made in the problem, sorted by item, then best first.
-/// So the lower of two numbers for one item is the better bid, and a set of bids is a sorted list
-/// of numbers. The offers of links are numbered after all bids.
+/// So the lower of two numbers for one item is the better bid. The offers of links are numbered after all bids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct BidId(pub u32);
-
-/// The numbers of some bids: one list per item, best first.
-pub type ByItem<'a> = SmallVec<[&'a [BidId]; 8]>;
 
 /// A container node's bid for an item. It never changes. When the problem changes, or the bidder
 /// restarts without memory, all bids are made again, and the epoch on the messages tells the two
@@ -211,12 +207,58 @@ impl Problem {
         Some(self.links.offer(number))
     }
 
-    /// Splits ascending numbers into those of bids and those of links.
-    pub(super) fn split_off_links<'a>(&self, ids: &'a [BidId]) -> (&'a [BidId], &'a [BidId]) {
-        if self.links.is_empty() {
-            return (ids, &[]);
+    /// The number of parts of a set: one for each item, and one for links.
+    pub(super) fn part_count(&self) -> usize {
+        self.items.len() + 1
+    }
+
+    /// The position of the part that has the offers of links.
+    pub(super) fn part_of_links(&self) -> usize {
+        self.items.len()
+    }
+
+    /// The numbers that can be in a part.
+    pub(super) fn numbers_of_part(&self, position: usize) -> Range<u32> {
+        let previous = position.checked_sub(1);
+        let start = previous.map_or(0, |item| self.items[item].bids_end);
+        match self.items.get(position) {
+            Some(item) => start..item.bids_end,
+            None => start..start + self.links.len() as u32,
         }
-        ids.split_at(ids.partition_point(|id| (id.0 as usize) < self.bids.len()))
+    }
+
+    /// The wire size of so many members of a part.
+    pub(super) fn wire_bytes(&self, position: usize, members: usize) -> usize {
+        match self.items.get(position) {
+            Some(item) => members * item.bid_bytes,
+            None => self.links.wire_bytes(members),
+        }
+    }
+
+    /// How many bids an item keeps, if these are simply its best ones. `None` if it matters what
+    /// else they say.
+    pub(super) fn places(&self, position: ItemId) -> Option<usize> {
+        let item = &self.items[position];
+        if !matches!(self.bundles[item.bundle].rule, CeilingRule::None) {
+            return None;
+        }
+        let places = self.cap.min(item.node_ties + 1);
+        let has_one_key = item.key.is_empty() && item.value_ties.is_empty();
+        // With that many places for each key, step 1 drops nothing that the cap would keep.
+        let all_keys_fit = places >= self.cap.min(self.node_names.len());
+        (has_one_key || all_keys_fit).then_some(places)
+    }
+
+    /// No set of this problem has a larger wire size.
+    pub(super) fn max_wire_bytes(&self) -> usize {
+        let of_part = |position| {
+            let mut members = self.numbers_of_part(position).len();
+            if position != self.part_of_links() {
+                members = members.min(self.places(position).unwrap_or(self.cap));
+            }
+            self.wire_bytes(position, members)
+        };
+        (0..self.part_count()).map(of_part).sum()
     }
 
     /// Sorts each node's bids by a key computed from their credits; equal ones stay in item order.
@@ -225,16 +267,6 @@ impl Problem {
             let ids = &mut self.by_node[range[0] as usize..range[1] as usize];
             ids.sort_by_key(|id| key(self.bids[id.0 as usize].credits));
         }
-    }
-
-    /// Splits ascending numbers of bids by item. Those of links are left out.
-    pub(super) fn by_item<'a>(&self, mut ids: &'a [BidId]) -> ByItem<'a> {
-        let of_item = |item: &Item| {
-            let (own, rest) = ids.split_at(ids.partition_point(|id| id.0 < item.bids_end));
-            ids = rest;
-            own
-        };
-        self.items.iter().map(of_item).collect()
     }
 
     /// The bids with these numbers, for those who look at them many times.

@@ -15,53 +15,55 @@
 //! merging is a join, and the set is a state-based CRDT.
 //!
 //! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge.
-//! [`Retained::admission`] tests single bids against a set, so that most messages need no new
+//! [`Retained::admits`] tests single bids against a set, so that most messages need no new
 //! selection.
 //!
 //! The highest bid of each item is always in the set: with the highest bids of the other items it
 //! reaches every total. So the tests can read the highest bids off the set.
 
 mod best_of_key;
+mod difference;
+mod members;
+mod merge;
 mod serialize;
+mod threshold;
 
-use fixedbitset::FixedBitSet;
 use huddle_model::LinkOffer;
-use huddle_model::random::mix;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use triomphe::ThinArc;
 
 pub use self::best_of_key::with_key_sums;
+pub use self::difference::Difference;
 
-use self::best_of_key::{is_among_best_of_key, keep_best_of_keys};
-use super::ceiling::{CeilingRule, Total, ceiling};
-use super::problem::{Bid, BidId, Problem};
+use self::best_of_key::is_among_best_of_key;
+use self::members::{Part, Scratch};
+use self::threshold::Threshold;
+use super::ceiling::Total;
+use super::problem::{Bid, BidId, ItemId, Problem};
 use crate::strategy::links;
 
-/// The fingerprint of a set is this number, plus a hash of each bid.
 const EMPTY_FINGERPRINT: u64 = 0x243f_6a88_85a3_08d3;
 
-/// Keeps the hash of the first bid from being 0.
-const BID_SALT: u64 = 0x517c_c1b7_2722_0a95;
-
-/// Lists with fewer numbers together are always merged in pairs.
-const LONG_UNION: usize = 512;
-
-/// Bid numbers while a set is computed; most sets are small enough to stay off the heap.
-type Ids = SmallVec<[BidId; 64]>;
+/// Bid numbers while a set is computed.
+type Ids = Vec<BidId>;
 
 /// A retained set. Cloning it copies a reference: near the end of a run, nearly all nodes share the
 /// same few sets.
 #[derive(Clone, Debug)]
-pub struct Retained(ThinArc<Head, BidId>);
+pub struct Retained(ThinArc<Head, u32>);
 
-/// What is stored in front of the bid numbers, in the same allocation.
+/// What is stored in front of the members, in the same allocation.
 #[derive(Default, Hash, Debug, Serialize, Deserialize)]
 struct Head {
     fingerprint: u64,
     wire_bytes: u32,
     capped: bool,
+    /// The number of its parts; 0 if it is empty.
+    parts: u32,
+    /// The item of all its bids, if they have the same.
+    only_item: Option<u32>,
     /// The ceilings by bundle, ascending.
     ceilings: SmallVec<[(usize, Total); 1]>,
 }
@@ -90,158 +92,74 @@ impl Default for Retained {
 impl Retained {
     /// Selects from these bids, which may repeat.
     pub fn select(problem: &Problem, bids: impl IntoIterator<Item = BidId>) -> Self {
-        Self::select_with(problem, &ascending(bids), &[], false)
+        Self::merge(problem, &[], bids)
     }
 
     /// Selects from all bids of some sets and from `news`, which may repeat. If the result equals
     /// one of the sets, it shares that set's memory.
     pub fn merge(problem: &Problem, sets: &[&Self], news: impl IntoIterator<Item = BidId>) -> Self {
-        let news = ascending(news);
-        let lists: SmallVec<[&[BidId]; 8]> =
-            sets.iter().map(|set| set.ids()).chain([&*news]).collect();
-        let ids = union(&lists);
-        // More bids can only raise a ceiling, unless the cap drops bids that it depends on.
-        let ceilings_rise = ids.len() <= problem.cap
-            || problem
-                .by_item(&ids)
-                .iter()
-                .all(|ids| ids.len() <= problem.cap);
-        Self::select_with(problem, &ids, sets, ceilings_rise)
-    }
-
-    /// Selects from ascending bids, with the help of the `sets` that they come from.
-    /// `ceilings_rise` says that no ceiling can be lower than in one of these sets.
-    fn select_with(problem: &Problem, ids: &[BidId], sets: &[&Self], ceilings_rise: bool) -> Self {
-        let mut head = Head::default();
-
-        // A shortcut before the three steps: the highest known ceiling of a bundle is a floor for
-        // its new one, so bids that cannot reach it are dropped right away. The bids that the new
-        // ceiling depends on all remain.
-        let mut by_item = problem.by_item(ids);
-        let bundles = problem.bundles.iter().enumerate();
-        let with_ceilings = bundles.filter(|(_, bundle)| !matches!(bundle.rule, CeilingRule::None));
-        for (position, _) in with_ceilings.clone().filter(|_| ceilings_rise) {
-            let known = sets.iter().filter_map(|set| set.head().ceiling(position));
-            cut_below(problem, position, known.max(), &mut by_item);
-        }
-
-        // Steps 1 and 2. The bids of a set have passed step 1 together, so the largest set saves
-        // the most work.
-        let selected = sets
-            .iter()
-            .map(|set| set.ids())
-            .max_by_key(|ids| ids.len())
-            .unwrap_or_default();
-        let mut kept = Ids::new();
-        for (item, ids) in problem.items.iter().zip(&by_item) {
-            let end = kept.len() + problem.cap;
-            keep_best_of_keys(problem, item, ids, selected, &mut kept);
-            kept.truncate(end);
-        }
-
-        // Step 3.
-        let mut by_item = problem.by_item(&kept);
-        for (position, bundle) in with_ceilings {
-            let has_same_bids = |set: &Self| {
-                let theirs = problem.by_item(set.ids());
-                bundle
-                    .items
-                    .iter()
-                    .all(|item| theirs[*item] == by_item[*item])
-            };
-            let is_costly = !matches!(bundle.rule, CeilingRule::BestKey);
-            let found = match sets.iter().find(|set| is_costly && has_same_bids(set)) {
-                // The merge has changed nothing for this bundle, so its ceiling is known.
-                Some(same) => same.head().ceiling(position).cloned(),
-                None => ceiling(problem, bundle, &by_item),
-            };
-            if let Some(ceiling) = found {
-                cut_below(problem, position, Some(&ceiling), &mut by_item);
-                head.ceilings.push((position, ceiling));
-            }
-        }
-        let (_, links) = problem.split_off_links(ids);
-        Self::from_parts(problem, head, &by_item, links, sets)
-    }
-
-    /// The set of these bids and links, with the ceilings of `head`; one of `sets` if that is equal.
-    fn from_parts(
-        problem: &Problem,
-        mut head: Head,
-        by_item: &[&[BidId]],
-        links: &[BidId],
-        sets: &[&Self],
-    ) -> Self {
-        let mut ids = Ids::new();
-        for of_item in by_item {
-            ids.extend_from_slice(of_item);
-        }
-        ids.extend_from_slice(links);
-        // A sum of hashes does not depend on the order in which bids were learned.
-        head.fingerprint = EMPTY_FINGERPRINT;
-        for id in &ids {
-            let hash = mix(u64::from(id.0) ^ BID_SALT);
-            head.fingerprint = head.fingerprint.wrapping_add(hash);
-        }
-        if let Some(same) = sets
-            .iter()
-            .find(|set| set.fingerprint() == head.fingerprint)
-        {
-            // Sharing that set, instead of allocating an equal one, is what lets a million nodes
-            // end with one copy.
-            return (*same).clone();
-        }
-        // Bids may have been dropped in an earlier selection. That shows only in an item that is
-        // full.
-        head.capped = by_item.iter().any(|ids| ids.len() >= problem.cap);
-        let bytes = problem
-            .items
-            .iter()
-            .zip(by_item)
-            .map(|(item, ids)| ids.len() * item.bid_bytes);
-        head.wire_bytes = (bytes.sum::<usize>() + problem.links.wire_bytes(links.len())) as u32;
-        Self(ThinArc::from_header_and_slice(head, &ids))
+        let mut news: SmallVec<[u32; 16]> = news.into_iter().map(|id| id.0).collect();
+        news.sort_unstable();
+        news.dedup();
+        merge::merge(problem, sets, &news)
     }
 
     fn head(&self) -> &Head {
         &self.0.header.header
     }
 
-    /// The numbers of the bids, ascending: by item, best first. Those of links follow.
-    pub fn ids(&self) -> &[BidId] {
+    fn words(&self) -> &[u32] {
         &self.0.slice
     }
 
-    /// The same without links.
-    pub fn bids(&self, problem: &Problem) -> &[BidId] {
-        problem.split_off_links(self.ids()).0
+    #[inline]
+    fn part(&self, position: usize) -> Part<'_> {
+        Part::of(self.words(), position)
+    }
+
+    /// The numbers of the bids, ascending: by item, best first. Those of links follow.
+    pub fn ids(&self) -> Vec<BidId> {
+        let parts = (0..self.head().parts as usize).map(|position| self.part(position));
+        parts.flat_map(Part::iter).collect()
+    }
+
+    /// The bids for an item, best first.
+    pub(super) fn bids_for(&self, item: ItemId) -> impl Iterator<Item = BidId> {
+        self.part(item).iter()
+    }
+
+    /// The number of its bids, without links.
+    pub fn bid_count(&self, problem: &Problem) -> usize {
+        let items = 0..problem.items.len();
+        items.map(|item| self.part(item).len()).sum()
+    }
+
+    /// The item of all its bids, if they have the same.
+    pub(super) fn only_item(&self) -> Option<ItemId> {
+        self.head().only_item.map(|item| item as usize)
     }
 
     /// The offers of links.
     pub fn links<'a>(&'a self, problem: &'a Problem) -> impl Iterator<Item = &'a LinkOffer> {
-        let (_, links) = problem.split_off_links(self.ids());
-        links.iter().filter_map(|id| problem.link(*id))
+        let links = self.part(problem.part_of_links());
+        links.iter().filter_map(|id| problem.link(id))
     }
 
     /// The bids in words, such as `x: A 3, B 2; y: none`.
     pub(crate) fn summarise(&self, problem: &Problem) -> String {
         let name_and_credits =
             |bid: &Bid| format!("{} {}", problem.node_names.of(bid.node), bid.credits);
-        let mut items = problem
-            .by_item(self.ids())
-            .into_iter()
-            .enumerate()
-            .map(|(item, ids)| {
-                let bids = ids
-                    .iter()
-                    .map(|id| name_and_credits(problem.bid(*id)))
-                    .join(", ");
-                format!(
-                    "{}: {}",
-                    problem.names(item).join("+"),
-                    if ids.is_empty() { "none" } else { &bids }
-                )
-            });
+        let mut items = (0..problem.items.len()).map(|item| {
+            let bids = self
+                .bids_for(item)
+                .map(|id| name_and_credits(problem.bid(id)))
+                .join(", ");
+            format!(
+                "{}: {}",
+                problem.names(item).join("+"),
+                if bids.is_empty() { "none" } else { &bids }
+            )
+        });
         items.join("; ") + &links::summarise(self.links(problem), &problem.node_names)
     }
 
@@ -272,151 +190,60 @@ impl Retained {
     pub fn bytes(&self) -> usize {
         let Head { ceilings, .. } = self.head();
         let spilled = usize::from(ceilings.spilled()) * size_of_val(&**ceilings);
-        // The allocation also holds the reference count and the number of bids.
-        let all = size_of::<Head>() + 2 * size_of::<usize>() + size_of_val(self.ids()) + spilled;
+        // The allocation also holds the reference count and the length.
+        let all = size_of::<Head>() + 2 * size_of::<usize>() + size_of_val(self.words()) + spilled;
         all / self.0.with_arc(triomphe::Arc::count).max(1)
     }
 
-    /// A test of whether selecting from this set and one more bid would change the set.
+    /// Whether selecting from this set and one more bid would change the set.
     ///
     /// If a set admits no bid of a list, it also stays the same with the whole list: a bid that
     /// raises the highest bid of its item, or a ceiling, is always admitted itself.
-    pub fn admission<'a>(&'a self, problem: &'a Problem) -> impl Fn(&BidId) -> bool + 'a {
-        let by_item = problem.by_item(self.ids());
-        move |id| {
-            if problem.link(*id).is_some() {
-                return self.ids().binary_search(id).is_err();
-            }
-            let bid = problem.bid(*id);
-            let rivals = by_item[bid.item];
-            let bundle = problem.items[bid.item].bundle;
-            let threshold = Threshold::new(problem, bundle, self.head().ceiling(bundle), &by_item);
-            if threshold.is_some_and(|threshold| !threshold.is_reached_by(bid)) {
-                return false;
-            }
-            match rivals.binary_search(id) {
-                // The set has this bid already.
-                Ok(_) => false,
-                // Bids are sorted best first, so its position is the number of better ones.
-                Err(better) => {
-                    better < problem.cap && is_among_best_of_key(problem, &rivals[..better], bid)
-                }
-            }
+    pub fn admits(&self, problem: &Problem, id: BidId) -> bool {
+        if problem.link(id).is_some() {
+            return !self.part(problem.part_of_links()).contains(id);
         }
+        let item = problem.bid(id).item;
+        !self.part(item).contains(id) && self.admits_some(problem, item, Part::List(&[id.0]))
     }
 
     /// Whether another set has a bid that this one admits.
     pub fn admits_some_of(&self, problem: &Problem, theirs: &Self) -> bool {
-        // Both sets are walked side by side.
-        let own = self.ids();
-        let mut next = 0;
-        let is_unknown = |id: &&BidId| {
-            while next < own.len() && own[next].0 < id.0 {
-                next += 1;
-            }
-            own.get(next) != Some(id)
-        };
-        let mut unknown = theirs.ids().iter().filter(is_unknown).peekable();
-        // Mostly no bid is unknown, and then the test need not even be prepared.
-        unknown.peek().is_some() && unknown.any(self.admission(problem))
+        let mut scratch = Scratch::default();
+        // Links come last, and any of them is admitted.
+        (0..problem.part_count()).rev().any(|position| {
+            let unknown = scratch.difference(theirs.part(position), self.part(position));
+            !unknown.is_empty()
+                && (position == problem.part_of_links()
+                    || self.admits_some(problem, position, unknown))
+        })
     }
-}
 
-/// A total that the bids of a bundle must reach. A bid reaches it if, together with the highest
-/// bids for the bundle's other items, it has more credits, or equal credits and nodes at least as
-/// low. Otherwise a problem in which all credits are equal would retain every bid.
-struct Threshold<'a> {
-    total: &'a Total,
-    /// By item of the bundle.
-    highest: SmallVec<[&'a Bid; 4]>,
-}
-
-impl<'a> Threshold<'a> {
-    /// `None` if there is no ceiling or an item has no bid yet, so that every bid must be kept.
-    fn new(
-        problem: &'a Problem,
-        bundle: usize,
-        ceiling: Option<&'a Total>,
-        by_item: &[&[BidId]],
-    ) -> Option<Self> {
-        let mut threshold = Self {
-            total: ceiling?,
-            highest: SmallVec::new(),
-        };
-        for item in &problem.bundles[bundle].items {
-            threshold
-                .highest
-                .push(problem.bid(*by_item[*item].first()?));
+    /// Whether the set admits one of some bids for an item, none of which it has.
+    fn admits_some(&self, problem: &Problem, item: ItemId, unknown: Part) -> bool {
+        let rivals = self.part(item);
+        // Bids are sorted best first.
+        let better_than = |id: BidId| rivals.iter().take_while(move |rival| *rival < id);
+        if let Some(places) = problem.places(item) {
+            let best = unknown.iter().next();
+            return rivals.len() < places || best < rivals.last();
         }
-        Some(threshold)
-    }
 
-    #[inline]
-    fn is_reached_by(&self, bid: &Bid) -> bool {
-        let bids = self.highest.iter().map(|highest| {
-            if highest.item == bid.item {
-                bid
-            } else {
-                highest
+        let bundle = problem.items[item].bundle;
+        let items = problem.bundles[bundle].items.iter();
+        let highest = items.map(|item| self.bids_for(*item).next());
+        let threshold = Threshold::new(problem, self.head().ceiling(bundle), highest);
+        for id in unknown.iter() {
+            let bid = problem.bid(id);
+            let is_too_low = threshold.as_ref().is_some_and(|it| !it.is_reached_by(bid));
+            if is_too_low || (rivals.len() >= problem.cap && Some(id) > rivals.last()) {
+                // So are all worse ones.
+                return false;
             }
-        });
-        let credits = bids
-            .clone()
-            .fold(0, |sum, bid| bid.credits.micros().saturating_add(sum));
-        let by_nodes = || self.total.nodes.0.iter().cmp(bids.map(|bid| &bid.node));
-        credits
-            .cmp(&self.total.credits.micros())
-            .then_with(by_nodes)
-            .is_ge()
-    }
-}
-
-/// Step 3: drops the bids of a bundle that cannot reach a ceiling.
-fn cut_below(problem: &Problem, bundle: usize, ceiling: Option<&Total>, by_item: &mut [&[BidId]]) {
-    let Some(threshold) = Threshold::new(problem, bundle, ceiling, by_item) else {
-        return;
-    };
-    for item in &problem.bundles[bundle].items {
-        // The better of two bids reaches every total that the worse one reaches.
-        let ids = by_item[*item];
-        by_item[*item] =
-            &ids[..ids.partition_point(|id| threshold.is_reached_by(problem.bid(*id)))];
-    }
-}
-
-fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
-    let mut ids: Ids = ids.into_iter().collect();
-    ids.sort_unstable();
-    ids.dedup();
-    ids
-}
-
-/// All bids of some ascending lists, ascending and each once.
-///
-/// The lists mostly overlap. Merging them in pairs removes duplicates early, where sorting their
-/// concatenation would carry them all along. Long lists with a good share of all numbers, as paths
-/// make them, are faster to mark in a bit set.
-fn union(lists: &[&[BidId]]) -> Ids {
-    let length: usize = lists.iter().map(|ids| ids.len()).sum();
-    if length >= LONG_UNION
-        && let Some(highest) = lists.iter().filter_map(|ids| ids.last()).max()
-        && highest.0 as usize <= 16 * length
-    {
-        let mut marks = FixedBitSet::with_capacity(highest.0 as usize + 1);
-        for ids in lists {
-            for id in *ids {
-                marks.insert(id.0 as usize);
+            if is_among_best_of_key(problem, better_than(id), bid) {
+                return true;
             }
         }
-        return marks.ones().map(|number| BidId(number as u32)).collect();
-    }
-    match *lists {
-        [] => Ids::new(),
-        [only] => Ids::from_slice(only),
-        [left, right] => left.iter().merge(right).dedup().copied().collect(),
-        _ => {
-            let (left, right) = lists.split_at(lists.len() / 2);
-            union(&[&union(left), &union(right)])
-        }
+        false
     }
 }

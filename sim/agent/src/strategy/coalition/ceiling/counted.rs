@@ -18,7 +18,9 @@ use itertools::Itertools;
 use smallvec::SmallVec;
 
 use super::super::cover::{self, Rivals, ValueTies};
-use super::super::problem::{AttributeId, Bid, Bundle, Constraint, ItemId, Problem, ShareClass};
+use super::super::problem::{
+    AttributeId, Bid, Bundle, Constraint, ItemId, Problem, ShareClass, Symbol,
+};
 use super::Total;
 
 /// One list of bids per item of a bundle, best first.
@@ -107,70 +109,69 @@ impl Counting {
     pub fn ceiling(&self, problem: &Problem, bundle: &Bundle, bids: &[&[Bid]]) -> Option<Total> {
         if bundle.classes[0].items.len() < bundle.items.len() {
             // Cells may have nodes in common, so each must withstand all outside items by itself.
-            return self
-                .totals_left(problem, bundle, 0, bids)
-                .into_iter()
-                .nth(self.nodes);
+            return self.totals_left(problem, bundle, 0, bids).nth(self.nodes);
         }
         let cells = Cells::new(problem, bundle, &bundle.classes[0], bids);
-        let of_values = cells
-            .iter()
-            .map(|bids| self.totals_left(problem, bundle, 1, &bids))
-            .collect_vec();
-        let withstands = |total: &Total| {
-            let needed = of_values
-                .iter()
-                .map(|totals| totals.iter().take_while(|own| *own >= total).count());
-            needed
-                .sorted()
-                .rev()
-                .skip(self.blocked_values[0])
-                .sum::<usize>()
-                > self.nodes
-        };
-        // The worse a total, the more nodes it takes to get below it.
-        let totals = of_values.iter().flatten().sorted().collect_vec();
-        totals[..totals.partition_point(|total| withstands(total))]
-            .last()
-            .copied()
-            .cloned()
+        let cells = cells.iter().collect_vec();
+        // The worse a total, the more nodes it takes to get below it. So totals are visited best
+        // first, and most are never computed.
+        let of_cells = cells.iter().enumerate().map(|(cell, bids)| {
+            let totals = self.totals_left(problem, bundle, 1, bids);
+            totals.map(move |total| (total, cell))
+        });
+        // By cell, the nodes that it takes to get below the present total; and the same descending.
+        let mut needed = vec![0; cells.len()];
+        let mut descending = vec![0; cells.len()];
+        let mut needed_in_all = 0;
+        for (total, cell) in of_cells.kmerge_by(|left, right| left.0 > right.0) {
+            let rank = descending.partition_point(|other| *other > needed[cell]);
+            descending[rank] += 1;
+            needed[cell] += 1;
+            // Ties on values take the cells that would need the most nodes.
+            needed_in_all += usize::from(rank >= self.blocked_values[0]);
+            if needed_in_all > self.nodes {
+                return Some(total);
+            }
+        }
+        None
     }
 
     /// The totals left after losing no node, one, two and so on, over all cells of the classes from
     /// this one on. Ties on values of the classes take the best cells.
-    fn totals_left(
-        &self,
-        problem: &Problem,
+    fn totals_left<'a>(
+        &'a self,
+        problem: &'a Problem,
         bundle: &Bundle,
         class: usize,
-        bids: &[&[Bid]],
-    ) -> Vec<Total> {
+        bids: &'a [&'a [Bid]],
+    ) -> Box<dyn Iterator<Item = Total> + 'a> {
         if class == bundle.classes.len() {
             // The items choose in turn, so only earlier ones take nodes. Either direction will do.
-            let in_turn = |nodes: usize, direction: usize| {
-                let items = bids.iter().zip(&self.items);
-                let left = items.map(|(bids, exposure)| {
+            let in_turn = move |nodes: usize, direction: usize| {
+                let mut left = SmallVec::<[&Bid; 4]>::new();
+                for (bids, exposure) in bids.iter().zip(&self.items) {
                     let lost = nodes.min(exposure.outside) + exposure.inside[direction];
-                    worst_left(problem, bids, lost, &exposure.values)
-                });
-                left.collect::<Option<SmallVec<[_; 4]>>>().map(Total::of)
+                    left.push(worst_left(problem, bids, lost, &exposure.values)?);
+                }
+                Some(Total::of(left.iter().copied()))
             };
-            let left = |nodes: usize| in_turn(nodes, 0).max(in_turn(nodes, 1));
-            return (0..=self.nodes).map_while(left).collect();
+            let left = move |nodes: usize| in_turn(nodes, 0).max(in_turn(nodes, 1));
+            return Box::new((0..=self.nodes).map_while(left));
         }
         let cells = Cells::new(problem, bundle, &bundle.classes[class], bids);
         let of_values = cells
             .iter()
-            .map(|bids| self.totals_left(problem, bundle, class + 1, &bids))
+            .map(|bids| {
+                self.totals_left(problem, bundle, class + 1, &bids)
+                    .collect_vec()
+            })
             .collect_vec();
-        let left = |nodes: usize| {
+        let blocked_values = self.blocked_values[class];
+        let left = move |nodes: usize| {
             let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
-            totals
-                .sorted()
-                .nth_back(self.blocked_values[class])
-                .cloned()
+            totals.sorted().nth_back(blocked_values).cloned()
         };
-        (0..=self.nodes).map_while(left).collect()
+        Box::new((0..=self.nodes).map_while(left))
     }
 }
 
@@ -219,17 +220,19 @@ impl Cells {
             .iter()
             .map(|item| class.items.contains(item))
             .collect();
-        let mut bids: SmallVec<[Vec<Bid>; 4]> = bids.iter().map(|bids| bids.to_vec()).collect();
-        for (bids, _) in bids
-            .iter_mut()
-            .zip(&is_bound)
-            .filter(|(_, is_bound)| **is_bound)
-        {
-            bids.sort_by_key(value_of);
-        }
+        let arranged = |(bids, is_bound): (&&[Bid], &bool)| {
+            if *is_bound {
+                sorted_by_value(bids, value_of)
+            } else {
+                bids.to_vec()
+            }
+        };
+        let bids: SmallVec<[Vec<Bid>; 4]> = bids.iter().zip(&is_bound).map(arranged).collect();
         let mut ranges = Vec::new();
         let first = bundle.items.partition_point(|item| *item < class.items[0]);
-        for value in bids[first].iter().map(value_of).dedup() {
+        let mut rest = bids[first].as_slice();
+        while let Some(value) = rest.first().map(value_of) {
+            rest = &rest[rest.partition_point(|bid| value_of(bid) == value)..];
             let before = ranges.len();
             ranges.extend(
                 bids.iter()
@@ -260,4 +263,26 @@ impl Cells {
                 .collect()
         })
     }
+}
+
+/// A stable sort. Few values are usual, and then their bids are counted instead of compared.
+fn sorted_by_value(bids: &[Bid], value_of: impl Fn(&Bid) -> Symbol) -> Vec<Bid> {
+    let mut sorted = bids.to_vec();
+    let mut starts = vec![0; bids.len() + 1];
+    for bid in bids {
+        let Some(count) = starts.get_mut(value_of(bid) as usize + 1) else {
+            sorted.sort_by_key(value_of);
+            return sorted;
+        };
+        *count += 1;
+    }
+    for value in 1..starts.len() {
+        starts[value] += starts[value - 1];
+    }
+    for bid in bids {
+        let start = &mut starts[value_of(bid) as usize];
+        sorted[*start] = *bid;
+        *start += 1;
+    }
+    sorted
 }

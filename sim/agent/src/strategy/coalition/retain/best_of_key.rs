@@ -25,6 +25,7 @@ use huddle_model::Credits;
 use super::super::cover::Rivals;
 use super::super::problem::{Bid, BidId, Item, Problem};
 use super::Ids;
+use super::members::Part;
 
 /// How many bids have one key, and their credits.
 #[derive(Clone, Copy, Default)]
@@ -67,7 +68,7 @@ pub fn keep_best_of_keys(
     problem: &Problem,
     item: &Item,
     ids: &[BidId],
-    selected: &[BidId],
+    selected: Part,
     kept: &mut Ids,
 ) {
     if item.value_ties.is_empty() {
@@ -76,20 +77,23 @@ pub fn keep_best_of_keys(
     }
     let key = |id: &BidId| problem.bid(*id).key;
     let first = kept.len();
-    let mut by_key = Ids::from_slice(ids);
-    by_key.sort_by_key(key);
-    for ids in by_key.chunk_by(|left, right| key(left) == key(right)) {
+    let mut by_key = ids.to_vec();
+    let has_keys = !item.key.is_empty();
+    if has_keys {
+        by_key.sort_by_key(key);
+    }
+    for ids in by_key.chunk_by(|left, right| !has_keys || key(left) == key(right)) {
         // Bids that are better than every new bid pass as before.
-        let settled = ids
-            .iter()
-            .take_while(|id| selected.binary_search(id).is_ok())
-            .count();
+        let settled = ids.iter().take_while(|id| selected.contains(**id)).count();
         // Dropped bids are no rivals: whatever takes all kept bids takes them too.
         let mut better = Rivals::new(problem, item.node_ties, &item.value_ties);
         for (position, id) in ids.iter().enumerate() {
             if position < settled || better.can_be_taken(Some(problem.bid(*id))) {
                 better.add(problem.bid(*id));
                 kept.push(*id);
+            } else if !better.can_be_taken(None) {
+                // One of the better bids is left in any case.
+                break;
             }
         }
     }
@@ -118,11 +122,14 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
 }
 
 /// Whether a bid would pass step 1 beside the `better` ones of its item.
-pub fn is_among_best_of_key(problem: &Problem, better: &[BidId], bid: &Bid) -> bool {
+pub fn is_among_best_of_key(
+    problem: &Problem,
+    better: impl Iterator<Item = BidId>,
+    bid: &Bid,
+) -> bool {
     let item = &problem.items[bid.item];
     let mut better = better
-        .iter()
-        .map(|id| problem.bid(*id))
+        .map(|id| problem.bid(id))
         .filter(|rival| rival.key == bid.key);
     if item.value_ties.is_empty() {
         return better.nth(item.node_ties).is_none();

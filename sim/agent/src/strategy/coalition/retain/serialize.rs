@@ -12,7 +12,7 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use triomphe::ThinArc;
 
-use super::{Head, Ids, Retained};
+use super::{Head, Retained};
 
 #[derive(Serialize, Deserialize)]
 enum Encoded<Set> {
@@ -35,7 +35,7 @@ impl Serialize for Retained {
         let key = FxBuildHasher.hash_one(self.head());
         let (position, is_new) = with_seen(|seen: &mut Seen| seen.written.insert_full(key));
         let written = if is_new {
-            Encoded::New((self.head(), self.ids()))
+            Encoded::New((self.head(), self.words()))
         } else {
             Encoded::Reference(position)
         };
@@ -45,12 +45,12 @@ impl Serialize for Retained {
 
 impl<'de> Deserialize<'de> for Retained {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let written = Encoded::<(Head, Ids)>::deserialize(deserializer)?;
+        let written = Encoded::<(Head, Vec<u32>)>::deserialize(deserializer)?;
         with_seen(|Seen { read, .. }: &mut Seen| {
             let position = match written {
                 Encoded::Reference(position) => position,
-                Encoded::New((head, ids)) => {
-                    read.push(Self(ThinArc::from_header_and_slice(head, &ids)));
+                Encoded::New((head, words)) => {
+                    read.push(Self(ThinArc::from_header_and_slice(head, &words)));
                     read.len() - 1
                 }
             };

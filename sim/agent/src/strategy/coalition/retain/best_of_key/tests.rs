@@ -29,7 +29,13 @@ fn kept(
         .map(BidId)
         .filter(|id| rivals.contains(problem.bid(*id)));
     let mut kept = Ids::new();
-    keep_best_of_keys(problem, &item, &ids.collect::<Vec<_>>(), &[], &mut kept);
+    keep_best_of_keys(
+        problem,
+        &item,
+        &ids.collect::<Vec<_>>(),
+        Part::EMPTY,
+        &mut kept,
+    );
     problem.look_up(&kept)
 }
 
@@ -182,7 +188,7 @@ fn the_first_bids_of_each_key_are_kept_with_few_and_with_many_keys() {
                 let mut kept = Ids::new();
                 let mut item = item.clone();
                 item.node_ties = node_ties;
-                keep_best_of_keys(&problem, &item, ids, &[], &mut kept);
+                keep_best_of_keys(&problem, &item, ids, Part::EMPTY, &mut kept);
                 assert_eq!(kept, expected, "seed {seed}, {node_ties} ties");
             }
         }

@@ -1,0 +1,96 @@
+//! The bytes that `coalition` sends: differences against whole sets, and on slow and lossy links.
+
+use huddle_sim::agent::Protocol;
+use huddle_sim::outcome::{Outcome, Verdict};
+use huddle_sim::runtime::strategies;
+
+use crate::support::{outcome_of_seed, plan_of_text};
+
+/// Assigns 24 tasks to 40 hosts. Each node ends with far more bids than are sent whole.
+fn assignment(parameters: &str, network: &str, seed: u64) -> Outcome {
+    let text = format!(
+        "version: 1
+name: assignment
+container:
+  generate: {{topology: random_regular, nodes: 40, degree: 4}}
+  attributes: {{type: {{constant: host}}, x: {{uniform: [0, 100]}}}}
+request:
+  nodes: {{t: {{type: task, replicas: 24}}}}
+  attributes: {{x: {{uniform: [0, 100]}}}}
+mapping: {{task: host}}
+capacity: 1
+credits: 200 - distance(x, 0, request.x, 0)
+bidding: {{strategy: {{coalition: {{{parameters}}}}}, start: {{uniform: [0ms, 200ms]}}}}
+network: {{latency: {{uniform: [5ms, 40ms]}}, {network}}}
+"
+    );
+    let outcome = outcome_of_seed(&plan_of_text("assignment", &text), seed, None);
+    assert_eq!(outcome.verdict, Verdict::Converged, "{network}");
+    outcome
+}
+
+#[test]
+fn differences_take_a_fifth_of_the_bytes_of_whole_sets_and_end_alike() {
+    for seed in 0..3 {
+        let whole = assignment("whole_set_bytes: 1000000", "", seed);
+        let differences = assignment("", "", seed);
+        assert_eq!(differences.stitching(), whole.stitching());
+        assert!(
+            5 * differences.bytes < whole.bytes,
+            "{} against {}",
+            differences.bytes,
+            whole.bytes
+        );
+        // Each node must get the final 24 bids for each task, except its own, from somewhere.
+        assert!(differences.bytes > 40 * 23 * 24 * 20);
+    }
+}
+
+#[test]
+fn slow_links_take_time_but_hardly_more_bytes() {
+    for transport in ["raw", "reliable"] {
+        let bytes = |bandwidth| {
+            let network = format!("transport: {transport}, bandwidth: {bandwidth}");
+            assignment("", &network, 1).bytes
+        };
+        let slow = bytes("20kB/s");
+        let fast = bytes("1GB/s");
+        assert!(
+            slow < fast + fast / 10,
+            "{transport}: {slow} against {fast}"
+        );
+    }
+}
+
+#[test]
+fn lost_and_repeated_differences_do_not_change_the_outcome() {
+    let faultless = assignment("", "", 0);
+    for network in [
+        "transport: raw, loss: 0.02",
+        "transport: raw, duplication: 0.3",
+        "transport: reliable, loss: 0.2",
+    ] {
+        let outcome = assignment("", network, 0);
+        assert_eq!(outcome.stitching(), faultless.stitching(), "{network}");
+    }
+}
+
+#[test]
+fn a_very_large_container_holds_gossip_back_unless_told_otherwise() {
+    let warnings = |nodes: u32, parameters: &str| {
+        let text = format!(
+            "version: 1
+name: large
+container: {{generate: {{topology: ring, nodes: {nodes}}}, attributes: {{type: {{constant: host}}}}}}
+request: {{nodes: {{t: {{type: task}}}}}}
+mapping: {{task: host}}
+bidding: {{strategy: {{coalition: {{{parameters}}}}}}}
+"
+        );
+        let plan = plan_of_text("large", &text);
+        strategies::coalition(&plan.instance, &plan.bidding).warnings()
+    };
+    assert!(warnings(100_000, "")[0].contains("`hold_back` is 24"));
+    assert!(warnings(100_000, "hold_back: 0").is_empty());
+    assert!(warnings(1_000, "").is_empty());
+}
