@@ -168,10 +168,9 @@ impl From<JournalError> for Failure {
 /// A name that cannot be used is wrong input; the system refused everything else.
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
-        match error.downcast::<RuntimeError>() {
-            Ok(error) => error.into(),
-            Err(error) if error.kind() == io::ErrorKind::InvalidInput => Self::input(error),
-            Err(error) => Self::system(error),
+        match error.kind() {
+            io::ErrorKind::InvalidInput => Self::input(error),
+            _ => Self::system(error),
         }
     }
 }
@@ -196,7 +195,8 @@ impl From<RunError> for Failure {
     fn from(error: RunError) -> Self {
         match error {
             RunError::Input(diagnostics) => Self::Diagnostics(diagnostics),
-            RunError::System(error) => error.into(),
+            RunError::Runtime(error) => error.into(),
+            RunError::SeedTooLarge => Self::input(error),
         }
     }
 }

@@ -76,7 +76,7 @@ fn record(rerun: &Rerun, seed: u64) -> Result<Recording, Refusal> {
     };
     let saved = recorder
         .run(&plan, seed, &Arc::new(Judge::new(&plan)))
-        .and_then(|finished| finished.save(&plan, seed))
+        .and_then(|finished| Ok(finished.save(&plan, seed)?))
         .map_err(Refusal::invalid)?;
     Facets::default()
         .read(&saved.folder)

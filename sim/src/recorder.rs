@@ -122,9 +122,13 @@ impl<'a> Recorder<'a> {
     /// replaces it.
     ///
     /// # Errors
-    /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system
-    /// refused.
-    pub fn run(self, plan: &Plan, seed: u64, judge: &Arc<Judge>) -> io::Result<FinishedRun> {
+    /// If the plan cannot be run, an agent fails, or the system refuses a file.
+    pub fn run(
+        self,
+        plan: &Plan,
+        seed: u64,
+        judge: &Arc<Judge>,
+    ) -> Result<FinishedRun, RuntimeError> {
         let name = self
             .schedule
             .as_ref()
@@ -214,7 +218,7 @@ fn disruptions(schedule: &Replay, plan: &Plan) -> Vec<Disruption> {
 
 /// If several processes simulate the run, waits until all have come to its end. So none leaves a
 /// folder if another is lost. Also compares what they have found, unless the run was interrupted.
-fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> {
+fn end_together(control: &Control, found: Option<&dyn Debug>) -> Result<(), RuntimeError> {
     let Some(peers) = control.peers() else {
         return Ok(());
     };
@@ -231,7 +235,7 @@ fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> 
         "this process and process {number} have come to different results, which is a bug: {own} \
          and {other}"
     );
-    Err(io::Error::other(message))
+    Err(io::Error::other(message).into())
 }
 
 impl FinishedRun {
@@ -317,14 +321,14 @@ fn strategy_of_request<'r>(registry: &'r Registry, plan: &Plan) -> Option<&'r St
 /// check them by default.
 ///
 /// # Errors
-/// [`io::ErrorKind::InvalidInput`] if the plan cannot be run.
+/// If the plan cannot be run, or an agent fails.
 pub fn run_unrecorded(
     registry: &Registry,
     plan: &Plan,
     seed: u64,
     judge: &Judge,
     control: &Control,
-) -> io::Result<Summary> {
+) -> Result<Summary, RuntimeError> {
     let run = registry.resolve(plan, seed)?;
     let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
     let spec = strategy_of_request(registry, plan);

@@ -38,9 +38,9 @@ pub enum RuntimeError {
         /// The payload of the panic, if it is a string.
         message: String,
     },
-    /// The observer could not record an event.
+    /// An observer has failed, or the files that it records into cannot be written.
     #[error(transparent)]
-    Observer(io::Error),
+    Observer(#[from] io::Error),
     /// The operating system refused a thread or an event loop for a live run.
     #[error("cannot start the live runtime: {0}")]
     Spawn(io::Error),

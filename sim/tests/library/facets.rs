@@ -216,7 +216,8 @@ fn a_sweep_varies_its_key_and_has_a_column_for_its_metric() {
     let study = read_study(&folder.join("study.yaml")).unwrap();
     let registry = registry();
     let runner = Runner::new(study, "vary", &registry, None).unwrap();
-    let runs = (0..2).map(|run| runner.run(run, &Control::default()).map(Option::unwrap));
+    let run = |run| runner.run(run, &Control::default()).unwrap().unwrap();
+    let runs = (0..2).map(run).map(Ok::<_, std::io::Error>);
     let results =
         experiment::Results::of(&runner.study, runs, StudySummary::default(), Some(folder));
     let results = results.unwrap();

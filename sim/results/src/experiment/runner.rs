@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
-use std::{fs, io};
+use std::fs;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_facets::Registry;
@@ -54,7 +54,10 @@ pub enum RunError {
     Input(#[from] Diagnostics),
     /// The run could not be carried out.
     #[error(transparent)]
-    System(#[from] io::Error),
+    Runtime(#[from] RuntimeError),
+    /// The seed of the run would be too large.
+    #[error("a seed exceeds 64 bits")]
+    SeedTooLarge,
 }
 
 /// A study and its scenarios, ready for any run.
@@ -517,7 +520,7 @@ impl<'a> Runner<'a> {
         })?;
         let plan = &task.plan;
         let solver = task.solver.as_ref();
-        let too_large = || io::Error::new(io::ErrorKind::InvalidInput, "a seed exceeds 64 bits");
+        let too_large = || RunError::SeedTooLarge;
         let seed = plan
             .run
             .seed
@@ -636,7 +639,7 @@ impl<'a> Runner<'a> {
         &self,
         conflict: Limits,
         shown: usize,
-    ) -> io::Result<Option<(ProblemSummary, Option<GraphRecord>)>> {
+    ) -> Result<Option<(ProblemSummary, Option<GraphRecord>)>, RuntimeError> {
         let plan = &self.first;
         if self.exact.is_none() || plan.jobs().is_some() || self.study.all_problems() > 1 {
             return Ok(None);
@@ -700,11 +703,11 @@ impl<'a> Runner<'a> {
 
 /// The problem with which a run ends. Events may change it, and some changes depend on the seed.
 /// Container nodes and links that are lost for good are no part of it. Fails if no node is left.
-fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
+fn final_problem(plan: &Plan, seed: u64) -> Result<Arc<Instance>, RuntimeError> {
     if plan.faults.is_empty() {
         Ok(plan.instance.undivided())
     } else {
-        let run = huddle_problem::run::Run::new(plan, seed).map_err(RuntimeError::Faults)?;
+        let run = huddle_problem::run::Run::new(plan, seed)?;
         Ok(run.timeline().final_problem().undivided())
     }
 }
@@ -802,20 +805,18 @@ fn timed(solve: impl FnOnce() -> Solved) -> (Solved, f64) {
 /// Runs a plan once. Returns the contents of its `summary.json`.
 ///
 /// # Errors
-/// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system refused.
+/// If the plan cannot be run, or an agent fails.
 pub fn summary(
     registry: &Registry,
     plan: &Plan,
     seed: u64,
     judge: &Judge,
     control: &Control,
-) -> io::Result<Json> {
+) -> Result<Json, RuntimeError> {
     let started = Instant::now();
     let outcome = registry.run(plan, seed, None, control)?;
     let measured = Measured::of(started.elapsed(), outcome.messages);
-    Ok(serde_json::to_value(summarise_by(
-        judge, plan, seed, &outcome, measured,
-    ))?)
+    Ok(json!(summarise_by(judge, plan, seed, &outcome, measured)))
 }
 
 /// What a solver found, with the keys of `summary.json`.
