@@ -29,6 +29,7 @@ from huddle.command import (
     yaml,
 )
 from huddle.errors import ScenarioWarning
+from huddle.matrix import write_scores
 from huddle.relocation import Relocation, with_imports
 from huddle.run import Run
 
@@ -74,6 +75,7 @@ class Scenario:
         conditions: Iterable[Condition] = (),
         *,
         name: str = "scenario",
+        scores: Any = None,
         **sections: Any,
     ):
         """Makes a scenario from graphs.
@@ -90,6 +92,9 @@ class Scenario:
         in each direction. An infinite cost forbids a pair: `-inf` in `scores` (under a formula for `credits`,
         such as `-base`, also `inf`), or `inf` in a table of demands.
         A scenario with a `workload` has no request.
+        `scores` is a matrix with a row for each container node and a column for each request node: a data
+        frame with their names, or an array in their order. `nan` and `-inf` forbid a pair. Without a
+        `request`, the columns are the request nodes, and every container node can take them.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
         takes its own type.
         `sections` are the other keys of a scenario, such as `network={"loss": 0.1}`: see
@@ -126,17 +131,24 @@ class Scenario:
                 "request", _without_gaps(request if _is_section(request) else {"nodes": request})
             )
             self._requests = _keys(wanted)
+        folder = Folder()
+        if scores is not None:
+            table = folder.path / "scores.csv"
+            columns = write_scores(table, scores, list(self._requests.values()), "credits" in sections)
+            self._requests = self._requests or {str(column): column for column in columns}
+            wanted = {**(wanted or {}), "scores": table}
         nodes = chain(self._nodes.values(), self._requests.values())
         self._names = {node: str(node) for node in nodes if not _is_plain(node)}
         rest: dict[str, Any] = {}
         if request is not None:
             types = (node.get("type") for node in wanted.get("nodes", {}).values())
             rest.update(request=wanted, mapping={kind: kind for kind in types if kind is not None})
+        elif scores is not None:
+            rest.update(request=wanted, mapping={"task": _types(offered)})
         if mapping is not None:
             rest["mapping"] = mapping
         if conditions:
             rest["conditions"] = list(conditions)
-        folder = Folder()
         if isinstance(workload := sections.get("workload"), Mapping) and "graphs" in workload:
             graphs = [self._named(data) for data in _node_link_data(workload, resources)]
             stream = folder.path / "requests.jsonl"
@@ -373,6 +385,13 @@ def _keys(graph: Any) -> dict[str, Hashable]:
     return {str(node): node for node in nodes} if isinstance(nodes, Mapping) else {}
 
 
+def _types(container: Any) -> list[Any]:
+    """The types that the section `container` names: on its nodes, or as a constant attribute."""
+    types = [node.get("type") for node in container.get("nodes", {}).values()]
+    types.append(container.get("attributes", {}).get("type", {}).get("constant"))
+    return [kind for kind in dict.fromkeys(types) if kind is not None]
+
+
 def _with_bans(value: Any, field: str, has_formula: bool) -> Any:
     """The value of a field, with each infinite cost as a scenario forbids a pair."""
     if isinstance(value, list) and field.endswith("events"):
@@ -431,7 +450,7 @@ def where(node: str, attribute: str, **test: Any) -> Condition:
 
 
 _FILES = re.compile(
-    r"(container|request)\.file|credits\.learned|"
+    r"(container|request)\.file|request\.scores|credits\.learned|"
     r"workload\.file|\w+\.[^.]+\.(workload|trace)\.file"
 )
 
@@ -489,7 +508,7 @@ def _is_section(request: object) -> bool:
     # A request node that is called `nodes` has a type, which is no mapping.
     nodes = request.get("nodes")
     has_nodes = isinstance(nodes, Mapping) and all(isinstance(one, Mapping) for one in nodes.values())
-    return has_nodes or isinstance(request.get("file"), (str, Path))
+    return has_nodes or any(isinstance(request.get(key), (str, Path)) for key in ("file", "scores"))
 
 
 def _node_link_data(workload: Mapping[str, Any], resources: Collection[str]) -> list[dict[str, Any]]:

@@ -25,6 +25,7 @@ mod elements;
 mod gml;
 mod graphml;
 pub(super) mod literal;
+pub(super) mod matrix;
 mod node_link;
 pub(super) mod position;
 pub mod scanner;

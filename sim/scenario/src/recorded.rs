@@ -173,6 +173,7 @@ fn file_names<'n>(node: &'n mut Node, section: &str) -> Vec<&'n mut String> {
                 let is_file = matches!(
                     (section, key.text.as_str()),
                     ("container" | "request" | "workload" | "trace", "file")
+                        | ("request", "scores")
                         | ("credits", "learned")
                 );
                 if !is_file {

@@ -3,6 +3,7 @@
 
 pub mod attributes;
 pub mod file;
+mod scores;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -49,6 +50,10 @@ pub const REQUEST: Form = declare! {
         "format" = Word(Format::NAMES),
         /// the keys of node-link JSON, if the file does not use those of networkx
         "keys" = Keys::FORM.such_as(&["{id: name}"]),
+        /// a CSV table of scores, relative to the scenario: a row for each container node, a column
+        /// for each request node, and an empty cell for a forbidden pair. Without `nodes` or
+        /// `file`, its columns are the request nodes
+        "scores" = Text.such_as(&["values.csv"]),
         /// node attributes, sampled or listed; each replica gets its own value
         "attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{x: {uniform: [0, 100]}, cpu: {uniform_int: [1, 4]}}"]),
@@ -58,7 +63,8 @@ pub const REQUEST: Form = declare! {
         /// left out of a complete one
         "together" = Boolean.or("false"),
     }
-    One(&["nodes", "file"]);
+    Some(&["nodes", "file", "scores"]);
+    Without("nodes", &["file"]);
     With("edges", &["nodes"]);
     With("format", &["file"]);
     With("keys", &["file"]);
@@ -247,6 +253,14 @@ pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
             };
             graph.refuse_duplicate_keys();
             graph
+        }
+        None if !at.has("nodes") => {
+            imported = scores::nodes(at)?;
+            Cursor {
+                node: &imported,
+                form: REQUEST,
+                ..at.get("scores")?
+            }
         }
         None => *at,
     };

@@ -107,7 +107,7 @@ fn refuse_nested(at: &Cursor, node: &Section) {
 }
 
 /// Gives the nodes that are requested what the `attributes` of the section at `at` sample or list,
-/// and the demands that follow from their attributes.
+/// the scores of its table, and the demands that follow from their attributes.
 ///
 /// A node's value depends on its position among all nodes, requested now or not. So it stays the
 /// same when an event changes the request.
@@ -117,6 +117,9 @@ pub fn complete(at: &Cursor, nodes: &mut [RequestNode]) -> Option<()> {
             lay_all(overlays, nodes, seed(at));
             Some(())
         })?;
+    }
+    if let Some(table) = at.get("scores") {
+        super::scores::apply(&table, nodes)?;
     }
     for node in nodes {
         derive_demands(at, node);

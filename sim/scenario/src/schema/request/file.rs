@@ -135,7 +135,8 @@ fn give_types(at: &Cursor, file: &Cursor, graph: &mut ContainerBuilder) -> Optio
     }
 }
 
-fn locate(node: &mut Node, mark: Mark) {
+/// Makes diagnostics on any part of a node point at one place.
+pub(super) fn locate(node: &mut Node, mark: Mark) {
     node.mark = mark;
     match &mut node.content {
         Content::List(items) => {

@@ -1,0 +1,45 @@
+"""Scores as an array or a data frame."""
+
+import math
+import pickle
+
+import networkx as nx
+import numpy as np
+import pandas as pd
+import pytest
+
+import huddle
+
+
+def workers(*names):
+    graph = nx.path_graph(names)
+    nx.set_node_attributes(graph, "worker", "type")
+    return graph
+
+
+def test_an_array_has_a_row_for_each_container_node_and_numbered_columns():
+    scores = np.array([[10, 9, np.nan], [9, 1, -np.inf], [np.nan, np.nan, np.nan]])
+    scenario = huddle.Scenario(workers("A", "B", "C"), scores=scores, capacity=1)
+    assert scenario.run(strategy="prices").stitching == {0: "B", 1: "A"}
+    assert pickle.loads(pickle.dumps(scenario)).run().stitching == {0: "B", 1: "A"}
+
+
+def test_a_data_frame_is_matched_by_its_names():
+    scores = pd.DataFrame({"y, or z": [1, 9], "x": [9, None]}, index=["B", "A"], dtype="Int64")
+    request = {"x": {"type": "worker"}, "y, or z": {"type": "worker"}}
+    run = huddle.Scenario(workers("A", "B"), request, scores=scores).run()
+    assert run.stitching == {"x": "B", "y, or z": "A"}
+
+
+@pytest.mark.parametrize(
+    ("scores", "error", "message"),
+    [
+        (np.ones(2), TypeError, "rows and columns"),
+        (np.ones((3, 1)), huddle.ScenarioError, "3 rows for 2 container nodes"),
+        (np.ones((2, 2)), ValueError, "2 columns for 1 request nodes"),
+        ([[1], [math.inf]], ValueError, "scores are gains"),
+    ],
+)
+def test_a_matrix_that_does_not_fit_is_refused(scores, error, message):
+    with pytest.raises(error, match=message):
+        huddle.Scenario(workers("A", "B"), {"x": {"type": "worker"}}, scores=scores)
