@@ -5,6 +5,7 @@ pub mod classic;
 pub mod coalition;
 mod common;
 mod links;
+pub mod prices;
 pub mod q_routing;
 
 use huddle_model::{CompositionCondition, Tender};
@@ -14,6 +15,7 @@ pub use huddle_protocol::strategy::{Decision, Footprint, Hints, Inspect, Strateg
 pub use cbba::Cbba;
 pub use classic::{Classic, ClassicSync};
 pub use coalition::Coalition;
+pub use prices::Prices;
 pub use q_routing::QRouting;
 
 /// Names the compositions that a strategy does not know, in a sentence; `None` if it knows all.

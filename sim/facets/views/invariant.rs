@@ -70,7 +70,7 @@ pub fn not_checked(spec: &StrategySpec, reason: &'static str) -> Vec<InvariantSu
 pub struct Invariants {
     /// The problem at the end, for its names.
     problem: Arc<Instance>,
-    /// The problem at the start, and after each change.
+    /// The problem at the start, and after each change, with the bids as its credits.
     problems: Vec<Arc<Instance>>,
     /// The nodes that must agree at the end, if the strategy guarantees that.
     must_agree: Option<Components>,
@@ -109,12 +109,14 @@ impl Invariants {
         );
         let fingerprints = vec![None; container.len()];
         let is_exposed = plan.has_unrepaired_faults();
+        let problems = match &faults {
+            Some(faults) => faults.problems(),
+            None => std::slice::from_ref(&plan.instance),
+        };
+        let bid = plan.bidding.bid.as_ref();
         Self {
             problem,
-            problems: match faults {
-                Some(faults) => faults.problems().to_vec(),
-                None => vec![Arc::clone(&plan.instance)],
-            },
+            problems: problems.iter().map(|it| it.as_bid(bid)).collect(),
             must_agree: (spec.one_outcome && !is_exposed).then_some(judged),
             fingerprints,
             ..Self::default()

@@ -1,8 +1,8 @@
 //! The settings of the bidding, which all nodes of a run share.
 
-use crate::ContainerId;
 use crate::parameter::Parameters;
 use crate::time::{Distribution, MILLISECOND, Nanos};
+use crate::{ContainerId, Expression};
 
 /// How nodes bid.
 #[derive(Clone, Debug)]
@@ -17,6 +17,13 @@ pub struct Bidding {
     pub gossip_interval: Nanos,
     /// Which nodes start on their own, and when.
     pub start: Start,
+    /// A formula for what nodes act on in place of their credits: see [`Tender::bid`](crate::Tender::bid).
+    pub bid: Option<Expression>,
+    /// What nodes pay for what they hold.
+    pub payment: Payment,
+    /// A long time for news to reach a neighbour. It is derived from the network before a run, for
+    /// the strategies that wait for silence.
+    pub hop_time: Nanos,
 }
 
 impl Bidding {
@@ -37,7 +44,25 @@ impl Default for Bidding {
             auction: Auction::English,
             gossip_interval: 5 * MILLISECOND,
             start: Start::default(),
+            bid: None,
+            payment: Payment::None,
+            hop_time: 10 * MILLISECOND,
         }
+    }
+}
+
+named! {
+    /// What a node pays for the request nodes that it holds.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    pub enum Payment {
+        /// Nothing.
+        None = "none",
+        /// Its bids.
+        FirstPrice = "first_price",
+        /// What the others lose because it takes part, after Vickrey, Clarke and Groves.
+        Vcg = "vcg",
+        /// The last prices that it has set.
+        Price = "price",
     }
 }
 

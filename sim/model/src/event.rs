@@ -18,8 +18,11 @@
 //!
 //! Pairs and options of observers are observers, too.
 
+mod value_name;
+
 use serde::{Deserialize, Serialize};
 
+pub use self::value_name::ValueName;
 use crate::time::Nanos;
 use crate::{ContainerId, Credits, RequestId};
 
@@ -122,6 +125,28 @@ pub enum EventKind {
     StateChanged {
         /// Fingerprint of the new state.
         fingerprint: u64,
+    },
+    /// The node set the price of a request node. It goes to `prices.csv`.
+    Price {
+        /// The request node.
+        request: RequestId,
+        /// What its holder would pay.
+        price: Credits,
+        /// Whether the node holds it at that price. If not, it is on offer.
+        is_held: bool,
+        /// Nodes set prices at the same time, and not all of them come to count. Of two prices with
+        /// versions, that with the higher version counts, then the higher one, and then that of the
+        /// later node. With 0, the price has no version, and always counts. It has 36 bits at most.
+        version: u64,
+    },
+    /// The node recorded a value of its own for a request node. It gets a column in `prices.csv`.
+    Value {
+        /// The request node.
+        request: RequestId,
+        /// The name of the column.
+        name: ValueName,
+        /// The value.
+        value: f64,
     },
 }
 
@@ -247,6 +272,8 @@ impl EventKind {
             Self::Stopped => "stopped",
             Self::Restarted { .. } => "restarted",
             Self::StateChanged { .. } => "state_changed",
+            Self::Price { .. } => "price",
+            Self::Value { .. } => "value",
         }
     }
 

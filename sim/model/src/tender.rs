@@ -17,6 +17,9 @@ pub struct Tender {
     pub conditions: Vec<Condition>,
     /// An expression that replaces the base credits.
     pub credits: Option<Expression>,
+    /// An expression that replaces the credits in turn, and reads them as `credits`. Only the tender
+    /// that nodes act on has one, and not that by which a run is judged.
+    pub bid: Option<Expression>,
     /// What container nodes have a limited amount of.
     pub resources: Vec<Resource>,
     /// The number of request nodes that a container node may hold.
@@ -54,6 +57,9 @@ pub enum NoBid {
 }
 
 impl Tender {
+    /// The name by which [`bid`](Self::bid) reads the credits.
+    pub const CREDITS: &str = "credits";
+
     /// The attribute conditions with their positions in [`Tender::conditions`].
     pub fn attribute_conditions(&self) -> impl Iterator<Item = (usize, &AttributeCondition)> {
         self.conditions
@@ -146,7 +152,15 @@ impl Tender {
                     wanted.variable(name, node.attributes, &self.resources, &demand)
                 })
             });
-            Credits::from_f64(credits.ok_or(NoBid::MissingInExpression)?).ok_or(NoBid::OutOfRange)
+            let mut credits = credits.ok_or(NoBid::MissingInExpression)?;
+            if let Some(formula) = &self.bid {
+                let bid = formula.evaluate_with(base, |name| match name {
+                    Self::CREDITS => Some(credits),
+                    _ => wanted.variable(name, node.attributes, &self.resources, &demand),
+                });
+                credits = bid.ok_or(NoBid::MissingInExpression)?;
+            }
+            Credits::from_f64(credits).ok_or(NoBid::OutOfRange)
         }
     }
 

@@ -28,7 +28,7 @@ use crate::workload::Workload;
 use faults::{Faults, Impairment};
 
 pub use expect::*;
-pub use huddle_model::bidding::{Auction, Bidding, Start};
+pub use huddle_model::bidding::{Auction, Bidding, Payment, Start};
 pub use huddle_model::parameter::Parameters;
 pub use huddle_model::time::{Distribution, MILLISECOND, Nanos, SECOND};
 
@@ -107,6 +107,14 @@ impl Plan {
     /// What a log or a table calls each job of a run; empty if that is not known.
     pub fn job_ids(&self) -> &[Box<str>] {
         self.workload().map_or(&[], |workload| &workload.ids)
+    }
+
+    /// Lets the run of a request take any time, unless somebody has chosen its time limit.
+    pub fn lift_default_time_limit(&mut self) {
+        let default = self.faults.end().saturating_add(Limits::default().time);
+        if !self.run.is_time_given && self.run.until.time == default {
+            self.run.until.time = MAX_RUN_TIME;
+        }
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
@@ -363,6 +371,8 @@ pub struct RunSettings {
     pub threads: u32,
     /// When to stop a run.
     pub until: Limits,
+    /// Whether the scenario itself sets the time limit.
+    pub is_time_given: bool,
 }
 
 impl Default for RunSettings {
@@ -373,6 +383,7 @@ impl Default for RunSettings {
             repeat: 1,
             threads: 1,
             until: Limits::default(),
+            is_time_given: false,
         }
     }
 }

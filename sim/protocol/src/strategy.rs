@@ -22,7 +22,7 @@ pub struct Decision {
     /// The node's view. It may be incomplete.
     pub stitching: Stitching,
     /// How much better the best stitching of the bids that the node knows can be at most. It is 0
-    /// if a search has proven this one optimal, and `None` if there was no search.
+    /// if a search has proven this one optimal, and `None` if nothing is known.
     pub gap: Option<Gap>,
     /// Search steps taken. Runtimes look at views less often where decisions are expensive.
     pub steps: u64,
@@ -38,9 +38,10 @@ impl Decision {
         }
     }
 
-    /// Whether a search used up its budget, so that the stitching may not be the best.
+    /// Whether a search used up its budget, so that the stitching may not be the best. An auction
+    /// has a gap without any search.
     pub fn is_budget_exhausted(&self) -> bool {
-        self.gap.is_some_and(|gap| gap != Gap::default())
+        self.steps > 0 && self.gap.is_some_and(|gap| gap != Gap::default())
     }
 }
 

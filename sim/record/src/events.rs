@@ -124,6 +124,13 @@ impl EventLog {
 
 impl Observer for EventLog {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
+        if matches!(
+            event.kind,
+            EventKind::Price { .. } | EventKind::Value { .. }
+        ) {
+            // They have a table of their own.
+            return Ok(());
+        }
         self.writer
             .push(*event)
             .map_err(|error| located("write", &self.path, error))

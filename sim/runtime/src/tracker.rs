@@ -60,6 +60,10 @@ const PASSING_STEPS: u64 = 20_000_000;
 const STEPS_PER_MESSAGE: u64 = 100;
 const STEPS_PER_DISRUPTION: u64 = 5_000_000;
 
+/// Whenever new views with so many request nodes together have been judged, samples become rarer.
+/// In an auction, every bid gives each node a new view.
+const JUDGED_PER_INTERVAL: usize = 2_000_000;
+
 /// If more nodes are judged, only some are watched.
 const MAX_WATCHED: usize = 16_384;
 
@@ -155,6 +159,8 @@ pub struct ViewTracker {
     decisions: FxHashMap<u64, Arc<Decision>>,
     /// The search steps of all decisions so far.
     steps: u64,
+    /// The request nodes of all new views since the interval last grew.
+    judged_in_interval: usize,
     /// How often a node has gone or come back.
     faults_seen: usize,
     holders: Holders,
@@ -216,6 +222,7 @@ impl ViewTracker {
             has_news: false,
             decisions: FxHashMap::default(),
             steps: 0,
+            judged_in_interval: 0,
             faults_seen: 0,
             holders: Holders::new(instance.request.len()),
             samples: Samples::new(container.len()),
@@ -541,6 +548,7 @@ impl ViewTracker {
                 }
                 let decision = decide(&states[position..])?;
                 spent += decision.steps;
+                self.judged_in_interval += decision.stitching.entries().len();
                 self.decisions.insert(fingerprint, Arc::new(decision));
             }
             let decision = Arc::clone(&self.decisions[&fingerprint]);
@@ -557,7 +565,9 @@ impl ViewTracker {
         }
         self.log.end_sample(at);
         self.steps += spent;
-        if self.has_changes() || (spent > 0 && self.steps > self.budget()) {
+        let is_over_budget = spent > 0 && self.steps > self.budget();
+        if self.has_changes() || is_over_budget || self.judged_in_interval > JUDGED_PER_INTERVAL {
+            self.judged_in_interval = 0;
             // One decision may take many times the steps of a sample.
             let factor = if spent > 4 * SAMPLE_STEPS { 4 } else { 2 };
             self.samples.interval = (self.samples.interval * factor).max(GRID);

@@ -167,6 +167,7 @@ section! {
         threads = Integer(1, 1_024).or("1"),
         /// limits for a run that does not become quiescent
         until = Limits::FORM,
+        ..RunSettings::default()
     }
 }
 
@@ -174,7 +175,8 @@ section! {
     /// Limits that stop a run.
     Limits("run.until") {
         /// simulated time; in the live runtime wall-clock time. The default counts from the last
-        /// of the `events`, and applies to requests; jobs run until they are done
+        /// of the `events`, and applies to requests; jobs, and the strategy `prices`, run until
+        /// they are done
         time = Duration.or("60s"),
         /// the maximum number of delivered messages, apart from heartbeats; a run also ends if as
         /// many are lost or still on their way
@@ -251,6 +253,7 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
     } else {
         Arc::make_mut(&mut plan.instance).find_places();
         out_of_range::check_request(&scenario, &plan.instance, &plan.faults);
+        out_of_range::check_bids(&scenario, &plan);
         pairs::check(&scenario, &plan.instance);
     }
     context.is_empty().then_some(plan)
@@ -279,7 +282,8 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
             event::read(at, names.as_ref().map(|_| problem.clone()))
         })
         .unwrap_or_default();
-    if time_limit(&at).is_none() {
+    plan.run.is_time_given = time_limit(&at).is_some();
+    if !plan.run.is_time_given {
         let limit = faults.end().saturating_add(plan.run.until.time);
         plan.run.until.time = limit.min(MAX_RUN_TIME);
     }
@@ -309,7 +313,7 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
         "request",
         request::NODE.form,
         request.nodes.iter().chain(later),
-        credits.as_ref(),
+        credits.iter().chain(bidding.iter().flat_map(|it| &it.bid)),
     );
     let container = Container::default();
     let resources = at.resources.unwrap_or_default().to_vec();
@@ -319,6 +323,7 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
             request,
             conditions,
             credits,
+            bid: None,
             resources,
             capacity,
             validators,

@@ -1,9 +1,9 @@
 //! The list of the strategies that come with Huddle.
 
 use huddle_agent::contract_net::ContractNet;
-use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
+use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, Prices, QRouting};
 
-use crate::{Registry, central, contract_net, requests};
+use crate::{Registry, central, contract_net, prices, requests};
 
 impl Default for Registry {
     /// The strategies that come with Huddle, and no extensions.
@@ -14,6 +14,8 @@ impl Default for Registry {
         registry.register(Classic::spec(), requests::classic);
         registry.register(ClassicSync::spec(), requests::classic_sync);
         registry.describe(&ClassicSync::spec().name, requests::Walk);
+        registry.register(Prices::spec(), prices::prices);
+        registry.describe(Prices::NAME, prices::Market);
         registry.register(QRouting::spec(), requests::q_routing);
         registry.describe(QRouting::NAME, requests::Routing);
 

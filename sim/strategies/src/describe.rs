@@ -27,6 +27,11 @@ pub trait Describe: Send + Sync {
         Ok(())
     }
 
+    /// Fills in the settings of a plan that depend on the protocol, before it is run.
+    fn complete(&self, plan: &mut Plan) {
+        let _ = plan;
+    }
+
     /// Its characteristics in a run that it supports.
     fn characteristics(&self, run: &Run) -> Characteristics {
         let _ = run;

@@ -10,6 +10,7 @@ mod central;
 pub mod contract_net;
 mod describe;
 mod extension;
+pub mod prices;
 mod registry;
 pub mod requests;
 mod support;

@@ -75,14 +75,16 @@ impl Registry {
     }
 
     /// Adds a strategy for requests under the name in its spec, or replaces the one of that name.
-    /// `make` builds it for a problem; its parameters have been checked against the spec.
+    /// `make` builds it for a problem; its parameters have been checked against the spec. With
+    /// `bidding.bid`, the credits of that problem are the bids.
     pub fn register<S: Inspect>(
         &mut self,
         spec: StrategySpec,
         make: impl Fn(&Arc<Instance>, &Bidding) -> S + Send + Sync + 'static,
     ) {
-        let make: Make =
-            Box::new(move |instance, bidding| AnyStrategy::new(make(instance, bidding)));
+        let make: Make = Box::new(move |instance, bidding| {
+            AnyStrategy::new(make(&instance.as_bid(bidding.bid.as_ref()), bidding))
+        });
         self.for_requests.insert(
             spec.name.clone(),
             ForRequests {
@@ -136,7 +138,8 @@ impl Registry {
         let name = spec.name.clone();
         self.register(spec, make);
         let fast_path: FastPath = Box::new(move |run, clients, observer, control| {
-            let strategy = make(&run.plan.instance, &run.plan.bidding);
+            let bidding = &run.plan.bidding;
+            let strategy = make(&run.plan.instance.as_bid(bidding.bid.as_ref()), bidding);
             let outcome = virtual_time::run_resolved(&strategy, run, observer, control)?;
             Ok((outcome, clients))
         });
@@ -196,6 +199,7 @@ impl Registry {
         self.can_run(plan)?;
         let mut run = Run::new(plan, seed)?;
         if let Some(description) = self.description(plan) {
+            description.complete(&mut run.plan);
             run.protocol = description.characteristics(&run);
         }
         if plan.jobs().is_none()

@@ -24,8 +24,9 @@ use crate::support::faulty::{case, more_events};
 use crate::support::{Dice, copy_nodes, from_environment, outcome_of_seed, plan_of_text};
 
 /// All strategies that send messages. Plain `central` is an oracle.
-const FOR_REQUESTS: [&str; 6] = [
+const FOR_REQUESTS: [&str; 7] = [
     "coalition",
+    "prices",
     "cbba",
     "classic",
     "classic_sync",
@@ -409,7 +410,7 @@ fn news_about_a_link_needs_a_messenger() {
 /// Views are in no event, so a node that decided by a table of all links would pass the test above.
 #[test]
 fn no_view_depends_on_a_link_before_a_message_can_have_come_from_it() {
-    try_all(&["coalition", "cbba"], |seed, strategy| {
+    try_all(&["coalition", "cbba", "prices"], |seed, strategy| {
         let (plans, ends) = plans_with_other_link(seed, strategy);
         let container = &plans[0].instance.container;
         let mut informed_at = vec![Nanos::MAX; container.len()];

@@ -422,11 +422,12 @@ fn writing_out_a_default_changes_nothing() {
 }
 
 /// Everything that decides how a plan runs. Whether a latency is given at all matters only to the
-/// live runtime.
+/// live runtime, and whether a time limit is only to `prices`.
 fn settings(plan: &Plan) -> String {
     let mut plan = plan.clone();
     plan.source = "".into();
     plan.network.injected = false;
+    plan.run.is_time_given = false;
     format!("{plan:?}")
 }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::{
-    Container, ContainerId, Credits, Demand, FreeCapacity, NoBid, Objective, RequestId,
+    Container, ContainerId, Credits, Demand, Expression, FreeCapacity, NoBid, Objective, RequestId,
     RequestNode, Stitching, Tender, Validator, WHOLE, find_places,
 };
 
@@ -76,6 +76,15 @@ impl Instance {
         if self.container.components().len() > 1 {
             let container = &mut Arc::make_mut(&mut problem).container;
             *container = std::mem::take(container).reduced_to(self.container.division().joined());
+        }
+        problem
+    }
+
+    /// The problem as its nodes present it, if they bid by this formula and not their credits.
+    pub fn as_bid(self: &Arc<Self>, bid: Option<&Expression>) -> Arc<Self> {
+        let mut problem = Arc::clone(self);
+        if bid.is_some() {
+            Arc::make_mut(&mut problem).bid = bid.cloned();
         }
         problem
     }

@@ -43,7 +43,9 @@ impl Instance {
             }
         }
         let can_be_out = |request: &RequestId| {
-            self.credits.is_some() || max[request.index()] > Credits::LIMIT.to_f64()
+            self.credits.is_some()
+                || self.bid.is_some()
+                || max[request.index()] > Credits::LIMIT.to_f64()
         };
         let of_request = |request: RequestId| {
             let credits = self.base_credits_for(request);

@@ -17,6 +17,12 @@ pub struct Epoch {
 }
 
 impl Epoch {
+    /// A number of 28 bits that rises with the epoch, in all but the very longest runs.
+    pub(super) fn rank(self) -> u64 {
+        const MAX: u32 = (1 << 14) - 1;
+        u64::from(self.problem.min(MAX) << 14 | self.number.min(MAX))
+    }
+
     /// The next epoch of the same problem.
     pub(super) fn next(self) -> Self {
         Self {

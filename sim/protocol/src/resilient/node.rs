@@ -395,12 +395,14 @@ impl<S: Protocol, E: Effects<Packet<S::Message>>> AgentStep<'_, S, E> {
         let ResilientAgent {
             inner,
             versions,
+            epoch,
             started,
             ..
         } = &mut *self.agent;
         let mut inside = InnerEffects {
             effects: &mut *self.effects,
             versions,
+            epoch: *epoch,
             has_started: *started,
             sent: Vec::new(),
             set: Vec::new(),
@@ -495,6 +497,7 @@ impl<S: Protocol, E: Effects<Packet<S::Message>>> AgentStep<'_, S, E> {
 struct InnerEffects<'a, M, E> {
     effects: &'a mut E,
     versions: &'a mut Versions,
+    epoch: Epoch,
     has_started: bool,
     sent: Vec<(usize, M)>,
     set: Vec<(Nanos, Timer)>,
@@ -530,6 +533,12 @@ impl<M: Clone, E: Effects<Packet<M>>> Effects<M> for InnerEffects<'_, M, E> {
         {
             *version += self.versions.base;
             self.versions.highest = self.versions.highest.max(*version);
+        }
+        if let EventKind::Price { version, .. } = &mut what
+            && *version > 0
+        {
+            // The prices of a new auction replace all earlier ones.
+            *version = version.saturating_add(self.epoch.rank() << 36);
         }
         // A new epoch is not a new start of the node.
         if !(self.has_started && matches!(what, EventKind::Started)) {

@@ -103,8 +103,9 @@ impl ViewTracker {
             }
         }
         // A bound is for the bids that a node holds. It says something about the problem only if
-        // these are all that matter.
-        let has_all_bids = !footprints.capped && !self.may_miss_bids;
+        // these are all that matter, and are the true credits.
+        let is_truthful = ended.run.plan.bidding.bid.is_none();
+        let has_all_bids = !footprints.capped && !self.may_miss_bids && is_truthful;
         let gap = if converged_at.is_some() && is_checked && has_all_bids {
             self.gap(&holdings, &components)
         } else {

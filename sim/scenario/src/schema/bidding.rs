@@ -6,12 +6,19 @@ use std::collections::BTreeMap;
 use huddle_problem::parameter::{
     MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds,
 };
-use huddle_problem::plan::{Auction, Bidding, Start};
+use huddle_problem::plan::{Auction, Bidding, Payment, Start};
 
 use super::lookup::{NODE_LIST, read_listed};
 use super::prelude::*;
-use super::{distribution, duration, resources};
+use super::{distribution, duration, formula, resources};
 use crate::format::words;
+
+words!(Payment {
+    None,
+    FirstPrice,
+    Vcg,
+    Price
+});
 
 section! {
     /// How nodes bid.
@@ -26,6 +33,12 @@ section! {
         /// their first message
         start = Any(&[Duration, Section(distribution::RANDOM), ContainerId::FORM, NODE_LIST])
             .or("0ms").such_as(&["A", "{uniform: [0ms, 200ms]}"]) => read_start,
+        /// a formula for what nodes act on instead of their true `credits`, over these and all
+        /// that the formula for them can read; welfare and the optimum keep to the true ones
+        bid = Any(&[Text, Number(-1e9, 1e9)]).such_as(&["credits * or(shading, 1)"]) => formula::read_bid,
+        /// what a node pays for what it holds: `first_price`: its bids; `vcg`: what the others lose
+        /// because it takes part; `price`: its final prices, under a strategy that sets any
+        payment = Payment::FORM.or("none"),
         ..Bidding::default()
     }
 }

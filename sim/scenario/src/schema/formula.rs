@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use huddle_problem::model::route::TASK_ATTRIBUTES;
-use huddle_problem::model::{Expression, RequestNode, Variable};
+use huddle_problem::model::{Expression, RequestNode, Tender, Variable};
 use indexmap::IndexMap;
 
 use super::comparable::{AS_A_NUMBER, looks_like_number};
@@ -15,6 +15,20 @@ pub fn read_credits(at: &Cursor) -> Option<Expression> {
     let formula = at.formula()?;
     for name in formula.attributes() {
         check_in_credits(at, name);
+    }
+    Some(formula)
+}
+
+/// Reads the formula for what nodes bid instead of their credits.
+pub fn read_bid(at: &Cursor) -> Option<Expression> {
+    if at.node.content.number().is_some() {
+        return Expression::parse(&at.number()?.to_string()).ok();
+    }
+    let formula = at.formula()?;
+    for name in formula.attributes() {
+        if name != Tender::CREDITS {
+            check_in_credits(at, name);
+        }
     }
     Some(formula)
 }
@@ -66,12 +80,12 @@ pub fn check_request_attributes<'n>(
     field: &str,
     keys: Form,
     nodes: impl Iterator<Item = &'n RequestNode>,
-    credits: Option<&'n Expression>,
+    formulas: impl IntoIterator<Item = &'n Expression>,
 ) {
     // Each attribute with the first node that has it, or the first on which it is a string.
     let mut present: IndexMap<&str, (&RequestNode, &Value)> = IndexMap::new();
     let mut in_formulas: BTreeSet<&str> =
-        credits.into_iter().flat_map(request_attributes).collect();
+        formulas.into_iter().flat_map(request_attributes).collect();
     for node in nodes {
         in_formulas.extend(node.demand.formulas().flat_map(request_attributes));
         for (name, value) in &node.attributes {

@@ -7,6 +7,7 @@ use huddle_problem::model::{
     Attributes, AttributesRef, Credits, Demand, Expression, Host, Instance, NoBid, RequestId,
     Tender, WHOLE,
 };
+use huddle_problem::plan::Plan;
 use huddle_problem::plan::faults::{ChurnKind, Fault, Faults};
 use huddle_problem::workload::{FREE, Kind, Rule, Workload};
 
@@ -18,13 +19,31 @@ const MAX_JOB_BIDS: usize = 2_000_000;
 
 /// Checks the bids on a request: at the start, and after each event. `at` is the scenario.
 pub fn check_request(at: &Cursor, instance: &Instance, faults: &Faults) {
-    let found = match first_of(instance) {
-        Some(pair) => Some(pair),
-        None => first_after_events(instance, faults).map(|pair| format!("{pair} after `events`")),
-    };
-    if let Some(pair) = found {
+    if let Some(pair) = first_ever(instance, faults) {
         refuse(at, &pair);
     }
+}
+
+/// The same for `bidding.bid`, if the credits themselves are in range.
+pub fn check_bids(at: &Cursor, plan: &Plan) {
+    if let Some(bidding) = at.get("bidding")
+        && let Some(formula) = bidding.get("bid")
+        && at.context.is_empty()
+        && let Some(pair) = first_ever(
+            &plan.instance.as_bid(plan.bidding.bid.as_ref()),
+            &plan.faults,
+        )
+    {
+        let limit = Credits::LIMIT;
+        let message = format!("the bid for {pair} is not finite, or beyond ±{limit}");
+        formula.refuse(message, "limit it with `min` and `max`");
+    }
+}
+
+fn first_ever(instance: &Instance, faults: &Faults) -> Option<String> {
+    first_of(instance).or_else(|| {
+        first_after_events(instance, faults).map(|pair| format!("{pair} after `events`"))
+    })
 }
 
 /// The first pair of a problem whose credits are out of range, in words.

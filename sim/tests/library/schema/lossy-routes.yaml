@@ -9,7 +9,7 @@ container:
 request: {nodes: {visit: {type: t, x: 3, y: 4}}}
 mapping: {t: robot}
 routes: {max_length: {attribute: battery}}
-bidding: {strategy: cbba}
+bidding: {strategy: cbba, bid: credits / 2, payment: first_price}
 network:
   burst: {enter: 0.1, leave: 0.5, loss: 0.9}
   transport: reliable

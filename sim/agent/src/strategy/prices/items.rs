@@ -1,0 +1,163 @@
+//! What is on sale: each request node, except that a hard `same` group is one item.
+
+use std::sync::Arc;
+
+use huddle_model::{
+    Composition, CompositionCondition, Credits, Enforce, Host, Necessity, RequestId, Tender,
+};
+use serde::{Deserialize, Serialize};
+
+use super::knapsack::{Knapsack, Load, Size};
+
+/// Whether a node can keep a composition by its own choice, whatever the others hold.
+pub fn is_local(condition: &CompositionCondition) -> bool {
+    let is_same = condition.composition == Composition::Same;
+    condition.enforce == Enforce::Hard && (is_same || limit_per_node(condition).is_some())
+}
+
+/// How many of its request nodes a composition allows on one container node.
+fn limit_per_node(condition: &CompositionCondition) -> Option<u32> {
+    match condition.composition {
+        Composition::Diff => Some(1),
+        Composition::AtMost {
+            attribute: None,
+            count,
+        } => Some(count),
+        _ => None,
+    }
+}
+
+/// An item on which a node can bid.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Candidate {
+    pub item: usize,
+    /// In millionths of a credit.
+    pub value: i64,
+}
+
+/// The items of a tender.
+#[derive(Debug)]
+pub struct Items {
+    pub tender: Arc<Tender>,
+    /// The request nodes of each item.
+    members: Vec<Vec<RequestId>>,
+    are_alike: bool,
+}
+
+impl Items {
+    pub fn new(tender: Arc<Tender>) -> Self {
+        let request = &tender.request;
+        // Each request node points to an earlier one of its group, or to itself.
+        let mut parents: Vec<usize> = (0..request.len()).collect();
+        for (_, condition) in tender.composition_conditions() {
+            if condition.composition == Composition::Same {
+                for pair in condition.nodes.windows(2) {
+                    let one = root(&mut parents, pair[0].index());
+                    let other = root(&mut parents, pair[1].index());
+                    parents[one.max(other)] = one.min(other);
+                }
+            }
+        }
+        let mut members = vec![Vec::new(); request.len()];
+        for id in request.requested() {
+            members[root(&mut parents, id.index())].push(id);
+        }
+        members.retain(|members| !members.is_empty());
+
+        let has_demands = request.nodes.iter().any(|node| !node.demand.is_zero());
+        Self {
+            are_alike: !has_demands && tender.composition_conditions().next().is_none(),
+            members,
+            tender,
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.members.len()
+    }
+
+    /// Whether each item takes one slot and nothing else.
+    pub fn are_alike(&self) -> bool {
+        self.are_alike
+    }
+
+    pub fn members(&self, item: usize) -> &[RequestId] {
+        &self.members[item]
+    }
+
+    /// The necessity of each request node of an item.
+    pub fn necessities(&self, item: usize) -> impl Iterator<Item = Necessity> {
+        let nodes = &self.tender.request.nodes;
+        self.members[item]
+            .iter()
+            .map(|it| nodes[it.index()].necessity)
+    }
+
+    /// The items on all of whose request nodes a node bids.
+    pub fn candidates(&self, host: Host) -> Vec<Candidate> {
+        let candidate = |item: usize| {
+            let members = self.members[item].iter();
+            let bids = members.map(|request| self.tender.base_credits(host, *request).ok());
+            let value = bids.sum::<Option<Credits>>()?.micros();
+            Some(Candidate { item, value })
+        };
+        (0..self.len()).filter_map(candidate).collect()
+    }
+
+    /// How many items a node may hold if they [are alike](Self::are_alike).
+    pub fn slots(&self, host: Host) -> usize {
+        let slots = self.tender.slots(host);
+        slots.map_or(self.len(), |slots| self.len().min(slots as usize))
+    }
+
+    /// What limits a node, and what these items take of it.
+    pub fn knapsack(&self, host: Host, candidates: &[Candidate]) -> Knapsack {
+        let tender = &self.tender;
+        let capacity = tender.capacity(host);
+        let mut limits: Vec<u64> = (0..capacity.resources())
+            .map(|it| capacity.amount(it))
+            .collect();
+        // By request node, the limits that compositions put on it.
+        let mut counted_in = vec![Vec::new(); tender.request.len()];
+        for (_, condition) in tender.composition_conditions() {
+            if let Some(count) = limit_per_node(condition) {
+                for request in &condition.nodes {
+                    counted_in[request.index()].push(limits.len());
+                }
+                limits.push(count.into());
+            }
+        }
+
+        let has_units = tender.resources.iter().any(|resource| resource.in_units);
+        let size = |candidate: &Candidate| {
+            let mut size = Size::default();
+            for request in &self.members[candidate.item] {
+                let demand = tender.demand_on(host, *request);
+                for (limit, &amount) in demand.iter().enumerate() {
+                    size.add(Load { limit, amount });
+                }
+                for &limit in &counted_in[request.index()] {
+                    size.add(Load { limit, amount: 1 });
+                }
+                if has_units {
+                    size.demands.push(demand);
+                }
+            }
+            size
+        };
+        Knapsack {
+            sizes: candidates.iter().map(size).collect(),
+            limits,
+            units: has_units.then_some(capacity),
+        }
+    }
+}
+
+/// The first request node of a group. The way there is halved for the next time.
+fn root(parents: &mut [usize], mut node: usize) -> usize {
+    while parents[node] != node {
+        parents[node] = parents[parents[node]];
+        node = parents[node];
+    }
+    node
+}

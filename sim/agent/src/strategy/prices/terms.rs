@@ -1,0 +1,169 @@
+//! The terms of an auction: what an operator announces before it begins.
+//!
+//! They are chosen from the bids of all nodes, but only from their orders of magnitude. So they say
+//! next to nothing about any one node. They stay right if nodes fail.
+
+use huddle_model::random::combine;
+use huddle_model::{Credits, Host, Necessity};
+use itertools::Itertools;
+
+use super::items::Items;
+use super::list::{Entry, Price};
+
+/// One credit.
+const CREDIT: Price = Credits::ONE.micros() as Price;
+
+/// What an operator finds out about the bidders.
+pub struct Survey {
+    /// All distinct bids in ascending order, in millionths of a credit.
+    bids: Vec<i64>,
+    /// The slots of all nodes that bid.
+    pub slots: usize,
+    /// Whether no node has to choose between items.
+    is_unlimited: bool,
+    /// Whether any two nodes bid on the same items or on no common one. Then no item is left over
+    /// because nodes have taken the wrong ones.
+    is_dense: bool,
+}
+
+impl Survey {
+    pub fn of<'h>(items: &Items, hosts: impl Iterator<Item = Host<'h>>) -> Self {
+        let mut survey = Self {
+            bids: Vec::new(),
+            slots: 0,
+            is_unlimited: true,
+            is_dense: true,
+        };
+        // By item, a hash of all that its first bidder bids on.
+        let mut markets = vec![None; items.len()];
+        for host in hosts {
+            let candidates = items.candidates(host);
+            let market = candidates
+                .iter()
+                .fold(1, |sum, it| combine(sum, it.item as u64));
+            for candidate in &candidates {
+                survey.bids.push(candidate.value);
+                survey.is_dense &= *markets[candidate.item].get_or_insert(market) == market;
+            }
+            if !candidates.is_empty() {
+                survey.slots += items.slots(host);
+                survey.is_unlimited &= items.slots(host) >= candidates.len();
+            }
+        }
+        survey.bids.sort_unstable();
+        survey.bids.dedup();
+        survey
+    }
+}
+
+/// What all nodes know about prices.
+#[derive(Clone, Debug)]
+pub struct Terms {
+    /// The smallest raise of a price.
+    pub increment: Price,
+    /// Whether a bidder also raises a price by its lead over what it would take otherwise.
+    pub jumps: bool,
+    /// By item, the lowest price. Below 0 it is a subsidy, which makes nodes take the item at a
+    /// loss, or in place of one that is less necessary.
+    pub reserves: Vec<Price>,
+    /// By item, the first price.
+    pub openings: Vec<Price>,
+    /// How far bids are apart, to within a factor of two.
+    pub spread: Price,
+    /// More than twice the difference in welfare between any two stitchings. A subsidy of this size
+    /// puts the number of request nodes before the welfare.
+    offset: Price,
+}
+
+impl Terms {
+    /// Without an `increment`, it follows from the bids.
+    pub fn new(survey: &Survey, items: &Items, increment: Option<Credits>, jumps: bool) -> Self {
+        let lowest = Price::from(survey.bids.first().copied().unwrap_or(0));
+        let highest = Price::from(survey.bids.last().copied().unwrap_or(0));
+        let spread: Price = 1 << typical_spread(&survey.bids).ilog2();
+        let unit = power_of_ten_below(spread * 3 / 4);
+        let below_bids = (lowest - 1).div_euclid(unit) * unit;
+        let increment = match increment {
+            Some(given) => given.micros().into(),
+            None if items.are_alike() => unit / 1_000,
+            None => spread / 160,
+        };
+        let count = items.tender.request.len() as Price;
+        let range = highest.max(0) - lowest.min(0) + increment;
+        let offset = 2 * (count + 1) * 10 * power_of_ten_below(range);
+
+        // Often it is enough that every item is worth its reserve price. A whole offset would only
+        // have to be bid away again. But where slots are scarce, nobody would bid a smaller subsidy
+        // away, and unlike the offset, it could not be told from the price.
+        let mut necessities = (0..items.len()).flat_map(|item| items.necessities(item));
+        let is_plain = survey.is_dense
+            && necessities.all_equal()
+            && (lowest > 0 || survey.slots > items.len());
+        let subsidy = |necessity: Necessity| match necessity {
+            Necessity::Optional => 0,
+            _ if items.are_alike() && (is_plain || survey.is_unlimited) => -below_bids.min(0),
+            Necessity::Normal => offset,
+            // One item takes the slot of one other, but the resources of many.
+            Necessity::Required if items.are_alike() => 2 * offset,
+            Necessity::Required => (count + 1) * offset,
+        };
+        let reserve = |item| -items.necessities(item).map(subsidy).sum::<Price>();
+        let reserves: Vec<Price> = (0..items.len()).map(reserve).collect();
+
+        let mut openings = reserves.clone();
+        if !items.are_alike() {
+            // These prices can fall, so they begin where every bid has some profit.
+            let opening = (below_bids - 2 * spread).max(below_bids.min(0));
+            for price in &mut openings {
+                *price = if *price == 0 { 0 } else { opening };
+            }
+        }
+        Self {
+            increment: increment.max(1),
+            jumps,
+            reserves,
+            openings,
+            spread,
+            offset,
+        }
+    }
+
+    /// A number above 0 that orders entries whose prices cannot be compared without their offsets.
+    pub fn rank(&self, entry: &Entry) -> u64 {
+        // With slots, prices within one version differ by a few offsets at most.
+        let offsets = (entry.price - self.without_offset(entry.price)) / self.offset;
+        u64::from(entry.version) << 4 | (offsets + 8).clamp(1, 15) as u64
+    }
+
+    /// A price without the multiple of the offset that it contains.
+    pub fn without_offset(&self, price: Price) -> Price {
+        let half = self.offset / 2;
+        (price + half).rem_euclid(self.offset) - half
+    }
+}
+
+/// A price in credits. Like their sums, it saturates.
+pub fn credits(price: Price) -> Credits {
+    Credits::from_micros(price.clamp(i64::MIN.into(), i64::MAX.into()) as i64)
+}
+
+/// How far distinct, sorted bids would be apart if all gaps between them were the median one. Unlike
+/// their range, this ignores a few huge bids, such as those that stand for "never".
+fn typical_spread(bids: &[i64]) -> Price {
+    let mut gaps: Vec<i64> = bids
+        .windows(2)
+        .map(|pair| pair[1].saturating_sub(pair[0]))
+        .collect();
+    if gaps.is_empty() {
+        let only = bids.first().map_or(0, |bid| Price::from(*bid).abs());
+        return if only == 0 { CREDIT } else { only };
+    }
+    let middle = (gaps.len() - 1) / 2;
+    let (_, median, _) = gaps.select_nth_unstable(middle);
+    Price::from(*median) * bids.len() as Price
+}
+
+/// The largest power of ten that is not above a number, and at least 1.
+fn power_of_ten_below(number: Price) -> Price {
+    Price::pow(10, number.max(1).ilog10())
+}
