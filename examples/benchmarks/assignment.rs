@@ -56,13 +56,16 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let folder = data.join("assignment");
     let optima = read(&folder.join("optima.csv"))?;
     let mut small = Vec::new();
+    let mut by_prices = Vec::new();
     let mut large = String::new();
     for published in csv::Reader::from_reader(optima.as_bytes()).deserialize() {
         let published: Published = published?;
         eprintln!("{}", published.instance);
         let file = folder.join(format!("{}.txt", published.instance));
         if published.instance.contains('_') {
-            small.push(measure_small(&plan(&file, Sense::Maximise)?, &published)?);
+            let plan = plan(&file, Sense::Maximise)?;
+            small.push(measure_small(&plan, &published)?);
+            by_prices.push(share_by_prices(plan, published.max_upper)?);
         } else {
             large += &large_row(&plan(&file, Sense::Minimise)?, &published)?;
         }
@@ -75,6 +78,9 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     }
     families += &small_row("**all**", &small);
     let count = small.len();
+    let complete = by_prices.iter().filter(|share| **share > 0.0).count();
+    let optimal = by_prices.iter().filter(|share| **share == 100.0).count();
+    let mean = percent(by_prices.iter().sum::<f64>() / count as f64);
     Ok(format!(
         "## Generalised assignment
 
@@ -90,6 +96,8 @@ Five instances of each size. Shares are of the published optimum, rounded down; 
 | agents × tasks | complete | optimal | proven by the run | mean share | worst share | largest reported gap | time, s: mean | longest | proven by `exact` | its time, s: mean | longest |
 |---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|
 {families}
+Under `prices`, in which no node learns the problem, {complete} are complete and {optimal} optimal, and the mean share is {mean}.
+
 ### Types A to E, minimised
 
 Profits are costs here, as is usual for these instances. In types D and E, a task costs less where it needs more capacity,
@@ -135,6 +143,17 @@ fn run(plan: &Plan) -> Result<Run, Box<dyn Error>> {
         gap: gap.welfare.to_f64(),
         time,
     })
+}
+
+/// The percentage of the optimum that `prices` reaches; 0 if it leaves a task out.
+fn share_by_prices(mut plan: Plan, optimum: f64) -> Result<f64, Box<dyn Error>> {
+    plan.bidding.strategy = "prices".to_owned();
+    let outcome = Registry::default().run(&plan, plan.run.seed, None, &Control::default())?;
+    let stitching = outcome.stitching();
+    if !stitching.is_complete() || !plan.instance.is_valid(stitching) {
+        return Ok(0.0);
+    }
+    Ok(100.0 * plan.instance.welfare(stitching).to_f64() / optimum)
 }
 
 /// Fails if a run contradicts the published bounds on the highest welfare.

@@ -7,6 +7,7 @@ mod assignment;
 mod cpu;
 mod embedding;
 mod routes;
+mod strategies;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -21,6 +22,7 @@ type Section = fn(&Path) -> Result<String, Box<dyn Error>>;
 /// The sections by name, in the order of the page.
 const SECTIONS: &[(&str, Section)] = &[
     ("assignment", assignment::section),
+    ("strategies", strategies::section),
     ("embedding", embedding::section),
     ("routes", routes::section),
 ];

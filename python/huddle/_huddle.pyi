@@ -84,6 +84,17 @@ class Node:
         """Sends a message to every neighbour."""
     def after(self, seconds: float | timedelta, message: object) -> None:
         """Delivers a message to this node itself after some seconds of simulated time."""
+    def record(
+        self,
+        request: str,
+        /,
+        price: float | None = None,
+        *,
+        holds: bool = True,
+        version: int = 0,
+        **values: float,
+    ) -> None:
+        """Records the price of a request node, and other numbers by name, for `prices.csv` and its chart."""
     def start(self) -> None:
         """Called once, before the first message."""
     def receive(self, sender: str, message: Any) -> None:

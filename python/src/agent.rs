@@ -252,6 +252,7 @@ impl Class {
                     agent.delayed.insert(number, self.message(py, content)?);
                     effects.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
                 }
+                Effect::Note(what) => effects.note(what),
                 Effect::StartTask(job) => effects.start_task(job, 0),
                 Effect::StopTask(job) => effects.stop_task(job, 0),
                 Effect::Report(job, event) => effects.report(job, event),

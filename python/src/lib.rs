@@ -307,6 +307,7 @@ fn registration(
                 let class = class(&instance.container, &instance.request, &bidding.parameters);
                 PythonStrategy::new(class, instance, bidding)
             });
+            registry.describe(&spec.name, huddle_sim::runtime::RecordsPrices);
         }
     })
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use huddle_sim::agent::{JobEvent, JobId};
+use huddle_sim::event::{EventKind, ValueName};
 use huddle_sim::model::{Local, Necessity, RequestId, Tender};
 use huddle_sim::plan::SECOND;
 use pyo3::exceptions::{PyNotImplementedError, PyValueError};
@@ -45,6 +46,8 @@ pub enum Effect {
     Broadcast(Py<PyAny>),
     /// A message to itself, after so many seconds.
     After(f64, Py<PyAny>),
+    /// A price or another value, for the recording.
+    Note(EventKind),
     /// A job begins to run here.
     StartTask(JobId),
     /// A job stops running here.
@@ -415,6 +418,48 @@ impl Node {
         }
         self.effects
             .push(Effect::After(seconds, copied(message)?.unbind()));
+        Ok(())
+    }
+
+    /// Records the `price` of a request node, and other numbers by name, for `prices.csv` and its
+    /// chart. The node `holds` the request node at that price, or else offers it. Of prices with a
+    /// `version` above 0, only the highest of the latest version counts.
+    ///
+    /// Raises `ValueError` if a number is not finite, or a name is that of another column.
+    #[pyo3(signature = (request, /, price=None, *, holds=true, version=0, **values))]
+    fn record(
+        &mut self,
+        request: &str,
+        price: Option<f64>,
+        holds: bool,
+        version: u32,
+        values: Option<&Bound<'_, PyDict>>,
+    ) -> PyResult<()> {
+        let refuse = |what: String| PyValueError::new_err(format!("`record` cannot take {what}"));
+        let found = self.site()?.tender.request.find(request);
+        let request = found.ok_or_else(|| refuse(format!("`{request}`: it is no request node")))?;
+        if let Some(price) = price {
+            let credits = huddle_sim::model::Credits::from_f64(price);
+            self.effects.push(Effect::Note(EventKind::Price {
+                request,
+                price: credits.ok_or_else(|| refuse(format!("the price {price}")))?,
+                is_held: holds,
+                version: version.into(),
+            }));
+        }
+        for (key, value) in values.into_iter().flatten() {
+            let value: f64 = value.extract()?;
+            if !value.is_finite() {
+                return Err(refuse(format!("{value} for `{key}`")));
+            }
+            let name = ValueName::new(&key.to_string());
+            let why = "it is that of another column, or there are more than 256";
+            self.effects.push(Effect::Note(EventKind::Value {
+                request,
+                name: name.ok_or_else(|| refuse(format!("the name `{key}`: {why}")))?,
+                value,
+            }));
+        }
         Ok(())
     }
 

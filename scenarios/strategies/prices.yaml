@@ -4,8 +4,8 @@
 # courier. No courier tells these values. They only raise prices, until those who are left over find nothing worth its
 # price.
 #
-# Look at: the bids in report.html.
-# Try: `--strategy coalition` finds the same stitching much sooner, but sends all values to everybody.
+# Look at: prices.png, and payments.png.
+# Try: `--set bidding.payment=vcg` charges almost the same: without jump bids, prices end close to those of VCG.
 version: 1
 name: prices
 description: eight couriers bid for six deliveries, and tell each other nothing but prices
@@ -15,7 +15,9 @@ container:
 request: {scores: tables/deliveries.csv}
 mapping: {delivery: courier}
 capacity: 1
-bidding: {strategy: {prices: {jump_bids: false}}}
+bidding:
+  strategy: {prices: {jump_bids: false}}
+  payment: price
 network: {latency: {uniform: [1ms, 10ms]}}
 expect:
   verdict: converged

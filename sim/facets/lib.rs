@@ -18,6 +18,7 @@ pub mod frameworks;
 pub mod handovers;
 pub mod invariant;
 pub mod jobs;
+pub mod market;
 pub mod page;
 pub mod paths;
 mod registry;
@@ -41,6 +42,7 @@ pub const BUILT_IN: &[&dyn Facet] = &[
     &views::Views,
     &routes::Routes,
     &paths::Paths,
+    &market::Market,
     &frameworks::Frameworks,
     &jobs::Jobs,
     &handovers::Handovers,

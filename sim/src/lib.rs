@@ -53,5 +53,7 @@ pub mod runtime {
     pub use huddle_central as central;
     pub use huddle_check as explore;
     pub use huddle_runtime::*;
-    pub use huddle_strategies::{Describe, Extension, Registry, requests as strategies, unused};
+    pub use huddle_strategies::{
+        Describe, Extension, RecordsPrices, Registry, requests as strategies, unused,
+    };
 }

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use huddle_sim::agent::strategy::QRouting;
+use huddle_sim::facets::Facets;
 use huddle_sim::facets::jobs::results::repeats;
 use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
 use huddle_sim::plan::{Plan, RuntimeKind};
-use huddle_sim::record::{FormatVersion, Measured, Recording, Summary};
+use huddle_sim::record::{FormatVersion, Measured, Summary};
 use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 
@@ -131,7 +132,7 @@ pub fn explain(
         assignments.is_empty(),
         "--set goes with a scenario, not with a run"
     );
-    let recording = Recording::read(&folder).map_err(Failure::input)?;
+    let recording = Facets::default().read(&folder).map_err(Failure::input)?;
     let seed = recording
         .summary
         .has_jobs()

@@ -45,6 +45,8 @@ use huddle_solver::{Budget, Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
 
+use crate::market::PriceTable;
+
 pub use auction::{Bid, Reassignment};
 pub use shortfall::Shortfall;
 pub use traffic::EdgePath;
@@ -577,11 +579,13 @@ impl<'a> Explainer<'a> {
         let name = self.instance.container.name(node);
         let credits = self.credits(node, request).to_f64();
         let bids = auction::bids(self.recording, request, name);
-        let boost = auction::boost(
-            &self.boosts,
-            credits,
-            &bids[bids.partition_point(|bid| bid.at_ms < self.changed_ms)..],
-        );
+        let boost = if self.recording.sections.get::<PriceTable>().is_some() {
+            // A price is no multiple of the credits.
+            None
+        } else {
+            let latest = &bids[bids.partition_point(|bid| bid.at_ms < self.changed_ms)..];
+            auction::boost(&self.boosts, credits, latest)
+        };
         Holder {
             node: name.to_owned(),
             credits,
@@ -607,7 +611,15 @@ impl<'a> Explainer<'a> {
         } else {
             None
         };
-        let why = self.why(request, node, &swap, alternative);
+        let mut why = self.why(request, node, &swap, alternative);
+        if let Some(prices) = self.recording.sections.get::<PriceTable>()
+            && let Some(fate) = prices.fate(
+                self.instance.request.name(request),
+                self.instance.container.name(node),
+            )
+        {
+            why = format!("{fate}; {why}");
+        }
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();
         let Holder {
             node,

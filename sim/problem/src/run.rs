@@ -87,6 +87,8 @@ pub struct Characteristics {
     /// By node, the nodes of which a majority must allow it to run a job that may run at most once.
     /// Empty unless the plan has such jobs, and faults.
     pub quorums: Vec<Vec<ContainerId>>,
+    /// Whether its nodes note prices or other values, so that a run must be observed for them.
+    pub records_prices: bool,
     /// The credits at which its Dutch clock starts, if the plan leaves that open.
     pub dutch_start: Option<f64>,
     /// Other fields of the scenario that it derives, with their values as for `--set`.

@@ -27,6 +27,12 @@ pub trait Describe: Send + Sync {
         Ok(())
     }
 
+    /// Whether its nodes note [prices](huddle_problem::event::EventKind::Price) or
+    /// [other values](huddle_problem::event::EventKind::Value).
+    fn records_prices(&self) -> bool {
+        false
+    }
+
     /// Fills in the settings of a plan that depend on the protocol, before it is run.
     fn complete(&self, plan: &mut Plan) {
         let _ = plan;
@@ -36,6 +42,16 @@ pub trait Describe: Send + Sync {
     fn characteristics(&self, run: &Run) -> Characteristics {
         let _ = run;
         Characteristics::default()
+    }
+}
+
+/// The description of a strategy that says nothing but that it
+/// [records prices](Describe::records_prices).
+pub struct RecordsPrices;
+
+impl Describe for RecordsPrices {
+    fn records_prices(&self) -> bool {
+        true
     }
 }
 

@@ -15,6 +15,6 @@ mod registry;
 pub mod requests;
 mod support;
 
-pub use describe::{Describe, unused};
+pub use describe::{Describe, RecordsPrices, unused};
 pub use extension::Extension;
 pub use registry::Registry;

@@ -43,6 +43,10 @@ impl Describe for Market {
         }
     }
 
+    fn records_prices(&self) -> bool {
+        true
+    }
+
     fn complete(&self, plan: &mut Plan) {
         plan.bidding.hop_time = hop_time(plan);
         // Every auction ends, but a large one can take many minutes.

@@ -201,6 +201,7 @@ impl Registry {
         if let Some(description) = self.description(plan) {
             description.complete(&mut run.plan);
             run.protocol = description.characteristics(&run);
+            run.protocol.records_prices = description.records_prices();
         }
         if plan.jobs().is_none()
             && matches!(plan.bidding.auction, Auction::Dutch { start: None, .. })
@@ -279,6 +280,8 @@ impl Registry {
         };
         let Some(workload) = plan.workload() else {
             support::request_can_run(plan, self.specs.values())?;
+            let records_prices = self.description(plan).is_some_and(|it| it.records_prices());
+            support::payment_can_run(plan, records_prices)?;
             return supports();
         };
         (self.registered_for_jobs(plan)?.supports)(plan, workload)?;

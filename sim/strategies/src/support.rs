@@ -4,7 +4,7 @@
 use huddle_check::{LinkOrder, Settings};
 use huddle_problem::model::Request;
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Payment, Plan};
 use huddle_problem::workload::{Rule, Workload};
 use huddle_runtime::Unsupported;
 use itertools::Itertools;
@@ -28,6 +28,18 @@ pub fn request_can_run<'a>(
             strategy: strategy.clone(),
             able: able.map(|spec| format!("`{}`", spec.name)).join(", "),
         });
+    }
+    Ok(())
+}
+
+/// Whether the strategy of a plan provides what its payments need.
+pub fn payment_can_run(plan: &Plan, records_prices: bool) -> Result<(), Unsupported> {
+    if plan.bidding.payment == Payment::Price && !records_prices {
+        let reason = format!(
+            "`{}` sets no prices; use the strategy `prices`, or the payment `first_price` or `vcg`",
+            plan.bidding.strategy
+        );
+        return Err(Unsupported::at("bidding.payment", reason));
     }
     Ok(())
 }

@@ -41,6 +41,7 @@ mod original_mistakes_of_strategies;
 mod outages;
 mod overlay;
 mod pairs;
+mod payments;
 mod prices;
 mod processes;
 mod published_rule;

@@ -56,15 +56,17 @@ impl Market {
         }
     }
 
-    /// The nodes are linked in a line, which ends in a node that bids on nothing.
+    /// The nodes are linked in a line or a star. The last one bids on nothing.
     fn scenario(&self, of_requests: &str, sections: &str) -> String {
         let mut text = "version: 1\nname: market\ncontainer:\n  nodes:\n".to_owned();
         for (node, slots) in self.slots.iter().enumerate() {
             let _ = writeln!(text, "    n{node}: {{type: host, slots: {slots}, cpu: 5}}");
         }
         let last = self.slots.len();
+        // Where a star begins at its centre, the network seems smallest.
+        let is_star = self.necessities.len().is_multiple_of(2);
         let edges = (0..last)
-            .map(|it| format!("[n{it}, n{}]", it + 1))
+            .map(|it| format!("[n{}, n{}]", if is_star { 0 } else { it }, it + 1))
             .join(", ");
         let _ = writeln!(
             text,
@@ -127,11 +129,12 @@ fn with_slots_it_stitches_the_most_request_nodes_and_keeps_its_bound() {
         let sections =
             format!(
             "bidding: {{strategy: {{prices: {{jump_bids: {}}}}}, gossip_interval: {}ms, start: {}}}
-network: {{latency: {{uniform: [1ms, 20ms]}}, loss: {}}}
-run: {{seed: {seed}, until: {{messages: 500000}}}}",
+network: {{latency: {}, loss: {}}}
+run: {{seed: {seed}, until: {{messages: 100000}}}}",
             dice.below(4) > 0,
             [5, 5, 0][dice.below(3)],
             ["0ms", "{uniform: [0ms, 2s]}", &format!("n{}", market.slots.len())][dice.below(3)],
+            ["1ms", "{uniform: [1ms, 20ms]}"][dice.below(2)],
             [0.0, 0.0, 0.3][dice.below(3)],
         );
         let text = market.scenario("", &sections);

@@ -108,6 +108,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
             let value = match (&parameter.default, &parameter.kind) {
                 (Some(default), _) => default.to_string(),
                 (None, ParameterKind::Integer(least, _)) => least.to_string(),
+                (None, ParameterKind::Number(_, most)) => most.to_string(),
                 (None, _) => "lisbon".to_owned(),
             };
             (

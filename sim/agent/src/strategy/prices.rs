@@ -118,10 +118,10 @@ impl Prices {
             welfare: terms::credits(terms.increment).times(held),
             ..Gap::default()
         });
-        // A bid and the answer to it cross the network before a phase ends. A markdown that comes
-        // too early is simply overtaken by the bid.
+        // A bid and the answer to it each cross up to two radii before a phase may end. A markdown
+        // that comes too early is simply overtaken by the bid.
         let hops = if items.are_alike() {
-            2 * radius
+            4 * radius + 1
         } else {
             radius / 2
         };

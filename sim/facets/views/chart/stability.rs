@@ -15,6 +15,7 @@ use crate::axis::Axis;
 use crate::font::Face;
 use crate::geometry::{Area, point};
 use crate::legend::Legend;
+use crate::market::PriceSummary;
 use crate::plot::{Plot, wide_panel};
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL, NOTE};
@@ -56,6 +57,11 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             Headline::of(recording).title,
             format!("{reassignments}. {bands}"),
         )
+    } else if summary.sections.get::<PriceSummary>().is_some() {
+        let title = format!("An auction that came to rest. {reassignments}");
+        let reading =
+            "Request nodes change hands with every bid; the prices chart shows the progress.";
+        (title, format!("{reading} {bands}"))
     } else {
         (reassignments, bands.to_owned())
     };

@@ -1,6 +1,7 @@
 //! The `stitching` chart: the container graph, laid out as a map or by forces, the request nodes in
 //! rows above it, and dotted stitches between them. Nodes are coloured by `rank` or another number,
-//! and shaped by type. The paths of request edges are coloured lines along links.
+//! and shaped by type. The paths of request edges are coloured lines along links. With many
+//! holders and no request edges, it is a `matrix` instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,7 @@ use crate::wording::{count, counted};
 pub mod container;
 mod excerpt;
 pub mod labels;
+mod matrix;
 pub mod request;
 pub mod traffic;
 
@@ -91,6 +93,13 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let summary = &recording.summary;
     let request = summary.request();
     let stitches = Stitches::with_others(graph, &request.stitching, &request.held_elsewhere);
+    if matrix::suits(graph, summary, &stitches) {
+        let reading = "A row for each holder, and a column for each request node.";
+        let title = title(summary, &stitches);
+        let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
+        matrix::draw(&mut scene, graph, summary, &stitches);
+        return Some(heading::end(scene, held_elsewhere(summary)));
+    }
     let paths = if summary.has_paths() {
         ", coloured lines the paths of edges"
     } else {

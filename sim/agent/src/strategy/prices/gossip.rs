@@ -211,9 +211,11 @@ impl PricesAgent {
     fn act(&mut self, strategy: &Prices, effects: &mut impl Effects<Vec<Quote>>) {
         let Prices { terms, steps, .. } = strategy;
         let list = &mut self.list;
+        let mut patience = strategy.patience;
         let starts_waiting = match &mut self.bidder {
             Bidder::Slots(slots, bidder) => {
                 bidder.act(slots, list, terms);
+                patience = patience.saturating_mul(bidder.patience());
                 !self.is_waiting && bidder.starts_waiting()
             }
             Bidder::Bundles(own, bidder) => {
@@ -223,7 +225,7 @@ impl PricesAgent {
         };
         if starts_waiting {
             self.is_waiting = true;
-            effects.wake_after(strategy.patience, SILENCE);
+            effects.wake_after(patience, SILENCE);
         }
         list.flush(self.neighbours, |neighbour, quotes| {
             effects.send(neighbour, quotes);

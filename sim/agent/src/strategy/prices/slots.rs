@@ -184,6 +184,12 @@ impl SlotBidder {
         std::mem::take(&mut self.has_heard) && self.phase != Phase::default()
     }
 
+    /// How many times the usual time it waits. Phases that end too early lead to ever more phases,
+    /// so many of them show that the network is slower than was thought.
+    pub fn patience(&self) -> u64 {
+        1 << (self.phase.number / 12).min(16)
+    }
+
     /// Opens the next phase, if one is needed and nothing has happened while it waited.
     pub fn has_waited(&mut self, list: &mut PriceList, terms: &Terms) {
         if self.has_heard {

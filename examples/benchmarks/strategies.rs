@@ -1,0 +1,135 @@
+//! `prices`, `coalition` and `cbba` side by side, on one assignment problem.
+
+use std::error::Error;
+use std::fmt::Write;
+use std::path::Path;
+
+use huddle_paint::geometry::{Area, point};
+use huddle_paint::scene::Scene;
+use huddle_paint::style::{self, LABEL};
+use huddle_sim::Registry;
+use huddle_sim::chart::axis::Axis;
+use huddle_sim::chart::plot::{Plot, below_heading};
+use huddle_sim::chart::{files, heading};
+use huddle_sim::metric::Unit;
+use huddle_sim::plan::{MILLISECOND, Plan};
+use huddle_sim::random::{Purpose, below, draw};
+use huddle_sim::runtime::Control;
+use huddle_sim::scenario::{Overrides, load_text};
+use huddle_sim::solver::{Limits, exact};
+use itertools::Itertools;
+
+const STRATEGIES: [&str; 3] = ["prices", "coalition", "cbba"];
+
+/// The number of container nodes, and of request nodes.
+const SIZE: u64 = 100;
+
+const CHART: &str = "docs/images/three-strategies.svg";
+
+const PANELS: [(&str, Unit); 4] = [
+    ("Welfare, of the optimum", Unit::Share),
+    ("Bytes sent", Unit::Bytes),
+    ("Messages", Unit::Count),
+    ("Simulated time to converge", Unit::Milliseconds),
+];
+
+/// The section as Markdown. It also writes the chart.
+pub fn section(_data: &Path) -> Result<String, Box<dyn Error>> {
+    let mut plan = plan()?;
+    let optimum = exact::solve(&plan.instance, Limits::NONE).welfare();
+    let mut results = Vec::new();
+    for strategy in STRATEGIES {
+        plan.bidding.strategy = strategy.to_owned();
+        let outcome = Registry::default().run(&plan, 0, None, &Control::default())?;
+        let request = outcome.request();
+        let time = request.converged_at.ok_or("a run did not converge")?;
+        results.push([
+            request.holdings.welfare.to_f64() / optimum.to_f64(),
+            outcome.bytes as f64,
+            outcome.messages as f64,
+            time as f64 / MILLISECOND as f64,
+        ]);
+    }
+    std::fs::write(CHART, files::svg(&chart(&results), "three-strategies")?)?;
+    Ok(format!(
+        "## Three strategies on one assignment
+
+{SIZE} nodes take one of {SIZE} request nodes each. Values are whole numbers from 1 to 1,000, at random; each node has four random
+neighbours, and a message takes 1 to 10 ms. Each strategy runs once, with default settings.
+
+![Welfare, bytes, messages and simulated time under prices, coalition and cbba](../images/three-strategies.svg)
+"
+    ))
+}
+
+fn plan() -> Result<Plan, Box<dyn Error>> {
+    let mut text = format!(
+        "version: 1
+name: assignment
+container:
+  generate: {{topology: random_regular, nodes: {SIZE}, degree: 4}}
+  attributes: {{type: {{constant: worker}}}}
+mapping: {{task: worker}}
+capacity: 1
+network: {{latency: {{uniform: [1ms, 10ms]}}}}
+request:
+  nodes:
+"
+    );
+    for task in 0..SIZE {
+        let value = |node| 1 + below(1_000, draw(0, Purpose::Sampling, task, node));
+        let scores = (0..SIZE)
+            .map(|node| format!("n{node}: {}", value(node)))
+            .join(", ");
+        writeln!(text, "    t{task}: {{type: task, scores: {{{scores}}}}}")?;
+    }
+    let specs = Registry::default().specs();
+    Ok(load_text(
+        &text,
+        "assignment.yaml".as_ref(),
+        &Overrides::default(),
+        &specs,
+    )?)
+}
+
+/// A panel for each metric, with a bar for each strategy.
+fn chart(results: &[[f64; 4]]) -> Scene {
+    let which = format!("An assignment of {SIZE} × {SIZE}, with default settings");
+    let mut scene = heading::begin(
+        "What each strategy costs",
+        &which,
+        "Each panel begins at 0.",
+    );
+    for (pair, panels) in PANELS.chunks(2).enumerate() {
+        let row = scene.row(110.0);
+        for (side, (title, unit)) in panels.iter().enumerate() {
+            let left = row.left + side as f64 * row.width() / 2.0;
+            let cell = Area::new(
+                left + 70.0,
+                row.top,
+                left + row.width() / 2.0 - 80.0,
+                row.bottom,
+            );
+            let area = below_heading(&mut scene, cell, title);
+            let values = results.iter().map(|it| it[2 * pair + side]).collect_vec();
+            // The first strategy is at the top.
+            let names = STRATEGIES
+                .iter()
+                .rev()
+                .map(|&it| it.to_owned())
+                .collect_vec();
+            let axis = Axis::over(values.iter().copied().chain([0.0]));
+            let plot = Plot::new(&mut scene, area, axis, Axis::names(&names));
+            for (position, &value) in values.iter().enumerate() {
+                let y = plot.y((values.len() - 1 - position) as f64);
+                let right = plot.x(value).max(area.left + 1.0);
+                scene.fill(
+                    Area::new(area.left, y - 8.0, right, y + 8.0),
+                    style::kind(position),
+                );
+                scene.text(&unit.text(value), point(right + 6.0, y - 0.5), LABEL);
+            }
+        }
+    }
+    heading::end(scene, None::<&str>)
+}

@@ -1,0 +1,51 @@
+"""Prices and payments: their tables, their charts, and those of a strategy of one's own."""
+
+import subprocess
+import sys
+
+import pytest
+from conftest import ROOT
+from price_auction import PriceAuction
+
+import huddle
+
+PAIR = {"nodes": {"A": {"type": "host"}, "B": {"type": "host"}}, "edges": [["A", "B"]]}
+
+
+def test_the_last_prices_are_what_the_holders_pay():
+    run = huddle.Scenario.load(ROOT / "scenarios" / "strategies" / "prices.yaml").run()
+    last = run.table("prices").to_pandas().groupby("request").last()
+    assert last["holder"].to_dict() == run.stitching
+    payments = run.table("payments").to_pandas().set_index("node")
+    assert payments["payment"].to_dict() == last.set_index("holder")["price"].to_dict()
+    assert {"prices", "payments"} <= run.charts.keys()
+    explained = subprocess.run(
+        [sys.executable, "-m", "huddle", "explain", run.folder], capture_output=True, text=True, check=True
+    )
+    assert "dropped out at a price of" in " ".join(explained.stdout.split())
+
+
+def test_prices_follow_the_new_auction_after_a_crash():
+    events = [{"at": "1s", "crash": "A"}]
+    run = huddle.Scenario(PAIR, scores=[[9], [4]], events=events).run(strategy="prices")
+    assert run.table("prices").to_pandas()[["price", "holder"]].to_numpy().tolist()[-1] == [4, "B"]
+
+
+def test_the_example_takes_costs_and_records_its_values():
+    scenario = huddle.Scenario(PAIR, scores=[[-1, -4], [-5, -2]], capacity=1)
+    run = scenario.run(strategy=PriceAuction())
+    assert run.stitching == {0: "A", 1: "B"}
+    table = run.table("prices").to_pandas()
+    assert list(table.columns) == ["time_ms", "request", "price", "holder", "profit"]
+    assert table["profit"].notna().all()
+    assert "prices" in run.charts
+
+
+@pytest.mark.parametrize("values", [{"holder": 1}, {"price": float("nan")}, {"rank": float("inf")}])
+def test_a_value_that_the_table_cannot_hold_is_refused(values):
+    class Careless(PriceAuction):
+        def start(self):
+            self.record("0", **values)
+
+    with pytest.raises(huddle.StrategyError, match="`record` cannot take"):
+        huddle.Scenario(PAIR, scores=[[1], [2]]).run(strategy=Careless())

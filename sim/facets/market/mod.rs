@@ -1,0 +1,157 @@
+//! The market: what nodes pay for what they hold, and how prices came about.
+//!
+//! ```text
+//! events ──▶ history (prices, values) ──▶ prices.csv ──▶ chart, replay, explain
+//!                 │ last prices
+//!                 ▼
+//! outcome ──▶ payments (vcg) ──▶ summary, payments.csv ──▶ screen, chart
+//! ```
+//!
+//! Strategies act on `bidding.bid`, and are refused by `bidding.payment`, so [`huddle_scenario`] reads
+//! both keys.
+
+mod history;
+mod metrics;
+mod page;
+mod payments;
+mod payments_chart;
+mod prices_chart;
+mod screen;
+mod table;
+mod vcg;
+
+use std::io;
+use std::path::Path;
+
+use huddle_chart::Chart;
+use huddle_problem::metric::Section;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::plan::{Plan, RecordLevel};
+use huddle_problem::run::Run;
+use huddle_record::{ReadError, Recording, Summary};
+use huddle_scenario::reading::Cursor;
+use huddle_screen::table::Rows;
+use serde::{Deserialize, Serialize};
+
+use self::history::History;
+use self::payments::Bidders;
+pub use self::payments::{Account, Payments};
+pub use self::table::{PriceRow, PriceTable};
+use crate::page::{Module, PageData, modules};
+use crate::{Facet, FacetObserver, Files, Keys, Presentation, Results, Shown};
+
+/// The price of each request node over time, with its changes of holder.
+pub const PRICES: Chart = Chart::new("prices", prices_chart::compose);
+
+/// The value, the bid and the payment of each holder.
+pub const PAYMENTS: Chart = Chart::new("payments", payments_chart::compose);
+
+/// The facet.
+pub struct Market;
+
+/// What a summary says of a run whose nodes have recorded prices or other values.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct PriceSummary {
+    /// How often a price or its holder has changed.
+    pub price_changes: u64,
+}
+
+impl Facet for Market {
+    fn name(&self) -> &'static str {
+        "market"
+    }
+
+    /// Only the run shows whether there are prices.
+    fn is_used(&self, plan: &Plan) -> bool {
+        plan.jobs().is_none()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        summary.sections.has("revenue") || summary.sections.has("price_changes")
+    }
+}
+
+impl Keys for Market {
+    fn read_keys(&self, at: &Cursor, plan: &mut Plan) {
+        if let Some(bidders) = Bidders::read(at, plan) {
+            plan.sections.insert(bidders);
+        }
+    }
+}
+
+impl Results for Market {
+    fn metrics(&self) -> Option<&'static Section> {
+        Some(&metrics::METRICS)
+    }
+
+    fn observer(&self, run: &Run) -> Option<Box<dyn FacetObserver>> {
+        if !run.protocol.records_prices {
+            return None;
+        }
+        Some(Box::new(History::default()))
+    }
+
+    fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {
+        if let Some(history) = outcome.sections.get::<History>() {
+            let price_changes = history.changes;
+            summary.sections.add(&PriceSummary { price_changes });
+            summary.warnings.extend(history.warning());
+        }
+        if payments::apply_to(plan) {
+            let payments = Payments::of(plan, outcome, &mut summary.warnings);
+            summary.sections.add(&payments);
+        }
+    }
+
+    fn write(
+        &self,
+        _: &Plan,
+        outcome: &Outcome,
+        summary: &Summary,
+        files: &Files,
+    ) -> io::Result<()> {
+        if let Some(payments) = summary.sections.get::<Payments>() {
+            payments.write(files.folder)?;
+        }
+        match outcome.sections.get::<History>() {
+            Some(history) if files.level >= RecordLevel::Metrics => {
+                table::write(files.folder, &outcome.request().problem, history)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn read(&self, folder: &Path, recording: &mut Recording) -> Result<(), ReadError> {
+        if let Some(table) = table::read(folder, recording.summary.format_version)? {
+            recording.sections.insert(table);
+        }
+        Ok(())
+    }
+}
+
+impl Presentation for Market {
+    fn result_rows(&self, run: &Shown, rows: &mut Rows) {
+        if let Some(payments) = run.summary.sections.get::<Payments>() {
+            rows.add("payments", screen::accounts(&payments));
+            rows.add("revenue", [screen::revenue(&payments)]);
+        }
+    }
+
+    fn charts(&self) -> &'static [Chart] {
+        &[PRICES, PAYMENTS]
+    }
+
+    fn page_data(&self, recording: &Recording, data: &mut PageData) {
+        if let Some(table) = recording.sections.get::<PriceTable>() {
+            data.insert("prices", &page::series(table));
+        }
+    }
+
+    fn modules(&self) -> &'static [Module] {
+        modules!["market-page.js"]
+    }
+
+    fn entry_module(&self) -> Option<&'static str> {
+        Some("huddle/market-page.js")
+    }
+}

@@ -1,0 +1,206 @@
+//! The `prices` chart: the price of each request node over time, how far all are from where they end,
+//! and any other values that the strategy has recorded.
+
+use huddle_problem::wording::amount;
+use huddle_record::Recording;
+use itertools::Itertools;
+
+use super::{PriceRow, PriceTable};
+use crate::axis::Axis;
+use crate::geometry::{Area, Point, greatest, range};
+use crate::legend::Legend;
+use crate::plot::{Plot, wide_panel};
+use crate::scene::Scene;
+use crate::style::{self, Color, LABEL};
+use crate::views::chart::heading;
+use crate::views::chart::headline::has_converged;
+use crate::wording::{count, counted, credits, milliseconds};
+
+/// So many request nodes get a colour and a name. Further ones are grey.
+pub(super) const MAX_NAMED: usize = 6;
+
+/// The most request nodes that get a line.
+pub(super) const MAX_LINES: usize = 60;
+
+/// The most other values that get a panel.
+const MAX_VALUES: usize = 6;
+
+/// A line has at most one step in each of so many parts of the run.
+const RESOLUTION: f64 = 1_500.0;
+
+/// The chart; `None` if nothing was recorded.
+pub fn compose(recording: &Recording) -> Option<Scene> {
+    let table = recording.sections.get::<PriceTable>()?;
+    let summary = &recording.summary;
+    let rows = || table.requests.values().flatten();
+    let last_ms = greatest(rows().map(|row| row.at_ms));
+    let end_ms = summary.ended_at_ms.max(last_ms);
+    let finals = range(table.requests.keys().filter_map(|it| table.final_price(it)));
+    let title = match finals {
+        None => "What the nodes have recorded".to_owned(),
+        Some(_) if !has_converged(summary) => "The prices did not settle".to_owned(),
+        Some((low, high)) if low == high => {
+            format!(
+                "Prices settled after {}, at {}",
+                milliseconds(last_ms),
+                credits(high)
+            )
+        }
+        Some((low, high)) => format!(
+            "Prices settled after {}, between {} and {}",
+            milliseconds(last_ms),
+            amount(low),
+            credits(high)
+        ),
+    };
+    let reading = "Each line is a request node. A dot is a bid by which it changes hands.";
+    let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
+    draw_legend(&mut scene, table);
+
+    if finals.is_some() {
+        let area = wide_panel(&mut scene, "Price, in credits", 300.0);
+        let plot = draw_lines(&mut scene, area, table, end_ms, |row| row.price);
+        draw_changes_of_holder(&mut scene, &plot, table);
+        draw_distance(&mut scene, table, end_ms);
+    }
+    for (column, name) in table.value_names.iter().enumerate().take(MAX_VALUES) {
+        let area = wide_panel(&mut scene, name, 130.0);
+        draw_lines(&mut scene, area, table, end_ms, |row| row.values[column]);
+    }
+
+    let mut notes = Vec::new();
+    if table.requests.len() > MAX_LINES {
+        let all = counted(table.requests.len(), "request node");
+        notes.push(format!("{} of {all} have a line.", count(MAX_LINES)));
+    }
+    if table.value_names.len() > MAX_VALUES {
+        notes.push("prices.csv has further values.".to_owned());
+    }
+    if rows().any(|row| row.price.is_some() && row.holder.is_none()) {
+        let why = "A price falls when its request node is put on offer again, as at the start of a \
+                   phase with another increment.";
+        notes.push(why.to_owned());
+    }
+    Some(heading::end(scene, notes))
+}
+
+pub(super) fn color(position: usize) -> Color {
+    if position < MAX_NAMED {
+        style::kind(position)
+    } else {
+        style::rgb(0xc4c4c4)
+    }
+}
+
+fn draw_legend(scene: &mut Scene, table: &PriceTable) {
+    let above = scene.row(0.0);
+    let mut legend = Legend::below(scene, above);
+    for (position, (request, rows)) in table.requests.iter().enumerate().take(MAX_NAMED) {
+        let mut name = LABEL.shorten(request, 150.0);
+        if let Some(holder) = rows.last().and_then(|row| row.holder.as_ref()) {
+            name += &format!(" → {}", LABEL.shorten(holder, 100.0));
+        }
+        legend.add_color(&name, color(position));
+    }
+    if table.requests.len() > MAX_NAMED {
+        legend.add_color("others", color(MAX_NAMED));
+    }
+}
+
+/// The last of the samples in each part of the run.
+pub(super) fn thinned<T>(samples: impl Iterator<Item = (f64, T)>, end_ms: f64) -> Vec<(f64, T)> {
+    let part = |at_ms: f64| (at_ms / end_ms * RESOLUTION) as u32;
+    let mut kept: Vec<(f64, T)> = Vec::new();
+    for sample in samples {
+        kept.pop_if(|last| part(last.0) == part(sample.0));
+        kept.push(sample);
+    }
+    kept
+}
+
+/// Draws one column of the table, with a line for each request node.
+fn draw_lines(
+    scene: &mut Scene,
+    area: Area,
+    table: &PriceTable,
+    end_ms: f64,
+    cell: impl Fn(&PriceRow) -> Option<f64>,
+) -> Plot {
+    let line = |rows: &Vec<PriceRow>| {
+        thinned(
+            rows.iter().filter_map(|row| Some((row.at_ms, cell(row)?))),
+            end_ms,
+        )
+    };
+    let lines = table
+        .requests
+        .values()
+        .take(MAX_LINES)
+        .map(line)
+        .collect_vec();
+    let values = lines.iter().flatten().map(|(_, value)| *value);
+    let plot = Plot::new(scene, area, Axis::time(end_ms), Axis::rounded(values, 5));
+    scene.height = plot.draw_axis_below(scene);
+    for (position, line) in lines.iter().enumerate().rev() {
+        let width = if position < MAX_NAMED { 1.5 } else { 0.8 };
+        scene.line(
+            plot.steps(line.iter().copied(), end_ms),
+            width,
+            color(position),
+        );
+    }
+    plot
+}
+
+fn draw_changes_of_holder(scene: &mut Scene, plot: &Plot, table: &PriceTable) {
+    for (position, rows) in table.requests.values().enumerate().take(MAX_NAMED) {
+        let held = rows.iter().filter(|row| row.holder.is_some());
+        let mut last: Option<Point> = None;
+        for row in held.dedup_by(|one, next| one.holder == next.holder) {
+            let Some(price) = row.price else { continue };
+            // Dots that overlap would only thicken the line.
+            let place = plot.at(row.at_ms, price);
+            if last.is_none_or(|last| (place - last).length() > 7.0) {
+                scene.disc(place, 2.4, color(position));
+                last = Some(place);
+            }
+        }
+    }
+}
+
+/// Holders change all the time in an auction. This shows whether it gets anywhere.
+fn draw_distance(scene: &mut Scene, table: &PriceTable, end_ms: f64) {
+    // By how much the sum of all distances changes at each time. A price counts as its first until then.
+    let mut steps: Vec<(f64, f64)> = Vec::new();
+    for (request, rows) in &table.requests {
+        let Some(last) = table.final_price(request) else {
+            continue;
+        };
+        let mut before = None;
+        for row in rows {
+            let Some(price) = row.price else { continue };
+            let distance = (price - last).abs();
+            steps.push(match before.replace(distance) {
+                None => (0.0, distance),
+                Some(before) => (row.at_ms, distance - before),
+            });
+        }
+    }
+    steps.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let requests = table.requests.len() as f64;
+    let means = steps.into_iter().scan(0.0, |sum, (at_ms, change)| {
+        *sum += change;
+        Some((at_ms, f64::max(*sum / requests, 0.0)))
+    });
+    let means = thinned(means, end_ms);
+
+    let area = wide_panel(
+        scene,
+        "Mean distance from the last prices, in credits",
+        110.0,
+    );
+    let values = means.iter().map(|(_, mean)| *mean).chain([0.0]);
+    let plot = Plot::new(scene, area, Axis::time(end_ms), Axis::rounded(values, 3));
+    scene.height = plot.draw_axis_below(scene);
+    scene.line(plot.steps(means.into_iter(), end_ms), 1.8, style::INK);
+}
