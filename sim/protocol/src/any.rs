@@ -351,6 +351,10 @@ impl<M: Serializable> Effects<M> for ErasingEffects<'_> {
         self.0.busy_until(neighbour)
     }
 
+    fn is_reliable(&self) -> bool {
+        self.0.is_reliable()
+    }
+
     fn is_recorded(&self) -> bool {
         self.0.is_recorded()
     }

@@ -203,6 +203,11 @@ pub trait Effects<M> {
         0
     }
 
+    /// Whether a transport around this agent retransmits the messages that its links lose.
+    fn is_reliable(&self) -> bool {
+        false
+    }
+
     /// Whether the [notes](Self::note) of this node are recorded. Otherwise they need not be made.
     fn is_recorded(&self) -> bool {
         true
@@ -237,6 +242,10 @@ impl<M> Effects<M> for &mut dyn Effects<M> {
 
     fn busy_until(&self, neighbour: usize) -> Nanos {
         (**self).busy_until(neighbour)
+    }
+
+    fn is_reliable(&self) -> bool {
+        (**self).is_reliable()
     }
 
     fn is_recorded(&self) -> bool {

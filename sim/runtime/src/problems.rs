@@ -62,6 +62,10 @@ impl<E: Effects<Versioned>> Effects<AnyValue> for VersionedEffects<'_, E> {
         self.effects.busy_until(neighbour)
     }
 
+    fn is_reliable(&self) -> bool {
+        self.effects.is_reliable()
+    }
+
     fn note(&mut self, what: EventKind) {
         self.effects.note(what);
     }

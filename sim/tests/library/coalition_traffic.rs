@@ -66,13 +66,23 @@ fn slow_links_take_time_but_hardly_more_bytes() {
 fn lost_and_repeated_differences_do_not_change_the_outcome() {
     let faultless = assignment("", "", 0);
     for network in [
-        "transport: raw, loss: 0.02",
         "transport: raw, duplication: 0.3",
         "transport: reliable, loss: 0.2",
     ] {
         let outcome = assignment("", network, 0);
         assert_eq!(outcome.stitching(), faultless.stitching(), "{network}");
     }
+}
+
+#[test]
+fn links_that_lose_messages_for_good_carry_whole_sets() {
+    let bytes = |parameters, transport| {
+        let network = format!("transport: {transport}, loss: 0.02");
+        assignment(parameters, &network, 0).bytes
+    };
+    let whole = "whole_set_bytes: 1000000";
+    assert_eq!(bytes("", "raw"), bytes(whole, "raw"));
+    assert!(3 * bytes("", "reliable") < bytes(whole, "reliable"));
 }
 
 #[test]

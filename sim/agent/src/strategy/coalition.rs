@@ -63,6 +63,13 @@ pub use retain::Retained;
 /// The version that every bid is recorded with.
 const BID_VERSION: u32 = 1;
 
+/// The default `whole_set_bytes`: such a set fits into one packet.
+const PACKET_BYTES: u32 = 1024;
+
+/// Up to this many nodes, all sets are sent whole by default. Few messages replace each other there,
+/// and `huddle check` has far fewer states to explore if none of them waits.
+const SMALL_CONTAINER: usize = 12;
+
 /// From this many nodes on, gossip is held back by default. Otherwise each node passes on many
 /// bids that better ones are about to replace, and simulating that takes most of the time.
 const LARGE_CONTAINER: usize = 100_000;
@@ -101,7 +108,7 @@ impl Coalition {
                          by the node's links; 0 turns it off. By default 0, or 24 on 100,000 nodes \
                          and more with the default `gossip_interval`";
         let whole = "sets up to this size are sent whole; of larger ones, a message carries only \
-                     what the neighbour lacks";
+                     what the neighbour lacks. By default 1024, or no limit on up to 12 nodes";
         let integer = |name, summary, least, most, default: i64| {
             ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default)
         };
@@ -115,7 +122,11 @@ impl Coalition {
             parameters: vec![
                 integer("retention_cap", cap, 1, 1_000_000, 4096),
                 ParameterSpec::new("hold_back", ParameterKind::Integer(0, 1_000_000), hold_back),
-                integer("whole_set_bytes", whole, 0, 1_000_000_000, 1024),
+                ParameterSpec::new(
+                    "whole_set_bytes",
+                    ParameterKind::Integer(0, 1_000_000_000),
+                    whole,
+                ),
                 integer(
                     "decision_budget",
                     "the maximum number of search steps of one decision on a request",
@@ -166,7 +177,13 @@ impl Coalition {
             0
         };
         let budget = parameter("decision_budget");
-        let whole_set_bytes = parameter("whole_set_bytes") as u32;
+        let whole_set_bytes = if bidding.parameters.contains_key("whole_set_bytes") {
+            parameter("whole_set_bytes") as u32
+        } else if problem.node_names.len() <= SMALL_CONTAINER {
+            u32::MAX
+        } else {
+            PACKET_BYTES
+        };
         let mut rules = problem.bundles.iter().map(|bundle| &bundle.rule);
         Self {
             whole_set_bytes,

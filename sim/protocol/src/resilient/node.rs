@@ -524,6 +524,10 @@ impl<M: Clone, E: Effects<Packet<M>>> Effects<M> for InnerEffects<'_, M, E> {
         self.effects.busy_until(neighbour)
     }
 
+    fn is_reliable(&self) -> bool {
+        true
+    }
+
     fn report(&mut self, job: JobId, event: JobEvent) {
         self.effects.report(job, event);
     }

@@ -18,7 +18,8 @@
 //! A ── 4: bc ────────────▶ B   a repair
 //! ```
 //!
-//! A small set is sent whole, and so never waits.
+//! A small set is sent whole, and so never waits. So is every set on a link that is known to lose
+//! messages for good, where a repair would need two more of them to arrive.
 
 use std::cell::OnceCell;
 use std::num::NonZeroU64;
@@ -55,6 +56,8 @@ pub struct Channel {
     pub neighbour: ContainerId,
     /// The sequence number of the newest message that was read. It may still be in the inbox.
     read: u32,
+    /// Whether the link has a probability of loss.
+    is_lossy: bool,
     /// The neighbour's newest set, until the next message to it has left out its members.
     heard: Option<Retained>,
     backlog: Option<Box<Backlog>>,
@@ -104,11 +107,12 @@ impl<'a> News<'a> {
 }
 
 impl Channel {
-    pub fn new(link: Link, neighbour: ContainerId) -> Self {
+    pub fn new(link: Link, neighbour: ContainerId, is_lossy: bool) -> Self {
         Self {
             link,
             neighbour,
             read: 0,
+            is_lossy,
             heard: None,
             backlog: None,
         }
@@ -231,16 +235,18 @@ impl Channel {
         needs_timer
     }
 
-    /// The message that brings the neighbour up to date.
-    pub fn message(&mut self, news: &News) -> CoalitionMessage {
+    /// The message that brings the neighbour up to date. `is_reliable` says that the transport
+    /// makes up for losses.
+    pub fn message(&mut self, news: &News, is_reliable: bool) -> CoalitionMessage {
         let problem = &news.strategy.problem;
         let fingerprint = news.set.fingerprint();
         let heard = self.heard.as_ref();
         let backlog = self.backlog();
 
-        let is_small = news.set.wire_bytes() <= news.strategy.whole_set_bytes;
+        let is_whole = news.set.wire_bytes() <= news.strategy.whole_set_bytes
+            || (self.is_lossy && !is_reliable);
         let is_repair = backlog.is_some_and(|it| it.wanted == Some(fingerprint));
-        let carried_bytes = if is_small {
+        let carried_bytes = if is_whole {
             news.set.wire_bytes()
         } else if is_repair {
             news.since(problem.empty_set()).wire_bytes(problem, heard)
@@ -254,7 +260,7 @@ impl Channel {
         CoalitionMessage {
             retained: news.set.clone(),
             carried_bytes,
-            is_difference: !is_small && !is_repair,
+            is_difference: !is_whole && !is_repair,
             wanted: backlog.and_then(Backlog::missing).and_then(NonZeroU64::new),
             header: self.link.record_sent(fingerprint),
         }

@@ -75,7 +75,10 @@ impl Protocol for Coalition {
             let ids = offered.map(|number| self.problem.id_of_link(number));
             retained = Retained::merge(&self.problem, &[&retained], ids);
         }
-        let neighbours = local.links.iter().map(|link| link.neighbour);
+        let channels = local
+            .links
+            .iter()
+            .map(|it| Channel::new(link.clone(), it.neighbour, it.loss > 0.0));
         CoalitionAgent {
             node: local.id,
             fingerprint: retained.fingerprint(),
@@ -86,9 +89,7 @@ impl Protocol for Coalition {
             scheduled_bid: None,
             has_flushed: false,
             flush_pending: false,
-            channels: neighbours
-                .map(|it| Channel::new(link.clone(), it))
-                .collect(),
+            channels: channels.collect(),
             patience: local.links.iter().map(|it| it.latency).max().unwrap_or(0),
             inbox: Vec::new(),
         }
@@ -349,7 +350,8 @@ impl CoalitionAgent {
                     }
                     continue;
                 }
-                effects.send(neighbour, channel.message(&news));
+                let message = channel.message(&news, effects.is_reliable());
+                effects.send(neighbour, message);
             }
             channel.settle(fingerprint);
         }
