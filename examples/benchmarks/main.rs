@@ -8,6 +8,7 @@ mod cpu;
 mod embedding;
 mod routes;
 mod strategies;
+mod tours;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -24,6 +25,7 @@ const SECTIONS: &[(&str, Section)] = &[
     ("assignment", assignment::section),
     ("strategies", strategies::section),
     ("embedding", embedding::section),
+    ("tours", tours::section),
     ("routes", routes::section),
 ];
 

@@ -1,5 +1,4 @@
-//! Robots on routes: `cbba` beside the optimum and beside published routes, and the time that it
-//! takes for a large fleet.
+//! `cbba` beside the optimum and beside published routes, and the messages of a large fleet.
 
 use std::error::Error;
 use std::fmt::Write;
@@ -14,8 +13,6 @@ use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::solver::routes::{exact, greedy};
 use huddle_sim::solver::{Limits, Status};
 
-use crate::cpu::timed;
-
 /// Runs of each mission.
 const SEEDS: u64 = 20;
 
@@ -28,7 +25,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let discounted = Tally::of(&missions::discounted(data)?)?;
     let windows = Tally::of(&missions::with_windows(data)?)?;
     let mut text = format!(
-        "## Robots on routes\n\n\
+        "## CBBA beside published routes\n\n\
          Each mission has 5 robots and 10 tasks. `cbba` runs it with {SEEDS} seeds, with the \
          robots linked in a line, latencies from 1 to 50 ms, and 30% loss. A checker that shares \
          no code with Huddle's model flies all routes and computes their worth. Shares are means \
@@ -145,8 +142,7 @@ impl Tally {
 fn fleet() -> Result<String, Box<dyn Error>> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(FLEET);
     let plan = scenario::load(&path, &Overrides::default(), &Registry::default().specs())?;
-    let (outcome, cpu) = timed(|| run(&plan, plan.run.seed));
-    let outcome = outcome?;
+    let outcome = run(&plan, plan.run.seed)?;
     let converged_at = outcome
         .request()
         .converged_at
@@ -156,13 +152,11 @@ fn fleet() -> Result<String, Box<dyn Error>> {
     }
     Ok(format!(
         "In `{FLEET}`, {} robots agree on the routes of sequential greedy for {} \
-         tasks after {:.0} ms of simulated time, with {} messages. That takes {:.1} s of CPU, \
-         without files and charts.\n",
+         tasks after {:.0} ms of simulated time, with {} messages.\n",
         plan.instance.container.len(),
         plan.instance.request.len(),
         converged_at as f64 / 1e6,
         outcome.messages,
-        cpu.as_secs_f64(),
     ))
 }
 

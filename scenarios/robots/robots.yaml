@@ -1,14 +1,14 @@
-# Shows: robots on routes. Five drones share ten inspections by CBBA, over a radio that loses messages in bursts.
+# Shows: robots on routes. Five drones share ten inspections, over a radio that loses messages in bursts.
 #
-# A drone bids what a task adds to its route. A task loses 2% of its worth for each second that it starts late, some
+# Drones claim tasks, and then trade them. A task loses 2% of its worth for each second that it starts late, some
 # have a time window, and a battery lasts for 1,100 m. No drone can be at `gate` before its window closes.
 #
-# Look at: routes.png and schedule.png, and the replay in report.html, where routes shrink as drones are outbid.
-# Try: `huddle compare scenarios/robots/robots.yaml --with cbba,greedy,exact`. With `--set container.range=560`, the drones
+# Look at: routes.png and schedule.png; the replay in report.html, where routes shrink as drones are outbid; `huddle explain`.
+# Try: `huddle compare scenarios/robots/robots.yaml --with exchange,cbba,exact`. With `--set container.range=560`, the drones
 # fall into groups that cannot hear each other, and tasks are done twice.
 version: 1
 name: robots
-description: five drones agree on routes through ten tasks, some with time windows
+description: five drones share ten tasks, some with time windows
 container:
   nodes:                                # metres, and metres per second
     r1: {type: drone, x: 0, y: 0, speed: 20}
@@ -31,7 +31,6 @@ request:
     gate: {type: visit, x: 860, y: 800, latest: 10s}
 mapping: {visit: drone}
 routes: {discount: 0.98, max_length: 1100}
-bidding: {strategy: cbba}
 network:
   latency: {uniform: [5ms, 20ms]}
   burst: {enter: 0.05, leave: 0.4}

@@ -1,6 +1,7 @@
 //! `huddle explain`: says why each request node of a run is stitched as it is.
 
 mod jobs;
+mod routes;
 mod screen;
 mod stored;
 
@@ -10,6 +11,7 @@ use std::time::{Duration, Instant};
 use huddle_sim::agent::strategy::QRouting;
 use huddle_sim::facets::Facets;
 use huddle_sim::facets::jobs::results::repeats;
+use huddle_sim::facets::routes::explanation::TaskExplainer;
 use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::record::{FormatVersion, Measured, Summary};
@@ -31,6 +33,8 @@ Examples:
   huddle explain output/infeasible/seed0-coalition-virtual
       all request nodes of a run; for unstitched ones also how many container
       nodes each condition rules out, and which demands conflict
+  huddle explain output/robots gate
+      with routes: why a task stays undone, and what it would cost each robot
   huddle explain --format json output/infeasible | jq '.ruled_out'
       one JSON object per request node and line
   huddle explain scenarios/jobs/gpu-cluster.yaml 5000
@@ -168,11 +172,6 @@ pub fn explain(
         "`q_routing` finds a route, and no node competes for a step; report.html of the run shows \
          what each step is worth"
     );
-    ensure!(
-        !recording.summary.has_routes(),
-        "with `routes`, a bid depends on the rest of the route, so single tasks cannot be \
-         explained; report.html of the run shows the bids and the routes over time"
-    );
     let settings = Settings {
         rivals: *rivals,
         alternatives: arguments.alternatives.unwrap_or(5),
@@ -202,11 +201,17 @@ pub fn explain(
         .map(|name| explainer.find(name))
         .collect();
     let named = named.map_err(Failure::input)?;
+    let mut tasks = None;
+    if recording.summary.has_routes() {
+        match TaskExplainer::new(explainer.problem(), &recording.summary) {
+            Ok(explainer) => tasks = Some(explainer),
+            Err(error) => return recorded(&ExplainError::from(error).to_string(), console),
+        }
+    }
     if *format == Format::Text {
-        console.show(
-            *format,
-            &screen::heading(&recording.summary, recording.bids.is_some()),
-        )?;
+        // Tasks are explained without bids.
+        let has_bids = recording.bids.is_some() || tasks.is_some();
+        console.show(*format, &screen::heading(&recording.summary, has_bids))?;
     }
     let write = if *format == Format::Json {
         json_line
@@ -221,7 +226,11 @@ pub fn explain(
     let begun = Instant::now();
     let mut has_warned = false;
     for (done, request) in (1..).zip(&requests) {
-        console.show(*format, &write(&explainer.explain(*request)))?;
+        let text = match &tasks {
+            Some(tasks) => routes::text(&tasks.explain(*request, *rivals), *format),
+            None => write(&explainer.explain(*request)),
+        };
+        console.show(*format, &text)?;
         let left = begun.elapsed() / done * (requests.len() as u32 - done);
         if left > PATIENCE && !std::mem::replace(&mut has_warned, true) {
             let time = milliseconds(left.as_secs() as f64 * 1e3);

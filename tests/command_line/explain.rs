@@ -461,3 +461,41 @@ bidding: {strategy: contract_net}
         assert!(told.contains("stranded by a lost message"), "{told}");
     }
 }
+
+#[test]
+fn a_task_is_explained_by_what_it_would_cost_each_robot() {
+    let scenario = "version: 1\nname: vans\nmapping: {t: van}\nroutes: {objective: distance}\n\
+        container: {range: 50, nodes: {a: {type: van, pos: [0, 0], speed: 1}, \
+          b: {type: van, pos: [10, 0], speed: 1}, c: {type: van, pos: [4, 0], speed: 1, latest: 3s}}}\n\
+        request: {nodes: {shop: {type: t, pos: [3, 0], duration: 5s}, \
+          farm: {type: t, pos: [40, 0], latest: 9s}}}";
+    let place = Place::with(&[("vans.yaml", scenario)]);
+    place.run("run --no-charts vans.yaml");
+    let lines = place.run("explain --format json output/vans").json_lines();
+    let [shop, farm] = [&lines[0], &lines[1]];
+    assert_eq!(shop["holder"]["node"], "a");
+    assert_eq!(shop["holder"]["cost"]["detour"], 3.0);
+    assert_eq!(shop["rivals"][0]["cost"]["detour"], 7.0);
+    assert_eq!(shop["rivals"][0]["why"], "the routes would be 4 longer");
+    assert_eq!(
+        shop["rivals"][1]["why"],
+        "its route would end after its shift"
+    );
+    assert_eq!(
+        farm["rivals"][0]["why"],
+        "it would be too late for this task"
+    );
+
+    let text = place.run("explain output/vans farm").output;
+    assert!(
+        text.contains("farm stays undone: no robot can reach it"),
+        "{text}"
+    );
+    let changes = place.path("output/vans/seed0-exchange-virtual/route_changes.csv");
+    let changes = std::fs::read_to_string(changes).unwrap();
+    assert!(
+        changes.starts_with("time_ms,node,route,tasks\n"),
+        "{changes}"
+    );
+    assert!(changes.contains(",a,0,shop\n"), "{changes}");
+}

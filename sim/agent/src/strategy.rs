@@ -4,9 +4,11 @@ pub mod cbba;
 pub mod classic;
 pub mod coalition;
 mod common;
+pub mod exchange;
 mod links;
 pub mod prices;
 pub mod q_routing;
+pub mod ssi;
 
 use huddle_model::{CompositionCondition, Tender};
 
@@ -15,8 +17,10 @@ pub use huddle_protocol::strategy::{Decision, Footprint, Hints, Inspect, Strateg
 pub use cbba::Cbba;
 pub use classic::{Classic, ClassicSync};
 pub use coalition::Coalition;
+pub use exchange::Exchange;
 pub use prices::Prices;
 pub use q_routing::QRouting;
+pub use ssi::Ssi;
 
 /// Names the compositions that a strategy does not know, in a sentence; `None` if it knows all.
 fn ignored(

@@ -2,6 +2,7 @@
 //! uses is counted. `docs/reference/messages.md` lists the sizes by strategy.
 
 use huddle_model::job::Kind;
+use huddle_model::route::RouteObjective;
 use huddle_model::{Attributes, Condition, Free, FreeCapacity, Test, Value};
 
 /// The header of a message about a request.
@@ -18,6 +19,17 @@ pub const NAME: usize = 2;
 
 /// A condition, without its values and the kinds that it names.
 pub const CONDITION: usize = 16;
+
+/// The position of a task on a route.
+pub const STOP: usize = 2;
+
+/// A robot's bid on a task: its detour, and its gain or the end of its route where these count.
+pub fn bid_bytes(objective: RouteObjective) -> usize {
+    match objective {
+        RouteObjective::Distance => AMOUNT,
+        RouteObjective::Reward | RouteObjective::Makespan => 2 * AMOUNT,
+    }
+}
 
 /// A value, with a byte for its type.
 pub fn value_bytes(value: &Value) -> usize {

@@ -19,4 +19,5 @@ pub mod wording;
 
 pub use files::{Chart, ChartError};
 
-use huddle_paint::{font, geometry, paint, scene, style};
+pub use huddle_paint::style;
+use huddle_paint::{font, geometry, paint, scene};

@@ -12,7 +12,8 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, stream};
 use huddle_problem::wording::counted;
-use huddle_protocol::{AnyStrategy, Protocol};
+use huddle_protocol::{AnyStrategy, Inspect, Protocol};
+use itertools::Itertools;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
 
@@ -195,6 +196,14 @@ impl<'a> Convergence<'a> {
         if nodes.iter().any(|node| node.quiescences.is_empty()) {
             return;
         }
+        if self.rules.strategy.outcome_may_vary() {
+            // Each combination is an outcome that must be judged.
+            let choices = nodes.iter().map(|node| node.quiescences.iter());
+            for quiescences in choices.multi_cartesian_product() {
+                self.record_ending(id, state, &quiescences);
+            }
+            return;
+        }
         let shortest: Vec<&Quiescence> = nodes.iter().map(|node| &node.quiescences[0]).collect();
         self.record_ending(id, state, &shortest);
         // Nodes become quiescent independently, so their choices can be combined freely. Varying
@@ -262,7 +271,11 @@ impl<'a> Convergence<'a> {
 
     /// Adds an end, and the run to it, to a counterexample.
     fn report_ending(&mut self, path: &[usize], ending: &Ending, result: &mut CheckResult) {
-        result.outcomes.push(self.endings.end(&ending.views));
+        let end = self.endings.end(&ending.views);
+        if result.conclusion == Conclusion::Violated {
+            result.trace.extend(end.flaw(&self.rules.plan.instance));
+        }
+        result.outcomes.push(end);
         result
             .schedules
             .push(self.run_to(path, ending).schedule(Vec::new()));
@@ -554,8 +567,12 @@ impl Model for Convergence<'_> {
 
         // No counterexample. That is a proof only if no state is left and no cycle is in doubt.
         if all_runs_end && !self.endings.found.is_empty() {
-            result.conclusion = Conclusion::Converges;
-            result.outcomes = self.endings.outcomes();
+            result.conclusion = if self.rules.strategy.outcome_may_vary() {
+                Conclusion::Holds
+            } else {
+                Conclusion::Converges
+            };
+            result.outcomes = self.endings.outcomes(self.rules);
             if result.unfair_cycles {
                 result.warnings.push(ONLY_UNFAIR_CYCLES.to_owned());
             }
@@ -602,7 +619,7 @@ impl Model for Convergence<'_> {
                         self.report_ending(&[], end, result);
                     }
                 } else {
-                    result.outcomes = self.endings.outcomes();
+                    result.outcomes = self.endings.outcomes(self.rules);
                 }
             }
         }

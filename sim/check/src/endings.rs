@@ -14,6 +14,9 @@ use super::local::LocalState;
 use super::{Conclusion, FinalViews};
 use huddle_runtime::schedule::Step;
 
+/// The most outcomes that a result lists for the same surviving nodes.
+const MAX_SHOWN: usize = 5;
+
 /// The view of each node, as a position among all views; `None` if the node crashed and did not
 /// restart.
 pub type Views = Vec<Option<usize>>;
@@ -89,6 +92,15 @@ impl Endings {
             .values()
             .filter(disagrees)
             .map(|end| (Conclusion::Disagreement, vec![end]));
+        if rules.strategy.outcome_may_vary() {
+            let is_flawed =
+                |end: &&Ending| self.end(&end.views).flaw(&rules.plan.instance).is_some();
+            let flawed = self.found.values().filter(is_flawed);
+            let flawed = flawed.map(|end| (Conclusion::Violated, vec![end]));
+            let all = disagreements.chain(flawed);
+            let (conclusion, ends) = all.min_by_key(|(_, ends)| ends[0].cost)?;
+            return Some((conclusion, vec![ends[0].clone()]));
+        }
         let differ = |one: &Ending, other: &Ending| {
             let holdings = |end: &Ending| self.end(&end.views).holdings(&rules.plan.instance);
             // What such nodes believe of others does not matter.
@@ -105,11 +117,17 @@ impl Endings {
         Some((conclusion, ends.into_iter().cloned().collect()))
     }
 
-    /// The first end for each set of nodes that can be gone.
-    pub fn outcomes(&self) -> Vec<FinalViews> {
-        self.by_nodes_gone()
-            .map(|ends| self.end(&ends[0].views))
-            .collect()
+    /// The first end for each set of nodes that can be gone, or the first few if outcomes may vary.
+    pub fn outcomes(&self, rules: &Rules<'_>) -> Vec<FinalViews> {
+        let shown = if rules.strategy.outcome_may_vary() {
+            MAX_SHOWN
+        } else {
+            1
+        };
+        let ends = self
+            .by_nodes_gone()
+            .flat_map(|ends| ends.into_iter().take(shown));
+        ends.map(|end| self.end(&end.views)).collect()
     }
 
     pub fn end(&self, views: &Views) -> FinalViews {

@@ -354,4 +354,8 @@ impl Inspect for Faulty {
     fn views_are_local(&self) -> bool {
         self.resilient.inner().views_are_local()
     }
+
+    fn outcome_may_vary(&self) -> bool {
+        self.resilient.inner().outcome_may_vary()
+    }
 }

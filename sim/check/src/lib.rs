@@ -135,9 +135,10 @@ pub enum Conclusion {
     /// An agent cannot go on.
     AgentFails,
     /// Proven for jobs: no node exceeds its capacity, no task is reserved twice, and every job is
-    /// placed whole or not at all.
+    /// placed whole or not at all. For a request whose outcome may vary: every run ends, and no
+    /// outcome has a [flaw](FinalViews::flaw).
     Holds,
-    /// A run of jobs violates one of these invariants.
+    /// A run violates one of these invariants.
     Violated,
     /// Nothing was proven, and no counterexample was found.
     #[default]
@@ -228,6 +229,34 @@ impl FinalViews {
             Holdings::of(problem, views)
         };
         left.all().iter().map(of_component).collect()
+    }
+
+    /// A rule that the holdings of some component break, or a task that is left out although a robot
+    /// could add it at a gain.
+    pub fn flaw(&self, problem: &Instance) -> Option<String> {
+        let is_up = |node: ContainerId| self.views[node.index()].is_some();
+        let left = Components::survivors(&problem.container, is_up, |_| true);
+        for (nodes, holdings) in left.all().iter().zip(self.holdings(problem)) {
+            if let Some(violation) = holdings.violations(problem).first() {
+                return Some(format!("a run ends while {}", violation.message));
+            }
+            let requested = problem.request.requested();
+            for task in requested.filter(|task| holdings.stitching.get(*task).is_none()) {
+                let gains = |robot: &&ContainerId| {
+                    let route = holdings.by_node.get(robot).map_or(&[][..], Vec::as_slice);
+                    let addition = problem.best_addition(**robot, route, task);
+                    addition.is_ok_and(|addition| addition.is_a_gain())
+                };
+                if let Some(robot) = nodes.iter().find(gains) {
+                    let task = problem.request.name(task);
+                    let robot = problem.container.name(*robot);
+                    return Some(format!(
+                        "a run ends without {task}, which {robot} could add"
+                    ));
+                }
+            }
+        }
+        None
     }
 }
 

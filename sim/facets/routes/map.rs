@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::metric::Unit;
-use huddle_record::{GraphNode, GraphRecord, Recording, RequestSummary, Summary};
+use huddle_problem::model::route::RouteObjective;
+use huddle_problem::wording::milliseconds;
+use huddle_record::{GraphNode, GraphRecord, Recording, RequestSummary, Summary, Travel};
 use itertools::Itertools;
 
 use crate::adjacency::evenly_sampled;
@@ -47,19 +49,26 @@ pub fn robot_color(position: usize) -> Color {
     style::kind(position + usize::from(position >= style::MAX_SERIES))
 }
 
-/// How many robots do how many tasks, and what that is worth.
+/// How many robots do how many tasks, and how good that is by the objective.
 pub fn title(summary: &Summary) -> String {
     let request = summary.request();
     let robots = request.routes.iter().flatten().count();
-    let distance = request.travel.map_or(String::new(), |travel| {
-        format!(" and a distance of {}", Unit::Number.text(travel.distance))
-    });
+    let welfare = format!("a welfare of {}", amount(request.welfare));
+    let distance = |travel: Travel| format!("a distance of {}", Unit::Number.text(travel.distance));
+    let totals = match (request.travel, request.route_objective) {
+        (None, _) => welfare,
+        (Some(travel), Some(RouteObjective::Distance)) => distance(travel),
+        (Some(travel), Some(RouteObjective::Makespan)) => {
+            let makespan = milliseconds(travel.makespan_ms);
+            format!("a makespan of {makespan} and {}", distance(travel))
+        }
+        (Some(travel), _) => format!("{welfare} and {}", distance(travel)),
+    };
     format!(
-        "{} of {} on {}, with a welfare of {}{distance}{}",
+        "{} of {} on {}, with {totals}{}",
         count(visitors(request).len()),
         counted(request.request_nodes, "task"),
         counted(robots, "route"),
-        amount(request.welfare),
         flaw(request)
     )
 }
@@ -89,7 +98,13 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .request
         .iter()
         .filter(|it| !withdrawn.contains(&it.name));
-    let plot = begin_plot(&mut scene, graph.container.iter().chain(requested.clone()));
+    let end_of = |robot: &String| request.trips.get(robot)?.end.map(|[x, y]| point(x, y));
+    let places = graph
+        .container
+        .iter()
+        .chain(requested.clone())
+        .filter_map(place);
+    let plot = begin_plot(&mut scene, places.chain(routes.keys().filter_map(end_of)));
     let on_plot = |node: &GraphNode| place(node).map(|place| plot.at(place.x, place.y));
     let is_small = request.request_nodes.max(graph.container.len()) <= MAX_NAMED;
     let radius = if is_small { 5.0 } else { 3.0 };
@@ -108,14 +123,19 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .filter_map(|task| Some((&task.name, on_plot(task)?)))
         .collect();
     for (robot, route) in routes {
+        let end = end_of(robot).map(|end| plot.at(end.x, end.y));
         let Some(&robot) = robots.get(robot.as_str()) else {
             continue;
         };
         let stops = route.iter().filter_map(|task| tasks.get(task).copied());
         let corners = on_plot(&graph.container[robot]).into_iter().chain(stops);
-        for (from, to) in corners.tuple_windows() {
+        for (from, to) in corners.chain(end).tuple_windows() {
             draw_leg(&mut scene, [from, to], radius, robot_color(robot));
             labels.stitches.push([from, to]);
+        }
+        if let Some(end) = end {
+            draw_end(&mut scene, end, radius + 1.5, robot_color(robot));
+            labels.taken.push(Area::around(end, radius + 1.5));
         }
     }
 
@@ -159,9 +179,9 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     Some(heading::end(scene, None::<&str>))
 }
 
-/// Adds a plot that holds these nodes, with the same scale on both axes.
-fn begin_plot<'a>(scene: &mut Scene, nodes: impl Iterator<Item = &'a GraphNode>) -> Plot {
-    let places = Area::of(&nodes.filter_map(place).collect_vec());
+/// Adds a plot that holds these places, with the same scale on both axes.
+fn begin_plot(scene: &mut Scene, places: impl Iterator<Item = Point>) -> Plot {
+    let places = Area::of(&places.collect_vec());
     let extent = places.width().max(places.height());
     let places = places.grown(if extent > 0.0 { extent * 0.06 } else { 1.0 });
     let width = scene.inner_width() - 80.0;
@@ -215,6 +235,12 @@ fn draw_robot(scene: &mut Scene, at: Point, radius: f64, color: Color) {
     scene.fill(Area::around(at, radius), color);
 }
 
+/// Draws a hollow square. That of a robot which returns lies under the robot.
+fn draw_end(scene: &mut Scene, at: Point, radius: f64, color: Color) {
+    scene.fill(Area::around(at, radius), color);
+    scene.fill(Area::around(at, radius - 1.8), style::PAPER);
+}
+
 fn draw_legend(scene: &mut Scene, request: &RequestSummary) {
     let above = scene.row(4.0);
     let mut legend = Legend::below(scene, above);
@@ -224,6 +250,11 @@ fn draw_legend(scene: &mut Scene, request: &RequestSummary) {
     legend.add("task", 12.0, |scene, key| {
         draw_task(scene, key.centre(), 5.0, Some(style::FRAME));
     });
+    if request.trips.values().any(|trip| trip.end.is_some()) {
+        legend.add("end point", 12.0, |scene, key| {
+            draw_end(scene, key.centre(), 5.0, style::FRAME);
+        });
+    }
     let visitors = visitors(request);
     if visitors.values().any(|robots| robots.len() > 1) {
         legend.add("task on several routes", 12.0, |scene, key| {

@@ -36,7 +36,8 @@ const GROUPS: &[Group] = &[Group {
             "makespan",
             Milliseconds,
             Less,
-            "milliseconds from the start of the routes until the last robot has done its tasks",
+            "milliseconds from the start of the routes until the last robot has done its tasks, and \
+             is at its end point",
         ),
     ],
 }];

@@ -2,6 +2,7 @@
 //!
 //! They are part of the problem, so [`huddle_scenario`] reads the key `routes` with the request.
 
+pub mod explanation;
 pub mod map;
 mod metrics;
 mod schedule;
@@ -60,6 +61,8 @@ impl Results for Routes {
         let section = summary.request_mut();
         section.routes = summary::by_name(&request.problem, &request.holdings);
         section.schedules = summary::schedules(&request.problem, &request.holdings);
+        section.trips = summary::trips(&request.problem, &request.holdings);
+        section.route_objective = Some(request.problem.route_objective());
         section.travel = summary::travel(&request.problem, &request.holdings);
     }
 }

@@ -1,10 +1,11 @@
 //! The `schedule` chart: a Gantt chart with a row for each robot that has a route. It shows when the
 //! robot travels, waits and works, and the time window of each task.
 
-use huddle_record::{Recording, VisitSummary};
+use huddle_record::{Recording, TripSummary, VisitSummary};
 use itertools::Itertools;
 
 use super::map::{robot_color, title};
+use super::screen::done_s;
 use crate::axis::Axis;
 use crate::geometry::{Area, greatest, point};
 use crate::legend::Legend;
@@ -35,7 +36,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let has_names = rows.len() <= MAX_NAMED_ROWS;
     let pitch = if has_names { 46.0 } else { 17.0 };
     let visits = || rows.iter().flat_map(|(_, visits)| *visits);
-    let end_s = greatest(visits().map(|visit| visit.ends_s));
+    let end_s = greatest(rows.iter().map(|(robot, _)| done_s(request, robot)));
     // A window that stays open for long would squeeze all else.
     let closings = visits().filter_map(|visit| visit.latest_s);
     let closes_s = greatest(closings.filter(|latest_s| *latest_s <= 1.5 * end_s));
@@ -56,7 +57,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             half_height: if has_names { 7.0 } else { 4.5 },
             color: robot_color(robots.get(name.as_str()).copied().unwrap_or(number)),
         };
-        row.draw(&mut scene, visits);
+        row.draw(&mut scene, visits, request.trips.get(*name));
         if has_names {
             row.write_names(&mut scene, visits);
         }
@@ -89,14 +90,19 @@ impl Row<'_> {
         self.plot.x(seconds * 1e3)
     }
 
-    fn draw(&self, scene: &mut Scene, visits: &[VisitSummary]) {
+    fn draw(&self, scene: &mut Scene, visits: &[VisitSummary], trip: Option<&TripSummary>) {
         let at = |seconds| point(self.x(seconds), self.y);
-        let mut leaves_s = 0.0;
+        let mut leaves_s = trip.map_or(0.0, |trip| trip.leaves_s);
         for visit in visits {
             scene.line([at(leaves_s), at(visit.arrives_s)], 2.5, self.color);
             let waiting = [at(visit.arrives_s), at(visit.starts_s)];
             scene.dashes(waiting, 2.0, 1.2, style::MUTED);
             leaves_s = visit.ends_s;
+        }
+        if let Some(trip) = trip
+            && trip.end.is_some()
+        {
+            scene.line([at(leaves_s), at(trip.ends_s)], 2.5, self.color);
         }
         for visit in visits {
             // A task that takes no time is still a mark.

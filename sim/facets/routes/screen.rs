@@ -7,7 +7,7 @@ use huddle_screen::wording::{amount, at_most, count, milliseconds};
 
 use crate::views::screen::{MAX_CHAIN, MAX_NAME_WIDTH, MAX_ROWS, first_rows};
 
-/// One row per route: its tasks, what they are worth, and when the last one ends.
+/// One row per route: its tasks, what they are worth, and when the robot is done.
 pub fn routes(request: &RequestSummary) -> Vec<String> {
     if request.schedules.is_empty() {
         return vec!["none".to_owned()];
@@ -19,13 +19,23 @@ pub fn routes(request: &RequestSummary) -> Vec<String> {
         let tasks = visits.iter().map(|visit| printable(&visit.task));
         let tasks = at_most(MAX_CHAIN, tasks, |more| format!("{} more", count(more)));
         let worth = amount(visits.iter().map(|visit| visit.worth).sum());
-        let ends = milliseconds(visits.last().map_or(0.0, |visit| visit.ends_s * 1e3));
+        let ends = milliseconds(done_s(request, robot) * 1e3);
         format!(
             "{:<left$} → {}; worth {worth}, done after {ends}",
             printable(robot),
             tasks.join(" → ")
         )
     }))
+}
+
+/// When a robot is done. Runs of 0.1.0 have only the times of tasks.
+pub fn done_s(request: &RequestSummary, robot: &str) -> f64 {
+    let last = request
+        .schedules
+        .get(robot)
+        .and_then(|visits| visits.last());
+    let trip = request.trips.get(robot).map(|trip| trip.ends_s);
+    trip.or(last.map(|visit| visit.ends_s)).unwrap_or(0.0)
 }
 
 pub fn travel(travel: Travel) -> String {

@@ -4,7 +4,7 @@ use huddle_problem::model::route::Visit;
 use huddle_problem::model::{Credits, Instance};
 use huddle_problem::outcome::Holdings;
 use huddle_problem::plan::{Nanos, SECOND};
-use huddle_record::{Travel, VisitSummary};
+use huddle_record::{Travel, TripSummary, VisitSummary};
 use indexmap::IndexMap;
 
 use crate::milliseconds;
@@ -22,7 +22,6 @@ pub fn by_name(instance: &Instance, holdings: &Holdings) -> Option<IndexMap<Stri
 
 /// The times of all routes.
 pub fn schedules(instance: &Instance, holdings: &Holdings) -> IndexMap<String, Vec<VisitSummary>> {
-    let seconds = |time: Nanos| time as f64 / SECOND as f64;
     let summarise = |visit: &Visit| VisitSummary {
         task: instance.request.name(visit.task.request).to_owned(),
         arrives_s: seconds(visit.arrives),
@@ -40,12 +39,30 @@ pub fn schedules(instance: &Instance, holdings: &Holdings) -> IndexMap<String, V
     schedules.collect()
 }
 
+/// The beginning and the end of all routes.
+pub fn trips(instance: &Instance, holdings: &Holdings) -> IndexMap<String, TripSummary> {
+    let trips = holdings.routes(instance).map(|(robot, route)| {
+        let trip = TripSummary {
+            leaves_s: seconds(route.robot.earliest),
+            ends_s: seconds(route.finish().ends),
+            length: route.length(),
+            end: route.robot.end.map(|end| [end.x, end.y]),
+        };
+        (instance.container.name(robot).to_owned(), trip)
+    });
+    trips.collect()
+}
+
+pub(super) fn seconds(time: Nanos) -> f64 {
+    time as f64 / SECOND as f64
+}
+
 /// How far and for how long the robots travel; `None` if the problem has no routes.
 pub fn travel(instance: &Instance, holdings: &Holdings) -> Option<Travel> {
     instance.routes.as_ref()?;
     let mut travel = Travel::default();
     for (_, route) in holdings.routes(instance) {
-        let ends = route.visits.last().map_or(0, Visit::ends);
+        let ends = route.finish().ends;
         travel.distance += route.length();
         travel.longest_distance = travel.longest_distance.max(route.length());
         travel.makespan_ms = travel.makespan_ms.max(milliseconds(ends));

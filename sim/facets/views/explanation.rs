@@ -250,6 +250,9 @@ pub enum Mismatch {
     /// It lacks a link of a recorded path.
     #[error("other container edges")]
     Links,
+    /// The recorded routes have other times in it, or another worth.
+    #[error("other places, times or credits")]
+    Routes,
     /// The welfare of the recorded stitching, in the scenario and in the run.
     #[error("credits that give a welfare of {0}, the run had {1}")]
     Welfare(f64, f64),
@@ -420,7 +423,8 @@ impl<'a> Explainer<'a> {
         stitching.set_paths(paths);
         let welfare = instance.welfare(&stitching).to_f64();
         let ran = found.welfare;
-        if (welfare - ran).abs() > ran.abs() * 1e-12 {
+        // The worth of routes depends on their order, which their own explainer checks.
+        if instance.routes.is_none() && (welfare - ran).abs() > ran.abs() * 1e-12 {
             return Err(Mismatch::Welfare(welfare, ran).into());
         }
         let is_valid = found.is_valid();
@@ -439,6 +443,11 @@ impl<'a> Explainer<'a> {
             for_conflicts: Budget::new(WORK_FOR_CONFLICTS),
             cut_short: AtomicUsize::new(0),
         })
+    }
+
+    /// The problem at the end of the run.
+    pub fn problem(&self) -> &Instance {
+        &self.instance
     }
 
     /// How many searches for a stitching or a conflict have ended without a proof so far.

@@ -24,6 +24,9 @@ pub struct Bidding {
     /// A long time for news to reach a neighbour. It is derived from the network before a run, for
     /// the strategies that wait for silence.
     pub hop_time: Nanos,
+    /// When an answer is overdue, if nothing below the strategy retransmits. This is no key of
+    /// scenarios: a run under the raw transport derives it from the network.
+    pub retransmit_after: Option<Nanos>,
 }
 
 impl Bidding {
@@ -47,6 +50,7 @@ impl Default for Bidding {
             bid: None,
             payment: Payment::None,
             hop_time: 10 * MILLISECOND,
+            retransmit_after: None,
         }
     }
 }

@@ -32,11 +32,13 @@ impl Credits {
     pub const LIMIT: Self = Self(1_000_000_000_000_000);
 
     /// From millionths.
+    #[inline]
     pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
     /// In millionths.
+    #[inline]
     pub const fn micros(self) -> i64 {
         self.0
     }

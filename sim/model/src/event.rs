@@ -193,7 +193,7 @@ named! {
         Retransmission = "retransmission",
         /// Asks for bids on a job, or on the request.
         Announce = "announce",
-        /// Answers an announcement with bids.
+        /// Answers an announcement with bids, or a proposal.
         Answer = "answer",
         /// Requests a reservation for a job, or renews its lease.
         Reserve = "reserve",
@@ -215,6 +215,10 @@ named! {
         Orders = "orders",
         /// Replicates the job list between the servers of a control plane.
         Replicate = "replicate",
+        /// Offers a robot's route to a neighbour, for it to plan with.
+        Offer = "offer",
+        /// Proposes a trade of tasks.
+        Proposal = "proposal",
     }
 }
 

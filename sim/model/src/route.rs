@@ -8,25 +8,28 @@
 //!                           = earliest                 ≤ latest
 //! ```
 //!
-//! A robot leaves its place at time 0, travels in straight lines at its speed, and starts each task
-//! as soon as it is there and the task's window is open. It does not return. A task is worth its
+//! A robot leaves its place when its shift begins, travels in straight lines at its speed, and starts
+//! each task as soon as it is there and the task's window is open. After the last one, it travels to
+//! its end point, if it has one. A robot without tasks stays where it is. A task is worth its
 //! credits × discount ^ (seconds from `earliest` to its start): the time-discounted reward of Choi,
 //! Brunet and How, IEEE Transactions on Robotics 25(4), 2009, section IV, with the time windows of
 //! Ponda et al., American Control Conference, 2010.
+//!
+//! - [`RouteObjective`] and [`Score`]: which routes are better.
+//! - [`OpenRoute`]: where a task fits best into a route. [`GrowingRoute`]: which of many does.
+//! - [`planner`]: better routes for some [`Bidder`]s, by ruin and recreate.
 //!
 //! ```
 //! use huddle_model::route::{Place, Robot, Route, Task};
 //! use huddle_model::{Credits, RequestId};
 //!
 //! let robot = Robot {
-//!     place: Place { x: 0.0, y: 0.0 },
-//!     speed: 5.0,
-//!     max_length: None,
 //!     decay: std::f64::consts::LN_2,
+//!     ..Robot::new(Place::flat(0.0, 0.0), 5.0)
 //! };
 //! let task = Task {
 //!     request: RequestId(0),
-//!     place: Place { x: 6.0, y: 8.0 },
+//!     place: Place::flat(6.0, 8.0),
 //!     earliest: 0,
 //!     latest: None,
 //!     duration: 0,
@@ -39,32 +42,50 @@
 //! assert_eq!(route.check(), Ok(()));
 //! ```
 
+mod attributes;
+mod bidder;
+mod growing;
+mod insertion;
+mod objective;
+pub mod planner;
+#[cfg(test)]
+mod tests;
+
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use crate::time::{Nanos, SECOND};
-use crate::{AttributesRef, Credits, Host, RequestId, RequestNode, Tender, Value};
+use crate::{Credits, Host, RequestId, Tender};
 
-#[cfg(test)]
-mod tests;
-
-/// The attributes of request nodes that routes read.
-pub const TASK_ATTRIBUTES: [&str; 5] = ["x", "y", "earliest", "latest", "duration"];
-
-/// The latest time in the window of a task, and its longest duration: 100 years, in seconds.
-const MAX_SECONDS: f64 = 100.0 * 365.25 * 86_400.0;
-
-/// The largest coordinate. Squares of distances stay finite.
-const MAX_COORDINATE: f64 = 1e100;
+pub use attributes::{AttributeError, ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
+pub use bidder::Bidder;
+pub use growing::GrowingRoute;
+pub use insertion::{Insertion, OpenRoute};
+pub use objective::{RouteObjective, Score};
 
 /// The settings that all routes of a problem share.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Routes {
+    /// What makes routes better.
+    pub objective: RouteObjective,
     /// The share of its worth that a task keeps for each second that it starts after `earliest`;
     /// above 0 and at most 1.
     pub discount: f64,
     /// How far a robot may travel; unlimited if absent.
     pub max_length: Option<MaxLength>,
+    /// Whether robots without an end point of their own return to their start.
+    pub returns: bool,
+}
+
+impl Default for Routes {
+    fn default() -> Self {
+        Self {
+            objective: RouteObjective::Reward,
+            discount: 1.0,
+            max_length: None,
+            returns: false,
+        }
+    }
 }
 
 /// A limit on the length of a route, in the unit of `x` and `y`.
@@ -76,52 +97,44 @@ pub enum MaxLength {
     Attribute(String),
 }
 
-/// An attribute that routes need is missing, or has a value that does not fit.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("`{name}` must be {expected}")]
-pub struct AttributeError {
-    /// The name of the attribute.
-    pub name: String,
-    /// What would fit, in words.
-    pub expected: &'static str,
-}
-
-/// A point in the plane.
+/// A point in space.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Place {
     /// The attribute `x`.
     pub x: f64,
     /// The attribute `y`.
     pub y: f64,
+    /// The attribute `z`, or 0.
+    pub z: f64,
 }
 
 impl Place {
+    /// A point at the height 0.
+    pub const fn flat(x: f64, y: f64) -> Self {
+        Self { x, y, z: 0.0 }
+    }
+
     /// The length of the straight line to another place.
     #[inline]
     pub fn distance(self, other: Self) -> f64 {
-        let across = other.x - self.x;
-        let up = other.y - self.y;
-        (across * across + up * up).sqrt()
-    }
-
-    fn read<'a>(attribute: impl Fn(&str) -> Option<&'a Value>) -> Result<Self, AttributeError> {
-        let coordinate = |name| {
-            number(name, attribute(name), "a number", |coordinate| {
-                coordinate.abs() <= MAX_COORDINATE
-            })
-        };
-        Ok(Self {
-            x: coordinate("x")?,
-            y: coordinate("y")?,
-        })
+        let x = other.x - self.x;
+        let y = other.y - self.y;
+        let z = other.z - self.z;
+        (x * x + y * y + z * z).sqrt()
     }
 }
 
 /// A container node that travels.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Robot {
-    /// Where it is at time 0.
+    /// Where it sets off.
     pub place: Place,
+    /// Where it goes after its last task, if anywhere.
+    pub end: Option<Place>,
+    /// When it sets off: the beginning of its shift.
+    pub earliest: Nanos,
+    /// When it must be done, and at its end point; never if absent.
+    pub latest: Option<Nanos>,
     /// In the unit of `x` and `y` per second; above 0.
     pub speed: f64,
     /// How far it may travel; unlimited if absent.
@@ -131,32 +144,17 @@ pub struct Robot {
 }
 
 impl Robot {
-    /// The robot with the attributes `x`, `y` and `speed` of a container node.
-    ///
-    /// # Errors
-    /// The first attribute that is missing or does not fit.
-    pub fn read(routes: &Routes, attributes: AttributesRef) -> Result<Self, AttributeError> {
-        let place = Place::read(|name| attributes.get(name))?;
-        let speed = number(
-            "speed",
-            attributes.get("speed"),
-            "a number above 0",
-            |speed| speed > 0.0,
-        )?;
-        let max_length = match &routes.max_length {
-            None => None,
-            Some(MaxLength::Uniform(length)) => Some(*length),
-            Some(MaxLength::Attribute(name)) => match attributes.get(name) {
-                None => None,
-                value => Some(number(name, value, "a number from 0", |it| it >= 0.0)?),
-            },
-        };
-        Ok(Self {
+    /// A robot that sets off at time 0, without an end point, limits or a discount.
+    pub const fn new(place: Place, speed: f64) -> Self {
+        Self {
             place,
+            end: None,
+            earliest: 0,
+            latest: None,
             speed,
-            max_length,
-            decay: -libm::log(routes.discount),
-        })
+            max_length: None,
+            decay: 0.0,
+        }
     }
 
     /// How long the robot needs for a distance, rounded to whole nanoseconds.
@@ -172,9 +170,18 @@ impl Robot {
             .is_none_or(|max_length| length <= max_length * (1.0 + 1e-12))
     }
 
+    /// Whether its shift is over before this time.
+    #[inline]
+    pub fn is_off_duty(&self, time: Nanos) -> bool {
+        self.latest.is_some_and(|latest| time > latest)
+    }
+
     /// The share of its worth that a task keeps if it starts so much later.
     #[inline]
     pub fn discount_after(&self, delay: Nanos) -> f64 {
+        if self.decay == 0.0 {
+            return 1.0;
+        }
         libm::exp(-self.decay * delay as f64 / SECOND as f64)
     }
 
@@ -183,7 +190,7 @@ impl Robot {
     pub fn visit(&self, previous: Option<&Visit>, task: Task) -> Visit {
         let (from, leaves, travelled) = match previous {
             Some(visit) => (visit.task.place, visit.ends(), visit.travelled),
-            None => (self.place, 0, 0.0),
+            None => (self.place, self.earliest, 0.0),
         };
         let distance = from.distance(task.place);
         let arrives = leaves.saturating_add(self.travel_time(distance));
@@ -196,6 +203,31 @@ impl Robot {
             worth: task.credits.to_f64() * self.discount_after(starts - task.earliest),
         }
     }
+
+    /// The end of a route whose last visit this is.
+    #[inline]
+    pub fn finish(&self, last: &Visit) -> Finish {
+        let distance = self.end.map_or(0.0, |end| last.task.place.distance(end));
+        Finish {
+            length: last.travelled + distance,
+            ends: last.ends().saturating_add(self.travel_time(distance)),
+        }
+    }
+
+    /// Whether a route that ends like this is short enough, and within the robot's shift.
+    #[inline]
+    pub fn allows(&self, finish: Finish) -> bool {
+        self.reaches(finish.length) && !self.is_off_duty(finish.ends)
+    }
+}
+
+/// The end of a route, with the journey to the robot's end point.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Finish {
+    /// The whole distance.
+    pub length: f64,
+    /// When the robot is done.
+    pub ends: Nanos,
 }
 
 /// A request node at a place, as one robot values it.
@@ -213,35 +245,6 @@ pub struct Task {
     pub duration: Nanos,
     /// What it is worth if it starts at `earliest`: the robot's base credits.
     pub credits: Credits,
-}
-
-impl Task {
-    /// The task with the [attributes](TASK_ATTRIBUTES) of a request node, whose times are seconds.
-    ///
-    /// # Errors
-    /// The first attribute that is missing or does not fit.
-    pub fn read(
-        request: RequestId,
-        node: &RequestNode,
-        credits: Credits,
-    ) -> Result<Self, AttributeError> {
-        let time = |name| match node.attribute(name) {
-            None => Ok(None),
-            value => {
-                let fits = |seconds| (0.0..=MAX_SECONDS).contains(&seconds);
-                let seconds = number(name, value, "a duration from 0, such as `30s`", fits)?;
-                Ok(Some(nanos(seconds)))
-            }
-        };
-        Ok(Self {
-            request,
-            place: Place::read(|name| node.attribute(name))?,
-            earliest: time("earliest")?.unwrap_or(0),
-            latest: time("latest")?,
-            duration: time("duration")?.unwrap_or(0),
-            credits,
-        })
-    }
 }
 
 /// A task on a route, with its times.
@@ -285,16 +288,24 @@ pub struct Route {
 impl Route {
     /// Schedules tasks in this order, each as early as possible.
     pub fn new(robot: Robot, tasks: impl IntoIterator<Item = Task>) -> Self {
-        let mut visits: Vec<Visit> = Vec::new();
+        let tasks = tasks.into_iter();
+        let mut visits: Vec<Visit> = Vec::with_capacity(tasks.size_hint().0);
         for task in tasks {
             visits.push(robot.visit(visits.last(), task));
         }
         Self { robot, visits }
     }
 
-    /// The distance from the robot's place to the last task.
+    /// Its length and the time of its end; both are 0 without tasks.
+    #[inline]
+    pub fn finish(&self) -> Finish {
+        let last = self.visits.last();
+        last.map_or(Finish::default(), |last| self.robot.finish(last))
+    }
+
+    /// The distance from the robot's place through all tasks to its end point.
     pub fn length(&self) -> f64 {
-        self.visits.last().map_or(0.0, |visit| visit.travelled)
+        self.finish().length
     }
 
     /// The sum of the discounted credits of its tasks.
@@ -302,16 +313,21 @@ impl Route {
         Credits::rounded(self.visits.iter().map(|visit| visit.worth).sum())
     }
 
-    /// Checks the time windows and the length.
+    /// Checks the time windows, the length and the shift.
     ///
     /// # Errors
-    /// [`Infeasible::Late`] for the first task that is late, or else [`Infeasible::TooLong`].
+    /// [`Infeasible::Late`] for the first task that is late, or else [`Infeasible::TooLong`], or
+    /// else [`Infeasible::Overtime`].
     pub fn check(&self) -> Result<(), Infeasible> {
         if let Some(visit) = self.visits.iter().find(|visit| visit.is_late()) {
             return Err(Infeasible::Late(visit.task.request));
         }
-        if !self.robot.reaches(self.length()) {
+        let finish = self.finish();
+        if !self.robot.reaches(finish.length) {
             return Err(Infeasible::TooLong);
+        }
+        if self.robot.is_off_duty(finish.ends) {
+            return Err(Infeasible::Overtime);
         }
         Ok(())
     }
@@ -338,9 +354,18 @@ pub enum Infeasible {
     /// The route is longer than the robot's maximum.
     #[error("the route is too long")]
     TooLong,
+    /// The route ends after the robot's shift.
+    #[error("the route would end after the shift")]
+    Overtime,
 }
 
 impl Tender {
+    /// What makes its routes better; `reward` if it has none.
+    pub fn route_objective(&self) -> RouteObjective {
+        let routes = self.routes.as_ref();
+        routes.map_or(RouteObjective::Reward, |routes| routes.objective)
+    }
+
     /// A container node as a robot; `None` if the problem has no routes, or the node has no place or
     /// no speed, as a relay need not.
     pub fn robot(&self, node: Host) -> Option<Robot> {
@@ -375,22 +400,6 @@ impl Tender {
         route.check()?;
         Ok(route)
     }
-}
-
-/// The value of an attribute as a finite number that `fits`.
-fn number(
-    name: &str,
-    value: Option<&Value>,
-    expected: &'static str,
-    fits: impl Fn(f64) -> bool,
-) -> Result<f64, AttributeError> {
-    value
-        .and_then(Value::number)
-        .filter(|number| number.is_finite() && fits(*number))
-        .ok_or_else(|| AttributeError {
-            name: name.to_owned(),
-            expected,
-        })
 }
 
 /// Seconds as whole nanoseconds. The conversion saturates.

@@ -56,4 +56,5 @@ pub use container::{Container, ContainerBuilder, Edge, EdgeAttributes, LinkId};
 pub use huddle_model::*;
 pub use instance::{Instance, Violation};
 pub use out_of_range::OutOfRange;
+pub use routes::Addition;
 pub use spread::find_places;

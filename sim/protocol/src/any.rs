@@ -333,6 +333,10 @@ impl<S: Inspect> Inspect for Erased<S> {
     fn views_are_local(&self) -> bool {
         self.0.views_are_local()
     }
+
+    fn outcome_may_vary(&self) -> bool {
+        self.0.outcome_may_vary()
+    }
 }
 
 /// Erases the type of the messages that an agent sends.
@@ -497,6 +501,10 @@ impl Inspect for AnyStrategy {
 
     fn views_are_local(&self) -> bool {
         self.0.views_are_local()
+    }
+
+    fn outcome_may_vary(&self) -> bool {
+        self.0.outcome_may_vary()
     }
 }
 

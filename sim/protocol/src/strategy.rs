@@ -164,6 +164,12 @@ pub trait Inspect: Strategy {
     fn views_are_local(&self) -> bool {
         false
     }
+
+    /// Whether a check accepts that the outcome depends on the order of messages. It then proves of
+    /// every outcome that it is valid and, with routes, that no robot could add a task that nobody has.
+    fn outcome_may_vary(&self) -> bool {
+        false
+    }
 }
 
 /// Makes large runs faster. Outcomes do not depend on it.

@@ -1,9 +1,9 @@
 //! `route_changes.csv`: the route that each robot planned for itself, and when. Only runs with routes
 //! have this file.
 //!
-//! The columns are `time_ms`, `node` and `route`: from this time on, the node's own view gives it
+//! The columns are `time_ms`, `node`, `route` and `tasks`: from this time on, the node's own view gives it
 //! this route. A route is the positions of its tasks among the request nodes, from 0, with spaces
-//! between them. Until the robots agree, a task can be on several routes.
+//! between them; `tasks` has their names, with ` → ` between them. Until the robots agree, a task can be on several routes.
 
 use std::io;
 use std::path::Path;
@@ -47,6 +47,10 @@ pub(crate) fn write(folder: &Path, instance: &Instance, changes: &[RouteChange])
     columns.text("node", |change| instance.container.name(change.node));
     columns.text("route", |change| {
         change.route.iter().map(|task| task.0).join(" ")
+    });
+    columns.text("tasks", |change| {
+        let mut names = change.route.iter().map(|task| instance.request.name(*task));
+        names.join(" → ")
     });
     columns.csv(folder.join(FILE_NAME))?.write(changes)
 }

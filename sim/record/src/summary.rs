@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use huddle_problem::model::route::RouteObjective;
 use huddle_problem::plan::RuntimeKind;
 use huddle_problem::wording::{amount, counted, subject};
 use serde::de::{DeserializeOwned, Error as _};
@@ -154,6 +155,12 @@ pub struct RequestSummary {
     /// The same routes with their times.
     #[serde(default, skip_serializing_if = "indexmap::IndexMap::is_empty")]
     pub schedules: indexmap::IndexMap<String, Vec<VisitSummary>>,
+    /// The beginning and the end of each of these routes.
+    #[serde(default, skip_serializing_if = "indexmap::IndexMap::is_empty")]
+    pub trips: indexmap::IndexMap<String, TripSummary>,
+    /// What makes routes better; absent without routes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub route_objective: Option<RouteObjective>,
     /// What these routes take. Its keys stand beside the others; absent without routes.
     #[serde(flatten)]
     pub travel: Option<Travel>,
@@ -475,6 +482,19 @@ pub struct Travel {
     pub longest_distance: f64,
     /// When the last task ends, in milliseconds since the robots set off.
     pub makespan_ms: f64,
+}
+
+/// A route as a whole. Times are in seconds since the robots set off.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TripSummary {
+    /// When the robot's shift begins.
+    pub leaves_s: f64,
+    /// When it has done its tasks, and is at its end point.
+    pub ends_s: f64,
+    /// The length of the route, with the journey to the end point.
+    pub length: f64,
+    /// The `x` and `y` of the end point; `null` without one.
+    pub end: Option<[f64; 2]>,
 }
 
 /// A task on a route. Times are in seconds since the robots set off.

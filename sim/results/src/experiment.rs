@@ -48,7 +48,7 @@ pub use file::{STUDY, parse_study, read_study};
 pub use journal::{Journal, JournalError, JournalHeader, MergedRuns, PendingRuns, Shard};
 pub use means::MeansTable;
 pub use names::short_names;
-pub use optimum::OptimumSummary;
+pub use optimum::{BestRoutes, OptimumSummary};
 pub use recipe::{Recipe, Rerun};
 pub use repetition::{OutcomeCount, Repetition};
 pub use results::*;

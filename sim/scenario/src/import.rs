@@ -18,6 +18,7 @@
 
 pub mod cells;
 mod csv_edges;
+mod csv_nodes;
 mod dot;
 mod draft;
 mod edge_list;
@@ -82,7 +83,7 @@ pub enum Format {
     Gml,
     /// DOT, of Graphviz.
     Dot,
-    /// A table of edges with a header.
+    /// A table of edges or of nodes, with a header.
     Csv,
     /// A line for each edge, as networkx writes it.
     EdgeList,

@@ -22,6 +22,7 @@ pub mod labels;
 pub mod learned;
 mod overrides;
 mod pattern;
+pub mod projection;
 mod recorded;
 pub mod rewrite;
 pub mod schema;

@@ -271,7 +271,7 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
         requests: names.as_ref(),
         ..*at
     };
-    let bidding = at
+    let mut bidding = at
         .get("bidding")
         .map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
     let solvers = at
@@ -297,7 +297,7 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     }
     let capacity = at.optional("capacity", Readable::read);
     let routes = at.optional("routes", |at| {
-        routes::read(at, bidding.as_ref(), &mut problem, &mut faults)
+        routes::read(at, bidding.as_mut(), &mut problem, &mut faults)
     });
     resources::check(&at, &faults);
     let validators = at.optional("validate", validate::read).unwrap_or_default();

@@ -155,10 +155,15 @@ impl Solved {
     /// better one.
     pub fn status(&self) -> Status {
         let own = &self.components[self.headline];
+        // A bound is on the welfare. Routes that reach it may still be longer than others.
+        let is_open = |it: &SolvedComponent| {
+            matches!(it.status, Status::Bounded(_)) && !it.stitching.order().is_empty()
+        };
         match (own.status, self.bound()) {
             (Status::Invalid, _) => Status::Invalid,
             (_, None) => Status::Valid,
             (_, Some(bound)) if bound != own.objective => Status::Bounded(bound),
+            (_, Some(bound)) if self.components.iter().any(is_open) => Status::Bounded(bound),
             (status, _) => Status::Optimal {
                 lowest: status == Status::Optimal { lowest: true },
             },

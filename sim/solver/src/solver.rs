@@ -20,6 +20,8 @@ pub struct Solver {
     pub is_random: bool,
     /// Whether it can solve a problem with routes. Others ignore the order of tasks.
     pub plans_routes: bool,
+    /// Whether it can solve no other problem, and would stitch nothing.
+    pub needs_routes: bool,
     /// The parameters that it has.
     pub parameters: Vec<ParameterSpec>,
     /// Their values, which must fit them; missing ones have their defaults.
@@ -46,6 +48,7 @@ pub fn all() -> Vec<Solver> {
         summary,
         is_random: false,
         plans_routes: false,
+        needs_routes: false,
         parameters: Vec::new(),
         settings: Parameters::new(),
         solve,
@@ -84,6 +87,16 @@ pub fn all() -> Vec<Solver> {
             Repair::parameters(),
             |settings, instance, seed, limits| Repair::with(settings).solve(instance, seed, limits),
         ),
+        Solver {
+            plans_routes: true,
+            needs_routes: true,
+            ..random(
+                "local_search",
+                "the best known routes, by ruin and recreate on all of them together; only for routes",
+                routes::local_search::parameters(),
+                routes::local_search::solve,
+            )
+        },
         routing(
             "greedy",
             "request nodes in order, each to its highest bidder that fits; with routes, sequential \

@@ -17,12 +17,17 @@ fn mixes() -> [Mix; 5] {
     ]
 }
 
+/// The solvers for problems without routes.
+fn general() -> Vec<Solver> {
+    all().into_iter().filter(|it| !it.needs_routes).collect()
+}
+
 #[test]
 fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() {
     for mix in mixes() {
         for seed in 0..40 {
             let instance = random(seed, &mix);
-            for solver in all() {
+            for solver in general() {
                 let solved = solver.solve(&instance, seed, Limits::steps(100_000));
                 for (number, part) in solved.components.iter().enumerate() {
                     let case = format!("{} on seed {seed}, part {number}", solver.name);
@@ -58,7 +63,7 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
     for (seed, mix) in (0..180).zip(mixes.iter().cycle()) {
         let instance = random(seed, mix);
         let best = exhaustive::best(&instance);
-        for solver in all() {
+        for solver in general() {
             for steps in [0, 1, 5, 100_000] {
                 let solved = solver.solve(&instance, seed, Limits::steps(steps));
                 assert!(
@@ -89,7 +94,7 @@ fn the_same_seed_gives_the_same_result_and_another_seed_another() {
     let instances: Vec<Instance> = (0..20)
         .map(|seed| random(seed, &Mix::everything()))
         .collect();
-    for solver in all() {
+    for solver in general() {
         let solve = |seed| -> Vec<Solved> {
             instances
                 .iter()
@@ -119,7 +124,7 @@ fn repair_and_evolution_complete_most_feasible_instances() {
 
 #[test]
 fn solvers_accept_an_instance_without_nodes() {
-    for solver in all() {
+    for solver in general() {
         let solved = solver.solve(&Instance::default(), 0, Limits::NONE);
         assert_eq!(
             (solved.stitching().stitched(), solved.welfare()),
@@ -132,7 +137,7 @@ fn solvers_accept_an_instance_without_nodes() {
 
 #[test]
 fn every_solver_is_found_by_its_name() {
-    for solver in all() {
+    for solver in general() {
         assert_eq!(
             by_name(solver.name).map(|found| found.name),
             Some(solver.name)
@@ -205,7 +210,7 @@ fn no_solver_stitches_an_optional_request_node_that_adds_nothing() {
     let mut optional = 0;
     for seed in 0..100 {
         let instance = random(seed, &Mix::pairs());
-        for solver in all() {
+        for solver in general() {
             let solved = solver.solve(&instance, seed, Limits::NONE);
             for (request, _) in solved.stitching().stitches() {
                 if instance.request.nodes[request.index()].necessity != Necessity::Optional {
@@ -242,7 +247,7 @@ fn a_required_request_node_is_preferred_to_a_more_valuable_one() {
         });
     }
     // `repair` stops at the first valid stitching, whatever its value.
-    for solver in all().iter().filter(|solver| solver.name != "repair") {
+    for solver in general().iter().filter(|solver| solver.name != "repair") {
         let solved = solver.solve(&instance, 0, Limits::NONE);
         let entries = solved.stitching().entries();
         assert_eq!(entries, [None, Some(host)], "{}", solver.name);

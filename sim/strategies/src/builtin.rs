@@ -3,7 +3,7 @@
 use huddle_agent::contract_net::ContractNet;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, Prices, QRouting};
 
-use crate::{Registry, central, contract_net, prices, requests};
+use crate::{Registry, central, contract_net, prices, requests, routes};
 
 impl Default for Registry {
     /// The strategies that come with Huddle, and no extensions.
@@ -11,6 +11,7 @@ impl Default for Registry {
         let mut registry = Self::empty();
         registry.register_fast(Coalition::spec(), requests::coalition);
         registry.register(Cbba::spec(), requests::cbba);
+        routes::register(&mut registry);
         registry.register(Classic::spec(), requests::classic);
         registry.register(ClassicSync::spec(), requests::classic_sync);
         registry.describe(&ClassicSync::spec().name, requests::Walk);

@@ -13,6 +13,7 @@ mod extension;
 pub mod prices;
 mod registry;
 pub mod requests;
+mod routes;
 mod support;
 
 pub use describe::{Describe, RecordsPrices, unused};

@@ -78,7 +78,7 @@ fn exact_is_as_good_as_trying_everything_and_no_solver_is_wrong_about_its_paths(
     for seed in seeds() {
         let instance = instances::random(seed, &Mix::paths());
         let best = exhaustive::best(&instance);
-        for solver in solver::all() {
+        for solver in solver::all().into_iter().filter(|it| !it.needs_routes) {
             let solved = solver.solve(&instance, seed, Limits::NONE);
             let name = solver.name;
             let is_valid = instance.is_valid(solved.stitching());

@@ -1,7 +1,10 @@
-//! Robots on routes: `cbba` and the solvers against each other, against a checker and a brute force
+//! Robots on routes: strategies and solvers against each other, against a checker and a brute force
 //! that share no code with them, and against published results.
 //!
 //! `HUDDLE_INSTANCES` sets the number of random missions. A failure names the seed.
+
+mod exchange;
+mod scenarios;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -30,6 +33,11 @@ const LOSSY: &str = "network: {latency: {uniform: [1ms, 50ms]}, loss: 0.3}";
 
 fn plan(mission: &Mission, sections: &str) -> Plan {
     plan_of_text("mission", &format!("{}{sections}", mission.scenario()))
+}
+
+fn plan_under(strategy: &str, mission: &Mission, sections: &str) -> Plan {
+    let text = mission.scenario().replace("cbba", strategy);
+    plan_of_text("mission", &format!("{text}{sections}"))
 }
 
 fn solve(solver: &str, plan: &Plan) -> Solved {
@@ -66,7 +74,7 @@ fn published_data() -> PathBuf {
 }
 
 #[test]
-fn cbba_ends_with_the_routes_of_sequential_greedy_on_any_network() {
+fn cbba_and_ssi_end_with_the_routes_of_sequential_greedy_on_any_network() {
     let networks = [
         "",
         RANDOM_LATENCY,
@@ -76,15 +84,20 @@ fn cbba_ends_with_the_routes_of_sequential_greedy_on_any_network() {
     ];
     let mut with_rising_gains = 0;
     for seed in 0..from_environment("HUDDLE_INSTANCES", 150) {
-        let mission = Mission::random(seed, 2 + seed as usize % 5, 1 + seed as usize % 14);
+        let mission = Mission::varied(seed, 2 + seed as usize % 5, 1 + seed as usize % 14);
         let greedy = mission.routes_of(solve("greedy", &plan(&mission, "")).stitching());
         with_rising_gains += usize::from(has_rising_gains(&mission));
         for (number, network) in (0..).zip(networks) {
-            let mut plan = plan(&mission, network);
+            let strategy = if (seed + number) % 3 == 0 {
+                "ssi"
+            } else {
+                "cbba"
+            };
+            let mut plan = plan_under(strategy, &mission, network);
             if (seed + number).is_multiple_of(2) {
                 plan.bidding.gossip_interval = 0;
             }
-            let case = format!("seed {seed}, network {number}");
+            let case = format!("seed {seed}, {strategy}, network {number}");
             assert_eq!(agree(&mission, &plan, seed, &case).0, greedy, "{case}");
         }
     }
@@ -150,24 +163,79 @@ fn the_tasks_of_a_robot_that_crashes_go_to_the_others() {
 fn exact_finds_what_a_brute_force_finds() {
     let mut better = 0;
     for seed in 0..from_environment("HUDDLE_INSTANCES", 120) {
-        let mission = Mission::random(seed, 1 + seed as usize % 3, 1 + seed as usize % 7);
+        let mission = Mission::varied(seed, 1 + seed as usize % 3, 1 + seed as usize % 7);
         let plan = plan(&mission, "");
         let exact = solve("exact", &plan);
         assert!(
             matches!(exact.status(), Status::Optimal { .. }),
             "seed {seed}"
         );
-        let flown = mission.welfare(&mission.routes_of(exact.stitching()));
+        let totals = |solved: &Solved| {
+            let totals = mission.totals(&mission.routes_of(solved.stitching()));
+            totals.expect("they can be driven")
+        };
+        let found = totals(&exact);
         let optimum = mission.optimum();
-        for found in [flown.expect("it can be flown"), exact.welfare().to_f64()] {
-            assert!(
-                (found - optimum).abs() < TOLERANCE,
-                "seed {seed}: {found} is not {optimum}"
-            );
-        }
-        better += usize::from(solve("greedy", &plan).welfare().to_f64() < optimum - TOLERANCE);
+        assert!(
+            !mission.prefers(optimum, found) && !mission.prefers(found, optimum),
+            "seed {seed}: {found:?} is not {optimum:?}"
+        );
+        assert!((exact.welfare().to_f64() - found.welfare).abs() < TOLERANCE);
+        better += usize::from(mission.prefers(optimum, totals(&solve("greedy", &plan))));
     }
     assert!(better > 0, "greedy was always optimal");
+}
+
+#[test]
+fn local_search_comes_close_to_the_optimum_and_claims_nothing() {
+    let missions = from_environment("HUDDLE_INSTANCES", 40);
+    let mut optimal = 0;
+    for seed in 0..missions {
+        let mission = Mission::varied(seed, 3, 8);
+        let plan = plan(&mission, "");
+        let solved = solve("local_search", &plan);
+        assert_eq!(solved.status(), Status::Valid, "seed {seed}");
+        let [found, best] = [solved, solve("exact", &plan)].map(|solved| {
+            let totals = mission.totals(&mission.routes_of(solved.stitching()));
+            totals.expect("they can be driven")
+        });
+        assert!(!mission.prefers(found, best), "seed {seed}");
+        optimal += u64::from(!mission.prefers(best, found));
+    }
+    assert!(optimal * 10 >= missions * 9, "{optimal} of {missions}");
+}
+
+#[test]
+fn routes_that_do_all_tasks_are_not_optimal_unless_their_distance_is_proven() {
+    let mission = Mission {
+        robots: vec![missions::Robot::at([0.0, 0.0], 1.0)],
+        tasks: (0..130)
+            .map(|x| missions::Task::at([f64::from(x), 1.0], 1.0))
+            .collect(),
+        ..Mission::default()
+    };
+    let solved = solve("exact", &plan(&mission, ""));
+    assert_eq!(solved.stitching().stitched(), 130);
+    assert!(matches!(solved.status(), Status::Bounded(_)));
+}
+
+#[test]
+fn rebroadcasts_let_cbba_agree_over_a_radio_that_loses_messages() {
+    let raw = "network: {latency: 5ms, loss: 0.4, transport: raw}";
+    let mut silent_too_early = 0;
+    for seed in 0..20 {
+        let mission = Mission::varied(seed, 5, 10);
+        let plain = plan(&mission, raw);
+        let greedy = mission.routes_of(solve("greedy", &plain).stitching());
+        let repeating = plan_under("{cbba: {rebroadcasts: 25}}", &mission, raw);
+        assert_eq!(
+            agree(&mission, &repeating, seed, &format!("seed {seed}")).0,
+            greedy
+        );
+        let verdict = outcome_of_seed(&plain, seed, None).verdict;
+        silent_too_early += usize::from(verdict == Verdict::Disagreement);
+    }
+    assert!(silent_too_early > 10, "{silent_too_early}");
 }
 
 #[test]
@@ -281,12 +349,7 @@ fn bursts_have_the_length_and_the_share_of_their_markov_chain() {
 #[test]
 fn a_route_that_cannot_be_flown_is_a_violation() {
     let mut mission = Mission::random(1, 1, 2);
-    mission.robots[0] = missions::Robot {
-        kind: 0,
-        x: 0.0,
-        y: 0.0,
-        speed: 1.0,
-    };
+    mission.robots[0] = missions::Robot::at([0.0, 0.0], 1.0);
     let task = |x, latest| missions::Task {
         x,
         latest,
@@ -349,10 +412,47 @@ fn what_routes_cannot_do_is_refused_with_the_reason() {
     };
     assert_eq!(load(VALID).expect("it is valid").warnings, [""; 0]);
     let cases = [
+        ("cbba", "coalition", "`coalition` cannot plan routes"),
         (
-            "bidding: {strategy: cbba}",
-            "",
-            "`coalition` cannot plan routes",
+            "y: 2}}}",
+            "y: 2}}, edges: [[p, q]]}",
+            "edges between tasks, such as from `p` to `q`",
+        ),
+        (
+            "speed: 4",
+            "speed: 4, end_x: 1",
+            "its `end_y` must be a number",
+        ),
+        ("speed: 4", "speed: 4, z: high", "its `z` must be a number"),
+        (
+            "speed: 4",
+            "speed: 4, earliest: 2min, latest: 100",
+            "no earlier than its `earliest`",
+        ),
+        (
+            "x: 1, y: 1",
+            "latitude: 1, longitude: 1",
+            "only if the robots have that",
+        ),
+        (
+            "routes:",
+            "events: [{at: 1s, request: {nodes: {n: {type: visit, x: 0, y: 0}}}}]\nroutes:",
+            "events[0]: this event adds the task `n`",
+        ),
+        (
+            "routes:",
+            "events: [{at: 1s, request: {nodes: {q: {type: visit, x: 9, y: 2}}}}]\nroutes:",
+            "changes the task `q`",
+        ),
+        (
+            "routes:",
+            "events: [{at: 1s, attributes: {node: A, values: {x: 5}}}]\nroutes:",
+            "changes the `x` of a robot",
+        ),
+        (
+            "routes:",
+            "events: [{rate: 1, until: 5s, attributes: {attribute: y, values: [1]}}]\nroutes:",
+            "changes the `y` of a robot",
         ),
         ("cbba", "classic", "one that can: `cbba`"),
         (

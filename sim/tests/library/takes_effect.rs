@@ -50,7 +50,7 @@ fn assert_refused(lines: &[&str], expected: &str) {
 fn assert_all_stitch(plan: &Plan, count: usize) {
     let summary = run(plan);
     assert_eq!(stitches(&summary).len(), count);
-    for solver in solver::all() {
+    for solver in solver::all().into_iter().filter(|it| !it.needs_routes) {
         let solved = solver.solve(&plan.instance, 1, Limits::NONE);
         let stitching = &solved.components[0].stitching;
         assert_eq!(stitching.stitched(), count, "{}", solver.name);

@@ -9,7 +9,7 @@ use huddle_sim::plan::{self, Plan, RuntimeKind};
 use huddle_sim::record::{ExpectationSummary, Measured, Summary};
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::explore::{CheckResult, FinalViews};
+use huddle_sim::runtime::explore::{CheckResult, Conclusion, FinalViews};
 use huddle_sim::solver::{Limits, exact};
 use itertools::Itertools;
 
@@ -85,6 +85,14 @@ impl Judgement {
             .iter()
             .any(|end| !broken_conditions(plan, end).is_empty());
         judgement.is_vacuous = intact.is_some_and(|end| is_vacuous(plan, end));
+        let without_crashes = result
+            .outcomes
+            .iter()
+            .filter(|it| it.crashed().next().is_none());
+        if result.conclusion != Conclusion::SeveralOutcomes && without_crashes.count() > 1 {
+            // The strategy promises no single outcome, so no run can stand for all.
+            return judgement;
+        }
         let is_decided = |key: &str| DECIDED_BY_OUTCOME.contains(&key);
         let have_all_ended = result.conclusion.is_proof()
             || result.random_search.is_some_and(|it| it.unfinished == 0);

@@ -152,6 +152,13 @@ impl Screen<'_> {
                 "every run ends, with one outcome for each set of surviving nodes"
             }
             Conclusion::Converges => "every run ends, with the same outcome",
+            Conclusion::Holds if self.plan.instance.routes.is_some() => {
+                "every run ends, with feasible routes; no task is held twice, and none is left \
+                 out that a robot could add"
+            }
+            Conclusion::Holds if self.plan.jobs().is_none() => {
+                "every run ends, with a valid outcome"
+            }
             Conclusion::Holds if faults.crashes > 0 => {
                 "every job is placed whole and once (once on each side of a partition), or not \
                  at all; a single crash loses no job that was handed over; no node exceeds its \

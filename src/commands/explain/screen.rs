@@ -135,7 +135,7 @@ fn path(path: &EdgePath) -> String {
 }
 
 /// `7 wrong type (not a) [C, D, ...]`.
-fn ruled_out(
+pub fn ruled_out(
     RuledOut {
         reason,
         nodes,

@@ -204,6 +204,8 @@ fn of_solvers(solvers: &[String]) -> String {
         let lacking: Vec<&str> = lacking.map(|row| row[0].as_str()).collect();
         let supported = if lacking.is_empty() {
             "all".to_owned()
+        } else if lacking.len() + 1 == features.len() && !lacking.contains(&"`routes`") {
+            "only `routes`".to_owned()
         } else {
             format!("all but {}", lacking.join(", "))
         };

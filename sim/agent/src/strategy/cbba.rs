@@ -2,9 +2,10 @@
 //!
 //! Agents are the container nodes, and tasks are the request nodes. Each node takes tasks into its
 //! *bundle*, the highest marginal gain first, as long as it outbids the winner that it knows. With
-//! [routes](huddle_model::route), the gain is what the best insertion of the task adds to the node's
-//! route; without, it is the node's base credits. Nodes send their winners and winning bids to their
-//! neighbours. A node that is outbid releases that task and all that it took later.
+//! [routes](huddle_model::route), the gain is what the best insertion of the task adds to the score
+//! of the node's route, so of equal credits the shorter detour wins; without, it is the node's base
+//! credits. Nodes send their winners and winning bids to their neighbours. A node that is outbid
+//! releases that task and all that it took later.
 //!
 //! ```text
 //!        A  B  C     A path A - B - C, with capacity for one task each.
@@ -15,7 +16,7 @@
 //! In every order of messages, the result is that of the sequential greedy algorithm. That is worth
 //! at least half of the optimum if marginal gains diminish and none is negative [1, section V].
 //!
-//! - `bundle` builds a node's bundle, with `insertion` for routes.
+//! - `bundle` builds a node's bundle.
 //! - `belief` holds winners, winning bids and time stamps, and merges them (Table I).
 //! - `gossip` is the agent. Its head proves that the algorithm converges.
 //! - `embedding` routes the edges of the request between the winners.
@@ -48,7 +49,6 @@ mod belief;
 mod bundle;
 mod embedding;
 mod gossip;
-mod insertion;
 mod inspect;
 
 #[cfg(test)]
@@ -58,6 +58,7 @@ use std::sync::Arc;
 
 use huddle_model::bidding::Bidding;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
+use huddle_model::time::{MILLISECOND, Nanos};
 use huddle_model::{LinkOffer, NodeNames, Tender};
 
 use crate::clock::DutchClock;
@@ -67,6 +68,9 @@ use crate::strategy::links::LinkTable;
 pub use belief::{Beliefs, Claim};
 pub use bundle::Pick;
 pub use gossip::CbbaAgent;
+
+/// The default of the parameter `rebroadcast_ms`.
+const REBROADCAST_MS: u64 = 100;
 
 /// The `cbba` strategy for one tender.
 #[derive(Debug)]
@@ -79,6 +83,9 @@ pub struct Cbba {
     clock: Option<DutchClock>,
     /// The parameter `warping`.
     warps: bool,
+    /// The parameters `rebroadcasts` and `rebroadcast_ms`.
+    rebroadcasts: u32,
+    rebroadcast_interval: Nanos,
 }
 
 impl Cbba {
@@ -92,10 +99,25 @@ impl Cbba {
             "whether a bid is at most the previous one of the bundle; without that, nodes may never \
              agree on routes",
         );
+        let rebroadcasts = ParameterSpec::new(
+            "rebroadcasts",
+            ParameterKind::Integer(0, 1_000_000),
+            "how often a node repeats its beliefs to all neighbours after their last change, for a \
+             lossy radio under the raw transport",
+        );
+        let rebroadcast_ms = ParameterSpec::new(
+            "rebroadcast_ms",
+            ParameterKind::Integer(1, 86_400_000),
+            "the time between two rebroadcasts",
+        );
         StrategySpec {
             name: "cbba".to_owned(),
             summary: summary.to_owned(),
-            parameters: vec![warping.or(true)],
+            parameters: vec![
+                warping.or(true),
+                rebroadcasts.or(0),
+                rebroadcast_ms.or(REBROADCAST_MS as i64),
+            ],
             one_outcome: true,
             plans_routes: true,
             finds_paths: true,
@@ -112,7 +134,10 @@ impl Cbba {
         links: &[LinkOffer],
         clock: Option<DutchClock>,
     ) -> Self {
+        let whole = |name, default| parameter::whole(&bidding.parameters, name, default);
         Self {
+            rebroadcasts: whole("rebroadcasts", 0) as u32,
+            rebroadcast_interval: whole("rebroadcast_ms", REBROADCAST_MS) * MILLISECOND,
             links: LinkTable::new(&tender.request, links),
             tender,
             names,

@@ -3,13 +3,8 @@
 use huddle_mobility::mobility::Point;
 use huddle_problem::model::ContainerId;
 
+use huddle_scenario::projection::{Projection, corners};
 use huddle_scenario::schema::prelude::*;
-
-/// The mean radius of the Earth, in metres.
-const EARTH_RADIUS: f64 = 6_371_008.8;
-
-/// A map that stretches distances by a larger share gets a warning.
-const MAX_STRETCH: f64 = 0.02;
 
 /// How the attributes of nodes become positions on a plane.
 pub struct Plane {
@@ -17,8 +12,8 @@ pub struct Plane {
     pub places: Vec<Option<Point>>,
     /// The rectangle around all nodes.
     pub corners: [Point; 2],
-    /// The latitude and longitude in the middle, in degrees, if nodes have these.
-    middle: Option<[f64; 2]>,
+    /// If nodes have a latitude and a longitude.
+    projection: Option<Projection>,
 }
 
 /// Refuses a coordinate that is stored as text, which would leave its node without a position.
@@ -60,7 +55,7 @@ impl Plane {
         let mut plane = Self {
             places: Vec::new(),
             corners: [Point::default(); 2],
-            middle: None,
+            projection: None,
         };
         if let Some(pairs) = pairs(["x", "y"]) {
             plane.places = pairs
@@ -92,33 +87,15 @@ impl Plane {
                     "is it swapped with `longitude`?",
                 );
             }
-            // The map is centred on Greenwich, unless nodes are closer together across the date
-            // line.
-            let around = |middle| {
-                corners(
-                    degrees
-                        .iter()
-                        .flatten()
-                        .map(|[north, east]| [*north, near(*east, middle)]),
-                )
-            };
-            let width = |[low, high]: [[f64; 2]; 2]| high[1] - low[1];
-            let [low, high] = around(if width(around(180.0)) < width(around(0.0)) {
-                180.0
-            } else {
-                0.0
-            });
-            plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
+            let places = degrees.iter().flatten().copied().collect_vec();
+            let projection = Projection::around(&places);
+            plane.projection = Some(projection);
             plane.places = degrees
                 .iter()
                 .map(|degrees| plane.project((*degrees)?))
                 .collect();
-            if stretch(low, high) > MAX_STRETCH {
-                let percent = MAX_STRETCH * 100.0;
-                at.context.warn(format!(
-                    "the nodes span too large an area for a flat map projection: some distances \
-                     are wrong by more than {percent}%"
-                ));
+            if let Some(warning) = projection.warning_about(places[0]) {
+                at.context.warn(warning);
             }
         } else {
             let hint =
@@ -158,49 +135,13 @@ impl Plane {
     }
 
     /// The place at a latitude and a longitude; `None` if nodes have `x` and `y`.
-    ///
-    /// An equirectangular projection around the middle of all nodes. In a city it is wrong by less
-    /// than a metre per kilometre.
-    pub fn project(&self, [latitude, longitude]: [f64; 2]) -> Option<Point> {
-        let [north, east] = self.middle?;
-        let metres = |degrees: f64| degrees.to_radians() * EARTH_RADIUS;
-        let x = metres(near(longitude, east) - east) * libm::cos(north.to_radians());
-        Some(Point {
-            x,
-            y: metres(latitude - north),
-        })
+    pub fn project(&self, degrees: [f64; 2]) -> Option<Point> {
+        let [x, y] = self.projection?.project(degrees);
+        Some(Point { x, y })
     }
 
     /// Whether positions are given by latitude and longitude.
     pub fn is_on_earth(&self) -> bool {
-        self.middle.is_some()
+        self.projection.is_some()
     }
-}
-
-/// The largest share by which a flat map gets distances wrong, between its corners in degrees.
-fn stretch(low: [f64; 2], high: [f64; 2]) -> f64 {
-    let [south, west] = low.map(f64::to_radians);
-    let [north, east] = high.map(f64::to_radians);
-    let error = |latitude| (libm::cos(south.midpoint(north)) / libm::cos(latitude) - 1.0).abs();
-    // A line of latitude is longer than the great circle between its ends, by about this share.
-    let detour = ((east - west) * libm::sin(north.abs().max(south.abs()))).powi(2) / 24.0;
-    error(south).max(error(north)).max(detour)
-}
-
-/// A longitude that means the same, and differs from another one by at most 180 degrees.
-fn near(longitude: f64, other: f64) -> f64 {
-    longitude - 360.0 * ((longitude - other) / 360.0).round()
-}
-
-/// The lowest and the highest coordinates of some positions.
-fn corners(places: impl Iterator<Item = [f64; 2]>) -> [[f64; 2]; 2] {
-    places.fold(
-        [[f64::MAX; 2], [f64::MIN; 2]],
-        |[low, high], [one, other]| {
-            [
-                [low[0].min(one), low[1].min(other)],
-                [high[0].max(one), high[1].max(other)],
-            ]
-        },
-    )
 }

@@ -43,6 +43,14 @@ const FIRST_VISITS = 40;
 /** @returns {[string, Visit[]][]} */
 const schedules = () => Object.entries(SUMMARY.schedules ?? {});
 
+/**
+ * A robot's route as a whole, as in summary.json. Runs of 0.1.0 have none.
+ *
+ * @param {string} robot
+ * @returns {{leaves_s: number, ends_s: number, length: number} | undefined}
+ */
+const tripOf = (robot) => entryOf(SUMMARY.trips ?? {}, robot);
+
 /** @param {number} seconds */
 const timeText = (seconds) =>
   seconds === 0 ? "0 s" : formatDuration(seconds * 1e6);
@@ -89,8 +97,10 @@ export function inspectRoute(place, time) {
   ];
   const times = isTimed ? ["#arrives", "#starts", "#ends"] : [];
   const headings = ["#stop", "task", ...times];
+  const isWhole = tasks.length === visits.length;
+  const trip = isWhole ? tripOf(GRAPH.places[place].name) : undefined;
   const note = isTimed
-    ? `It travels ${formatAmount(visits[tasks.length - 1].travelled)}. Times count from when the robots set off.`
+    ? `It travels ${formatAmount(trip?.length ?? visits[tasks.length - 1].travelled)}. Times count from when the robots set off.`
     : "Only the routes of the outcome have recorded times.";
   return [
     heading,
@@ -149,16 +159,24 @@ function colorOf(robot) {
  * while it waits.
  *
  * @param {any} plot
+ * @param {string} robot
  * @param {Visit[]} visits
  * @param {number} y
  * @param {string} color
  */
-function drawTravel(plot, visits, y, color) {
+function drawTravel(plot, robot, visits, y, color) {
+  const trip = tripOf(robot);
   visits.forEach((visit, stop) => {
-    const leaves = visits[stop - 1]?.ends_s ?? 0;
+    const leaves = visits[stop - 1]?.ends_s ?? trip?.leaves_s ?? 0;
+    const isLast = stop === visits.length - 1;
+    const toEnd =
+      trip && isLast && trip.ends_s > visit.ends_s
+        ? [{ from: visit.ends_s, to: trip.ends_s, dash: "none" }]
+        : [];
     for (const { from, to, dash } of [
       { from: leaves, to: visit.arrives_s, dash: "none" },
       { from: visit.arrives_s, to: visit.starts_s, dash: "2 3" },
+      ...toEnd,
     ]) {
       draw(plot.inner, "path", {
         d: `M${plot.x(from * 1e6)} ${y}H${plot.x(to * 1e6)}`,
@@ -177,7 +195,9 @@ export function addScheduleChart() {
   if (shown.length === 0) {
     return;
   }
-  const ends = shown.map(([, visits]) => visits.at(-1)?.ends_s ?? 0);
+  const ends = shown.map(
+    ([robot, visits]) => tripOf(robot)?.ends_s ?? visits.at(-1)?.ends_s ?? 0,
+  );
   const end = Math.max(1e-3, ...ends) * 1e6;
   const paint = (/** @type {any} */ plot) => {
     const label = (/** @type {number} */ time) =>
@@ -187,7 +207,8 @@ export function addScheduleChart() {
     const shortest = (end * 6) / plot.width;
     const rows = shown.map(([robot, visits], row) => {
       const color = colorOf(robot);
-      drawTravel(plot, visits, plot.top + row * ROW_HEIGHT + 20.5, color);
+      const y = plot.top + row * ROW_HEIGHT + 20.5;
+      drawTravel(plot, robot, visits, y, color);
       const spans = visits.map(({ task, starts_s: starts, ends_s: ends }) => ({
         from: starts * 1e6,
         to: Math.max(ends * 1e6, starts * 1e6 + shortest),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_problem::model::route::Infeasible;
+use huddle_problem::model::route::{Infeasible, RouteObjective};
 use huddle_problem::model::{ContainerId, Credits, Enforce, Instance, Necessity, RequestId};
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::Transport;
@@ -90,7 +90,8 @@ impl<'a> Unstitched<'a> {
             credits.is_ok_and(|credits| credits > Credits::ZERO)
         };
         let is_optional = problem.request.nodes[request.index()].necessity == Necessity::Optional;
-        if is_optional && !bidders.iter().any(gains) {
+        let counts_credits = problem.route_objective() == RouteObjective::Reward;
+        if is_optional && counts_credits && !bidders.iter().any(gains) {
             return format!("{} could hold it, but not at a gain", nodes(&bidders));
         }
         let why = match (self.cut_short, self.limits_on(request).as_slice()) {
@@ -143,10 +144,12 @@ impl<'a> Unstitched<'a> {
         let able = counted(obstacles.values().sum(), "robot");
         match best_alone {
             None => "no robot can reach it in time, or travel so far".to_owned(),
-            Some(best) if best == Credits::ZERO => format!(
-                "{able} could do it alone, but its discounted worth rounds to 0 credits; give it \
+            Some(Credits::ZERO) if self.problem.route_objective() == RouteObjective::Reward => {
+                format!(
+                    "{able} could do it alone, but its discounted worth rounds to 0 credits; give it \
                  more `credits`, or set `routes.discount` nearer to 1"
-            ),
+                )
+            }
             Some(_) => {
                 let mut obstacles = obstacles
                     .into_iter()
@@ -159,28 +162,17 @@ impl<'a> Unstitched<'a> {
 
     /// The best that a robot gets by inserting a task anywhere into its route.
     fn best_insertion(&self, robot: ContainerId, task: RequestId) -> Insertion {
-        let container = &self.problem.container;
-        let route_of =
-            |tasks: &[RequestId]| self.problem.tender.route(container.host(robot), tasks);
-        let tasks = self.routes.get(container.name(robot));
-        let tasks = tasks.map_or(&[][..], Vec::as_slice);
-        let worth = route_of(tasks).map_or(Credits::ZERO, |route| route.worth());
-        let mut best = Insertion::Late;
-        for position in 0..=tasks.len() {
-            let mut longer = tasks.to_vec();
-            longer.insert(position, task);
-            let insertion = match route_of(&longer) {
-                Ok(route) if route.worth() > worth => return Insertion::Gain,
-                Ok(_) => Insertion::NoGain,
-                Err(Infeasible::Late(_)) => Insertion::Late,
-                Err(Infeasible::TooLong) => Insertion::TooLong,
-                // The order of the tasks changes nothing about these.
-                Err(Infeasible::Capacity) => return Insertion::Full,
-                Err(_) => return Insertion::InvalidRoute,
-            };
-            best = best.max(insertion);
+        let route = self.routes.get(self.problem.container.name(robot));
+        let route = route.map_or(&[][..], Vec::as_slice);
+        match self.problem.best_addition(robot, route, task) {
+            Ok(addition) if addition.is_a_gain() => Insertion::Gain,
+            Ok(_) => Insertion::NoGain,
+            Err(Infeasible::Late(_)) => Insertion::Late,
+            Err(Infeasible::TooLong) => Insertion::TooLong,
+            Err(Infeasible::Overtime) => Insertion::Overtime,
+            Err(Infeasible::Capacity) => Insertion::Full,
+            Err(_) => Insertion::InvalidRoute,
         }
-        best
     }
 }
 
@@ -191,6 +183,7 @@ enum Insertion {
     Full,
     Late,
     TooLong,
+    Overtime,
     NoGain,
     Gain,
 }
@@ -203,6 +196,7 @@ impl Insertion {
             Self::Full => "with no free capacity",
             Self::Late => "would be late for a task",
             Self::TooLong => "would exceed `max_length`",
+            Self::Overtime => "would end after the shift",
             Self::NoGain => "would gain nothing, as other tasks start later",
             Self::Gain => "could add it at a gain",
         }

@@ -3,17 +3,15 @@
 use super::*;
 
 const ROBOT: Robot = Robot {
-    place: Place { x: 0.0, y: 0.0 },
-    speed: 10.0,
-    max_length: None,
     decay: std::f64::consts::LN_2,
+    ..Robot::new(Place::flat(0.0, 0.0), 10.0)
 };
 
 /// A task of 8 credits on the x axis, with its times in seconds.
 fn task(request: u32, x: f64, earliest: u64, latest: u64, duration: u64) -> Task {
     Task {
         request: RequestId(request),
-        place: Place { x, y: 0.0 },
+        place: Place::flat(x, 0.0),
         earliest: earliest * SECOND,
         latest: Some(latest * SECOND),
         duration: duration * SECOND,
@@ -68,4 +66,30 @@ fn a_journey_that_outlasts_the_clock_is_worth_nothing() {
     let route = Route::new(robot, [task(0, 1e9, 0, 9, 9), task(1, -1e9, 0, 9, 9)]);
     assert_eq!(route.worth(), Credits::ZERO);
     assert_eq!(route.check(), Err(Infeasible::Late(RequestId(0))));
+}
+
+#[test]
+fn the_journey_to_the_end_point_counts_towards_the_length_and_the_shift() {
+    let route = |latest, tasks: &[Task]| {
+        let robot = Robot {
+            end: Some(Place {
+                x: 10.0,
+                y: 0.0,
+                z: 30.0,
+            }),
+            earliest: 2 * SECOND,
+            latest: Some(latest * SECOND),
+            ..ROBOT
+        };
+        Route::new(robot, tasks.iter().copied())
+    };
+    let tasks = [task(0, 50.0, 0, 9, 1)];
+    let finish = Finish {
+        length: 100.0,
+        ends: 13 * SECOND,
+    };
+    assert_eq!(route(13, &tasks).finish(), finish);
+    assert_eq!(route(13, &tasks).check(), Ok(()));
+    assert_eq!(route(12, &tasks).check(), Err(Infeasible::Overtime));
+    assert_eq!(route(2, &[]).finish(), Finish::default(), "it stays");
 }

@@ -2,12 +2,96 @@
 
 use std::collections::BTreeMap;
 
-use huddle_model::route::Route;
+use huddle_model::route::{Finish, Infeasible, Route, Score};
 use huddle_model::time::{Nanos, SECOND};
 
 use super::{ContainerId, Credits, Instance, RequestId, Stitching, Violation};
 
+/// What a task adds to a route at its best position.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Addition {
+    /// The number of visits before it.
+    pub position: usize,
+    /// When it starts.
+    pub starts: Nanos,
+    /// Its own worth, less what later tasks lose by the delay.
+    pub gain: Credits,
+    /// The distance that it adds.
+    pub detour: f64,
+    /// When the robot is then done.
+    pub ends: Nanos,
+    /// The same under the objective.
+    pub bid: Score,
+}
+
+impl Addition {
+    /// Whether the route is better with the task.
+    pub fn is_a_gain(&self) -> bool {
+        self.bid > Score::NOTHING
+    }
+}
+
 impl Instance {
+    /// The score of the routes of a stitching.
+    pub fn route_score(&self, stitching: &Stitching) -> Score {
+        let routes = self.scheduled(stitching).into_iter();
+        routes
+            .map(|(_, it)| self.route_objective().score(&it))
+            .sum()
+    }
+
+    /// What a task adds to the route of a robot at best. It tries every position and schedules the
+    /// whole route anew, so it can judge strategies.
+    ///
+    /// # Errors
+    /// Why the task fits nowhere. If positions fail for different reasons, a window is named last.
+    pub fn best_addition(
+        &self,
+        robot: ContainerId,
+        route: &[RequestId],
+        task: RequestId,
+    ) -> Result<Addition, Infeasible> {
+        let host = self.container.host(robot);
+        let before = self.schedule(robot, route).ok_or(Infeasible::NoRobot)?;
+        let added = self
+            .tender
+            .task(host, task)
+            .ok_or(Infeasible::NoBid(task))?;
+        if !self.holds(robot, route.iter().copied().chain([task])) {
+            return Err(Infeasible::Capacity);
+        }
+        let worth = |route: &Route| route.visits.iter().map(|it| it.worth).sum::<f64>();
+        let mut best: Result<Addition, Infeasible> = Err(Infeasible::Late(task));
+        for position in 0..=before.visits.len() {
+            let mut tasks: Vec<_> = before.visits.iter().map(|visit| visit.task).collect();
+            tasks.insert(position, added);
+            let after = Route::new(before.robot, tasks);
+            if let Err(reason) = after.check() {
+                if matches!(best, Err(Infeasible::Late(_))) {
+                    best = Err(reason);
+                }
+                continue;
+            }
+            let gain = Credits::rounded(worth(&after) - worth(&before));
+            let Finish { length, ends } = after.finish();
+            let length = (length - before.length()).max(0.0);
+            let addition = Addition {
+                position,
+                starts: after.visits[position].starts,
+                gain,
+                detour: length,
+                ends,
+                bid: self
+                    .route_objective()
+                    .score_of(1, gain, Finish { length, ends }),
+            };
+            if !best.is_ok_and(|best| best.bid >= addition.bid) {
+                best = Ok(addition);
+            }
+        }
+        best
+    }
+
     /// The routes of a stitching with their times, feasible or not; none if the problem has no
     /// routes. Nodes that are no robots and stitches without a bid are left out.
     pub fn scheduled(&self, stitching: &Stitching) -> Vec<(ContainerId, Route)> {
@@ -33,7 +117,7 @@ impl Instance {
         routes.map(|(_, route)| route.worth()).sum()
     }
 
-    /// A violation for each task that starts too late, each route that is too long, and each holder
+    /// A violation for each task that starts too late, each route that is too long or ends after the shift, and each holder
     /// that cannot travel.
     pub(super) fn route_violations(
         &self,
@@ -76,6 +160,14 @@ impl Instance {
                     "the route of {name} has a length of {length}, at most {max} is allowed"
                 );
                 report("max_length", requests.clone(), message);
+            }
+            let ends = route.finish().ends;
+            if route.robot.is_off_duty(ends) {
+                let ends = seconds(ends);
+                let latest = seconds(route.robot.latest.unwrap_or_default());
+                let message =
+                    format!("{name} is done at {ends} s, but its shift ends at {latest} s");
+                report("latest", requests.clone(), message);
             }
         }
         violations

@@ -10,6 +10,7 @@ use huddle_agent::strategy::QRouting;
 use huddle_facets::Facets;
 use huddle_facets::jobs::results::time_to_place;
 use huddle_facets::views::summary::names;
+use huddle_problem::model::route::RouteObjective;
 use huddle_problem::model::{ContainerId, Instance, RequestId};
 use huddle_problem::outcome::{Outcome, RequestOutcome, Verdict};
 use huddle_problem::plan::{Expected, ExpectedPaths, ExpectedStitching, ExpectedValidators, Plan};
@@ -206,6 +207,10 @@ impl Judge {
         if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
             return None;
         }
+        // The shortest routes need not have the highest welfare.
+        if plan.instance.route_objective() != RouteObjective::Reward {
+            return None;
+        }
         Some(self.optimum(plan, outcome)?.welfare)
     }
 
@@ -243,7 +248,7 @@ impl Judge {
             took = ?started.elapsed(),
             "search for the optimum ends"
         );
-        OptimumSummary::of(&solved).filter(|optimum| optimum.proven)
+        OptimumSummary::of(problem, &solved).filter(|optimum| optimum.proven)
     }
 }
 

@@ -196,6 +196,11 @@ impl Contender {
                 return refuse(message, Some(format!("these can: {}", able.join(", "))));
             }
         }
+        let needs_routes = solver::by_name(base).is_some_and(|solver| solver.needs_routes);
+        if needs_routes && spec.is_none() && plan.instance.routes.is_none() {
+            let message = format!("`{base}` plans routes, but `{}` has no `routes`", plan.name);
+            return refuse(message, None);
+        }
         // All solvers find paths.
         if plan.instance.request.has_paths() && spec.is_some_and(|spec| !spec.finds_paths) {
             let strategies = registry.specs().into_iter().filter(|it| it.finds_paths);
@@ -446,7 +451,7 @@ mod tests {
     #[test]
     fn a_solver_accepts_its_own_defaults_and_they_change_nothing() {
         let instance = instances::random(3, &Mix::everything());
-        for solver in solver::all() {
+        for solver in solver::all().into_iter().filter(|it| !it.needs_routes) {
             let given: Parameters = solver
                 .parameters
                 .iter()

@@ -1,15 +1,19 @@
 //! What is proven about the best stitching of a problem, and how runs are judged by it. An optimum
 //! is proven, or it is not called one: without a proof there is only a bound, and the best known.
 
+mod best_routes;
+
 use std::fmt;
 
-use huddle_problem::model::{Credits, Objective, Request};
+use huddle_problem::model::route::RouteObjective;
+use huddle_problem::model::{Credits, Instance, Objective, Request};
 use huddle_problem::wording::{counted, decimal};
 use huddle_solver::{Solved, Status};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
 use super::{Run, Study};
+pub use best_routes::BestRoutes;
 
 /// The value of the best stitching, or an upper bound on it.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,6 +34,9 @@ pub struct OptimumSummary {
     /// solver or run has found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub best_known: Option<f64>,
+    /// With routes: the best ones; without a proof, the best known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub routes: Option<BestRoutes>,
 }
 
 fn is_zero(count: &usize) -> bool {
@@ -38,7 +45,7 @@ fn is_zero(count: &usize) -> bool {
 
 impl OptimumSummary {
     /// The bound that the exact solver has proven.
-    pub(crate) fn of(solved: &Solved) -> Option<Self> {
+    pub(crate) fn of(problem: &Instance, solved: &Solved) -> Option<Self> {
         let bound = solved.bound()?;
         let found = solved.objective();
         let proven = matches!(solved.status(), Status::Optimal { .. });
@@ -50,6 +57,7 @@ impl OptimumSummary {
             welfare: bound.welfare.to_f64(),
             proven,
             best_known: (as_many && !proven).then(|| found.welfare.to_f64()),
+            routes: BestRoutes::of(problem, solved.stitching()),
         })
     }
 
@@ -70,13 +78,22 @@ impl OptimumSummary {
             .sum();
         let as_many = counts.required == self.required && counts.non_optional == self.stitched;
         let valid = summary["valid"].as_bool();
+        let mut is_best = as_many && found == best;
+        let mut share = (as_many && best > 0.0).then(|| found / best);
+        if let Some(best) = self.routes {
+            let found = best.of_summary(summary);
+            is_best = found.is_some_and(|found| !best.beats(&found));
+            if best.objective != RouteObjective::Reward {
+                share = found.and_then(|found| found.share_of(&best));
+            }
+        }
         summary["optimal"] = match valid {
             Some(false) => json!(false),
-            Some(true) if self.proven => json!(as_many && found == best),
+            Some(true) if self.proven => json!(is_best),
             _ => Json::Null,
         };
-        let has_share = self.proven && valid == Some(true) && as_many && best > 0.0;
-        summary["optimality"] = json!(has_share.then(|| found / best));
+        let is_comparable = self.proven && valid == Some(true);
+        summary["optimality"] = json!(if is_comparable { share } else { None });
     }
 
     /// Takes the best known welfare from these runs, if one of them has found more than the solver.
@@ -91,6 +108,15 @@ impl OptimumSummary {
             .filter(|run| is(run, "valid") && (self.stitched == 0 || is(run, "complete")))
             .filter_map(|run| study.value(run, "welfare"));
         self.best_known = welfares.chain(self.best_known).reduce(f64::max);
+        if let Some(best) = &mut self.routes {
+            for run in runs.iter().filter(|run| is(run, "valid")) {
+                if let Some(found) = best.with_values(|key| study.value(run, key))
+                    && found.beats(best)
+                {
+                    *best = found;
+                }
+            }
+        }
     }
 }
 
@@ -99,6 +125,17 @@ impl fmt::Display for OptimumSummary {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let welfare = decimal(self.welfare, 6);
         let nodes = |stitched: usize| counted(stitched as u64, "request node");
+        match self.routes {
+            Some(best) if self.proven => return write!(formatter, "optimum: {best}"),
+            Some(best) => {
+                write!(formatter, "no optimum is proven; best known: {best}")?;
+                if best.objective == RouteObjective::Reward {
+                    write!(formatter, "; upper bound on the welfare {welfare}")?;
+                }
+                return Ok(());
+            }
+            None => {}
+        }
         if self.proven {
             let nodes = nodes(self.stitched + self.optional);
             return write!(formatter, "optimum {welfare} with {nodes} stitched");

@@ -1,10 +1,10 @@
 //! Runs a study: from the number of a run to its row.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
-use std::fs;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_facets::Registry;
@@ -570,7 +570,9 @@ impl<'a> Runner<'a> {
         if summary["partial"] == true || (solver.is_some() && control.is_cancelled()) {
             return Ok(None);
         }
-        let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
+        let optimum = exact
+            .zip(problem.as_ref())
+            .and_then(|((exact, _), problem)| OptimumSummary::of(problem, &exact));
         if let Some((optimum, problem)) = optimum.zip(problem) {
             optimum.judge(&problem.request, &mut summary);
         }
@@ -671,7 +673,10 @@ impl<'a> Runner<'a> {
                 return Ok(None);
             }
         }
-        let optimum = OptimumSummary::of(&self.solve_exactly(key, &problem, &Control::default()).0);
+        let optimum = OptimumSummary::of(
+            &problem,
+            &self.solve_exactly(key, &problem, &Control::default()).0,
+        );
         let is_short = optimum
             .is_some_and(|optimum| optimum.stitched < problem.request.non_optional().count());
         let conflict = match is_short.then(|| conflict::find(&problem, conflict)) {

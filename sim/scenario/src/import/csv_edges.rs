@@ -10,6 +10,7 @@
 //! further column is an attribute of the edge. The header is the line that has the columns of the
 //! ends; they also show the separator. Spaces around a value are ignored. A
 //! node exists from its first mention; this form has no nodes without edges and no node attributes.
+//! A table without such columns may be one of nodes (`csv_nodes`).
 
 use std::collections::BTreeMap;
 
@@ -18,14 +19,14 @@ use rustc_hash::FxHashSet;
 
 use super::cells::{Cell, CsvTable, check_closed, has_values};
 use super::draft::direction;
-use super::{Draft, ParseError, untyped};
+use super::{Draft, ParseError, csv_nodes, untyped};
 
 /// The names of the columns in which edges start and end.
 pub(super) const END_COLUMNS: [[&str; 2]; 3] =
     [["source", "target"], ["from", "to"], ["src", "dst"]];
 
-const HINT: &str = "expected a header such as `source,target` or `from;to`; for lines such as `a \
-                    b`, use the format `edge_list`";
+const HINT: &str = "expected a header such as `source,target` or `from;to`, or for nodes `name,x,y`; \
+                    for lines such as `a b`, use the format `edge_list`";
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
@@ -34,6 +35,9 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
         .into_iter()
         .filter_map(|[from, to]| Some([table.column(from)?, table.column(to)?]));
     let Some(ends) = pairs.next() else {
+        if let Some(nodes) = csv_nodes::table(text) {
+            return csv_nodes::read(&nodes, draft);
+        }
         let start = table.start();
         let line = quoted(text[start..].lines().next().unwrap_or_default().trim());
         let message = format!("the header, {line}, has no columns `source` and `target`");
@@ -48,11 +52,28 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
         ));
     }
+    for_each_row(&table, &ends, draft, |number, cells, draft| {
+        add_edge(number, cells, header, ends, draft)
+    })
+}
+
+/// Checks the columns of a table, and reads each row that has a cell for each of them, with its
+/// number. The columns of `names` hold no numbers.
+pub(super) fn for_each_row(
+    table: &CsvTable,
+    names: &[usize],
+    draft: &mut Draft,
+    mut read: impl FnMut(usize, &[Cell], &mut Draft) -> Result<(), ParseError>,
+) -> Result<(), ParseError> {
     // A spreadsheet also writes columns that were once in use.
-    let width = header.len();
-    let unnamed = header.iter().rev().take_while(|name| name.text.is_empty());
-    let header = &header[..width - unnamed.count()];
-    let attributes: Vec<usize> = (0..width).filter(|it| !ends.contains(it)).collect();
+    let width = table.header.len();
+    let unnamed = table
+        .header
+        .iter()
+        .rev()
+        .take_while(|name| name.text.is_empty());
+    let header = &table.header[..width - unnamed.count()];
+    let attributes: Vec<usize> = (0..width).filter(|it| !names.contains(it)).collect();
     table.check_decimal_mark(&attributes)?;
     let mut seen = FxHashSet::default();
     for (column, Cell { at, text: name, .. }) in (1..).zip(header) {
@@ -73,17 +94,19 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             && cells[header.len()..]
                 .iter()
                 .all(|cell| cell.text.is_empty());
-        add_edge(
-            number,
-            if is_padded {
-                &cells[..header.len()]
-            } else {
-                &cells
-            },
-            header,
-            ends,
-            draft,
-        )?;
+        let found = cells.len();
+        let columns = header.len();
+        if is_padded || found == columns {
+            read(number, &cells[..columns], draft)?;
+        } else {
+            let values = if found == 1 { "value" } else { "values" };
+            let message = format!("the row has {found} {values}, but there are {columns} columns");
+            draft.refuse(
+                cells[columns.min(found - 1)].at,
+                &format!("row[{number}]"),
+                message,
+            );
+        }
         check_closed(&cells)?;
     }
     Ok(())
@@ -98,18 +121,6 @@ fn add_edge(
     ends: [usize; 2],
     draft: &mut Draft,
 ) -> Result<(), ParseError> {
-    let found = cells.len();
-    let columns = header.len();
-    if found != columns {
-        let values = if found == 1 { "value" } else { "values" };
-        let message = format!("the row has {found} {values}, but there are {columns} columns");
-        draft.refuse(
-            cells[columns.min(found - 1)].at,
-            &format!("row[{row}]"),
-            message,
-        );
-        return Ok(());
-    }
     let mut attributes = BTreeMap::new();
     for (column, (Cell { at, text, .. }, Cell { text: name, .. })) in
         cells.iter().zip(header).enumerate()

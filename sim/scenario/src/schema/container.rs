@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use huddle_problem::model::route::Place;
 use huddle_problem::model::{ContainerBuilder, Edge};
 
 use super::lookup::{BuiltContainer, VALUES};
@@ -43,7 +44,7 @@ section! {
         "edge_attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{bw: {uniform_int: [50, 100]}}"]),
         /// a radio range: adds an edge between any two nodes whose `x` and `y` are at most this far
-        /// apart
+        /// apart; with `routes`, `z` counts too
         range: Option<f64> = Number(0.0, f64::MAX).such_as(&["800"]),
         /// the seed of generated graphs and attributes; by default `run.seed`
         seed: Option<u64> = u64::FORM,
@@ -168,6 +169,10 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
         }
     }
     let mut builder = builder?;
+    let mut projection = None;
+    if at.document().has("routes") {
+        projection = super::routes::places::place_robots(at, &mut builder);
+    }
     if let Some((at, range)) = at.get("range").zip(range)
         && !["x", "y"].iter().any(|it| invalid_attributes.contains(*it))
     {
@@ -203,6 +208,7 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
     Some(BuiltContainer {
         invalid_attributes,
         seed,
+        projection,
         ..container.into()
     })
 }
@@ -296,7 +302,17 @@ fn link_within_range(at: &Cursor, builder: &mut ContainerBuilder, range: f64) ->
     if has_more_pairs_than(&points, range, max) {
         return too_many();
     }
+    let has_heights = at.document().has("routes") && builder.values("z").next().is_some();
     for (from, to) in within_range(&points, range).filter(|pair| !linked.contains(pair)) {
+        let place = |node: ContainerId| {
+            let [x, y] = points[node.index()];
+            let z = Container::attribute(builder, node, "z").and_then(Value::number);
+            let z = z.unwrap_or(0.0);
+            Place { x, y, z }
+        };
+        if has_heights && place(from).distance(place(to)) > range {
+            continue;
+        }
         if builder.edges().len() as u64 >= max {
             // The listed edges have made the difference.
             return too_many();

@@ -67,6 +67,15 @@ pub fn parse_unrounded(text: &str) -> Result<f64, DurationError> {
     Ok(number * nanos)
 }
 
+/// A duration such as `30s` as its number of seconds, which formulas can read. Any other value
+/// stays as it is.
+pub fn in_seconds(value: Value) -> Value {
+    match value.as_text().map(parse) {
+        Some(Ok(nanos)) => Value::Float(nanos as f64 / SECOND as f64),
+        _ => value,
+    }
+}
+
 /// The duration that a value is, if it is one.
 pub fn of(node: &Node) -> Option<Nanos> {
     parse(node.text()?).ok()

@@ -191,6 +191,9 @@ fn read_request_attributes<'a>(at: &Cursor<'a>) -> Vec<&'a str> {
     let mut names: Vec<&str> = resources.iter().map(|resource| &*resource.name).collect();
     if at.document().has("routes") {
         names.extend(TASK_ATTRIBUTES);
+        if at.built.is_some_and(|built| built.projection.is_some()) {
+            names.extend(["latitude", "longitude"]);
+        }
     }
     // An overlay may copy one attribute to another.
     let request = at.document().node.get("request");

@@ -6,6 +6,7 @@ use super::comparable::{AS_A_NUMBER, looks_like_number};
 use super::prelude::*;
 use super::types::Types;
 use crate::labels;
+use crate::projection::Projection;
 
 /// One container node or several.
 pub const NODES: Form = Form::Any(&[ContainerId::FORM, NODE_LIST, SELECTOR]);
@@ -29,6 +30,8 @@ pub struct BuiltContainer {
     pub invalid_attributes: BTreeSet<String>,
     /// What generated parts are sampled from.
     pub seed: u64,
+    /// With routes, the map on which robots with a latitude and a longitude were placed.
+    pub projection: Option<Projection>,
 }
 
 impl From<Container> for BuiltContainer {
@@ -38,6 +41,7 @@ impl From<Container> for BuiltContainer {
             container,
             invalid_attributes: BTreeSet::new(),
             seed: 0,
+            projection: None,
         }
     }
 }

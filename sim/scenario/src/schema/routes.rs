@@ -1,26 +1,48 @@
 //! The section `routes`: container nodes are robots, and request nodes are tasks at places.
 
+mod events;
+pub mod places;
+
 use std::sync::Arc;
 
-use huddle_problem::model::route::{MaxLength, Robot, Routes, Task};
+use huddle_problem::model::route::{
+    AttributeError, MaxLength, Robot, RouteObjective, Routes, Task,
+};
 use huddle_problem::model::{Condition, Credits, Necessity};
 use huddle_problem::plan::Bidding;
 use huddle_problem::plan::faults::{Fault, Faults, RequestChange};
 
 use super::prelude::*;
 
+/// The strategy of a scenario with routes that names none.
+const DEFAULT_STRATEGY: &str = "exchange";
+
 const LENGTH: Form = Form::Number(0.0, f64::MAX);
 
+words!(RouteObjective {
+    Reward,
+    Distance,
+    Makespan
+});
+
 section! {
-    /// What a container node takes has an order. It leaves its `x` and `y` at time 0, and travels in
-    /// straight lines at its `speed`, in their unit per second. Request nodes have `x` and `y`, and
-    /// may have a time window for their start (`earliest`, `latest`) and a `duration`. All of them
-    /// are optional.
+    /// What a container node takes has an order. It leaves its `x`, `y` and `z`, and travels in straight
+    /// lines at its `speed`, in their unit per second. It may have a shift (`earliest`, `latest`) and
+    /// an end point (`end_x`, `end_y`, `end_z`). Request nodes have a place, and may have a time window
+    /// for their start (`earliest`, `latest`) and a `duration`. All of them are optional. Places may
+    /// also be given by `latitude` and `longitude`.
     Routes("routes") {
+        /// `reward`: the highest welfare; `distance`: the most tasks, on the shortest routes;
+        /// `makespan`: the most tasks, with the earliest end of the last robot. Ties go to the shorter
+        /// routes
+        objective = RouteObjective::FORM.or("reward"),
         /// a task is worth its credits × discount ^ (seconds from `earliest`, or 0, to its start)
         discount = Number(0.0, 1.0).or("1").such_as(&["0.95"]) => read_discount,
-        /// the maximum length of a route, up to its last task; unlimited by default
+        /// the maximum length of a route, with the journey to its end point; unlimited by default
         max_length = MaxLength::FORM.such_as(&["2000", "{attribute: battery}"]),
+        /// whether robots without an end point return to their start
+        "return" = Boolean.or("false"),
+        ..Routes::default()
     }
 }
 
@@ -52,15 +74,25 @@ fn read_attribute(at: &Cursor) -> Option<MaxLength> {
 /// changed the request. All request nodes become optional.
 pub fn read(
     at: &Cursor,
-    bidding: Option<&Bidding>,
+    bidding: Option<&mut Bidding>,
     problem: &mut RequestChange,
     faults: &mut Faults,
 ) -> Option<Routes> {
     let at_key = at.on_key();
     if let Some(bidding) = bidding {
+        let section = at.document().node.get("bidding");
+        if section.and_then(|it| it.get("strategy")).is_none() {
+            DEFAULT_STRATEGY.clone_into(&mut bidding.strategy);
+        }
         check_strategy(&at_key, bidding);
     }
-    let routes = Routes::read(at)?;
+    let routes = Routes {
+        returns: at
+            .get("return")
+            .and_then(|at| at.boolean())
+            .unwrap_or(false),
+        ..Routes::read(at)?
+    };
     let errors = at.context.count();
     prepare(&at_key, Some(&at.document()), &routes, problem);
     for event in &mut faults.events {
@@ -70,6 +102,9 @@ pub fn read(
         {
             prepare(&at_key, None, &routes, Arc::make_mut(change));
         }
+    }
+    if at.context.count() == errors {
+        events::check(&at.document(), &problem.request, faults);
     }
     Some(routes)
 }
@@ -81,9 +116,16 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
         request,
         conditions,
     } = problem;
-    if request.has_paths() {
-        let message = "routes cannot be combined with edges that have a demand, a limit or a cost";
-        at.refuse(message, None);
+    if let Some(edge) = request.edges.first() {
+        let [from, to] = [edge.from, edge.to].map(|end| quoted(request.name(end)));
+        let section = source.and_then(|document| document.get("request"));
+        let edges = section.as_ref().and_then(|section| section.get("edges"));
+        edges.as_ref().map_or(*at, Cursor::on_key).refuse(
+            format!(
+                "routes cannot be combined with edges between tasks, such as from {from} to {to}"
+            ),
+            "remove them; time windows can keep tasks in order",
+        );
     }
     if let Some(condition) = conditions.iter().find_map(Condition::as_composition) {
         let rule = &condition.composition;
@@ -108,9 +150,11 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     }
 
     // Many nodes often have the same mistake, so only the first is reported.
-    for id in request.requested() {
+    for id in request.requested().collect_vec() {
         let name = quoted(request.name(id));
-        let (attribute, message) = match Task::read(id, &request.nodes[id.index()], Credits::ZERO) {
+        let node = &mut request.nodes[id.index()];
+        let placed = places::place_task(at, node);
+        let (attribute, message) = match placed.and_then(|()| Task::read(id, node, Credits::ZERO)) {
             Err(error) => {
                 let message = format!("the request node {name} is a task, so its {error}");
                 (error.name, message)
@@ -129,7 +173,14 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     let robot_error = at.container().and_then(|container| {
         container.nodes().find_map(|node| {
             let host = container.host(node);
-            let error = Robot::read(routes, host.attributes).err()?;
+            let error = match Robot::read(routes, host.attributes) {
+                Err(error) => error,
+                Ok(robot) if robot.is_off_duty(robot.earliest) => AttributeError {
+                    name: "latest".to_owned(),
+                    expected: "no earlier than its `earliest`",
+                },
+                Ok(_) => return None,
+            };
             let fits = |task| request.fits(host, task);
             let name = container.name(node);
             request.ids().any(fits).then_some((name, error))

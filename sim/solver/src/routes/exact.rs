@@ -6,15 +6,19 @@
 //!    (Desrochers and Soumis, 1988).
 //! 2. The best choice of disjoint sets, adding one robot at a time.
 //!
+//! Under `makespan`, a first search finds the earliest end, and a second one the shortest routes that
+//! end by then.
+//!
 //! The work grows with the number of feasible sets, which windows, capacities and ranges keep small.
 //! Without them, each further task takes about three times as long. A search that reaches a limit
-//! has no routes of its own: the result is then that of sequential greedy, with a bound.
+//! has no routes of its own: the result is then that of sequential greedy, with a bound
+//! on the welfare.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use huddle_problem::model::route::{Robot, Task, Visit};
+use huddle_problem::model::route::{Robot, RouteObjective, Score, Task, Visit};
 use huddle_problem::model::time::Nanos;
 use huddle_problem::model::{ContainerId, Credits, Instance, Objective, RequestId, Stitching};
 use itertools::Itertools;
@@ -42,11 +46,9 @@ type Set = u128;
 
 /// Solves each connected component. A step is 1,024 partial solutions.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    Solved::by_component(
-        &instance.container,
-        Meter::new(limits),
-        |_, nodes, meter| solve_component(instance, nodes, meter),
-    )
+    super::by_component(instance, limits, |nodes, meter| {
+        solve_component(instance, nodes, meter)
+    })
 }
 
 fn solve_component(
@@ -62,21 +64,15 @@ fn solve_component(
             .filter_map(|node| visit_alone(instance, *node, request));
         if let Some(most) = visits.map(|visit| worth_rounded_up(&visit)).max() {
             requests.push(request);
-            bound.welfare = bound.welfare + most;
+            bound.welfare = bound.welfare + most.max(Credits::ZERO);
         }
     }
 
-    let (stitching, status) = match search(instance, nodes, &requests, meter) {
+    let (stitching, status) = match optimum(instance, nodes, &requests, meter) {
         Some(stitching) => (stitching, Status::Optimal { lowest: false }),
         None => {
             let stitching = greedy::assign(instance, nodes, &mut Meter::new(Limits::NONE));
-            // To reach the bound is a proof, too.
-            let status = if instance.objective(&stitching) == bound {
-                Status::Optimal { lowest: false }
-            } else {
-                Status::Bounded(bound)
-            };
-            (stitching, status)
+            (stitching, Status::Bounded(bound))
         }
     };
     SolvedComponent {
@@ -90,7 +86,8 @@ fn solve_component(
 fn visit_alone(instance: &Instance, node: ContainerId, request: RequestId) -> Option<Visit> {
     let host = instance.container.host(node);
     let visit = instance.tender.route(host, &[request]).ok()?.visits[0];
-    (visit.worth > 0.0).then_some(visit)
+    let counts = instance.route_objective() != RouteObjective::Reward || visit.worth > 0.0;
+    counts.then_some(visit)
 }
 
 /// The most that a visit adds to the rounded worth of a route.
@@ -123,12 +120,13 @@ impl Budget<'_> {
 struct Bidder {
     node: ContainerId,
     robot: Robot,
+    objective: RouteObjective,
     /// By the position of their bit.
     tasks: Vec<Option<Task>>,
 }
 
 /// The best routes for these request nodes; `None` if a limit is reached.
-fn search(
+fn optimum(
     instance: &Instance,
     nodes: &[ContainerId],
     requests: &[RequestId],
@@ -137,10 +135,34 @@ fn search(
     if requests.len() > Set::BITS as usize {
         return None;
     }
-    let bidders = nodes
+    let mut bidders = nodes
         .iter()
         .filter_map(|node| Bidder::new(instance, *node, requests))
         .collect_vec();
+    let best = search(instance, &bidders, requests, meter)?;
+    if instance.route_objective() != RouteObjective::Makespan {
+        return Some(best);
+    }
+
+    // A robot that is not the last may take a slower, but shorter route.
+    let makespan = instance.route_score(&best).makespan;
+    for Bidder {
+        robot, objective, ..
+    } in &mut bidders
+    {
+        *objective = RouteObjective::Distance;
+        robot.latest = Some(robot.latest.map_or(makespan, |latest| latest.min(makespan)));
+    }
+    search(instance, &bidders, requests, meter)
+}
+
+/// The best routes of some robots by their objective; `None` if a limit is reached.
+fn search(
+    instance: &Instance,
+    bidders: &[Bidder],
+    requests: &[RequestId],
+    meter: &mut Meter,
+) -> Option<Stitching> {
     // For each robot, the tasks that those after it can serve.
     let mut contested: Vec<Set> = vec![0; bidders.len()];
     for position in (1..bidders.len()).rev() {
@@ -168,7 +190,7 @@ struct Order {
     set: Set,
     /// The positions of their bits.
     tasks: Vec<u8>,
-    worth: Credits,
+    score: Score,
 }
 
 /// A feasible route that may go on.
@@ -183,11 +205,17 @@ struct Label {
 
 impl Label {
     /// Whether this route is at least as good as another through the same tasks, however both go on.
-    fn dominates(&self, other: &Self, robot: &Robot) -> bool {
-        self.tasks.last() == other.tasks.last()
-            && self.starts <= other.starts
-            && self.worth >= other.worth
-            && (robot.max_length.is_none() || self.travelled <= other.travelled)
+    fn dominates(&self, other: &Self, bidder: &Bidder) -> bool {
+        if self.tasks.last() != other.tasks.last() || self.starts > other.starts {
+            return false;
+        }
+        let is_shorter = self.travelled <= other.travelled;
+        if bidder.objective != RouteObjective::Reward {
+            return is_shorter;
+        }
+        // Distance only breaks ties of the welfare, which is rounded to millionths.
+        let is_richer = self.worth > other.worth + 2e-6 && bidder.robot.max_length.is_none();
+        is_richer || is_shorter && self.worth >= other.worth
     }
 }
 
@@ -200,11 +228,11 @@ struct Level {
 
 impl Level {
     /// Keeps a label unless another one dominates it; `None` if there are too many.
-    fn add(&mut self, set: Set, label: Label, robot: &Robot) -> Option<()> {
+    fn add(&mut self, set: Set, label: Label, bidder: &Bidder) -> Option<()> {
         let known = self.labels.entry(set).or_default();
-        if !known.iter().any(|other| other.dominates(&label, robot)) {
+        if !known.iter().any(|other| other.dominates(&label, bidder)) {
             self.size -= known.len();
-            known.retain(|other| !label.dominates(other, robot));
+            known.retain(|other| !label.dominates(other, bidder));
             known.push(label);
             self.size += known.len();
         }
@@ -219,6 +247,7 @@ impl Bidder {
         Some(Self {
             node,
             robot,
+            objective: instance.route_objective(),
             tasks: requests.iter().map(task).collect(),
         })
     }
@@ -241,17 +270,19 @@ impl Bidder {
         let mut level = Level::default();
         for (position, task) in self.tasks_in(Set::MAX) {
             budget.spend()?;
-            let label = self.extended(None, position, task)?;
-            level.add(1 << position, label, &self.robot)?;
+            if let Some(label) = self.extended(None, position, task) {
+                level.add(1 << position, label, self)?;
+            }
         }
         let mut orders = Vec::new();
         while !level.labels.is_empty() {
             for (&set, labels) in &level.labels {
-                let by_worth = |one: &&Label, other: &&Label| one.worth.total_cmp(&other.worth);
-                orders.extend(labels.iter().max_by(by_worth).map(|best| Order {
+                let scored = labels.iter().map(|label| (self.score(label), label));
+                let best = scored.max_by_key(|(score, _)| *score);
+                orders.extend(best.map(|(score, best)| Order {
                     set,
                     tasks: best.tasks.clone(),
-                    worth: Credits::rounded(best.worth),
+                    score,
                 }));
             }
             if orders.len() > MAX_KEPT {
@@ -278,7 +309,7 @@ impl Bidder {
                 for label in labels {
                     budget.spend()?;
                     if let Some(longer) = self.extended(Some(label), position, task) {
-                        next.add(larger, longer, &self.robot)?;
+                        next.add(larger, longer, self)?;
                     }
                 }
             }
@@ -290,7 +321,8 @@ impl Bidder {
     fn extended(&self, route: Option<&Label>, position: u8, task: Task) -> Option<Label> {
         let previous = route.and_then(|route| self.last_visit(route));
         let visit = self.robot.visit(previous.as_ref(), task);
-        if visit.is_late() || !self.robot.reaches(visit.travelled) {
+        // Further tasks would only make the journey to the end point longer.
+        if visit.is_late() || !self.robot.allows(self.robot.finish(&visit)) {
             return None;
         }
         let before = route.map_or(&[][..], |route| &route.tasks);
@@ -300,6 +332,13 @@ impl Bidder {
             travelled: visit.travelled,
             worth: route.map_or(0.0, |route| route.worth) + visit.worth,
         })
+    }
+
+    fn score(&self, route: &Label) -> Score {
+        let finish = self.last_visit(route).map(|last| self.robot.finish(&last));
+        let worth = Credits::rounded(route.worth);
+        self.objective
+            .score_of(route.tasks.len(), worth, finish.unwrap_or_default())
     }
 
     /// The last visit of a route, as far as the next one depends on it.
@@ -326,7 +365,7 @@ struct Allocation {
 /// What allocations are ranked by. Of equally good ones, none with a useless task is the greatest.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Value {
-    welfare: Credits,
+    score: Score,
     tasks: Reverse<usize>,
 }
 
@@ -362,7 +401,7 @@ fn add_robot(
             let mut value = before.value;
             if let Some(order) = order {
                 taken |= order.set;
-                value.welfare = value.welfare + order.worth;
+                value.score = value.score + order.score;
                 value.tasks.0 += order.tasks.len();
             }
             let key = taken & contested;

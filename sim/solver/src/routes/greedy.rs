@@ -1,12 +1,13 @@
 //! The sequential greedy algorithm (Choi, Brunet and How, 2009, algorithm 4): repeatedly gives a free
 //! task to the robot whose route gains the most by it, at the best position of that route.
 //!
-//! Of equal gains it takes the lower node, then the earlier request node, then the shorter route,
-//! then the earlier position. It stops when nothing gains a millionth of a credit.
+//! A gain is a [`Score`] under the objective, so of equal credits the shorter detour wins. Of equal
+//! scores it takes the lower node, then the earlier request node, then the earlier position. Under
+//! `reward`, it stops when nothing gains a millionth of a credit.
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::route::{Robot, Route, Task};
+use huddle_problem::model::route::{Finish, Robot, Route, Score, Task};
 use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
 
 use crate::limits::{Limits, Meter};
@@ -14,11 +15,9 @@ use crate::solved::{Solved, SolvedComponent};
 
 /// Solves each connected component. A step is one task; at a limit, the others are left out.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    Solved::by_component(
-        &instance.container,
-        Meter::new(limits),
-        |_, nodes, meter| SolvedComponent::judged(instance, assign(instance, nodes, meter)),
-    )
+    super::by_component(instance, limits, |nodes, meter| {
+        SolvedComponent::judged(instance, assign(instance, nodes, meter))
+    })
 }
 
 /// The routes of some container nodes.
@@ -69,7 +68,7 @@ struct RobotPlan {
 struct Extension {
     task: Task,
     position: usize,
-    gain: Credits,
+    gain: Score,
 }
 
 impl RobotPlan {
@@ -91,7 +90,8 @@ impl RobotPlan {
 
     fn find_extensions(&mut self, instance: &Instance) {
         let worth = |route: &Route| route.visits.iter().map(|visit| visit.worth).sum::<f64>();
-        let before = worth(&Route::new(self.robot, self.route.iter().copied()));
+        let before = Route::new(self.robot, self.route.iter().copied());
+        let objective = instance.route_objective();
         self.extensions.clear();
         for &task in &self.free {
             let together = self.route.iter().chain([&task]).map(|task| task.request);
@@ -103,12 +103,15 @@ impl RobotPlan {
                 tasks.insert(position, task);
                 let route = Route::new(self.robot, tasks);
                 route.check().ok()?;
-                let gain = Credits::rounded(worth(&route) - before);
-                let millionths = (route.length() * 1e6).round() as i128;
-                Some((Reverse(gain), millionths, position))
+                let gain = Credits::rounded(worth(&route) - worth(&before));
+                let added = Finish {
+                    length: route.length() - before.length(),
+                    ..route.finish()
+                };
+                Some((Reverse(objective.score_of(1, gain, added)), position))
             });
-            if let Some((Reverse(gain), _, position)) = feasible.min()
-                && gain > Credits::ZERO
+            if let Some((Reverse(gain), position)) = feasible.min()
+                && gain > Score::NOTHING
             {
                 self.extensions.push(Extension {
                     task,

@@ -13,7 +13,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::{ContainerId, Credits, RequestId, Stitching};
+use huddle_model::route::Score;
+use huddle_model::{ContainerId, RequestId, Stitching};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
@@ -22,17 +23,17 @@ use serde::{Deserialize, Serialize};
 pub struct Claim {
     /// The bidder.
     pub node: ContainerId,
-    /// Its bid.
-    pub credits: Credits,
+    /// Its bid. Without routes, that has only credits.
+    pub bid: Score,
     /// The position of the request node on the bidder's route; `None` without routes. It is sent
     /// along so that all nodes know all routes.
     pub stop: Option<u32>,
 }
 
-/// The greater claim wins: that with more credits, or else that of the lower node.
+/// The greater claim wins: that with the higher bid, or else that of the lower node.
 impl Ord for Claim {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        let key = |claim: &Self| (claim.credits, Reverse(claim.node), claim.stop);
+        let key = |claim: &Self| (claim.bid, Reverse(claim.node), claim.stop);
         key(self).cmp(&key(other))
     }
 }

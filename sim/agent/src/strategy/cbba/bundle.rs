@@ -2,19 +2,16 @@
 //! bundle construction phase, algorithm 3 of the paper).
 //!
 //! The node repeatedly takes the request node with the highest marginal gain among those on which
-//! it outbids the winner that it knows. The *score* of a request node is that gain, ranked as
-//! stitchings are: required request nodes come before all others, and optional ones last.
+//! it outbids the winner that it knows. Gains are ranked as stitchings are: required request nodes
+//! come before all others, and optional ones last.
 
 use std::cmp::Reverse;
 
-use huddle_model::route::{Robot, Task};
-use huddle_model::{
-    ContainerId, Credits, Demand, FreeCapacity, Host, Necessity, Objective, RequestId, Tender,
-};
+use huddle_model::route::{GrowingRoute, OpenRoute, Robot, RouteObjective, Score, Task};
+use huddle_model::{ContainerId, Demand, FreeCapacity, Host, Necessity, RequestId, Tender};
 use serde::{Deserialize, Serialize};
 
 use super::belief::{Beliefs, Claim};
-use super::insertion::OpenRoute;
 
 /// What a node can bid on. This follows from the tender and its attributes, and never changes.
 #[derive(Debug, Serialize, Deserialize)]
@@ -25,6 +22,9 @@ pub struct Bidder {
     capacity: FreeCapacity,
     /// `None` without routes.
     robot: Option<Robot>,
+    objective: RouteObjective,
+    /// Whether it cannot hold all candidates together.
+    is_limited: bool,
     /// The highest ceiling first.
     candidates: Vec<Candidate>,
 }
@@ -37,14 +37,14 @@ struct Candidate {
     demand: Demand,
     /// `None` without routes.
     task: Option<Task>,
-    /// Its gain for an empty bundle. No other bundle gives more: a robot cannot get there sooner
-    /// than on the straight line, and no other task gains by a delay.
-    ceiling: Credits,
+    /// Its gain for an empty bundle, without the detour. No other bundle gives more: a robot cannot
+    /// get there sooner than on the straight line, and no other task gains by a delay.
+    ceiling: Score,
 }
 
 impl Candidate {
-    fn score(&self, gain: Credits) -> Objective {
-        self.necessity.objective(gain)
+    fn rank(&self, gain: Score) -> (Reverse<Necessity>, Score) {
+        (Reverse(self.necessity), gain)
     }
 }
 
@@ -54,9 +54,9 @@ pub struct Pick {
     /// The request node.
     pub request: RequestId,
     /// What it added to the request nodes before it.
-    pub gain: Credits,
+    pub gain: Score,
     /// What the node bids: the gain, or less by bid warping.
-    pub bid: Credits,
+    pub bid: Score,
     /// Its position among the bidder's candidates.
     candidate: usize,
     /// Where it was inserted into the route of the request nodes before it.
@@ -66,30 +66,41 @@ pub struct Pick {
 impl Bidder {
     pub fn new(tender: &Tender, host: Host, warps: bool) -> Self {
         let robot = tender.robot(host);
-        let empty_route = robot.map(|robot| OpenRoute::new(robot, []));
+        let objective = tender.route_objective();
+        let empty_route = robot.map(|robot| OpenRoute::new(objective, robot, []));
         let candidate = |request: RequestId| {
             let (task, ceiling) = if tender.routes.is_some() {
                 let task = tender.task(host, request)?;
-                let alone = empty_route.as_ref()?.best_insertion(task, Credits::ZERO)?;
-                (Some(task), alone.gain)
+                let alone = empty_route.as_ref()?.best_insertion(task, Score::NOTHING)?;
+                let ceiling = Score {
+                    distance: 0,
+                    ..alone.bid
+                };
+                (Some(task), ceiling)
             } else {
-                (None, tender.base_credits(host, request).ok()?)
+                (None, Score::of(tender.base_credits(host, request).ok()?))
             };
-            Some(Candidate {
+            let necessity = tender.request.nodes[request.index()].necessity;
+            // An optional request node must add something; any other is better than none.
+            let is_wanted = necessity != Necessity::Optional || ceiling > Score::NOTHING;
+            is_wanted.then(|| Candidate {
                 request,
-                necessity: tender.request.nodes[request.index()].necessity,
+                necessity,
                 demand: tender.demand_on(host, request),
                 task,
                 ceiling,
             })
         };
         let mut candidates: Vec<_> = tender.request.ids().filter_map(candidate).collect();
-        candidates.sort_by_key(|candidate| Reverse(candidate.score(candidate.ceiling)));
+        candidates.sort_by_key(|candidate| Reverse(candidate.rank(candidate.ceiling)));
+        let capacity = tender.capacity(host);
         Self {
             node: host.id,
             warps,
-            capacity: tender.capacity(host),
+            is_limited: !capacity.holds(candidates.iter().map(|it| &it.demand)),
+            capacity,
             robot,
+            objective,
             candidates,
         }
     }
@@ -102,77 +113,116 @@ impl Bidder {
     /// How many picks of a bundle the node would make again, now that its beliefs have changed. The
     /// rest must be released, because their gains were computed with these before them.
     pub fn picks_to_keep(&self, bundle: &[Pick], before: &Beliefs, now: &Beliefs) -> usize {
+        let stands = |pick: &&Pick| self.outbids(now, pick.request, pick.bid);
+        let standing = &bundle[..bundle.iter().take_while(stands).count()];
         // A request node whose winner has retracted may be better than what the node took instead.
-        let best_freed = self.candidates.iter().find(|it| {
+        let mut freed = self.candidates.iter().filter(|it| {
             self.rival(now, it.request) < self.rival(before, it.request)
                 && self.outbids(now, it.request, it.ceiling)
         });
-        let best_freed = best_freed.map(|candidate| candidate.score(candidate.ceiling));
-        let stands = |pick: &&Pick| {
-            let score = self.candidates[pick.candidate].score(pick.gain);
-            self.outbids(now, pick.request, pick.bid) && Some(score) > best_freed
+        let Some(robot) = self.robot else {
+            let best_freed = freed.next().map(|it| it.rank(it.ceiling));
+            let rank = |pick: &Pick| self.candidates[pick.candidate].rank(pick.gain);
+            return standing.partition_point(|pick| Some(rank(pick)) > best_freed);
         };
-        bundle.iter().take_while(stands).count()
+
+        // The route is built again, but only the freed tasks compete with the picks.
+        let empty = OpenRoute::new(self.objective, robot, []);
+        let mut route = GrowingRoute::new(empty, freed.filter_map(|it| it.task));
+        for (kept, pick) in standing.iter().enumerate() {
+            route.retain(|request| request != pick.request);
+            let is_better = |request, gain| gain >= pick.gain && self.outbids(now, request, gain);
+            if route.best(is_better).is_some() {
+                return kept;
+            }
+            if let Some(task) = self.candidates[pick.candidate].task {
+                route.insert(task, pick.position);
+            }
+        }
+        standing.len()
     }
 
-    /// The request node to add to a bundle: of those that fit and that the node can win, the one
-    /// with the highest score, or else the earliest in the request.
-    pub fn next_pick(&self, bundle: &[Pick], beliefs: &Beliefs) -> Option<Pick> {
-        let taken = || bundle.iter().map(|pick| &self.candidates[pick.candidate]);
-        let route = self.robot.map(|robot| {
-            let tasks = self.route(bundle).into_iter();
-            OpenRoute::new(
-                robot,
-                tasks.filter_map(|it| self.candidates[it.candidate].task),
-            )
-        });
-        let mut is_taken = vec![false; self.candidates.len()];
-        for pick in bundle {
-            is_taken[pick.candidate] = true;
+    /// Adds to a bundle, again and again, the request node with the highest gain of those that fit
+    /// and that the node can win; of equal ones, the earliest in the request.
+    pub fn extend(&self, bundle: &mut Vec<Pick>, beliefs: &Beliefs) {
+        // By request node, its position among the candidates if the node may still take it.
+        let mut open = vec![None; beliefs.claims().len()];
+        for (index, candidate) in self.candidates.iter().enumerate() {
+            if self.outbids(beliefs, candidate.request, candidate.ceiling) {
+                open[candidate.request.index()] = Some(index);
+            }
+        }
+        for pick in &*bundle {
+            open[pick.request.index()] = None;
+        }
+        if let Some(robot) = self.robot {
+            return self.extend_route(robot, bundle, beliefs, &open);
         }
 
-        let mut best = None;
-        // An optional request node must add something; any other is better than none.
-        let mut best_rank = (Objective::default(), Reverse(RequestId(0)));
+        // Gains are fixed, so the candidates are already in the right order.
         for (index, candidate) in self.candidates.iter().enumerate() {
-            let request = candidate.request;
-            if (candidate.score(candidate.ceiling), Reverse(request)) <= best_rank {
-                // Candidates are in this order, so none of the rest can be better either.
-                break;
-            }
-            if is_taken[index] || !self.outbids(beliefs, request, candidate.ceiling) {
-                continue;
-            }
-
-            // With routes all tasks are optional, so a gain must beat the rival and the best so far.
-            let rival = self.rival(beliefs, request).map(|claim| claim.credits);
-            let min_gain = best_rank.0.welfare.max(rival.unwrap_or_default());
-            let (position, gain) = match route.as_ref().zip(candidate.task) {
-                Some((route, task)) => match route.best_insertion(task, min_gain) {
-                    // Times are rounded, so a detour can seem a nanosecond faster than none.
-                    Some(found) => (found.position, found.gain.min(candidate.ceiling)),
-                    None => continue,
-                },
-                None => (bundle.len(), candidate.ceiling),
-            };
-            let rank = (candidate.score(gain), Reverse(request));
-            let bid = self.warp(rank.0, bundle.last());
-            let demands = taken().chain([candidate]).map(|it| &it.demand);
-            if rank > best_rank
-                && self.outbids(beliefs, request, bid)
-                && self.capacity.holds(demands)
-            {
-                best_rank = rank;
-                best = Some(Pick {
-                    request,
+            let gain = candidate.ceiling;
+            if open[candidate.request.index()].is_some() && self.fits(bundle, index) {
+                bundle.push(Pick {
+                    request: candidate.request,
                     gain,
-                    bid,
+                    bid: gain,
                     candidate: index,
-                    position,
+                    position: bundle.len(),
                 });
             }
         }
-        best
+    }
+
+    fn extend_route(
+        &self,
+        robot: Robot,
+        bundle: &mut Vec<Pick>,
+        beliefs: &Beliefs,
+        open: &[Option<usize>],
+    ) {
+        let task = |index: usize| self.candidates[index].task;
+        let on_route = self.route(bundle).into_iter();
+        let on_route = on_route.filter_map(|pick| task(pick.candidate));
+        let mut route = GrowingRoute::new(
+            OpenRoute::new(self.objective, robot, on_route),
+            open.iter().filter_map(|index| task((*index)?)),
+        );
+        loop {
+            // With bid warping (Johnson et al., 2012), a bid is at most the previous one of the
+            // bundle, so that to other nodes gains seem to diminish even where they do not.
+            let cap = match bundle.last() {
+                Some(previous) if self.warps => previous.bid,
+                _ => Score::MAX,
+            };
+            // The cap only falls, and the bundle only grows.
+            route.retain(|request| {
+                let fits = open[request.index()].is_some_and(|index| self.fits(bundle, index));
+                fits && self.outbids(beliefs, request, cap)
+            });
+            let wins = |request, gain| self.outbids(beliefs, request, gain);
+            let Some((request, insertion)) = route.best(wins) else {
+                return;
+            };
+            let candidate = open[request.index()].expect("only these are tried");
+            route.insert(task(candidate).expect("it has a place"), insertion.position);
+            // Times are rounded, so a detour can seem a nanosecond faster than none.
+            let gain = insertion.bid.min(self.candidates[candidate].ceiling);
+            bundle.push(Pick {
+                request,
+                gain,
+                bid: gain.min(cap),
+                candidate,
+                position: insertion.position,
+            });
+        }
+    }
+
+    /// Whether the node has the capacity for a bundle and one more candidate.
+    fn fits(&self, bundle: &[Pick], candidate: usize) -> bool {
+        let together = bundle.iter().map(|pick| pick.candidate).chain([candidate]);
+        let demands = together.map(|index| &self.candidates[index].demand);
+        !self.is_limited || self.capacity.holds(demands)
     }
 
     /// The claims of a bundle.
@@ -180,7 +230,7 @@ impl Bidder {
         (0..).zip(self.route(bundle)).map(|(stop, pick)| {
             let claim = Claim {
                 node: self.node,
-                credits: pick.bid,
+                bid: pick.bid,
                 stop: self.robot.map(|_| stop),
             };
             (pick.request, claim)
@@ -196,28 +246,16 @@ impl Bidder {
         route
     }
 
-    /// The bid for a score. With bid warping (Johnson et al., 2012) it is at most the previous bid
-    /// of the bundle, so that to other nodes gains seem to diminish even where they do not.
-    fn warp(&self, score: Objective, previous: Option<&Pick>) -> Credits {
-        match previous {
-            Some(pick) if self.warps => {
-                let previous = self.candidates[pick.candidate].score(pick.bid);
-                score.min(previous).welfare
-            }
-            _ => score.welfare,
-        }
-    }
-
     /// The winning claim on a request node, if it is another node's.
     fn rival(&self, beliefs: &Beliefs, request: RequestId) -> Option<Claim> {
         beliefs.of(request).filter(|claim| claim.node != self.node)
     }
 
     /// Whether a bid beats all that other nodes are known to bid on a request node.
-    fn outbids(&self, beliefs: &Beliefs, request: RequestId, credits: Credits) -> bool {
+    fn outbids(&self, beliefs: &Beliefs, request: RequestId, bid: Score) -> bool {
         let claim = Claim {
             node: self.node,
-            credits,
+            bid,
             stop: None,
         };
         Some(claim) > self.rival(beliefs, request)

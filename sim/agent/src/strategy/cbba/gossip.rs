@@ -44,7 +44,10 @@ use super::bundle::{Bidder, Pick};
 use super::embedding::with_paths;
 use crate::strategy::common::{CLOCK, ClockTimer, FLUSH};
 use crate::strategy::{ignored, links};
-use crate::{Decision, DutchClock, Effects, Footprint, Input, Protocol, Strategy};
+use crate::{Decision, DutchClock, Effects, Footprint, Input, Protocol, Strategy, Timer, wire};
+
+/// The timer for the next rebroadcast.
+const REBROADCAST: Timer = Timer(2);
 
 /// The state of one node under `cbba`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -59,6 +62,8 @@ pub struct CbbaAgent {
     pub(super) unsent: Vec<bool>,
     pub(super) started: bool,
     pub(super) flush_pending: bool,
+    /// How often the node will still repeat its beliefs. A timer runs unless that is 0.
+    pub(super) rebroadcasts_left: u32,
     clock: ClockTimer,
     /// How often the node's own bids have changed, for the recording.
     version: u32,
@@ -81,6 +86,7 @@ impl Protocol for Cbba {
             unsent: vec![has_news; local.links.len()],
             started: false,
             flush_pending: false,
+            rebroadcasts_left: 0,
             clock: ClockTimer::default(),
             version: 0,
         }
@@ -113,6 +119,7 @@ impl Protocol for Cbba {
                 agent.clock.expire(now);
                 agent.rebuild(self, now, effects);
             }
+            Input::Timer(REBROADCAST) => agent.rebroadcast(self, effects),
             Input::Timer(_) => agent.flush(self, now, effects),
             _ => {}
         }
@@ -128,13 +135,14 @@ impl Protocol for Cbba {
     }
 
     /// 4 bytes for the number of time stamps, and 8 for each (bidder, stamp); 1 per request node, 12
-    /// more if it has a winner (winner, bid), and 2 more for its position on a route. The offers of
-    /// links come on top.
+    /// more if it has a winner (winner, bid). With routes, a bid is longer, and has a position on a
+    /// route. The offers of links come on top.
     fn wire_bytes(&self, message: &Beliefs) -> u32 {
+        let on_route = wire::bid_bytes(self.tender.route_objective()) + wire::STOP;
         let claim_bytes = |claim: &Option<Claim>| match claim {
             None => 1,
             Some(Claim { stop: None, .. }) => 13,
-            Some(_) => 15,
+            Some(_) => (1 + wire::ID + on_route) as u32,
         };
         let claims: u32 = message.claims().iter().map(claim_bytes).sum();
         let links = self.links.wire_bytes(message.link_count());
@@ -153,7 +161,8 @@ impl Protocol for Cbba {
     fn summarise(&self, message: &Beliefs) -> String {
         let request = &self.tender.request;
         let claims = request.ids().filter_map(|id| {
-            let Claim { node, credits, .. } = message.of(id)?;
+            let Claim { node, bid, .. } = message.of(id)?;
+            let credits = bid.credits;
             Some(format!(
                 "{}: {} {credits}",
                 request.name(id),
@@ -252,14 +261,16 @@ impl CbbaAgent {
             .bidder
             .picks_to_keep(&self.bundle, &self.beliefs, &self.heard);
         self.bundle.truncate(kept);
-        while let Some(pick) = self.bidder.next_pick(&self.bundle, &self.heard) {
-            // Bids fall along the bundle, so the clock reaches this one before all that follow.
-            let reached = strategy.clock.map_or(0, |clock| clock.reaches(pick.bid));
-            if reached > self.clock.time(now) {
-                self.clock.set(reached, now, effects);
-                break;
+        self.bidder.extend(&mut self.bundle, &self.heard);
+        if let Some(clock) = strategy.clock {
+            // Bids fall along the bundle, so the clock reaches each before all that follow.
+            let reached = |pick: &Pick| clock.reaches(pick.bid.credits);
+            let is_early = |pick: &Pick| reached(pick) > self.clock.time(now);
+            if let Some(first) = self.bundle.iter().skip(kept).position(is_early) {
+                self.clock
+                    .set(reached(&self.bundle[kept + first]), now, effects);
+                self.bundle.truncate(kept + first);
             }
-            self.bundle.push(pick);
         }
 
         let beliefs = self.with_own_claims(&self.heard);
@@ -295,7 +306,7 @@ impl CbbaAgent {
     fn note_changes(&mut self, beliefs: &Beliefs, effects: &mut impl Effects<Beliefs>) {
         let node = self.bidder.node;
         let own_bid =
-            |claim: &Option<Claim>| claim.filter(|it| it.node == node).map(|it| it.credits);
+            |claim: &Option<Claim>| claim.filter(|it| it.node == node).map(|it| it.bid.credits);
         let winner = |claim: &Option<Claim>| claim.map(|claim| claim.node);
         let pairs = self.beliefs.claims().iter().zip(beliefs.claims());
         for (position, (before, after)) in pairs.enumerate() {
@@ -317,7 +328,7 @@ impl CbbaAgent {
                 effects.note(EventKind::Assigned {
                     request,
                     holder: winner(after),
-                    credits: after.map(|claim| claim.credits).unwrap_or_default(),
+                    credits: after.map(|claim| claim.bid.credits).unwrap_or_default(),
                 });
             }
         }
@@ -329,10 +340,28 @@ impl CbbaAgent {
         if self.heard != self.beliefs {
             self.rebuild(strategy, now, effects);
         }
+        if strategy.rebroadcasts > 0 && self.unsent.contains(&true) {
+            let was_silent = self.rebroadcasts_left == 0;
+            self.rebroadcasts_left = strategy.rebroadcasts;
+            if was_silent {
+                effects.wake_after(strategy.rebroadcast_interval, REBROADCAST);
+            }
+        }
         for (neighbour, unsent) in self.unsent.iter_mut().enumerate() {
             if std::mem::take(unsent) {
                 effects.send(neighbour, self.beliefs.clone());
             }
+        }
+    }
+
+    /// Repeats its beliefs to all neighbours, since it cannot know which messages were lost.
+    fn rebroadcast(&mut self, strategy: &Cbba, effects: &mut impl Effects<Beliefs>) {
+        for neighbour in 0..self.unsent.len() {
+            effects.send(neighbour, self.beliefs.clone());
+        }
+        self.rebroadcasts_left -= 1;
+        if self.rebroadcasts_left > 0 {
+            effects.wake_after(strategy.rebroadcast_interval, REBROADCAST);
         }
     }
 }

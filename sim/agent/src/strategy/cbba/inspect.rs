@@ -50,6 +50,7 @@ impl Inspect for Cbba {
             hash_beliefs(&agent.beliefs, &mut hasher);
             hash_beliefs(&agent.heard, &mut hasher);
             (&agent.bundle, &agent.unsent, agent.flush_pending).hash(&mut hasher);
+            agent.rebroadcasts_left.hash(&mut hasher);
         }
         for (receiver, neighbour, message) in messages {
             hash_beliefs(message, &mut hasher);
@@ -61,6 +62,7 @@ impl Inspect for Cbba {
     /// This does not work with a Dutch clock, because a node's bids then depend on the time.
     fn describe(&self, _node: ContainerId, agent: &CbbaAgent, state: &mut Description) -> bool {
         state.words([agent.started, agent.flush_pending]);
+        state.word(agent.rebroadcasts_left.into());
         state.words(agent.unsent.iter().copied());
         describe_beliefs(&agent.heard, state);
         // With warping, the next bundle and view follow from what the node has heard.
@@ -120,7 +122,8 @@ fn describe_claim(claim: Option<Claim>, state: &mut Description) {
     state.word(u64::from(claim.is_some()));
     if let Some(claim) = claim {
         state.words([claim.node.0, claim.stop.unwrap_or(0)]);
-        state.word(claim.credits.micros() as u64);
+        let bid = claim.bid;
+        state.words([bid.credits.micros() as u64, bid.makespan, bid.distance]);
     }
 }
 

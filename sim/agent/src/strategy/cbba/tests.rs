@@ -108,7 +108,7 @@ impl Path {
         let agent = &self.agents[node];
         let claim = |claim: &Option<Claim>| match claim {
             None => "-".to_owned(),
-            Some(claim) => format!("{}{}", NAMES[claim.node.index()], claim.credits),
+            Some(claim) => format!("{}{}", NAMES[claim.node.index()], claim.bid.credits),
         };
         let name = |pick: &Pick| self.strategy.tender.request.name(pick.request);
         let claims = agent.beliefs().claims().iter().map(claim).join(" ");
@@ -174,7 +174,7 @@ fn a_node_that_loses_a_task_retracts_later_bids_and_others_take_their_tasks() {
     let mut tender = tender(nodes, 2);
     tender.routes = Some(Routes {
         discount: 0.5,
-        max_length: None,
+        ..Routes::default()
     });
     let mut path = Path::new(&tender);
     let [from_a, from_b, _] = path.start();

@@ -89,7 +89,7 @@ fn refuse_nested(at: &Cursor, node: &Section) {
         at.on_key().find("unknown key", at.key(), node.names());
     } else {
         let one = match at.key() {
-            "x" | "y" => "number",
+            "x" | "y" | "z" => "number",
             name if TASK_ATTRIBUTES.contains(&name) => "duration",
             _ => "value",
         };
@@ -189,7 +189,7 @@ fn set(at: &Cursor, node: &mut RequestNode, name: &str, value: Value) -> Option<
         REQUIRED => set_necessity(at, node, Necessity::Required, &value)?,
         OPTIONAL => set_necessity(at, node, Necessity::Optional, &value)?,
         _ => {
-            let value = in_seconds(value);
+            let value = duration::in_seconds(value);
             let mut all = at.resources.unwrap_or_default().iter();
             if let Some(resource) = all.find(|resource| *resource.name == *name)
                 && let Err(why) = resource.demand(value.number().unwrap_or(f64::NAN))
@@ -224,15 +224,6 @@ fn set_necessity(
         return at.fail("a request node cannot be both required and optional", None);
     }
     Some(())
-}
-
-/// A duration such as `30s` as its number of seconds, which formulas can read. Any other value
-/// stays as it is.
-fn in_seconds(value: Value) -> Value {
-    match value.as_text().map(duration::parse) {
-        Some(Ok(nanos)) => Value::Float(nanos as f64 / SECOND as f64),
-        _ => value,
-    }
 }
 
 /// Makes the attributes that are named like a resource the demands that the node does not state.

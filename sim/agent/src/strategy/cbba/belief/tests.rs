@@ -3,6 +3,7 @@
 
 use std::cmp::Ordering::{self, Equal, Greater, Less};
 
+use huddle_model::Credits;
 use itertools::iproduct;
 
 use super::*;
@@ -17,7 +18,7 @@ const TASK: RequestId = RequestId(0);
 fn claim(node: u32, credits: i64) -> Option<Claim> {
     Some(Claim {
         node: ContainerId(node),
-        credits: Credits::from_micros(credits),
+        bid: Score::of(Credits::from_micros(credits)),
         stop: None,
     })
 }

@@ -1,0 +1,128 @@
+//! Reads robots and tasks from the attributes of nodes. Times are in seconds there.
+
+use super::{MaxLength, Place, Robot, Routes, Task, nanos};
+use crate::time::Nanos;
+use crate::{AttributesRef, Credits, RequestId, RequestNode, Value};
+
+/// The attributes of request nodes that routes read.
+pub const TASK_ATTRIBUTES: [&str; 6] = ["x", "y", "z", "earliest", "latest", "duration"];
+
+/// The attributes of container nodes that say where and when a route begins and ends.
+pub const ROBOT_ATTRIBUTES: [&str; 8] = [
+    "x", "y", "z", "end_x", "end_y", "end_z", "earliest", "latest",
+];
+
+/// The latest time in a window or a shift, and the longest duration: 100 years, in seconds.
+const MAX_SECONDS: f64 = 100.0 * 365.25 * 86_400.0;
+
+/// The largest coordinate. Squares of distances stay finite.
+const MAX_COORDINATE: f64 = 1e100;
+
+/// An attribute that routes need is missing, or has a value that does not fit.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("`{name}` must be {expected}")]
+pub struct AttributeError {
+    /// The name of the attribute.
+    pub name: String,
+    /// What would fit, in words.
+    pub expected: &'static str,
+}
+
+impl Robot {
+    /// The robot with the `speed` and the other [attributes](ROBOT_ATTRIBUTES) of a container node.
+    ///
+    /// # Errors
+    /// The first attribute that is missing or does not fit.
+    pub fn read(routes: &Routes, attributes: AttributesRef) -> Result<Self, AttributeError> {
+        const END: [&str; 3] = ["end_x", "end_y", "end_z"];
+        let node = Reader(|name: &str| attributes.get(name));
+        let place = node.place(["x", "y", "z"], 0.0)?;
+        let end = if END.iter().any(|name| node.has(name)) {
+            Some(node.place(END, place.z)?)
+        } else {
+            routes.returns.then_some(place)
+        };
+        let max_length = match &routes.max_length {
+            Some(MaxLength::Uniform(length)) => Some(*length),
+            Some(MaxLength::Attribute(name)) if node.has(name) => {
+                Some(node.number(name, "a number from 0", |length| length >= 0.0)?)
+            }
+            _ => None,
+        };
+        Ok(Self {
+            place,
+            end,
+            earliest: node.time("earliest")?.unwrap_or(0),
+            latest: node.time("latest")?,
+            speed: node.number("speed", "a number above 0", |speed| speed > 0.0)?,
+            max_length,
+            decay: -libm::log(routes.discount),
+        })
+    }
+}
+
+impl Task {
+    /// The task with the [attributes](TASK_ATTRIBUTES) of a request node.
+    ///
+    /// # Errors
+    /// The first attribute that is missing or does not fit.
+    pub fn read(
+        request: RequestId,
+        node: &RequestNode,
+        credits: Credits,
+    ) -> Result<Self, AttributeError> {
+        let node = Reader(|name: &str| node.attribute(name));
+        Ok(Self {
+            request,
+            place: node.place(["x", "y", "z"], 0.0)?,
+            earliest: node.time("earliest")?.unwrap_or(0),
+            latest: node.time("latest")?,
+            duration: node.time("duration")?.unwrap_or(0),
+            credits,
+        })
+    }
+}
+
+/// The attributes of one node, by their names.
+struct Reader<F>(F);
+
+impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
+    fn has(&self, name: &str) -> bool {
+        self.0(name).is_some()
+    }
+
+    /// The place with the coordinates of these names. Without the last one, it is at `height`.
+    fn place(&self, [x, y, z]: [&str; 3], height: f64) -> Result<Place, AttributeError> {
+        let coordinate = |name| self.number(name, "a number", |it| it.abs() <= MAX_COORDINATE);
+        Ok(Place {
+            x: coordinate(x)?,
+            y: coordinate(y)?,
+            z: if self.has(z) { coordinate(z)? } else { height },
+        })
+    }
+
+    fn time(&self, name: &str) -> Result<Option<Nanos>, AttributeError> {
+        if !self.has(name) {
+            return Ok(None);
+        }
+        let fits = |seconds| (0.0..=MAX_SECONDS).contains(&seconds);
+        let seconds = self.number(name, "a duration from 0, such as `30s`", fits)?;
+        Ok(Some(nanos(seconds)))
+    }
+
+    /// The value of an attribute as a finite number that `fits`.
+    fn number(
+        &self,
+        name: &str,
+        expected: &'static str,
+        fits: impl Fn(f64) -> bool,
+    ) -> Result<f64, AttributeError> {
+        match self.0(name).and_then(Value::number) {
+            Some(number) if number.is_finite() && fits(number) => Ok(number),
+            _ => Err(AttributeError {
+                name: name.to_owned(),
+                expected,
+            }),
+        }
+    }
+}

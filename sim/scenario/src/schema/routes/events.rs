@@ -1,0 +1,75 @@
+//! Events that routes cannot follow. Routes are planned from time 0, before any robot sets off, so a
+//! robot would do a task before it exists, or start from where it only gets later.
+
+use huddle_problem::model::route::{ROBOT_ATTRIBUTES, Task};
+use huddle_problem::model::{Credits, Request, RequestId};
+use huddle_problem::plan::faults::{Fault, Faults};
+
+use super::places::DEGREES;
+use crate::schema::event::time_of;
+use crate::schema::prelude::*;
+
+const WHY: &str = "but routes are planned from time 0";
+
+/// Refuses the events of a scenario that add or change a task, or move a robot or its shift.
+pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
+    let Some(events) = document.get("events") else {
+        return;
+    };
+    for event in events.items() {
+        let Some(change) = event.get("attributes") else {
+            continue;
+        };
+        let refuse = |at: &Cursor, name: &str| {
+            if ROBOT_ATTRIBUTES.contains(&name) || DEGREES.as_flattened().contains(&name) {
+                at.refuse(
+                    format!("this event changes the {} of a robot, {WHY}", quoted(name)),
+                    "give the robot this value from the start; robots move in a `mission`",
+                );
+            }
+        };
+        for value in change.get("values").iter().flat_map(Cursor::each_entry) {
+            refuse(&value.on_key(), value.key());
+        }
+        if let Some(attribute) = change.get("attribute") {
+            refuse(&attribute, attribute.node.text().unwrap_or_default());
+        }
+    }
+
+    let mut before = first;
+    for event in &faults.events {
+        let Fault::Request(change) = &event.fault else {
+            continue;
+        };
+        let after = &change.request;
+        if let Some(id) = after
+            .requested()
+            .find(|id| task(after, *id) != task(before, *id))
+        {
+            let verb = if task(before, id).is_none() {
+                "adds"
+            } else {
+                "changes"
+            };
+            let is_it = |entry: &Cursor| entry.has("request") && time_of(entry.node) == event.at;
+            return events.items().find(is_it).unwrap_or(events).refuse(
+                format!(
+                    "this event {verb} the task {}, {WHY}",
+                    quoted(after.name(id))
+                ),
+                "a task that comes later has `appears`, in a `mission`; one that is known from the \
+                 start has `earliest`",
+            );
+        }
+        before = after;
+    }
+}
+
+/// The place and the times of a task; `None` if it is not requested.
+fn task(request: &Request, id: RequestId) -> Option<Task> {
+    let node = request.nodes.get(id.index())?;
+    if !node.is_requested() {
+        return None;
+    }
+    Task::read(id, node, Credits::ZERO).ok()
+}

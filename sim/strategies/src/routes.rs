@@ -1,0 +1,51 @@
+//! The strategies that only plan routes.
+
+use std::sync::Arc;
+
+use huddle_agent::strategy::{Exchange, Ssi};
+use huddle_problem::plan::{Plan, Transport};
+use huddle_problem::run::{Characteristics, Run};
+use huddle_runtime::{Unsupported, timing};
+
+use crate::{Describe, Registry, unused};
+
+/// Adds `exchange` and `ssi`.
+pub(crate) fn register(registry: &mut Registry) {
+    registry.register(Exchange::spec(), |instance, bidding| {
+        let names = instance.container.names().clone();
+        Exchange::new(Arc::new(instance.tender.clone()), bidding, names)
+    });
+    registry.describe(Exchange::NAME, OnlyRoutes);
+    registry.register(Ssi::spec(), |instance, bidding| {
+        let names = instance.container.names().clone();
+        Ssi::new(Arc::new(instance.tender.clone()), bidding, names)
+    });
+    registry.describe(Ssi::NAME, OnlyRoutes);
+}
+
+struct OnlyRoutes;
+
+impl Describe for OnlyRoutes {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        if plan.instance.routes.is_some() {
+            return Ok(());
+        }
+        Err(Unsupported::by_strategy(format!(
+            "`{}` plans the routes of robots, but the scenario has no `routes`; use `coalition`",
+            plan.bidding.strategy
+        )))
+    }
+
+    fn complete(&self, plan: &mut Plan) {
+        if plan.transport() == Transport::Raw {
+            plan.bidding.retransmit_after = Some(timing::timing(plan).initial_timeout);
+        }
+    }
+
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        Characteristics {
+            unused: unused(&run.plan, "", ["bidding.auction"]),
+            ..Characteristics::default()
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! The screen that explains a task: who does it, and what it would have cost each other robot.
+
+use huddle_sim::facets::routes::explanation::{Cost, Rival, TaskExplanation};
+use itertools::Itertools;
+
+use super::screen::ruled_out;
+use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, json_line, printable, styled, styled_name};
+use crate::options::Format;
+use crate::table::{aligned, heads};
+use crate::wording::{counted, decimal, milliseconds};
+
+/// The explanation of one task.
+pub fn text(explanation: &TaskExplanation, format: Format) -> String {
+    if format == Format::Json {
+        return json_line(explanation);
+    }
+    let task = styled_name(STRONG, &explanation.request);
+    let mut text = match &explanation.holder {
+        Some(holder) => {
+            let robot = styled_name(GOOD, &holder.node);
+            let [stop, starts, detour, gain, _] = cells(holder.cost);
+            format!(
+                "\n{task} is done by {robot}: stop {stop}, at {starts}; it adds {detour} to the \
+                 distance, and {gain} to the welfare\n"
+            )
+        }
+        None => {
+            let why = printable(explanation.undone.as_deref().unwrap_or_default());
+            format!("\n{task} {}: {why}\n", styled(REMARKABLE, "stays undone"))
+        }
+    };
+    if !explanation.ruled_out.is_empty() {
+        let reasons = explanation.ruled_out.iter().map(ruled_out).join("; ");
+        text += &format!("  ruled out: {reasons}\n");
+    }
+    if !explanation.rivals.is_empty() {
+        let mut table = vec![heads(&[
+            "robot",
+            "stop",
+            "at",
+            "detour",
+            "gain",
+            "done after",
+            "why not",
+        ])];
+        table.extend(explanation.rivals.iter().map(row));
+        text += &aligned(&table, table[0].len());
+    }
+    if explanation.rivals_more > 0 {
+        let more = counted(explanation.rivals_more as u64, "more robot");
+        text += &format!("  {}\n", styled(FAINT, format!("and {more}; see --rivals")));
+    }
+    text
+}
+
+fn row(rival: &Rival) -> Vec<String> {
+    let cost = rival
+        .cost
+        .map_or_else(|| ["–"; 5].map(str::to_owned), cells);
+    let cells = [printable(&rival.node)].into_iter().chain(cost);
+    cells.chain([printable(&rival.why)]).collect()
+}
+
+fn cells(cost: Cost) -> [String; 5] {
+    [
+        cost.stop.to_string(),
+        milliseconds(cost.starts_s * 1e3),
+        decimal(cost.detour, 3),
+        decimal(cost.gain, 6),
+        milliseconds(cost.ends_s * 1e3),
+    ]
+}
