@@ -17,6 +17,8 @@ class Node:
 
     views_are_local: ClassVar[bool]
     """Whether each node knows only its own part, so that it need only say what it holds itself."""
+    batches_gossip: ClassVar[bool]
+    """Whether `flush` is called one gossip interval after the first of some news."""
 
     def __init__(self, *arguments: Any, **settings: Any) -> None: ...
     @property
@@ -73,6 +75,8 @@ class Node:
         """Whether this node bids on all these request nodes, and has the capacity for them together."""
     def route_worth(self, route: Iterable[str]) -> float | None:
         """The credits if this robot visits these request nodes in this order; `None` if it cannot."""
+    def route_score(self, route: Iterable[str]) -> tuple[float, float, float] | None:
+        """How good a route is under the objective, the greater the better; `None` if it is not feasible."""
     def is_feasible(self, route: Iterable[str]) -> bool:
         """Whether this robot can visit these request nodes in this order."""
     @property

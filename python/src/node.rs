@@ -350,6 +350,28 @@ impl Node {
         Ok(route.ok().map(|route| route.worth().to_f64()))
     }
 
+    /// How good this route is under the scenario's objective; `None` if it is not feasible. Of two
+    /// scores, the greater tuple is better: credits, minus the seconds until the robot is done, and
+    /// minus the distance. Credits count tasks unless the objective is `reward`, and the seconds are 0
+    /// unless it is `makespan`.
+    fn route_score(&self, route: &Bound<'_, PyAny>) -> PyResult<Option<(f64, f64, f64)>> {
+        let site = self.site()?;
+        if site.tender.routes.is_none() {
+            return Err(PyValueError::new_err("the scenario has no `routes`"));
+        }
+        let Ok(route) = site.tender.route(site.local.host(), &site.requests(route)?) else {
+            return Ok(None);
+        };
+        let score = site.tender.route_objective().score(&route);
+        let seconds = score.makespan as f64 / SECOND as f64;
+        let distance = score.distance as f64 / 1e6;
+        Ok(Some((
+            score.credits.to_f64(),
+            0.0 - seconds,
+            0.0 - distance,
+        )))
+    }
+
     /// Whether this robot can visit these request nodes in this order: within their time windows,
     /// its range and its capacity.
     fn is_feasible(&self, route: &Bound<'_, PyAny>) -> PyResult<bool> {
@@ -367,6 +389,13 @@ impl Node {
     /// it holds itself. A run has then converged once it is silent and nothing is held twice.
     #[classattr]
     fn views_are_local() -> bool {
+        false
+    }
+
+    /// Whether the class has a method `flush(self)`, to be called one `bidding.gossip_interval` after
+    /// the first of some news. If it sends only there, it batches as the built-in strategies do.
+    #[classattr]
+    fn batches_gossip() -> bool {
         false
     }
 

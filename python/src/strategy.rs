@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use huddle_sim::agent::{
-    Decision, Description, Effects, Footprint, Input, Inspect, Protocol, Strategy,
+    Decision, Description, Effects, Footprint, Input, Inspect, Protocol, Strategy, Timer,
 };
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, Local, RequestId, Stitching, Tender};
@@ -20,6 +20,9 @@ use crate::node::{Node, Site, as_text};
 use crate::paths;
 use crate::value::describe_sent;
 
+/// The timer that ends a gossip interval. Those of `after` count up from 0.
+const FLUSH: Timer = Timer(u32::MAX / 2);
+
 /// A strategy for one problem.
 pub struct PythonStrategy {
     class: Class,
@@ -29,6 +32,8 @@ pub struct PythonStrategy {
     instance: Arc<Instance>,
     /// Whether the scenario has settings that only built-in strategies read.
     has_unused_settings: bool,
+    /// The gossip interval, if the class batches by it.
+    gossip_interval: Option<Nanos>,
 }
 
 /// The state of a node, with the view that it gave last.
@@ -37,14 +42,17 @@ pub struct Bidder {
     agent: Agent,
     view: Stitching,
     fingerprint: u64,
+    flush_pending: bool,
 }
 
 impl PythonStrategy {
     pub fn new(class: Class, instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let default = Bidding::default();
+        let batches = class.flag("batches_gossip");
         Self {
-            has_unused_settings: (bidding.auction, bidding.gossip_interval)
-                != (default.auction, default.gossip_interval),
+            has_unused_settings: bidding.auction != default.auction
+                || !batches && bidding.gossip_interval != default.gossip_interval,
+            gossip_interval: batches.then_some(bidding.gossip_interval),
             class,
             tender: Arc::new(instance.tender.clone()),
             instance: Arc::clone(instance),
@@ -153,6 +161,7 @@ impl Protocol for PythonStrategy {
         Bidder {
             agent: self.class.agent(local),
             fingerprint: fingerprint_of(&view),
+            flush_pending: false,
             view,
         }
     }
@@ -164,6 +173,15 @@ impl Protocol for PythonStrategy {
         now: Nanos,
         effects: &mut E,
     ) {
+        let mut flushes = self.gossip_interval == Some(0);
+        if matches!(input, Input::Timer(FLUSH)) {
+            bidder.flush_pending = false;
+            flushes = true;
+        } else if let Some(interval @ 1..) = self.gossip_interval
+            && !std::mem::replace(&mut bidder.flush_pending, true)
+        {
+            effects.wake_after(interval, FLUSH);
+        }
         let mut view = None;
         self.class
             .step(&mut bidder.agent, now, effects, |agent, node, _| {
@@ -183,6 +201,9 @@ impl Protocol for PythonStrategy {
                     node.call_method0(intern!(node.py(), "start"))?;
                 }
                 self.class.deliver(agent, node, input)?;
+                if flushes {
+                    node.call_method0(intern!(node.py(), "flush"))?;
+                }
                 view = self.view(node)?;
                 Ok(())
             });
@@ -203,7 +224,7 @@ impl Protocol for PythonStrategy {
 
     fn warnings(&self) -> Vec<String> {
         let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of \
-                      your own; give it arguments with other names.";
+                      your own; give it arguments with other names, or set `batches_gossip`.";
         self.has_unused_settings
             .then(|| unused.to_owned())
             .into_iter()

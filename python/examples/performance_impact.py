@@ -1,0 +1,126 @@
+"""The performance impact algorithm (PI): a task goes to the robot whose route it burdens least.
+
+    huddle compare --with performance_impact.py:PerformanceImpact,cbba ../../scenarios/robots/robots.yaml
+
+After W. Zhao, Q. Meng and P. W. H. Chung, "A heuristic distributed task allocation method for multivehicle
+multitask problems and its application to search and rescue scenario", IEEE Transactions on Cybernetics
+46(4), 2016. A CBBA bid is fixed when a task joins the bundle. Here, a holder keeps telling what a task
+adds to its whole present route, and gives up only the task on which it is beaten. Robots gossip their routes
+with version numbers, in place of the paper's table of rules, and impacts follow the scenario's objective.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import huddle
+
+# A difference of two scores of routes. The greater one is better.
+Impact = tuple[float, ...]
+NOTHING: Impact = (0.0, 0.0, 0.0)
+
+# A robot's version, and the tasks of its route, in order, each with its impact.
+Entry = tuple[int, dict[str, Impact]]
+
+
+class Inclusion(NamedTuple):
+    """A way to add a task to a route."""
+
+    advantage: Impact
+    task: str
+    route: list[str]
+
+
+def difference(one: Impact, other: Impact) -> Impact:
+    """Subtracts criterion by criterion. Rounding errors must not decide between robots."""
+    return tuple(round(own - theirs, 5) for own, theirs in zip(one, other, strict=True))
+
+
+class PerformanceImpact(huddle.Node):
+    """Alternates between removing the tasks that others do better, and including those that it does."""
+
+    batches_gossip = True
+    views_are_local = True
+
+    def __init__(self, max_removals: int = 5) -> None:
+        """A robot that has lost a task so often stops competing for it, since PI can run in cycles."""
+        self.max_removals = max_removals
+        self.removals: Counter[str] = Counter()
+        self.known: dict[str, Entry] = {}
+        self.news: dict[str, Entry] = {}
+        self.has_planned = False
+
+    def receive(self, sender: str, message: dict[str, Entry]) -> None:
+        """Takes over newer routes."""
+        for robot, entry in message.items():
+            if robot not in self.known or entry[0] > self.known[robot][0]:
+                self.known[robot] = self.news[robot] = entry
+
+    def flush(self) -> None:
+        """Plans once for all news of a gossip interval, and passes it on."""
+        if self.has_planned and not self.news:
+            return
+        self.has_planned = True
+        version, before = self.known.get(self.name, (0, {}))
+        rivals = self.rivals()
+        route = list(before)
+        # An inclusion changes the impacts of other tasks, so the two phases alternate until neither acts.
+        while route != (changed := self.include(self.remove(list(route), rivals), rivals)):
+            route = changed
+        if route != list(before):
+            self.known[self.name] = self.news[self.name] = (version + 1, self.impacts(route))
+        if self.news:
+            self.broadcast(dict(sorted(self.news.items())))
+            self.news = {}
+
+    def rivals(self) -> dict[str, tuple[Impact, str]]:
+        """The best impact of each task on another robot's route, with that robot."""
+        best: dict[str, tuple[Impact, str]] = {}
+        for robot, (_, impacts) in self.known.items():
+            if robot != self.name:
+                for task, impact in impacts.items():
+                    best[task] = max(best.get(task, (impact, robot)), (impact, robot))
+        return best
+
+    def impacts(self, route: list[str]) -> dict[str, Impact]:
+        """What each task adds to the rest of a route: its removal performance impact."""
+        score = self.route_score(route) or NOTHING
+        rests = {task: [other for other in route if other != task] for task in route}
+        return {task: difference(score, self.route_score(rest) or NOTHING) for task, rest in rests.items()}
+
+    def remove(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> list[str]:
+        """Gives up tasks one by one, first that on which it is beaten by most."""
+        while beaten := [
+            (difference(rivals[task][0], impact), task)
+            for task, impact in self.impacts(route).items()
+            if task in rivals and rivals[task] > (impact, self.name)
+        ]:
+            _, task = max(beaten)
+            route.remove(task)
+            self.removals[task] += 1
+        return route
+
+    def include(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> list[str]:
+        """Adds tasks one by one, first that on which it has the greatest advantage."""
+        while best := max(self.inclusions(route, rivals), default=None):
+            route = best.route
+        return route
+
+    def inclusions(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> Iterator[Inclusion]:
+        """Yields each feasible insertion whose impact beats that of the task's holder, if it has one."""
+        before = self.route_score(route) or NOTHING
+        for task in self.bids:
+            if task in route or (task in rivals and self.removals[task] >= self.max_removals):
+                continue
+            to_beat = rivals[task][0] if task in rivals else NOTHING
+            for position in range(len(route) + 1):
+                longer = [*route[:position], task, *route[position:]]
+                if score := self.route_score(longer):
+                    advantage = difference(difference(score, before), to_beat)
+                    if advantage > NOTHING:
+                        yield Inclusion(advantage, task, longer)
+
+    def routes(self) -> dict[str, list[str]]:
+        """The route of this robot."""
+        _, impacts = self.known.get(self.name, (0, {}))
+        return {self.name: list(impacts)}
