@@ -175,8 +175,8 @@ fn the_first_bids_of_each_key_are_kept_with_few_and_with_many_keys() {
         };
         let problem = compile(instances::over(seed, &mix, without_links()));
         max_keys = problem.keys.max(max_keys);
-        let all: Vec<BidId> = (0..problem.bids.len() as u32).map(BidId).collect();
-        for (item, ids) in problem.items.iter().zip(problem.by_item(&all)) {
+        for (position, item) in problem.items.iter().enumerate() {
+            let ids: Vec<BidId> = problem.numbers_of_part(position).map(BidId).collect();
             for node_ties in [0, 2, 254, 255] {
                 let mut seen = vec![0; problem.keys];
                 let is_early = |id: &BidId| {
@@ -188,7 +188,7 @@ fn the_first_bids_of_each_key_are_kept_with_few_and_with_many_keys() {
                 let mut kept = Ids::new();
                 let mut item = item.clone();
                 item.node_ties = node_ties;
-                keep_best_of_keys(&problem, &item, ids, Part::EMPTY, &mut kept);
+                keep_best_of_keys(&problem, &item, &ids, Part::EMPTY, &mut kept);
                 assert_eq!(kept, expected, "seed {seed}, {node_ties} ties");
             }
         }
