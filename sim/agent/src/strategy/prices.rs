@@ -118,12 +118,12 @@ impl Prices {
             welfare: terms::credits(terms.increment).times(held),
             ..Gap::default()
         });
-        // A bid and the answer to it each cross up to two radii before a phase may end. A markdown
-        // that comes too early is simply overtaken by the bid.
+        // A bid and the answer to it each cross up to two radii before a phase may end. Before a
+        // markdown, it is enough that the bid has crossed them.
         let hops = if items.are_alike() {
             4 * radius + 1
         } else {
-            radius / 2
+            2 * radius
         };
         Self {
             steps: Steps::new(&terms),
