@@ -108,6 +108,13 @@ function inspectPrice(time) {
   return [element("h3", "Its price"), element("p", text)];
 }
 
+// The table of payments has the utilities, of which there may be hundreds.
+for (const metric of RUN.metrics) {
+  if (metric.key.startsWith("utility.")) {
+    metric.is_in_table = true;
+  }
+}
+
 extendViewer((/** @type {any} */ viewer) => ({
   ...viewer,
   inspect: (/** @type {number} */ time) => [
