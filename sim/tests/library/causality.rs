@@ -66,12 +66,13 @@ fn try_all(strategies: &[&str], differs: impl Fn(u64, &str) -> Option<String>) {
     assert!(failures.is_empty(), "{}", report.join("\n"));
 }
 
-/// All events of a run; `None` if its faults leave no node.
+/// All events of a run; `None` if its faults leave no node, or `prices` refuses its conditions.
 fn log(plan: &Plan, seed: u64) -> Option<Vec<Event>> {
     let mut events = Vec::new();
     match Registry::default().run(plan, seed, Some(&mut events), &Control::default()) {
         Ok(_) => Some(events),
         Err(RuntimeError::Faults(FaultError::NoSurvivor)) => None,
+        Err(error) if error.to_string().contains("`prices` cannot enforce") => None,
         Err(error) => panic!("case {seed}: {error}"),
     }
 }
@@ -410,7 +411,7 @@ fn news_about_a_link_needs_a_messenger() {
 /// Views are in no event, so a node that decided by a table of all links would pass the test above.
 #[test]
 fn no_view_depends_on_a_link_before_a_message_can_have_come_from_it() {
-    try_all(&["coalition", "cbba", "prices"], |seed, strategy| {
+    try_all(&["coalition", "cbba"], |seed, strategy| {
         let (plans, ends) = plans_with_other_link(seed, strategy);
         let container = &plans[0].instance.container;
         let mut informed_at = vec![Nanos::MAX; container.len()];

@@ -50,7 +50,7 @@ pub const REQUEST: Form = declare! {
         "format" = Word(Format::NAMES),
         /// the keys of node-link JSON, if the file does not use those of networkx
         "keys" = Keys::FORM.such_as(&["{id: name}"]),
-        /// a CSV table of scores, relative to the scenario: a row for each container node, a column
+        /// a CSV table of scores, relative to the scenario; a row for each container node, a column
         /// for each request node, and an empty cell for a forbidden pair. Without `nodes` or
         /// `file`, its columns are the request nodes
         "scores" = Text.such_as(&["values.csv"]),

@@ -8,4 +8,4 @@ routes: {max_length: {attribute: battery}}
 bidding: {strategy: cbba}
 network: {burst: {enter: 0.1, leave: 0.5, loss: 0.8}}
 run: {until: {messages: 1000}}
-expect: {distance: 5, longest_distance: {at_most: 9}, makespan_ms: 5000}
+expect: {revenue: 0, revenue_gap: 0, utility: {a: 1}, distance: 5, longest_distance: {at_most: 9}, makespan_ms: 5000}
