@@ -46,7 +46,7 @@ impl PageData {
     }
 
     /// Adds all keys of a JSON object.
-    pub fn extend(&mut self, object: &Value) {
+    pub fn insert_all(&mut self, object: &Value) {
         for (key, value) in object.as_object().into_iter().flatten() {
             self.insert(key, value);
         }

@@ -70,7 +70,7 @@ pub fn add_data(recording: &Recording, data: &mut PageData) {
         "auctions": jobs.auctions,
         "waits": waits(&jobs.waits_ms),
     });
-    data.extend(&rest);
+    data.insert_all(&rest);
     // These can be large, so they are not copied.
     data.insert("replay", &jobs.replay);
     data.insert("reasons", &jobs.reasons);

@@ -139,7 +139,7 @@ impl Presentation for Views {
 
     fn page_data(&self, recording: &Recording, data: &mut PageData) {
         data.last_until(page::traffic::last_event(recording));
-        data.extend(&page::data(recording));
+        data.insert_all(&page::data(recording));
     }
 
     fn modules(&self) -> &'static [Module] {

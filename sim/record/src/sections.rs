@@ -95,3 +95,49 @@ impl Ordered {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::Summary;
+
+    #[test]
+    fn a_section_is_written_as_its_own_type_would_be() {
+        let fractions = (1..2_000).map(|number| (format!("n{number}"), 1e3 / f64::from(number)));
+        let section = IndexMap::from([("shares", IndexMap::<_, _>::from_iter(fractions))]);
+        let mut sections = SummarySections::default();
+        sections.add(&section);
+        assert_eq!(
+            serde_json::to_string_pretty(&sections).unwrap(),
+            serde_json::to_string_pretty(&section).unwrap()
+        );
+    }
+
+    #[test]
+    fn a_summary_reads_back_with_the_sections_that_it_had() {
+        for (has_request, has_jobs) in [(true, false), (false, true), (true, true)] {
+            let mut summary = Summary {
+                request: has_request.then(Box::default),
+                jobs: has_jobs.then(Box::default),
+                ..Summary::default()
+            };
+            summary.sections.add(&json!({"toll": 2}));
+            let text = serde_json::to_string(&summary).unwrap();
+            assert_eq!(serde_json::from_str::<Summary>(&text).unwrap(), summary);
+        }
+    }
+
+    #[test]
+    fn a_damaged_section_is_not_taken_for_an_absent_one() {
+        let mut written = json!(Summary {
+            request: Some(Box::default()),
+            ..Summary::default()
+        });
+        written.as_object_mut().unwrap().remove("welfare");
+        let error = serde_json::from_value::<Summary>(written).unwrap_err();
+        let expected = "all fields of a request: missing field `welfare`";
+        assert!(error.to_string().contains(expected), "{error}");
+    }
+}

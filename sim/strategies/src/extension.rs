@@ -2,8 +2,8 @@
 //!
 //! A plan [names](huddle_problem::plan::Work::extensions) those that it needs, as it names its
 //! strategy. The registry hands it to the first of them, which makes
-//! [clients](huddle_runtime::client) or a list of jobs from its
-//! part of the plan, lets the registry place the jobs, and adds its own results.
+//! [clients](huddle_runtime::client) or a list of jobs from its section of the plan, lets the registry
+//! place the jobs, and adds a section to the outcome.
 
 use std::sync::Arc;
 
