@@ -353,6 +353,8 @@ impl Run {
             complete: true,
             valid: Some(true),
             travel: None,
+            trips: indexmap::IndexMap::new(),
+            route_objective: None,
             stitching: self.highest.iter().enumerate().filter_map(held).collect(),
             unstitched: Vec::new(),
             welfare: self.time_series.welfare.last().copied().unwrap_or(0.0),

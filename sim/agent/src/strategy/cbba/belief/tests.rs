@@ -49,7 +49,7 @@ fn merged(said: Option<Claim>, held: Option<Claim>, news: &[(u32, Ordering)]) ->
 fn table(said: Option<Claim>, held: Option<Claim>, m: bool, n: bool) -> Option<Claim> {
     let update_if = |condition| if condition { said } else { held };
     let reset_if = |condition| if condition { None } else { held };
-    let is_higher = said.map(|it| it.credits) > held.map(|it| it.credits);
+    let is_higher = said.map(|it| it.bid) > held.map(|it| it.bid);
     let winner = |claim: Option<Claim>| claim.map(|claim| claim.node.0);
     match (winner(said), winner(held)) {
         (Some(K), Some(I)) => update_if(is_higher),
