@@ -668,7 +668,14 @@ impl<'a> Explainer<'a> {
             return None;
         }
         let pinned = std::sync::Arc::new(swap::pinned(&self.instance, request, node)).undivided();
-        let solved = exact::any_optimum(&pinned, limits);
+        let mut solved = exact::any_optimum(&pinned, limits.clone());
+        if solved.stitching().get(request) != Some(node) {
+            // That may only be a tie, which the rule of runs would break the other way.
+            let lowest = exact::solve(&pinned, limits);
+            if matches!(lowest.status(), Status::Optimal { .. }) {
+                solved = lowest;
+            }
+        }
         let solved = solved.components.first()?;
         let proven = matches!(solved.status, Status::Optimal { .. });
         if !proven {

@@ -101,7 +101,8 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
                     (best.stitched(), welfare.to_f64()),
                     "seed {seed}"
                 );
-                assert_eq!(found.holds, best.get(request) == Some(node), "seed {seed}");
+                // Of equally good stitchings, one in which the rival holds it may be shown.
+                assert!(found.holds || best.get(request) != Some(node), "seed {seed}");
                 compared += 1;
                 left_out += usize::from(!found.holds);
             }
