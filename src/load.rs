@@ -41,6 +41,10 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
         plan.warnings
             .push("more threads have no effect here: one thread simulates jobs".to_owned());
     }
+    if plan.run.threads > 1 && plan.work.has_world {
+        plan.warnings
+            .push("more threads have no effect here: one thread simulates a mission".to_owned());
+    }
     Ok(plan)
 }
 

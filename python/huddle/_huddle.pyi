@@ -71,6 +71,20 @@ class Node:
     @property
     def conditions(self) -> list[dict[str, Any]]:
         """The conditions over several request nodes, each with `kind`, `nodes`, `attribute` and `weight`."""
+    def position(self) -> tuple[float, float, float]:
+        """In a mission, where this robot is."""
+    def open_tasks(self) -> dict[str, dict[str, Any]]:
+        """In a mission, the tasks believed to be open, with `position`, `earliest`, `latest`, `duration`."""
+    def closed_tasks(self) -> list[str]:
+        """In a mission, the tasks that this robot knows to be done or expired."""
+    def working_on(self) -> str | None:
+        """In a mission, the task on which this robot works. Its route must begin with it to go on."""
+    def learn(self, open_tasks: Iterable[str], closed_tasks: Iterable[str]) -> None:
+        """In a mission, takes in the tasks of which another robot has told."""
+    def task_seen(self, name: str) -> None:
+        """Called in a mission when a task is announced, comes into view, or is open again."""
+    def task_done(self, name: str) -> None:
+        """Called in a mission when this robot has done a task, or sees it done, expired or taken."""
     def can_hold(self, requests: Iterable[str]) -> bool:
         """Whether this node bids on all these request nodes, and has the capacity for them together."""
     def route_worth(self, route: Iterable[str]) -> float | None:

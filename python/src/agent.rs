@@ -262,7 +262,7 @@ impl Class {
     }
 
     /// A message with its size on the wire, counted as for built-in strategies.
-    fn message(&self, py: Python<'_>, content: Py<PyAny>) -> PyResult<Message> {
+    pub fn message(&self, py: Python<'_>, content: Py<PyAny>) -> PyResult<Message> {
         let is_name = |text: &Bound<'_, PyAny>| {
             [&self.nodes, &self.requests]
                 .iter()

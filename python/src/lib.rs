@@ -8,6 +8,7 @@ mod agent;
 mod job;
 mod job_protocol;
 mod memory;
+mod mission;
 mod node;
 mod paths;
 mod request;
@@ -37,6 +38,7 @@ use pyo3::types::{PyBool, PyDict, PyInt, PyType};
 use agent::{Class, Raised};
 use job::{Job, JobNode};
 use job_protocol::PythonJobProtocol;
+use mission::PythonMissionStrategy;
 use node::Node;
 use strategy::PythonStrategy;
 
@@ -303,6 +305,18 @@ fn registration(
                 PythonJobProtocol::new(class, &setup.scoring())
             });
         } else {
+            if spec.plans_routes {
+                let class = class.clone();
+                huddle_sim::missions::register(registry, spec.clone(), move |run| {
+                    let plan = &run.plan;
+                    let class = class(
+                        &plan.instance.container,
+                        &plan.instance.request,
+                        &plan.bidding.parameters,
+                    );
+                    PythonMissionStrategy::new(class, plan)
+                });
+            }
             registry.register(spec.clone(), move |instance, bidding| {
                 let class = class(&instance.container, &instance.request, &bidding.parameters);
                 PythonStrategy::new(class, instance, bidding)

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use huddle_sim::agent::{JobEvent, JobId};
 use huddle_sim::event::{EventKind, ValueName};
+use huddle_sim::missions::Onboard;
+use huddle_sim::model::route::Route;
 use huddle_sim::model::{Local, Necessity, RequestId, Tender};
 use huddle_sim::plan::SECOND;
 use pyo3::exceptions::{PyNotImplementedError, PyValueError};
@@ -34,6 +36,8 @@ pub struct Node {
     pub now: f64,
     pub has_read_clock: bool,
     pub effects: Vec<Effect>,
+    /// What it knows as a robot, in a mission.
+    pub robot: Option<Onboard>,
     /// A copy of what `holders` returned when the view last changed.
     pub holders: Option<Py<PyDict>>,
 }
@@ -118,7 +122,7 @@ impl Site {
     }
 
     /// The request nodes with these names.
-    fn requests(&self, names: &Bound<'_, PyAny>) -> PyResult<Vec<RequestId>> {
+    pub fn requests(&self, names: &Bound<'_, PyAny>) -> PyResult<Vec<RequestId>> {
         let py = names.py();
         let request = &self.tender.request;
         let known = self.request_names.get_or_init(py, || {
@@ -162,6 +166,24 @@ impl Node {
         Ok(copy)
     }
 
+    pub fn robot(&self) -> PyResult<&Onboard> {
+        self.robot.as_ref().ok_or_else(no_mission)
+    }
+
+    /// A route with its times; `None` if it is not feasible.
+    fn schedule(&self, route: &Bound<'_, PyAny>) -> PyResult<Option<Route>> {
+        let site = self.site()?;
+        if site.tender.routes.is_none() {
+            return Err(PyValueError::new_err("the scenario has no `routes`"));
+        }
+        let mut tasks = site.requests(route)?;
+        let Some(robot) = &self.robot else {
+            return Ok(site.tender.route(site.local.host(), &tasks).ok());
+        };
+        tasks.retain(|task| robot.is_open(*task) || !robot.knows(*task));
+        Ok(robot.schedule(&tasks).ok())
+    }
+
     pub fn site(&self) -> PyResult<&Site> {
         let text = "this object is not in a container yet: only `start`, `receive` and `holders` \
                     can use this";
@@ -194,7 +216,13 @@ impl Node {
     /// The names of the neighbours, to which it can send messages.
     #[getter]
     fn neighbours(&self, py: Python<'_>) -> PyResult<Py<PyTuple>> {
-        Ok(self.site()?.neighbours.clone_ref(py))
+        let site = self.site()?;
+        let Some(robot) = &self.robot else {
+            return Ok(site.neighbours.clone_ref(py));
+        };
+        let all = site.neighbours.bind(py).iter().zip(&site.local.links);
+        let near = all.filter(|(_, link)| robot.neighbours().contains(&link.neighbour));
+        PyTuple::new(py, near.map(|(name, _)| name).collect::<Vec<_>>()).map(Bound::unbind)
     }
 
     /// The attributes of this container node in the scenario.
@@ -207,7 +235,18 @@ impl Node {
     /// worth to it.
     #[getter]
     fn bids(&self, py: Python<'_>) -> PyResult<Py<PyMappingProxy>> {
-        Ok(self.site()?.bids.clone_ref(py))
+        let site = self.site()?;
+        let Some(robot) = &self.robot else {
+            return Ok(site.bids.clone_ref(py));
+        };
+        let bids = PyDict::new(py);
+        for task in robot.open_tasks().filter_map(|task| robot.task(task)) {
+            bids.set_item(
+                site.tender.request.name(task.request),
+                task.credits.to_f64(),
+            )?;
+        }
+        Ok(PyMappingProxy::new(py, bids.as_mapping()).unbind())
     }
 
     /// The names of the request nodes that must never be left out in favour of others.
@@ -265,7 +304,8 @@ impl Node {
             request, resources, ..
         } = &*site.tender;
         let nodes = PyDict::new(py);
-        for id in request.requested() {
+        let is_known = |id: &RequestId| self.robot.as_ref().is_none_or(|robot| robot.knows(*id));
+        for id in request.requested().filter(is_known) {
             let demand = request.nodes[id.index()].demand_on(resources, site.local.host());
             let demand = demand
                 .ok()
@@ -342,12 +382,7 @@ impl Node {
     /// What it is worth, in credits, if this robot visits these request nodes in this order; `None`
     /// if that is not feasible.
     fn route_worth(&self, route: &Bound<'_, PyAny>) -> PyResult<Option<f64>> {
-        let site = self.site()?;
-        if site.tender.routes.is_none() {
-            return Err(PyValueError::new_err("the scenario has no `routes`"));
-        }
-        let route = site.tender.route(site.local.host(), &site.requests(route)?);
-        Ok(route.ok().map(|route| route.worth().to_f64()))
+        Ok(self.schedule(route)?.map(|route| route.worth().to_f64()))
     }
 
     /// How good this route is under the scenario's objective; `None` if it is not feasible. Of two
@@ -356,10 +391,7 @@ impl Node {
     /// unless it is `makespan`.
     fn route_score(&self, route: &Bound<'_, PyAny>) -> PyResult<Option<(f64, f64, f64)>> {
         let site = self.site()?;
-        if site.tender.routes.is_none() {
-            return Err(PyValueError::new_err("the scenario has no `routes`"));
-        }
-        let Ok(route) = site.tender.route(site.local.host(), &site.requests(route)?) else {
+        let Some(route) = self.schedule(route)? else {
             return Ok(None);
         };
         let score = site.tender.route_objective().score(&route);
@@ -492,6 +524,62 @@ impl Node {
         Ok(())
     }
 
+    /// In a mission, where this robot is: its `x`, `y` and `z`.
+    fn position(&self) -> PyResult<(f64, f64, f64)> {
+        let place = self.robot()?.position();
+        Ok((place.x, place.y, place.z))
+    }
+
+    /// In a mission, the tasks that this robot believes to be open, each with its `position`, and its
+    /// `earliest`, `latest` and `duration` in seconds.
+    fn open_tasks<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
+        crate::mission::open_tasks(py, self.robot()?, &self.site()?.tender)
+    }
+
+    /// In a mission, the names of the tasks that this robot knows to be done or expired.
+    fn closed_tasks(&self) -> PyResult<Vec<&str>> {
+        let request = &self.site()?.tender.request;
+        Ok(self
+            .robot()?
+            .closed_tasks()
+            .map(|task| request.name(task))
+            .collect())
+    }
+
+    /// In a mission, the task on which this robot works, if any. That work is lost unless its route
+    /// still begins with it.
+    fn working_on(&self) -> PyResult<Option<&str>> {
+        let request = &self.site()?.tender.request;
+        Ok(self.robot()?.working_on().map(|task| request.name(task)))
+    }
+
+    /// In a mission, takes in the `open_tasks` and `closed_tasks` of which another robot has told.
+    fn learn(
+        slf: &Bound<'_, Self>,
+        open_tasks: &Bound<'_, PyAny>,
+        closed_tasks: &Bound<'_, PyAny>,
+    ) -> PyResult<()> {
+        for (names, is_closed) in [(open_tasks, false), (closed_tasks, true)] {
+            let tasks = slf.borrow().site()?.requests(names)?;
+            let mut node = slf.borrow_mut();
+            let robot = node.robot.as_mut().ok_or_else(no_mission)?;
+            for task in tasks {
+                robot.learn_of(task, is_closed);
+            }
+        }
+        Ok(())
+    }
+
+    /// Called in a mission when a task is announced, comes into view, or is open again.
+    fn task_seen(&self, name: &str) {
+        let _ = name;
+    }
+
+    /// Called in a mission when this robot has done a task, or sees that it is done, expired or taken.
+    fn task_done(&self, name: &str) {
+        let _ = name;
+    }
+
     /// Called once, before the first message.
     fn start(&self) {}
 
@@ -522,6 +610,10 @@ impl Node {
     fn holders(slf: &Bound<'_, Self>) -> PyResult<Py<PyDict>> {
         Err(missing(slf, "holders(self)"))
     }
+}
+
+fn no_mission() -> PyErr {
+    PyValueError::new_err("the scenario has no `mission`")
 }
 
 pub fn missing(node: &Bound<'_, Node>, method: &str) -> PyErr {

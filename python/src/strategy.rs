@@ -21,7 +21,7 @@ use crate::paths;
 use crate::value::describe_sent;
 
 /// The timer that ends a gossip interval. Those of `after` count up from 0.
-const FLUSH: Timer = Timer(u32::MAX / 2);
+pub const FLUSH: Timer = Timer(u32::MAX / 2);
 
 /// A strategy for one problem.
 pub struct PythonStrategy {

@@ -297,10 +297,12 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has no jobs, but only the protocol beside them. That is computed at once, so there is
-/// nothing to follow before the end.
+/// Whether a run has no jobs, but only a mission or the protocol beside them. That is computed at
+/// once, so there is nothing to follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
-    plan.work.side_protocol.is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
+    plan.work.has_world
+        || plan.work.side_protocol.is_some()
+            && plan.workload().is_some_and(|it| it.kinds.is_empty())
 }
 
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.

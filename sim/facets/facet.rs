@@ -14,7 +14,7 @@ use huddle_problem::workload::Job;
 use huddle_record::{ReadError, Recording, Summary};
 pub use huddle_scenario::{AddedKey, Keys};
 use huddle_screen::table::Rows;
-use huddle_strategies::Extension;
+use huddle_strategies::{Extension, Registry};
 
 use crate::Facets;
 use crate::jobs::JobRole;
@@ -39,6 +39,9 @@ pub trait Facet: Keys + Results + Presentation {
     fn extension(&self) -> Option<Box<dyn Extension>> {
         None
     }
+
+    /// Adds the strategies that only work with it.
+    fn register_strategies(&self, _registry: &mut Registry) {}
 
     /// Why a plan cannot serve a purpose, if it cannot.
     fn refusal(&self, _plan: &Plan, _purpose: Purpose) -> Option<&'static str> {

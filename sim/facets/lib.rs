@@ -19,6 +19,7 @@ pub mod handovers;
 pub mod invariant;
 pub mod jobs;
 pub mod market;
+pub mod missions;
 pub mod page;
 pub mod paths;
 mod registry;
@@ -41,6 +42,7 @@ pub use registry::Registry;
 pub const BUILT_IN: &[&dyn Facet] = &[
     &views::Views,
     &routes::Routes,
+    &missions::Missions,
     &paths::Paths,
     &market::Market,
     &frameworks::Frameworks,

@@ -45,6 +45,7 @@ impl Registry {
     }
 
     fn register_extension_of(&mut self, facet: &dyn Facet) {
+        facet.register_strategies(&mut self.strategies);
         if let Some(extension) = facet.extension() {
             self.strategies.register_extension(facet.name(), extension);
         }

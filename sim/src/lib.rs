@@ -33,7 +33,7 @@ pub mod recorder;
 pub use huddle_agent as agent;
 pub use huddle_chart as chart;
 pub use huddle_facets as facets;
-pub use huddle_facets::{Registry, frameworks as framework, handovers as mobility};
+pub use huddle_facets::{Registry, frameworks as framework, handovers as mobility, missions};
 pub use huddle_learning as learning;
 pub use huddle_problem::{
     diagnostic, event, faults, metric, model, outcome, parameter, plan, random, run, sections,

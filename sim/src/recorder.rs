@@ -314,7 +314,7 @@ fn draw(folder: &Path, facets: Facets) -> io::Result<Vec<PathBuf>> {
 fn strategy_of_request<'r>(registry: &'r Registry, plan: &Plan) -> Option<&'r StrategySpec> {
     registry
         .spec(&plan.bidding.strategy)
-        .filter(|_| plan.jobs().is_none())
+        .filter(|_| plan.work.has_views())
 }
 
 /// Runs a plan once without recording it. Its invariants are checked wherever a recording would

@@ -152,6 +152,7 @@ pub struct Arguments {
 
 /// The default contenders.
 const OF_REQUESTS: &str = "coalition,classic,cbba,exact,greedy";
+const OF_MISSIONS: &str = "exchange,cbba,nearest,central";
 const OF_JOBS: &str = "central,contract_net:reach=1..3";
 
 /// `classic` is a default contender up to so many pairs of a container node and a request node.
@@ -194,7 +195,7 @@ fn contenders_help() -> String {
          YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
          those of {OF_REQUESTS} that can run the scenario, but classic only up to \
          {MAX_CLASSIC_PAIRS} pairs of a container node and a request node; for the jobs of a workload: \
-         {OF_JOBS}]\n\n{}",
+         {OF_JOBS}; for a mission: {OF_MISSIONS}]\n\n{}",
         lines.join("\n")
     )
 }
@@ -296,9 +297,14 @@ impl Arguments {
         }
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
-            with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS }, strategies)
-                .map_err(Failure::Input)?
-                .0;
+            let defaults = if has_jobs {
+                OF_JOBS
+            } else if plans.clone().any(|plan| plan.work.has_world) {
+                OF_MISSIONS
+            } else {
+                OF_REQUESTS
+            };
+            with = contenders(defaults, strategies).map_err(Failure::Input)?.0;
             let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
             if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
                 with.retain(|one| one.name() != "classic");

@@ -9,8 +9,10 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use huddle_sim::agent::strategy::QRouting;
+use huddle_sim::facets::Facet;
 use huddle_sim::facets::Facets;
 use huddle_sim::facets::jobs::results::repeats;
+use huddle_sim::facets::missions::Missions;
 use huddle_sim::facets::routes::explanation::TaskExplainer;
 use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
 use huddle_sim::plan::{Plan, RuntimeKind};
@@ -137,6 +139,11 @@ pub fn explain(
         "--set goes with a scenario, not with a run"
     );
     let recording = Facets::default().read(&folder).map_err(Failure::input)?;
+    ensure!(
+        !Missions.is_in(&recording.summary),
+        "a mission has no stitching to explain; visits.csv says which robot came to which task, and \
+         report.html replays what each had planned"
+    );
     let seed = recording
         .summary
         .has_jobs()

@@ -250,7 +250,7 @@ pub fn sweep(
         exact_limit.map(Limits::time),
     )?;
     refuse_given(
-        runner.first.jobs().is_some(),
+        !runner.first.work.has_views(),
         &[("--exact-limit", exact_limit.is_some())],
         NO_OPTIMUM,
     )?;

@@ -19,6 +19,7 @@ mod connection;
 mod first_screen;
 mod jobs;
 mod live;
+mod missions;
 mod moments;
 #[allow(dead_code, reason = "the tests of the command line use the rest of it")]
 #[path = "../command_line/place.rs"]

@@ -18,8 +18,9 @@ use crate::serving::Serving;
 use crate::tab::Tab;
 
 /// Scenarios whose runs take less than a second.
-const QUICK: [&str; 8] = [
+const QUICK: [&str; 9] = [
     "robots/robots",
+    "missions/search-and-service",
     "edge-city",
     "learning/way-to-the-goal",
     "jobs/zones-fail",

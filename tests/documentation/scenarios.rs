@@ -6,7 +6,7 @@ use crate::page::{files_below, pages_below, read, workspace};
 use crate::reference::{expect_part, table};
 
 /// The folders of `scenarios/` with their headings, in the order of the index.
-const TOPICS: [(&str, &str); 12] = [
+const TOPICS: [(&str, &str); 13] = [
     ("", "Start here"),
     ("conditions", "Conditions, credits and resources"),
     ("paths", "Bandwidth and paths"),
@@ -15,6 +15,7 @@ const TOPICS: [(&str, &str); 12] = [
     ("strategies", "Strategies"),
     ("stability", "Failures of the published rule"),
     ("robots", "Robots"),
+    ("missions", "Missions"),
     ("jobs", "Streams of jobs"),
     ("frameworks", "Autoscaling frameworks"),
     ("mobility", "Mobility and handover"),

@@ -753,6 +753,7 @@ impl Step<'_> {
             Input::Start => self.start(),
             Input::Resumed => self.resume(),
             Input::Leaving => self.leave(),
+
             Input::AttributesChanged(attributes) => self.adapt(attributes),
             Input::Submit(spec) => self.submit(&spec),
             Input::Withdraw(job) => self.withdraw(job),
@@ -766,7 +767,10 @@ impl Step<'_> {
             },
             Input::Message { neighbour, message } => self.receive(neighbour as u16, message),
             // It has a failure detector of its own, and no request.
-            Input::NeighbourDown(_) | Input::NeighbourUp(_) | Input::ProblemChanged(_) => {}
+            Input::NeighbourDown(_)
+            | Input::NeighbourUp(_)
+            | Input::ProblemChanged(_)
+            | Input::Percept(_) => {}
         }
         self.next_turns();
         self.heartbeat_soon();

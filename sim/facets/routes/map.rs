@@ -180,7 +180,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
 }
 
 /// Adds a plot that holds these places, with the same scale on both axes.
-fn begin_plot(scene: &mut Scene, places: impl Iterator<Item = Point>) -> Plot {
+pub(crate) fn begin_plot(scene: &mut Scene, places: impl Iterator<Item = Point>) -> Plot {
     let places = Area::of(&places.collect_vec());
     let extent = places.width().max(places.height());
     let places = places.grown(if extent > 0.0 { extent * 0.06 } else { 1.0 });
@@ -223,14 +223,14 @@ fn draw_leg(scene: &mut Scene, [from, to]: [Point; 2], size: f64, color: Color) 
 }
 
 /// Draws a disc in the colour of its robot, or a ring.
-fn draw_task(scene: &mut Scene, at: Point, radius: f64, color: Option<Color>) {
+pub(crate) fn draw_task(scene: &mut Scene, at: Point, radius: f64, color: Option<Color>) {
     scene.disc(at, radius, color.unwrap_or(style::MUTED));
     if color.is_none() {
         scene.disc(at, radius - 1.2, style::PAPER);
     }
 }
 
-fn draw_robot(scene: &mut Scene, at: Point, radius: f64, color: Color) {
+pub(crate) fn draw_robot(scene: &mut Scene, at: Point, radius: f64, color: Color) {
     scene.fill(Area::around(at, radius + 1.0), style::INK);
     scene.fill(Area::around(at, radius), color);
 }

@@ -35,7 +35,7 @@ impl Facet for Routes {
     }
 
     fn is_used(&self, plan: &Plan) -> bool {
-        plan.instance.routes.is_some()
+        plan.instance.routes.is_some() && plan.work.has_views()
     }
 
     fn is_in(&self, summary: &Summary) -> bool {

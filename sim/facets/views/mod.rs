@@ -41,7 +41,7 @@ impl Facet for Views {
     }
 
     fn is_used(&self, plan: &Plan) -> bool {
-        plan.jobs().is_none()
+        plan.work.has_views()
     }
 
     fn is_in(&self, summary: &Summary) -> bool {

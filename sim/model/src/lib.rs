@@ -42,6 +42,7 @@ pub mod job;
 mod link;
 mod link_cost;
 mod local;
+pub mod motion;
 mod names;
 mod objective;
 pub mod parameter;

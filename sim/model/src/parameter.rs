@@ -97,6 +97,8 @@ pub enum WorkKinds {
     Jobs,
     /// Either.
     Both,
+    /// Only a request that nodes carry out in a world, such as that of a mission.
+    World,
 }
 
 impl StrategySpec {
@@ -120,12 +122,23 @@ impl StrategySpec {
 
     /// Whether it can place the jobs of a workload, or else one request.
     pub fn fits(&self, jobs: bool) -> bool {
-        self.takes
-            != if jobs {
-                WorkKinds::Request
-            } else {
-                WorkKinds::Jobs
-            }
+        match self.takes {
+            WorkKinds::Request => !jobs,
+            WorkKinds::Jobs => jobs,
+            WorkKinds::Both => true,
+            WorkKinds::World => false,
+        }
+    }
+
+    /// How a scenario with a world is read: it may name any strategy, and the registry says which
+    /// ones can act there.
+    #[must_use]
+    pub fn in_a_world(&self) -> Self {
+        Self {
+            takes: WorkKinds::Request,
+            plans_routes: true,
+            ..self.clone()
+        }
     }
 
     /// The default of a whole-number parameter.

@@ -114,6 +114,15 @@ impl Place {
         Self { x, y, z: 0.0 }
     }
 
+    /// The point at some share of the straight line to another place.
+    pub fn towards(self, other: Self, share: f64) -> Self {
+        Self {
+            x: self.x + share * (other.x - self.x),
+            y: self.y + share * (other.y - self.y),
+            z: self.z + share * (other.z - self.z),
+        }
+    }
+
     /// The length of the straight line to another place.
     #[inline]
     pub fn distance(self, other: Self) -> f64 {

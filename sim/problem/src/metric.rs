@@ -151,7 +151,7 @@ impl Section {
         subject: "",
         is_of_jobs: false,
         requires: None,
-        applies: |plan| plan.jobs().is_none(),
+        applies: |plan| plan.work.has_views(),
         names: None,
         groups: &[],
     };

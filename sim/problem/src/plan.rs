@@ -142,7 +142,8 @@ impl Plan {
         let has_jobs = self
             .workload()
             .is_some_and(|workload| !workload.kinds.is_empty());
-        !is_fixed || has_jobs || self.run.runtime == RuntimeKind::Live
+        // Nodes in a world may explore and plan at random.
+        !is_fixed || has_jobs || self.work.has_world || self.run.runtime == RuntimeKind::Live
     }
 
     /// Whether messages can be lost or duplicated, or events happen.
@@ -178,12 +179,20 @@ pub struct Work {
     /// Whether the request is a standing role, which several nodes may fill until the time limit.
     /// Such a run does not end when it falls silent.
     pub is_standing: bool,
+    /// Whether nodes carry the request out in a world that reacts, instead of agreeing on a view of
+    /// it. An extension brings that world.
+    pub has_world: bool,
 }
 
 impl Work {
     /// Whether it is a request, and the run is judged by how that ends.
     pub fn is_one_request(&self) -> bool {
-        self.jobs.is_none() && !self.is_standing
+        self.has_views() && !self.is_standing
+    }
+
+    /// Whether each node holds a view of the request.
+    pub fn has_views(&self) -> bool {
+        self.jobs.is_none() && !self.has_world
     }
 }
 

@@ -26,7 +26,7 @@ pub use self::jobs::{AnyAgent, AnyJobProtocol};
 use crate::serialize::{sets_once, to_bytes};
 use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
 use crate::{
-    Description, DutchClock, Effects, Input, JobEvent, JobId, Protocol, Serializable, Timer,
+    Description, DutchClock, Effects, Input, JobEvent, JobId, Protocol, Serializable, Signal, Timer,
 };
 
 /// A protocol of any type that fulfils the contract `C`.
@@ -373,6 +373,10 @@ impl<M: Serializable> Effects<M> for ErasingEffects<'_> {
 
     fn report(&mut self, job: JobId, event: JobEvent) {
         self.0.report(job, event);
+    }
+
+    fn act(&mut self, action: Signal) {
+        self.0.act(action);
     }
 
     fn note(&mut self, what: EventKind) {

@@ -24,7 +24,7 @@ pub use any::{AnyAgent, AnyJobProtocol, AnyStrategy, AnyValue};
 pub use clock::DutchClock;
 pub use description::{Description, Reading};
 pub use job::{Ends, JobEvent, JobId, JobProtocol, JobSpec, LinkLoads, Running, Tasks};
-pub use protocol::{Effects, Input, Outbox, Protocol, Serializable, TaskCommand, Timer};
+pub use protocol::{Effects, Input, Outbox, Protocol, Serializable, Signal, TaskCommand, Timer};
 pub use resilient::{HEADER_BYTES, Packet, Resilient, ResilientAgent, TIMELESS, Timing};
 pub use serialize::to_bytes;
 pub use strategy::{Decision, Footprint, Hints, Inspect, Strategy};

@@ -16,6 +16,7 @@
 //! | one request | [`Strategy`](crate::Strategy): the view of a node | `sim/examples/own_strategy.rs` |
 //! | jobs | [`JobProtocol`](crate::JobProtocol) | `sim/examples/own_job_protocol.rs` |
 
+use std::any::Any;
 use std::sync::Arc;
 
 use huddle_model::event::{AuctionStep, EventKind, Topic};
@@ -138,6 +139,9 @@ pub enum Input<M> {
     Resumed,
     /// The node is about to stop and can say goodbye to its neighbours.
     Leaving,
+    /// What the node perceives of a world that reacts to [actions](Effects::act). It comes before
+    /// anything else that happens to the node at that moment.
+    Percept(Signal),
 }
 
 impl<M> Input<M> {
@@ -159,7 +163,24 @@ impl<M> Input<M> {
             Self::ProblemChanged(problem) => Input::ProblemChanged(problem),
             Self::Resumed => Input::Resumed,
             Self::Leaving => Input::Leaving,
+            Self::Percept(percept) => Input::Percept(percept),
         }
+    }
+}
+
+/// A percept or an action. Only a world and the protocols for it know its type.
+#[derive(Clone, Debug)]
+pub struct Signal(Arc<dyn Any + Send + Sync>);
+
+impl Signal {
+    /// Erases the type of a value.
+    pub fn new(value: impl Any + Send + Sync) -> Self {
+        Self(Arc::new(value))
+    }
+
+    /// The value, if it has this type.
+    pub fn get<T: Any>(&self) -> Option<&T> {
+        self.0.downcast_ref()
     }
 }
 
@@ -195,6 +216,12 @@ pub trait Effects<M> {
 
     /// Reports what became of a job, to the recording and to the client that submitted it here.
     fn report(&mut self, job: JobId, event: JobEvent);
+
+    /// Acts on the world, which answers with [`Input::Percept`]. In a run without one, nothing
+    /// happens.
+    fn act(&mut self, action: Signal) {
+        let _ = action;
+    }
 
     /// When everything sent to a neighbour so far has left, if bandwidth is limited. A link that is
     /// free gives a time in the past.
@@ -238,6 +265,10 @@ impl<M> Effects<M> for &mut dyn Effects<M> {
 
     fn report(&mut self, job: JobId, event: JobEvent) {
         (**self).report(job, event);
+    }
+
+    fn act(&mut self, action: Signal) {
+        (**self).act(action);
     }
 
     fn busy_until(&self, neighbour: usize) -> Nanos {

@@ -47,7 +47,7 @@ impl Ending {
             plan.jobs().is_none().then(|| time_limit_warning(plan))
         };
         let limit = limit.filter(|_| is_cut_short);
-        let has_events = plan.jobs().is_none() && !plan.faults.is_empty();
+        let has_events = plan.work.has_views() && !plan.faults.is_empty();
         let unreached = (is_cut_short && is_out_of_messages && has_events).then(|| {
             "Its stitching is judged by what is left after all events, even if the run did not get \
              to them."

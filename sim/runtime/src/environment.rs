@@ -12,6 +12,7 @@ use crate::jobs::JobTable;
 use crate::nodes::Key;
 use crate::timing::timing;
 use crate::tracker::{ViewChange, ViewTracker};
+use crate::world::SharedWorld;
 use huddle_problem::faults::{FaultTimeline, NodeStep};
 use huddle_problem::run::Run;
 
@@ -32,6 +33,8 @@ pub struct Environment {
     pub slots: Slots,
     /// `None` in the run of a request.
     pub jobs: Option<JobTable>,
+    /// What reacts to the nodes, if anything does. It alone changes during the run.
+    pub(crate) world: Option<SharedWorld>,
 }
 
 /// Where nodes are kept. Those of a shard have consecutive slots. If the list is empty, the slot of
@@ -58,6 +61,7 @@ impl Environment {
             reports_timers: false,
             slots: Slots::default(),
             jobs: None,
+            world: None,
         }
     }
 
@@ -93,6 +97,19 @@ impl Environment {
         faults.problems()[problem as usize]
             .container
             .shared_attributes(node)
+    }
+
+    /// Whether a link of the container exists at present. Only a world can take it away.
+    #[inline]
+    pub fn is_linked(&self, from: ContainerId, to: ContainerId) -> bool {
+        let world = self.world.as_ref();
+        world.is_none_or(|shared| shared.world.lock().link_length(from, to).is_some())
+    }
+
+    /// Whether there is a world, and it has ended the run.
+    pub fn is_world_over(&self) -> bool {
+        let world = self.world.as_ref();
+        world.is_some_and(|shared| shared.world.lock().is_over())
     }
 
     /// The jobs of a run that has some.

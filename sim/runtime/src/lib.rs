@@ -8,6 +8,7 @@
 //!
 //! - [`requests`] and [`jobs`] set up a [`Run`](huddle_problem::run::Run) under either contract,
 //!   and hand it to the driver that it names.
+//! - [`world`] does the same for nodes that act on a world, which reacts.
 //! - [`virtual_time`]: a deterministic discrete-event simulation.
 //! - [`live`]: one actor per node, in wall-clock time.
 //! - [`client`]: who submits jobs while a run goes on.
@@ -48,6 +49,7 @@ pub mod tracker;
 mod traffic;
 mod unsupported;
 pub mod virtual_time;
+pub mod world;
 
 pub use checkpoints::{CheckpointError, Checkpoints};
 pub use control::{Control, Progress, Watcher};

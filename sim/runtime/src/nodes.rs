@@ -13,11 +13,12 @@ mod inbox;
 mod jobs;
 mod links;
 mod tasks;
+mod world;
 
 use huddle_problem::event::{Event, EventKind, MessageKind, Topic};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Transport};
-use huddle_protocol::{Effects, Input, JobEvent, JobId, Protocol, Serializable, Timer};
+use huddle_protocol::{Effects, Input, JobEvent, JobId, Protocol, Serializable, Signal, Timer};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -115,6 +116,8 @@ pub enum Pending<M> {
         topic: Topic,
         bytes: u32,
     },
+    /// The world changes, or has a percept for the node.
+    World,
 }
 
 impl<M> Pending<M> {
@@ -358,6 +361,9 @@ impl<S: Protocol> Nodes<S> {
         scheduled: Scheduled<S::Message>,
     ) {
         let key @ Key { at: now, .. } = scheduled.key;
+        if environment.world.is_some() && !self.perceive(protocol, environment, key) {
+            return;
+        }
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
         if scheduled.event.is_awaited() {
@@ -367,12 +373,16 @@ impl<S: Protocol> Nodes<S> {
         let index = self.index(key.slot);
         self.end_tasks(protocol, environment, key);
         match (&scheduled.event, self.inboxes.get_mut(index)) {
-            (Pending::TaskEnd, _) => {}
+            (Pending::TaskEnd | Pending::World, _) => {}
             (Pending::Client(client), _) => self.wake_client(key, *client as usize),
             (Pending::Loss { .. }, _) => self.lose(protocol, environment, now, scheduled),
             // In simulated time, the sender knows this beforehand. In a live run, a message can be
             // late.
             (Pending::Delivery { .. }, _) if self.nodes[index].1.is_down => {
+                self.lose(protocol, environment, now, scheduled);
+            }
+            // The link has gone while the message was on its way.
+            (Pending::Delivery { .. }, _) if !environment.is_linked(key.sender, key.receiver) => {
                 self.lose(protocol, environment, now, scheduled);
             }
             // Processing takes time, so the message queues. An idle node begins with it at once.
@@ -391,6 +401,7 @@ impl<S: Protocol> Nodes<S> {
             _ => self.deliver(protocol, environment, now, scheduled),
         }
         self.serve_clients(protocol, environment, key);
+        self.follow_world(environment, now);
     }
 
     /// Lets the receiver of an event process the next message that waits for it, if any.
@@ -520,6 +531,14 @@ impl<S: Protocol> Nodes<S> {
         let key = environment.own_key(now, node);
         let index = self.index(key.slot);
         self.end_tasks(protocol, environment, key);
+        if let Some(shared) = &environment.world {
+            let mut world = shared.world.lock();
+            world.advance(now);
+            if world.is_over() {
+                return;
+            }
+            world.suffer(node, step);
+        }
         let disturb = |nodes: &mut Self, how| nodes.step(protocol, environment, key, how);
         match step {
             Step::ProblemChanged(problem) => {
@@ -595,6 +614,7 @@ impl<S: Protocol> Nodes<S> {
             }
         }
         self.serve_clients(protocol, environment, key);
+        self.follow_world(environment, now);
         self.report.mark_change(now);
     }
 
@@ -752,6 +772,12 @@ impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
 
     fn report(&mut self, job: JobId, event: JobEvent) {
         self.publish(job, event);
+    }
+
+    fn act(&mut self, action: Signal) {
+        if let Some(shared) = &self.environment.world {
+            shared.world.lock().act(self.node, &action);
+        }
     }
 
     fn note(&mut self, what: EventKind) {

@@ -1,10 +1,10 @@
 //! What follows a run and makes its outcome, whichever driver runs it.
 
-use huddle_problem::outcome::Outcome;
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::Nanos;
 
 use crate::control::Control;
-use crate::ending::Ended;
+use crate::ending::{Ended, Ending};
 use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::follow::PausePoint;
@@ -52,7 +52,11 @@ impl Observers {
         match (self.views, self.jobs) {
             (Some(views), _) => views.finish(ended, decide),
             (None, Some(log)) => Ok(log.finish(ended, environment, control)),
-            (None, None) => unreachable!("every run has an observer"),
+            // The results are in the world.
+            (None, None) if ended.ending == Ending::Quiescent => {
+                Ok(ended.into_outcome(Verdict::Completed))
+            }
+            (None, None) => Ok(ended.into_outcome(Verdict::Exhausted)),
         }
     }
 }

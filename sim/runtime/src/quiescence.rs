@@ -101,7 +101,7 @@ impl Quiescence {
     pub fn new(environment: &Environment) -> Self {
         let plan = &environment.plan;
         let timeline = environment.faults.as_deref();
-        let quiet_period = if plan.work.is_standing {
+        let quiet_period = if plan.work.is_standing || plan.work.has_world {
             Nanos::MAX
         } else {
             quiet_period(&environment.run)

@@ -13,6 +13,12 @@ pub enum Unsupported {
          divide many runs, use `huddle sweep --shard`"
     )]
     JobsInSeveralProcesses,
+    /// A world in several processes, or with checkpoints.
+    #[error(
+        "this run cannot be divided among processes or checkpointed, since all its nodes act on \
+         one world; to divide many runs, use `huddle sweep --shard`"
+    )]
+    WorldInSeveralProcesses,
     /// Edges that need paths, under a strategy that finds none.
     #[error(
         "`{strategy}` places request nodes only, and cannot find paths for edges with a demand, a \
@@ -27,6 +33,9 @@ pub enum Unsupported {
     /// A replay of a plan with jobs.
     #[error("this works on a request, and not on the jobs of a `workload`")]
     ReplayOfJobs,
+    /// A replay of a plan with a world.
+    #[error("a schedule has no times, so it cannot be replayed on nodes that move")]
+    ReplayInWorld,
     /// A check or a replay of the named scenario, which would ignore its faults.
     #[error(
         "`{0}` has faults (`events`, or losses in `network`), which cannot be explored or \

@@ -42,9 +42,10 @@ use std::sync::Arc;
 
 use huddle_problem::model::route::Routes;
 use huddle_problem::model::{Capacity, Condition, Instance, Request, Tender};
+use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::faults::RequestChange;
 use huddle_problem::plan::{
-    Bidding, Expectations, Limits, MAX_RUN_TIME, Plan, RunSettings, RuntimeKind,
+    Bidding, Expectations, Limits, MAX_RUN_TIME, Plan, RunSettings, RuntimeKind, Work,
 };
 use huddle_problem::workload::{Until, Workload};
 
@@ -187,8 +188,15 @@ section! {
 /// Reads a scenario; `None` when there are diagnostics. The plan's `source` and `warnings` are left
 /// empty.
 pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan> {
+    let mut keys_of_worlds = specs
+        .format
+        .facets
+        .iter()
+        .filter_map(|it| it.key_of_world());
+    let has_world = keys_of_worlds.any(|key| root.get(key).is_some());
+    let in_a_world = specs.iter().map(StrategySpec::in_a_world).collect_vec();
     let at = Cursor {
-        strategies: specs,
+        strategies: if has_world { &in_a_world } else { specs },
         ..Cursor::root(root, context)
     };
     at.refuse_duplicate_keys();
@@ -204,7 +212,7 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
     let description = at.field("description");
     let run: RunSettings = at.field("run").unwrap_or_default();
     let mapping = at.optional("mapping", request::read_mapping);
-    let built = at.required("container", |at| container::read(at, run.seed));
+    let built = at.required("container", |at| container::read(at, run.seed, has_world));
     let built = built.map(|built| network::add_shortcuts(&at, built));
     let at = Cursor {
         mapping: mapping.as_ref(),
@@ -229,6 +237,10 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         network,
         run,
         sections: specs.sections.clone(),
+        work: Work {
+            has_world,
+            ..Work::default()
+        },
         ..Plan::default()
     };
     let plan = if has_jobs {

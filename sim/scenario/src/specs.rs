@@ -35,6 +35,12 @@ pub trait Keys: Sync {
         None
     }
 
+    /// The key with which nodes carry the request out in a [world](huddle_problem::plan::Work::has_world).
+    /// They move there, so `container.range` links all of them.
+    fn key_of_world(&self) -> Option<&'static str> {
+        None
+    }
+
     /// Reads its keys into the plan, usually as one of its sections. This is called for every
     /// scenario; `at` is the whole of it.
     ///

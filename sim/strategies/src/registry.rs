@@ -18,6 +18,7 @@ use huddle_runtime::client::Client;
 use huddle_runtime::jobs::{self, JobSetup, Served};
 use huddle_runtime::schedule::Replay;
 use huddle_runtime::{Control, RuntimeError, Unsupported, requests, virtual_time};
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::{Describe, Extension, support};
@@ -40,6 +41,9 @@ type FastPath = Box<
         + Sync,
 >;
 
+/// Builds a protocol for a run with a world.
+type MakeForWorld = Box<dyn Fn(&Run) -> AnyJobProtocol + Send + Sync>;
+
 /// A strategy for requests.
 struct ForRequests {
     make: Make,
@@ -56,9 +60,10 @@ struct ForJobs {
 /// The strategies and extensions that plans can name.
 pub struct Registry {
     specs: BTreeMap<String, StrategySpec>,
-    /// One name can stand for a protocol in both of these.
+    /// One name can stand for a protocol in each of these.
     for_requests: FxHashMap<String, ForRequests>,
     for_jobs: FxHashMap<String, ForJobs>,
+    for_worlds: BTreeMap<String, MakeForWorld>,
     descriptions: FxHashMap<String, Box<dyn Describe>>,
     extensions: FxHashMap<String, Box<dyn Extension>>,
 }
@@ -69,6 +74,7 @@ impl Registry {
             specs: BTreeMap::new(),
             for_requests: FxHashMap::default(),
             for_jobs: FxHashMap::default(),
+            for_worlds: BTreeMap::new(),
             descriptions: FxHashMap::default(),
             extensions: FxHashMap::default(),
         }
@@ -112,6 +118,39 @@ impl Registry {
         };
         self.for_jobs.insert(spec.name.clone(), registered);
         self.declare(spec);
+    }
+
+    /// Adds a protocol whose nodes act on a [world](huddle_runtime::world). If a strategy for other
+    /// work has the same name, its spec stays.
+    pub fn register_for_world(
+        &mut self,
+        spec: StrategySpec,
+        make: impl Fn(&Run) -> AnyJobProtocol + Send + Sync + 'static,
+    ) {
+        self.for_worlds.insert(spec.name.clone(), Box::new(make));
+        self.specs.entry(spec.name.clone()).or_insert(spec);
+    }
+
+    /// The protocol of a run with a world.
+    ///
+    /// # Errors
+    /// If its strategy has none.
+    pub fn protocol_for_world(&self, run: &Run) -> Result<AnyJobProtocol, Unsupported> {
+        Ok(self.registered_for_world(&run.plan)?(run))
+    }
+
+    fn registered_for_world(&self, plan: &Plan) -> Result<&MakeForWorld, Unsupported> {
+        let name = &plan.bidding.strategy;
+        self.for_worlds.get(name).ok_or_else(|| {
+            let able = self
+                .for_worlds
+                .keys()
+                .map(|name| format!("`{name}`"))
+                .join(", ");
+            Unsupported::by_strategy(format!(
+                "`{name}` cannot steer nodes while they bid; these can: {able}"
+            ))
+        })
     }
 
     /// What another protocol of this name has said about itself does not hold for the new one.
@@ -203,7 +242,7 @@ impl Registry {
             run.protocol = description.characteristics(&run);
             run.protocol.records_prices = description.records_prices();
         }
-        if plan.jobs().is_none()
+        if plan.work.has_views()
             && matches!(plan.bidding.auction, Auction::Dutch { start: None, .. })
         {
             let strategy = (self.registered(plan)?.make)(&plan.instance, &plan.bidding);
@@ -274,6 +313,9 @@ impl Registry {
         for name in &plan.work.extensions {
             self.extension(name)?.can_run(plan)?;
         }
+        if plan.work.has_world {
+            return self.registered_for_world(plan).map(drop);
+        }
         let supports = || {
             self.description(plan)
                 .map_or(Ok(()), |it| it.supports(plan))
@@ -343,6 +385,9 @@ impl Registry {
         if plan.workload().is_some() {
             return Err(Unsupported::ReplayOfJobs.into());
         }
+        if plan.work.has_world {
+            return Err(Unsupported::ReplayInWorld.into());
+        }
         let strategy = (self.registered(plan)?.make)(&plan.instance, &plan.bidding);
         let run = self.resolve(plan, plan.run.seed)?;
         huddle_check::replay(strategy, &run, timeline, observer, control)
@@ -379,7 +424,10 @@ impl Registry {
     /// # Errors
     /// The first reason why not.
     pub fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
-        support::reject_timed_faults(plan)?;
+        // No change of its faults would make a world fit for a check.
+        if !plan.work.has_world {
+            support::reject_timed_faults(plan)?;
+        }
         if let Some(extension) = self.outermost_extension(plan)? {
             return extension.can_check(plan);
         }
@@ -393,6 +441,10 @@ impl Registry {
     }
 
     fn description(&self, plan: &Plan) -> Option<&dyn Describe> {
+        if plan.work.has_world {
+            // What a strategy of that name says about itself concerns other work.
+            return None;
+        }
         self.descriptions
             .get(&plan.bidding.strategy)
             .map(Box::as_ref)

@@ -33,6 +33,7 @@ mod learning;
 mod limits_of_jobs;
 mod live;
 mod message_sizes;
+mod missions;
 mod mobility;
 mod model;
 mod optimality;

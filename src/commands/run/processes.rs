@@ -141,6 +141,13 @@ impl Division {
                 Unsupported::JobsInSeveralProcesses
             );
         }
+        if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.work.has_world) {
+            bail!(
+                "{}: {}",
+                file.display(),
+                Unsupported::WorldInSeveralProcesses
+            );
+        }
         let listener = (own == 0 && self.hosts.is_none())
             .then(Rendezvous::listen_here)
             .transpose()?;

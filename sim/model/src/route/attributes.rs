@@ -28,6 +28,15 @@ pub struct AttributeError {
     pub expected: &'static str,
 }
 
+impl Place {
+    /// The place of a container node, if it has one.
+    pub fn of(attributes: AttributesRef) -> Option<Self> {
+        Reader(|name: &str| attributes.get(name))
+            .place(["x", "y", "z"], 0.0)
+            .ok()
+    }
+}
+
 impl Robot {
     /// The robot with the `speed` and the other [attributes](ROBOT_ATTRIBUTES) of a container node.
     ///

@@ -17,6 +17,11 @@ pub struct Impairment {
     pub loss: f64,
     /// Bursts, during which another probability of loss applies.
     pub burst: Option<Burst>,
+    /// Losses that grow with the distance, besides all others.
+    pub fading: Option<Fading>,
+    /// By directed link, the probability of such a loss between the places of the container. Empty
+    /// without fading.
+    pub fading_losses: Vec<f64>,
     /// The probability that a message arrives twice, from 0 to 1.
     pub duplication: f64,
     /// Random additional delays, so that messages overtake each other.
@@ -65,6 +70,28 @@ impl Burst {
     }
 }
 
+/// Rayleigh fading: the received power is exponentially distributed around a mean that falls with
+/// the distance, and a message is lost if that power is below the receiver's threshold.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Fading {
+    /// The distance at which the mean power equals the threshold; above 0.
+    pub range: f64,
+    /// The path-loss exponent: 2 in free space.
+    pub path_loss: f64,
+}
+
+impl Fading {
+    /// The probability that a message is lost over a distance.
+    pub fn loss(&self, distance: f64) -> f64 {
+        -libm::expm1(-libm::pow(distance / self.range, self.path_loss))
+    }
+}
+
+/// The probability that at least one of two independent things happens.
+pub fn either(one: f64, other: f64) -> f64 {
+    one + (1.0 - one) * other
+}
+
 /// Random additional delays.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Reordering {
@@ -89,8 +116,18 @@ impl Impairment {
     /// The share of messages that are lost on a link in the long run, with those in bursts.
     pub fn loss_on(&self, link: LinkId) -> f64 {
         let loss = self.loss_between_bursts(link);
-        self.burst
-            .map_or(loss, |burst| burst.loss_after(None, loss))
+        let loss = self
+            .burst
+            .map_or(loss, |burst| burst.loss_after(None, loss));
+        either(loss, self.fading_loss_on(link))
+    }
+
+    /// The probability that fading loses a message on a link whose ends stand still.
+    pub fn fading_loss_on(&self, link: LinkId) -> f64 {
+        self.fading_losses
+            .get(link as usize)
+            .copied()
+            .unwrap_or(0.0)
     }
 
     /// The probability that a message is lost on a link while there is no burst.
@@ -121,6 +158,13 @@ impl Impairment {
     /// The highest probability that a message is lost on any link, whatever happened to those before
     /// it. So its n-th power bounds the probability of n losses in a row. It is below 1.
     pub fn worst_loss(&self) -> f64 {
+        let others = self.worst_loss_without_fading();
+        let fading = self.fading_losses.iter().copied().fold(0.0, f64::max);
+        // Time-outs cannot cater for a link that has faded away altogether.
+        either(others, fading).min(0.99).max(others)
+    }
+
+    fn worst_loss_without_fading(&self) -> f64 {
         let losses = self.links.values().filter_map(|differs| differs.loss);
         let loss = losses.fold(self.loss, f64::max);
         let Some(burst) = self.burst.filter(|burst| burst.enter > 0.0) else {
@@ -148,7 +192,7 @@ impl Impairment {
 
     /// Whether a message can be lost or arrive twice.
     pub fn is_unreliable(&self) -> bool {
-        self.worst_loss() > 0.0 || self.duplication > 0.0
+        self.fading.is_some() || self.worst_loss() > 0.0 || self.duplication > 0.0
     }
 }
 

@@ -191,6 +191,8 @@ impl<S: Protocol, E: Effects<Packet<S::Message>>> AgentStep<'_, S, E> {
             }
             // It says goodbye and nothing more. If it returns with its memory, it trusts its
             // neighbours again.
+            // Runs with a world have no reliable transport.
+            Input::Percept(_) => {}
             Input::Leaving => {
                 if self.resilient.epochs.is_none() {
                     // Jobs may still be handed over, ahead of the goodbye.

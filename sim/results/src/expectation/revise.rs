@@ -45,7 +45,7 @@ pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, B
         return Err(BlessError::InvariantViolated(invariant.to_owned()));
     }
     let changes = if plan.expect.is_empty() {
-        let entries = if plan.workload().is_some() {
+        let entries = if !plan.work.has_views() {
             of_jobs(plan, tally)
         } else {
             all(plan, tally)

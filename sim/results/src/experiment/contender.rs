@@ -2,7 +2,7 @@
 
 use huddle_facets::Registry;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
-use huddle_problem::parameter::{Parameters, StrategySpec};
+use huddle_problem::parameter::{Parameters, StrategySpec, WorkKinds};
 use huddle_problem::plan::{Bidding, Plan};
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
@@ -153,7 +153,12 @@ impl Contender {
             settings,
             name,
         } = self;
-        let spec = registry.spec(base);
+        let in_a_world = registry.spec(base).map(StrategySpec::in_a_world);
+        let spec = if plan.work.has_world {
+            in_a_world.as_ref()
+        } else {
+            registry.spec(base)
+        };
         let has_jobs = plan.workload().is_some();
         let source = format!("--with {name}");
         let refuse = |message: String, hint| {
@@ -165,6 +170,16 @@ impl Contender {
             .and_then(|spec| spec.unsupported_events())
         {
             return refuse(message, None);
+        }
+        if plan.work.has_world && spec.is_none() {
+            let message = format!("`{base}` is a solver, and cannot steer the robots of a mission");
+            return refuse(
+                message,
+                Some("`central` plans with `local_search`".to_owned()),
+            );
+        }
+        if spec.is_some_and(|spec| spec.takes == WorkKinds::World) {
+            return refuse(format!("`{base}` needs a `mission`"), None);
         }
         // Solvers are for requests.
         if !spec.map_or(!has_jobs, |spec| spec.fits(has_jobs)) {
@@ -184,7 +199,7 @@ impl Contender {
             ));
             return refuse(message, hint);
         }
-        if plan.instance.routes.is_some() {
+        if plan.instance.routes.is_some() && plan.work.has_views() {
             let strategies = registry.specs().into_iter().filter(|it| it.plans_routes);
             let solvers = solver::all().into_iter().filter(|it| it.plans_routes);
             let able = strategies

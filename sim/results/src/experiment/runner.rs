@@ -209,6 +209,10 @@ impl<'a> Runner<'a> {
                 let message = "some runs of this study have a request, others jobs";
                 return Err(self.refusal("", message, "make a study of each kind"));
             }
+            if plan.work.has_world != self.first.work.has_world {
+                let message = "some runs of this study have a mission, others not";
+                return Err(self.refusal("", message, "make a study of each kind"));
+            }
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             if plan.network.transport.is_none() {
                 has_faults |= plan.has_faults();
@@ -526,9 +530,10 @@ impl<'a> Runner<'a> {
             .seed
             .checked_add(self.study.seed_offset(index))
             .ok_or_else(too_large)?;
-        let problem = match plan.jobs() {
-            None => Some(final_problem(plan, seed)?),
-            Some(_) => None,
+        let problem = if plan.work.has_views() {
+            Some(final_problem(plan, seed)?)
+        } else {
+            None
         };
         let is_exact = solver.is_some_and(|solver| solver.name == "exact");
         let exact = match &problem {
@@ -643,7 +648,7 @@ impl<'a> Runner<'a> {
         shown: usize,
     ) -> Result<Option<(ProblemSummary, Option<GraphRecord>)>, RuntimeError> {
         let plan = &self.first;
-        if self.exact.is_none() || plan.jobs().is_some() || self.study.all_problems() > 1 {
+        if self.exact.is_none() || !plan.work.has_views() || self.study.all_problems() > 1 {
             return Ok(None);
         }
         let first = plan.run.seed;

@@ -112,7 +112,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
             if status.pending == 0 || self.quiescence.is_over(&standing, reached) {
                 return Ok(Ending::Quiescent);
             }
-            if self.are_jobs_done(&standing, horizon) {
+            if self.are_jobs_done(&standing, horizon) || self.run.environment.is_world_over() {
                 return Ok(Ending::Quiescent);
             }
             if now >= until.time || self.quiescence.messages_left(&standing) == 0 {

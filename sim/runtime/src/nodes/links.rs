@@ -2,6 +2,7 @@
 
 use huddle_problem::event::{EventKind, MessageKind};
 use huddle_problem::model::{ContainerId, LinkId};
+use huddle_problem::plan::faults::either;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, draw, sample_distribution, unit};
 use serde::{Deserialize, Serialize};
@@ -128,13 +129,24 @@ impl Links {
         report.traffic.send(kind, bytes);
         report.peak = report.peak.max(Some(report.traffic.balance()));
         report.note(environment, now, node, EventKind::Sent { to, bytes, kind });
+        let is_missing = !environment.is_linked(node, to);
         let Some(faults) = &environment.faults else {
             let at = now + environment.durations().travel(self.id(position), number);
-            return (link, (Arrival { at, is_lost: false }, None));
+            return (
+                link,
+                (
+                    Arrival {
+                        at,
+                        is_lost: is_missing,
+                    },
+                    None,
+                ),
+            );
         };
 
         let left = self.depart(environment, position, bytes, now);
         let loss = self.next_loss(environment, position, number);
+        let loss = either(loss, self.fading_loss(environment, node, position));
         let (original, copy) = sample_arrivals(environment, self.id(position), number, left, loss);
         if copy.is_some() {
             report.traffic.duplicate(kind);
@@ -145,7 +157,9 @@ impl Links {
         // An outage can hit the original, its copy, or both.
         let with_outages = |Arrival { at, is_lost }| Arrival {
             at,
-            is_lost: is_lost || !self.gets_through(environment, faults, position, now, at),
+            is_lost: is_lost
+                || is_missing
+                || !self.gets_through(environment, faults, position, now, at),
         };
         (link, (with_outages(original), copy.map(with_outages)))
     }
@@ -164,6 +178,19 @@ impl Links {
             }
         }
         impairment.loss_between_bursts(link)
+    }
+
+    /// The probability that a message on a link of this node is lost by fading.
+    fn fading_loss(&self, environment: &Environment, node: ContainerId, position: u32) -> f64 {
+        let impairment = &environment.plan.network.impairment;
+        match (impairment.fading, &environment.world) {
+            (Some(fading), Some(shared)) => {
+                let target = self.links[position as usize].target;
+                let length = shared.world.lock().link_length(node, target);
+                length.map_or(1.0, |length| fading.loss(length))
+            }
+            _ => impairment.fading_loss_on(self.id(position)),
+        }
     }
 
     /// When the last byte has left, after all earlier messages on the link.

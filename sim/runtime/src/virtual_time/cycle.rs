@@ -41,6 +41,7 @@ impl Recurrence {
             environment.durations().are_constant() && plan.network.impairment.is_absent();
         if !is_fixed
             || environment.jobs.is_some()
+            || environment.world.is_some()
             || environment.container().len() > MAX_WATCHED_NODES
         {
             return None;

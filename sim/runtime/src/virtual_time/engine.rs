@@ -151,6 +151,9 @@ impl Engine<'_> {
                 return Ok(Ending::Cancelled);
             }
 
+            if self.environment.is_world_over() {
+                return Ok(Ending::Quiescent);
+            }
             let fault = self.due_fault();
             let next = match (fault, self.next) {
                 (Some(fault), _) => Key::first_at(fault.at),
@@ -544,7 +547,7 @@ impl Engine<'_> {
         let threads = plan.run.threads;
         if threads > 1
             && self.division.windows.is_none()
-            && plan.jobs().is_none()
+            && plan.work.has_views()
             && let Some(obstacle) = obstacle(plan)
         {
             warnings.push(format!(

@@ -136,6 +136,9 @@ fn read_strategy(at: &Cursor, takes_jobs: bool) -> Option<(String, Parameters)> 
 fn find_strategy<'a>(name: &str, at: &Cursor<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
     let message = match at.strategies.iter().find(|spec| spec.name == name) {
         Some(spec) if spec.fits(takes_jobs) => return Some(spec),
+        Some(spec) if spec.takes == WorkKinds::World => {
+            format!("the strategy {} needs a `mission`", quoted(name))
+        }
         Some(_) if takes_jobs => {
             format!(
                 "the strategy {} stitches a request, and does not support jobs",

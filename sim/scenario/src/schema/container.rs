@@ -140,7 +140,8 @@ choice! {
 /// Builds the graph; `None` when it cannot be built. Edges and values that are invalid are skipped.
 ///
 /// Generators and distributions draw from the section's seed or else the run's.
-pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
+/// If nodes move, a range links all of them, and their world says which links exist when.
+pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContainer> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
     let range = source.range;
@@ -173,10 +174,11 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
     if at.document().has("routes") {
         projection = super::routes::places::place_robots(at, &mut builder);
     }
+    let given_edges = builder.edges().len();
     if let Some((at, range)) = at.get("range").zip(range)
         && !["x", "y"].iter().any(|it| invalid_attributes.contains(*it))
     {
-        link_within_range(&at, &mut builder, range);
+        link_within_range(&at, &mut builder, range, nodes_move);
     }
     for attribute in at
         .get("edge_attributes")
@@ -208,6 +210,7 @@ pub fn read(at: &Cursor, run_seed: u64) -> Option<BuiltContainer> {
     Some(BuiltContainer {
         invalid_attributes,
         seed,
+        given_edges,
         projection,
         ..container.into()
     })
@@ -270,7 +273,12 @@ fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder
 }
 
 /// Adds an edge between any two nodes within range that have none yet.
-fn link_within_range(at: &Cursor, builder: &mut ContainerBuilder, range: f64) -> Option<()> {
+fn link_within_range(
+    at: &Cursor,
+    builder: &mut ContainerBuilder,
+    range: f64,
+    nodes_move: bool,
+) -> Option<()> {
     if range <= 0.0 {
         return at.fail("the range must be above 0", None);
     }
@@ -287,6 +295,10 @@ fn link_within_range(at: &Cursor, builder: &mut ContainerBuilder, range: f64) ->
         points.push([x, y]);
     }
 
+    if nodes_move {
+        // Any two of them may meet.
+        points.fill(Default::default());
+    }
     let linked: BTreeSet<_> = builder
         .edges()
         .iter()
@@ -296,13 +308,18 @@ fn link_within_range(at: &Cursor, builder: &mut ContainerBuilder, range: f64) ->
     let too_many = || {
         at.fail(
             format!("too many edges: the limit is {max}"),
-            "use a shorter range",
+            if nodes_move {
+                "any two nodes that move may meet, so use fewer"
+            } else {
+                "use a shorter range"
+            },
         )
     };
     if has_more_pairs_than(&points, range, max) {
         return too_many();
     }
-    let has_heights = at.document().has("routes") && builder.values("z").next().is_some();
+    let has_heights =
+        !nodes_move && at.document().has("routes") && builder.values("z").next().is_some();
     for (from, to) in within_range(&points, range).filter(|pair| !linked.contains(pair)) {
         let place = |node: ContainerId| {
             let [x, y] = points[node.index()];

@@ -203,6 +203,12 @@ impl Subject<'_> {
     /// Why runs of this scenario have nothing under a key of the section, if that is so.
     fn misfit(&self, at: &Cursor) -> Option<String> {
         let key = at.key();
+        let applies = |metric: &Metric| metric.section.is_none_or(|it| (it.applies)(self.plan));
+        if self.plan.work.has_world && !self.first_under(key).is_some_and(applies) {
+            return Some(format!(
+                "`{key}` does not apply to a `mission`, which is judged by what robots do"
+            ));
+        }
         let (is_of_jobs, requires) = match self.first_under(key) {
             Some(metric) => metric.section.map(|it| (it.is_of_jobs, it.requires))?,
             None => (false, None),
@@ -252,11 +258,16 @@ pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
 /// Reads a verdict that such a run can have.
 fn read_verdict(at: &Cursor, subject: Subject) -> Option<String> {
     let verdict = Verdict::read(at)?;
-    let (of, fits) = match (subject.plan.jobs(), verdict) {
-        (None, Verdict::Completed) => ("a request", "converged"),
-        (Some(_), Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => {
-            ("jobs", "completed")
-        }
+    let (of, fits) = match (subject.plan.work.has_views(), verdict) {
+        (true, Verdict::Completed) => ("a request", "converged"),
+        (false, Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => (
+            if subject.plan.work.has_world {
+                "a mission"
+            } else {
+                "jobs"
+            },
+            "completed",
+        ),
         _ => return Some(verdict.to_string()),
     };
     at.fail(

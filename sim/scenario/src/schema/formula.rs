@@ -191,6 +191,7 @@ fn read_request_attributes<'a>(at: &Cursor<'a>) -> Vec<&'a str> {
     let mut names: Vec<&str> = resources.iter().map(|resource| &*resource.name).collect();
     if at.document().has("routes") {
         names.extend(TASK_ATTRIBUTES);
+        names.push("appears");
         if at.built.is_some_and(|built| built.projection.is_some()) {
             names.extend(["latitude", "longitude"]);
         }

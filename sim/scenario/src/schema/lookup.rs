@@ -30,6 +30,8 @@ pub struct BuiltContainer {
     pub invalid_attributes: BTreeSet<String>,
     /// What generated parts are sampled from.
     pub seed: u64,
+    /// How many edges it has before those of a `range`.
+    pub given_edges: usize,
     /// With routes, the map on which robots with a latitude and a longitude were placed.
     pub projection: Option<Projection>,
 }
@@ -38,6 +40,7 @@ impl From<Container> for BuiltContainer {
     fn from(container: Container) -> Self {
         Self {
             types: Types::of(&container),
+            given_edges: container.edges().len(),
             container,
             invalid_attributes: BTreeSet::new(),
             seed: 0,

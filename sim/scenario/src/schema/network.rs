@@ -4,7 +4,10 @@
 use std::collections::{BTreeMap, HashSet};
 
 use huddle_problem::model::LinkId;
-use huddle_problem::plan::faults::{Burst, Detector, Impairment, LinkImpairment, Reordering};
+use huddle_problem::model::route::Place;
+use huddle_problem::plan::faults::{
+    Burst, Detector, Fading, Impairment, LinkImpairment, Reordering,
+};
 use huddle_problem::plan::{Latency, Network, Transport};
 
 use super::latency::{self, LATENCIES};
@@ -27,6 +30,9 @@ pub const NETWORK: Reader<Impairment> = reader! {
         loss = LOSS.or("0"),
         /// losses in bursts; `loss` then applies between them
         burst = Burst::FORM.such_as(&["{enter: 0.05, leave: 0.25}"]),
+        /// losses that grow with the distance between the `x`, `y` and `z` of two nodes, besides
+        /// all others
+        fading = Fading::FORM.such_as(&["{range: 300, path_loss: 3}"]),
         /// the probability that a message is duplicated
         duplication = SHARE.or("0"),
         /// random extra delays, which reorder messages
@@ -45,6 +51,7 @@ pub const NETWORK: Reader<Impairment> = reader! {
         "retransmit_after" = DurationFrom("1ms").such_as(&["20ms"]),
         /// the failure detector of a reliable transport
         "detector" = Detector::FORM,
+        ..Impairment::default()
     }
 };
 
@@ -92,6 +99,17 @@ section! {
         leave = Number(0.01, 1.0).required().such_as(&["0.25"]),
         /// the probability that a message in a burst is lost
         loss = SHARE.or("1"),
+    }
+}
+
+section! {
+    /// Rayleigh fading: over the distance d, a message is lost with the probability
+    /// 1 − exp(−(d / `range`) ^ `path_loss`).
+    Fading("network.fading") {
+        /// the distance at which 37% of the messages arrive
+        range = Number(1e-9, 1e100).required().such_as(&["300"]),
+        /// the path-loss exponent: 2 in free space, and up to 6 indoors
+        path_loss = Number(1.0, 100.0).or("2"),
     }
 }
 
@@ -162,7 +180,10 @@ pub fn add_shortcuts(scenario: &Cursor, built: BuiltContainer) -> BuiltContainer
 /// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a
 /// neighbour is gone.
 pub fn read(at: &Cursor) -> Option<(Network, Detector)> {
-    let impairment = (NETWORK.read)(at)?;
+    let mut impairment = (NETWORK.read)(at)?;
+    if let Some((fading, key)) = impairment.fading.zip(at.get("fading")) {
+        impairment.fading_losses = fading_losses(&key, fading).unwrap_or_default();
+    }
     let shortcuts = at
         .optional("overlay", Shortcuts::read)
         .and_then(|shortcuts| shortcuts.latency);
@@ -194,6 +215,26 @@ pub fn read(at: &Cursor) -> Option<(Network, Detector)> {
         retransmit_after: at.field("retransmit_after")?,
     };
     Some((network, at.field_by("detector", read_detector)?))
+}
+
+/// What fading loses on each directed link.
+fn fading_losses(at: &Cursor, fading: Fading) -> Option<Vec<f64>> {
+    let container = at.container()?;
+    let mut places = Vec::new();
+    for node in container.nodes() {
+        let Some(place) = Place::of(container.attributes_of(node)) else {
+            let name = quoted(container.name(node));
+            let message = format!("fading needs the position of every node, but {name} has none");
+            return at.on_key().fail(message, "give it the numbers `x` and `y`");
+        };
+        places.push(place);
+    }
+    let loss = |link| {
+        let [from, to] =
+            [container.reverse(link), link].map(|it| places[container.target(it).index()]);
+        fading.loss(from.distance(to))
+    };
+    Some(links(container).map(loss).collect())
 }
 
 fn links(container: &Container) -> std::ops::Range<LinkId> {

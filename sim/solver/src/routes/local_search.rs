@@ -23,15 +23,20 @@ pub fn parameters() -> Vec<ParameterSpec> {
     vec![whole("effort", 0, 1_000_000_000, EFFORT, summary)]
 }
 
-/// Solves each connected component. A step is one change that is tried.
-pub fn solve(settings: &Parameters, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-    let tasks = instance.request.len();
+/// The search that these settings ask for, if so many tasks need a place.
+pub fn search(settings: &Parameters, instance: &Instance, tasks: usize, seed: u64) -> Search {
     let effort = parameter::whole(settings, "effort", EFFORT);
-    let search = Search::new(
+    Search::new(
         instance.route_objective(),
         effort * tasks.min(MAX_COUNTED_TASKS) as u64,
         draw(seed, Purpose::Solving, 0, 0),
-    );
+    )
+}
+
+/// Solves each connected component. A step is one change that is tried.
+pub fn solve(settings: &Parameters, instance: &Instance, seed: u64, limits: Limits) -> Solved {
+    let tasks = instance.request.len();
+    let search = search(settings, instance, tasks, seed);
     super::by_component(instance, limits, |nodes, meter| {
         let bidder = |node| {
             Some((

@@ -160,7 +160,7 @@ impl HandoverModel {
             if ahead.is_empty() {
                 break;
             }
-            let mut leads = node.leads(*mine, self.margin, seconds);
+            let mut leads = self.margin.leads(node, *mine, seconds);
             if let Some(range) = range {
                 // Where the own node is not heard, nothing needs to be compared.
                 let heard = mine

@@ -4,18 +4,9 @@
 //! everything that is compared here. So handovers come at exact times, however long a leg is.
 
 use crate::mobility::{Point, Signal};
+pub use huddle_model::motion::{Quadratic, SHORTEST, Span, Spans};
 use huddle_problem::plan::{Nanos, SECOND};
 use itertools::Itertools;
-use smallvec::{SmallVec, smallvec};
-
-/// Seconds from the start of a leg, without gaps.
-pub type Span = (f64, f64);
-
-/// Spans in ascending order.
-pub type Spans = SmallVec<[Span; 2]>;
-
-/// Spans that are shorter, in seconds, come from rounding.
-pub const SHORTEST: f64 = 1e-9;
 
 /// Differences of squared distances up to this come from rounding, in square metres.
 const GRAIN: f64 = 1e-6;
@@ -57,14 +48,6 @@ impl Margin {
     }
 }
 
-/// `square`·t² + `slope`·t + `start`, for a time t in seconds.
-#[derive(Clone, Copy, Debug)]
-pub struct Quadratic {
-    square: f64,
-    slope: f64,
-    start: f64,
-}
-
 impl Leg {
     /// The leg from one place to another.
     pub fn between(start: Point, end: Point, time: Nanos) -> Self {
@@ -95,105 +78,41 @@ impl Leg {
     pub fn squared_distance(&self, node: Point) -> Quadratic {
         let x = self.start.x - node.x;
         let y = self.start.y - node.y;
-        Quadratic {
-            square: self.speed.x * self.speed.x + self.speed.y * self.speed.y,
-            slope: 2.0 * (x * self.speed.x + y * self.speed.y),
-            start: x * x + y * y,
-        }
+        Quadratic::squared_distance([x, y, 0.0], [self.speed.x, self.speed.y, 0.0])
     }
 }
 
-impl Quadratic {
-    /// Its value after some seconds.
-    pub fn at(self, after: f64) -> f64 {
-        (self.square * after + self.slope) * after + self.start
-    }
-
-    /// When a node at this squared distance is within a range.
-    pub fn within(self, range: f64, seconds: f64) -> Spans {
-        let Self {
-            square,
-            slope,
-            start,
-        } = self;
-        Self {
-            square: -square,
-            slope: -slope,
-            start: range * range - start,
-        }
-        .above_zero(seconds)
-    }
-
-    /// When a node at this squared distance leads before one at another distance.
-    pub fn leads(self, other: Self, margin: Margin, seconds: f64) -> Spans {
-        match margin {
-            Margin::Ratio(ratio) => Self {
-                square: other.square - ratio * self.square,
-                slope: other.slope - ratio * self.slope,
-                start: other.start - ratio * self.start - GRAIN,
+impl Margin {
+    /// When a node at one squared distance leads before one at another distance.
+    pub fn leads(self, one: Quadratic, other: Quadratic, seconds: f64) -> Spans {
+        match self {
+            Self::Ratio(ratio) => Quadratic {
+                square: other.square - ratio * one.square,
+                slope: other.slope - ratio * one.slope,
+                start: other.start - ratio * one.start - GRAIN,
             }
             .above_zero(seconds),
-            Margin::Metres(metres) => {
-                // other > self + m, in squares: other² − self² − m² > 2m·self. The left side is a
+            Self::Metres(metres) => {
+                // other > one + m, in squares: other² − one² − m² > 2m·one. The left side is a
                 // line.
-                let line = Self {
+                let line = Quadratic {
                     square: 0.0,
-                    slope: other.slope - self.slope,
-                    start: other.start - self.start - metres * metres - GRAIN,
+                    slope: other.slope - one.slope,
+                    start: other.start - one.start - metres * metres - GRAIN,
                 };
                 let ahead = line.above_zero(seconds);
                 if metres == 0.0 || ahead.is_empty() {
                     return ahead;
                 }
                 let twice = 4.0 * metres * metres;
-                let squares = Self {
-                    square: line.slope * line.slope - twice * self.square,
-                    slope: 2.0 * line.slope * line.start - twice * self.slope,
-                    start: line.start * line.start - twice * self.start,
+                let squares = Quadratic {
+                    square: line.slope * line.slope - twice * one.square,
+                    slope: 2.0 * line.slope * line.start - twice * one.slope,
+                    start: line.start * line.start - twice * one.start,
                 };
                 both(&ahead, &squares.above_zero(seconds))
             }
         }
-    }
-
-    /// When it is above 0, from 0 to `seconds`.
-    fn above_zero(self, seconds: f64) -> Spans {
-        let Self {
-            square,
-            slope,
-            start,
-        } = self;
-        let discriminant = slope * slope - 4.0 * square * start;
-        let spans: Spans = if square == 0.0 && slope == 0.0 || discriminant <= 0.0 {
-            if start > 0.0 {
-                smallvec![(0.0, seconds)]
-            } else {
-                smallvec![]
-            }
-        } else if square == 0.0 {
-            let root = -start / slope;
-            if slope > 0.0 {
-                smallvec![(root, seconds)]
-            } else {
-                smallvec![(0.0, root)]
-            }
-        } else {
-            // Adds numbers of the same sign only, so that no digits are lost.
-            let sum = -0.5 * (slope + discriminant.sqrt().copysign(slope));
-            let one = sum / square;
-            let other = if sum == 0.0 { 0.0 } else { start / sum };
-            let first = one.min(other);
-            let last = one.max(other);
-            if square < 0.0 {
-                smallvec![(first, last)]
-            } else {
-                smallvec![(0.0, first), (last, seconds)]
-            }
-        };
-        let cut = spans
-            .into_iter()
-            .map(|(from, to)| (from.max(0.0), to.min(seconds)));
-        cut.filter(|(from, to)| to - from > SHORTEST).collect()
     }
 }
 
@@ -274,9 +193,9 @@ mod tests {
                 let cases = [
                     (
                         far_off - own - hysteresis,
-                        has(near.leads(far, metres, seconds)),
+                        has(metres.leads(near, far, seconds)),
                     ),
-                    (far_off - own * factor, has(near.leads(far, ratio, seconds))),
+                    (far_off - own * factor, has(ratio.leads(near, far, seconds))),
                     (60.0 - own, has(near.within(60.0, seconds))),
                 ];
                 for (margin, found) in cases {

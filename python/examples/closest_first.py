@@ -1,0 +1,59 @@
+"""A strategy for missions: each robot goes to the closest task that no closer neighbour wants.
+
+huddle run --strategy closest_first.py:ClosestFirst ../../scenarios/missions/search-and-service.yaml
+"""
+
+import math
+from typing import Any
+
+import huddle
+
+# What a robot wants and how far away that was, then the open and the closed tasks that it knows.
+News = tuple[tuple[str, float] | None, dict[str, Any], list[str]]
+
+
+class ClosestFirst(huddle.Node):
+    """Tells its neighbours whenever it chooses a task, and whenever one of them comes."""
+
+    batches_gossip = True
+
+    def __init__(self) -> None:
+        """Begins without a task."""
+        self.want: tuple[str, float] | None = None
+        self.rivals: dict[str, tuple[str, float] | None] = {}
+        self.must_tell = False
+
+    def neighbour_up(self, name: str) -> None:
+        """The newcomer may know nothing yet."""
+        self.must_tell = True
+
+    def neighbour_down(self, name: str) -> None:
+        """Forgets its wish, but not at once: the loser of a task would turn back as soon as it turns away."""
+        self.after(120, name)
+
+    def receive(self, sender: str, message: News | str) -> None:
+        """Takes in what a neighbour wants and knows."""
+        if isinstance(message, str):
+            if message not in self.neighbours:
+                self.rivals.pop(message, None)
+            return
+        self.rivals[sender], open_tasks, closed_tasks = message
+        self.learn(open_tasks, closed_tasks)
+
+    def flush(self) -> None:
+        """Chooses anew if its task is gone, or a closer robot wants it."""
+        tasks = self.open_tasks()
+        wants = [(want, name) for name, want in self.rivals.items() if want]
+        own = self.want
+        is_beaten = own and any(want[0] == own[0] and (want, name) < (own, self.name) for want, name in wants)
+        if not self.working_on() and (own is None or own[0] not in tasks or is_beaten):
+            free = set(self.bids) - {want[0] for want, _ in wants}
+            distances = [(task, math.dist(self.position(), tasks[task]["position"])) for task in sorted(free)]
+            self.want = min(distances, key=lambda it: it[1], default=None)
+        if self.must_tell or self.want != own:
+            self.broadcast((self.want, tasks, self.closed_tasks()))
+            self.must_tell = False
+
+    def routes(self) -> dict[str, list[str]]:
+        """The robot drives what this gives to its own name."""
+        return {self.name: [self.want[0]] if self.want else []}

@@ -1,0 +1,222 @@
+//! The charts of a mission: the trajectories, the progress, and the schedule as it was driven.
+
+use huddle_chart::{Chart, heading};
+use huddle_missions::log::VisitOutcome;
+use huddle_record::Recording;
+use itertools::Itertools;
+
+use super::record::{MissionRecord, Progress};
+use super::screen;
+use crate::axis::Axis;
+use crate::geometry::{Area, Point, point};
+use crate::legend::Legend;
+use crate::plot::{Plot, wide_panel};
+use crate::routes::map::{begin_plot, draw_robot, draw_task, robot_color};
+use crate::scene::Scene;
+use crate::style::{self, Color};
+use crate::wording::{count, counted};
+
+pub const ALL: &[Chart] = &[
+    Chart::new("trajectories", trajectories),
+    Chart::new("progress", progress),
+    Chart::new("visits", visits),
+];
+
+/// The most robots that get a row in the schedule.
+const MAX_ROWS: usize = 100;
+
+/// The record of a mission, and a scene with its heading.
+fn begin<'a>(recording: &'a Recording, reading: &str) -> Option<(&'a MissionRecord, Scene)> {
+    let summary = &recording.summary;
+    let title = screen::result(&summary.sections.get()?);
+    let which = format!(
+        "{} · {} · seed {} · {}",
+        summary.scenario,
+        summary.strategy_in_words(),
+        summary.seed,
+        counted(summary.nodes, "robot")
+    );
+    Some((
+        recording.sections.get()?,
+        heading::begin(&title, &which, reading),
+    ))
+}
+
+fn draw_cross(scene: &mut Scene, at: Point, size: f64) {
+    for slant in [size, -size] {
+        scene.line(
+            [at - point(size, slant), at + point(size, slant)],
+            2.0,
+            style::INK,
+        );
+    }
+}
+
+/// Starts the legend, with the mark of duplicate visits if there are any.
+fn legend<'a>(scene: &'a mut Scene, mission: &MissionRecord) -> Legend<'a> {
+    let above = scene.row(4.0);
+    let mut legend = Legend::below(scene, above);
+    if mission.duplicates().next().is_some() {
+        legend.add("duplicate visit", 12.0, |scene, key| {
+            draw_cross(scene, key.centre(), 4.5)
+        });
+    }
+    legend
+}
+
+fn trajectories(recording: &Recording) -> Option<Scene> {
+    let reading =
+        "Each robot starts at its square, drives along its line, and does the tasks of its colour.";
+    let (mission, mut scene) = begin(recording, reading)?;
+    let plot = begin_plot(&mut scene, mission.places().map(|(x, y)| point(x, y)));
+    for (number, robot) in mission.robots.iter().enumerate() {
+        let corners = robot.trajectory.iter().map(|[_, x, y, _]| plot.at(*x, *y));
+        scene.line(corners.dedup().collect_vec(), 1.3, robot_color(number));
+    }
+    for task in mission
+        .tasks
+        .iter()
+        .filter(|task| task.appears_ms <= mission.ended_ms)
+    {
+        draw_task(
+            &mut scene,
+            plot.at(task.x, task.y),
+            3.0,
+            task.done_by.map(robot_color),
+        );
+    }
+    for (number, robot) in mission.robots.iter().enumerate() {
+        let [_, x, y, _] = robot.trajectory[0];
+        draw_robot(&mut scene, plot.at(x, y), 4.5, robot_color(number));
+    }
+    for task in mission.duplicates().map(|visit| &mission.tasks[visit.task]) {
+        draw_cross(&mut scene, plot.at(task.x, task.y), 4.5);
+    }
+    let mut legend = legend(&mut scene, mission);
+    legend.add("start of a robot", 12.0, |scene, key| {
+        draw_robot(scene, key.centre(), 4.5, style::FRAME)
+    });
+    legend.add("task that is done", 12.0, |scene, key| {
+        draw_task(scene, key.centre(), 4.0, Some(style::FRAME))
+    });
+    if mission.tasks.iter().any(|task| task.done_by.is_none()) {
+        legend.add("task that is not", 12.0, |scene, key| {
+            draw_task(scene, key.centre(), 4.0, None)
+        });
+    }
+    Some(heading::end(scene, None::<&str>))
+}
+
+fn progress(recording: &Recording) -> Option<Scene> {
+    let reading = "A task is held twice while it is on the routes of several robots.";
+    let (mission, mut scene) = begin(recording, reading)?;
+    let mut panel = |title: &str, value: fn(&Progress) -> u64, color: Color| {
+        let area = wide_panel(&mut scene, title, 150.0);
+        let samples = mission
+            .progress
+            .iter()
+            .map(|row| (row.time_ms, value(row) as f64));
+        let counts = Axis::whole(samples.clone().map(|(_, count)| count).chain([0.0, 1.0]));
+        let plot = Plot::new(&mut scene, area, Axis::time(mission.ended_ms), counts);
+        scene.line(plot.steps(samples, mission.ended_ms), 1.8, color);
+        scene.height = plot.draw_axis_below(&mut scene);
+    };
+    panel("Open tasks", |row| row.open, style::BLUE);
+    panel("Tasks held twice", |row| row.held_twice, style::VERMILLION);
+    Some(heading::end(scene, None::<&str>))
+}
+
+fn visits(recording: &Recording) -> Option<Scene> {
+    let (mission, mut scene) = begin(recording, "What each robot did, and when.")?;
+    let robots = &mission.robots[..mission.robots.len().min(MAX_ROWS)];
+    // The first robot is at the top.
+    let names = robots
+        .iter()
+        .rev()
+        .map(|robot| robot.name.clone())
+        .collect_vec();
+    let row = scene.row(20.0 * robots.len() as f64);
+    let area = Area::new(row.left + 100.0, row.top, row.right - 12.0, row.bottom);
+    let plot = Plot::new(
+        &mut scene,
+        area,
+        Axis::time(mission.ended_ms),
+        Axis::names(&names),
+    );
+    scene.height = plot.draw_axis_below(&mut scene);
+    let at = |robot: usize, time: f64| plot.at(time, (robots.len() - 1 - robot) as f64);
+    // A task that takes no time is still a mark.
+    let bar = |from: Point, to: Point| {
+        Area::new(from.x, from.y - 6.0, to.x.max(from.x + 1.5), to.y + 6.0)
+    };
+
+    for (number, robot) in robots.iter().enumerate() {
+        for (from, to) in &robot.outages {
+            scene.fill(
+                bar(
+                    at(number, *from),
+                    at(number, to.unwrap_or(mission.ended_ms)),
+                ),
+                style::GRID,
+            );
+        }
+        for (from, to) in robot
+            .trajectory
+            .iter()
+            .tuple_windows()
+            .filter(|(from, to)| from[1..] != to[1..])
+        {
+            scene.line(
+                [at(number, from[0]), at(number, to[0])],
+                2.0,
+                robot_color(number),
+            );
+        }
+    }
+    for visit in mission
+        .visits
+        .iter()
+        .filter(|visit| visit.robot < robots.len())
+    {
+        let work = bar(
+            at(visit.robot, visit.started_ms.unwrap_or(visit.ended_ms)),
+            at(visit.robot, visit.ended_ms),
+        );
+        match visit.outcome {
+            VisitOutcome::Done => scene.fill(work, robot_color(visit.robot)),
+            VisitOutcome::Interrupted | VisitOutcome::Late => scene.fill(work, style::INK),
+            VisitOutcome::Duplicate => {
+                draw_cross(&mut scene, at(visit.robot, visit.arrived_ms), 4.5)
+            }
+        }
+    }
+
+    let mut legend = legend(&mut scene, mission);
+    legend.add("drives", 28.0, |scene, key| {
+        scene.line(
+            [key.left, key.right].map(|x| point(x, key.centre().y)),
+            2.0,
+            style::FRAME,
+        );
+    });
+    legend.add_color("does a task", style::FRAME);
+    if mission
+        .visits
+        .iter()
+        .any(|it| matches!(it.outcome, VisitOutcome::Interrupted | VisitOutcome::Late))
+    {
+        legend.add_color("is interrupted, or late", style::INK);
+    }
+    if robots.iter().any(|robot| !robot.outages.is_empty()) {
+        legend.add_color("is down", style::GRID);
+    }
+    let all = mission.robots.len();
+    let note = (all > MAX_ROWS).then(|| {
+        format!(
+            "{} of {} are drawn.",
+            count(MAX_ROWS),
+            counted(all, "robot")
+        )
+    });
+    Some(heading::end(scene, note))
+}

@@ -1,0 +1,188 @@
+//! The invariants of a mission. They read its log and its events, and nothing of the world's state.
+
+use std::io;
+
+use huddle_missions::Briefing;
+use huddle_missions::log::{MissionLog, Visit};
+use huddle_problem::event::{Event, EventKind, Observer};
+use huddle_problem::model::ContainerId;
+use huddle_problem::model::route::Place;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::plan::{Nanos, RuntimeKind, SECOND};
+use huddle_record::InvariantSummary;
+use itertools::Itertools;
+
+use crate::invariant::{self, Status};
+use crate::{FacetObserver, milliseconds};
+
+/// More deliveries are not kept.
+const MAX_DELIVERIES: usize = 5_000_000;
+
+/// Times are rounded to nanoseconds, so a robot can be off by what it drives in so many.
+const ROUNDING: f64 = 4.0;
+
+/// The messages that have been delivered.
+#[derive(Debug, Default)]
+pub struct Deliveries(Vec<Delivery>);
+
+#[derive(Debug)]
+struct Delivery {
+    at: Nanos,
+    from: ContainerId,
+    to: ContainerId,
+}
+
+impl Observer for Deliveries {
+    fn observe(&mut self, event: &Event) -> io::Result<()> {
+        if let EventKind::Delivered { from, .. } = event.kind
+            && self.0.len() < MAX_DELIVERIES
+        {
+            self.0.push(Delivery {
+                at: event.at,
+                from,
+                to: event.node,
+            });
+        }
+        Ok(())
+    }
+}
+
+impl FacetObserver for Deliveries {
+    fn finish(self: Box<Self>, outcome: &mut Outcome) {
+        outcome.sections.insert(*self);
+    }
+}
+
+pub fn check(briefing: &Briefing, log: &MissionLog, outcome: &Outcome) -> Vec<InvariantSummary> {
+    let speed = |node| briefing.robot(node).map_or(0.0, |robot| robot.speed);
+    let checker = Checker {
+        briefing,
+        log,
+        speeds: briefing.instance.container.nodes().map(speed).collect(),
+    };
+    invariant::summarise([
+        ("within_speed", status(checker.speeding())),
+        ("tasks_done_properly", status(checker.improper_visit())),
+        ("messages_within_range", checker.links(outcome)),
+    ])
+}
+
+fn status(counterexample: Option<String>) -> Status {
+    counterexample.map_or(Status::Holds, Status::Violated)
+}
+
+struct Checker<'a> {
+    briefing: &'a Briefing,
+    log: &'a MissionLog,
+    speeds: Vec<f64>,
+}
+
+impl Checker<'_> {
+    fn name(&self, node: ContainerId) -> &str {
+        self.briefing.instance.container.name(node)
+    }
+
+    /// By how much rounding can move a node near a place.
+    fn tolerance(&self, node: ContainerId, place: Place) -> f64 {
+        self.speeds[node.index()] * ROUNDING / SECOND as f64
+            + 1e-11 * place.distance(Place::flat(0.0, 0.0))
+            + 1e-9
+    }
+
+    fn speeding(&self) -> Option<String> {
+        for (node, trajectory) in self
+            .briefing
+            .instance
+            .container
+            .nodes()
+            .zip(&self.log.trajectories)
+        {
+            for (from, to) in trajectory.iter().tuple_windows() {
+                let reach = self.speeds[node.index()] * (to.at - from.at) as f64 / SECOND as f64;
+                if from.place.distance(to.place)
+                    > reach * (1.0 + 1e-11) + self.tolerance(node, to.place)
+                {
+                    return Some(format!(
+                        "{} is too fast after {} ms",
+                        self.name(node),
+                        milliseconds(from.at)
+                    ));
+                }
+            }
+        }
+        None
+    }
+
+    fn improper_visit(&self) -> Option<String> {
+        let name = |visit: &Visit| self.briefing.instance.request.name(visit.task);
+        if let Some(visit) = self.log.done().duplicates_by(|visit| visit.task).next() {
+            return Some(format!("{} is done twice", name(visit)));
+        }
+        self.log.done().find_map(|visit| {
+            Some(format!(
+                "{} does {} {}",
+                self.name(visit.robot),
+                name(visit),
+                self.flaw(visit)?
+            ))
+        })
+    }
+
+    fn flaw(&self, visit: &Visit) -> Option<&'static str> {
+        let task = &self.briefing.tasks[visit.task.index()];
+        let started = visit.started.unwrap_or(visit.ended);
+        let is_away = |at| {
+            self.log.place(visit.robot, at).distance(task.place)
+                > self.tolerance(visit.robot, task.place)
+        };
+        if started < self.briefing.appearances[visit.task.index()] {
+            Some("before it appears")
+        } else if started < task.earliest || task.latest.is_some_and(|latest| started > latest) {
+            Some("outside its window")
+        } else if visit.ended - started < task.duration {
+            Some("in less than its duration")
+        } else if [started, started.midpoint(visit.ended), visit.ended]
+            .into_iter()
+            .any(is_away)
+        {
+            Some("from another place")
+        } else {
+            None
+        }
+    }
+
+    fn links(&self, outcome: &Outcome) -> Status {
+        let plan = &outcome.run.plan;
+        let Some(range) = self.briefing.mission.range else {
+            return Status::NotApplicable;
+        };
+        let Some(Deliveries(deliveries)) = outcome.sections.get() else {
+            return Status::NotChecked("the events were not observed");
+        };
+        if plan.run.runtime == RuntimeKind::Live || plan.network.has_processing() {
+            return Status::NotChecked(
+                "a message is recorded when it is processed, which is later than it arrives",
+            );
+        }
+        let fixed = self.briefing.fixed_links();
+        for &Delivery { at, from, to } in deliveries {
+            let link = plan.instance.container.link(from, to);
+            let [one, other] = [from, to].map(|node| self.log.place(node, at));
+            let is_near = one.distance(other)
+                <= range * (1.0 + 1e-11) + self.tolerance(from, one) + self.tolerance(to, other);
+            if !is_near && !link.is_some_and(|link| fixed.contains(link as usize)) {
+                let [from, to] = [from, to].map(|node| self.name(node));
+                return Status::Violated(format!(
+                    "{to} hears {from} out of range at {} ms",
+                    milliseconds(at)
+                ));
+            }
+        }
+        if deliveries.len() == MAX_DELIVERIES {
+            return Status::NotChecked(
+                "it holds for the first five million messages, and no more are kept",
+            );
+        }
+        Status::Holds
+    }
+}

@@ -1,0 +1,204 @@
+//! The section `mission`, and how it goes with the rest of a scenario.
+
+use huddle_missions::{Discovery, Idle, Mission};
+use huddle_problem::plan::{Auction, MAX_RUN_TIME, Plan, Start, Transport};
+use huddle_scenario::schema::prelude::*;
+use huddle_scenario::schema::time_limit;
+
+use super::Missions;
+use crate::{AddedKey, Keys};
+
+section! {
+    /// Robots drive their `routes` while they bid, and the links of `container.range` follow their
+    /// positions. A task begins to exist at its attribute `appears`, or else at 0.
+    struct Written("mission") {
+        /// `announced`: every robot learns of a task when it appears; `discovered`: only by sensing,
+        /// or by message
+        tasks: Tasks = Word(&["announced", "discovered"]).or("announced"),
+        /// within this distance, a robot sees which tasks are open, in work or done
+        sensing: f64 = Number(0.0, 1e100).or("0").such_as(&["300"]),
+        /// what a robot without a route does: `wait`, `return` to its start, or `explore` random
+        /// waypoints. One with an end point goes there instead of waiting or returning
+        idle: WhenIdle = Word(&["wait", "return", "explore"]).or("wait"),
+        /// the width and the height of what robots explore, from `x` and `y` of 0
+        area: Option<Area> = Pair(&Number(1e-3, 1e100)).such_as(&["[1400, 1000]"]),
+        /// the time after which the built-in strategies pass news on, and repeat it over a lossy
+        /// radio
+        beacon: Nanos = DurationFrom("1ms").or("1s"),
+        /// the most tasks in a bundle of `cbba`; by default 5, or what `capacity` allows
+        bundle: Option<u32> = Integer(1, 1_000_000).such_as(&["10"]),
+    }
+}
+
+// Only types of this crate can be made readable here.
+struct Tasks(Discovery);
+struct WhenIdle(Idle);
+struct Area((f64, f64));
+
+readable! {
+
+    Tasks: Form::Text => |at| at.variant(Discovery::ALL, Discovery::name).map(Tasks),
+    WhenIdle: Form::Text => |at| at.variant(Idle::ALL, Idle::name).map(WhenIdle),
+    Area: Form::Pair(&f64::FORM) => |at| at.both(f64::read).map(Area),
+}
+
+const KEYS: &[AddedKey] = &[AddedKey {
+    section: "",
+    after: "routes",
+    key: Written::FORM
+        .such_as(&["{tasks: discovered, sensing: 300}"])
+        .named("mission", "lets robots drive their routes while they bid"),
+}];
+
+impl Keys for Missions {
+    fn keys(&self) -> &'static [AddedKey] {
+        KEYS
+    }
+
+    fn rules(&self) -> &'static [Rule] {
+        &[Rule::With("mission", &["routes"])]
+    }
+
+    fn key_of_world(&self) -> Option<&'static str> {
+        Some("mission")
+    }
+
+    fn read_keys(&self, at: &Cursor, plan: &mut Plan) {
+        let Some(section) = at.get("mission") else {
+            return refuse_appearances(at, plan);
+        };
+        check_tasks(at, plan);
+        check_others(at, plan);
+        let Some(written) = Written::read(&section) else {
+            return;
+        };
+        let Written {
+            tasks: Tasks(tasks),
+            idle: WhenIdle(idle),
+            ..
+        } = written;
+        if tasks == Discovery::Discovered && written.sensing == 0.0 {
+            section.get("tasks").unwrap_or(section).refuse(
+                "with a sensing radius of 0, no task is ever discovered",
+                "give `mission.sensing` a distance above 0",
+            );
+        }
+        if idle == Idle::Explore && !section.has("area") {
+            section
+                .get("idle")
+                .unwrap_or(section)
+                .refuse("robots need an area to explore", "area: [1400, 1000]");
+        }
+        plan.run.until.time = time_limit(at).unwrap_or(MAX_RUN_TIME);
+        plan.network.transport.get_or_insert(Transport::Raw);
+        plan.work.extensions.push(Mission::EXTENSION);
+        plan.sections.insert(Mission {
+            tasks,
+            sensing: written.sensing,
+            idle,
+            area: written.area.map(|Area(size)| size),
+            beacon: written.beacon,
+            bundle: written.bundle,
+            range: at.optional("container", |at| at.get("range")?.number()),
+            fixed_edges: at.built.map_or(0, |built| built.given_edges),
+            can_stall: time_limit(at).is_none(),
+        });
+    }
+}
+
+/// Routes that are planned beforehand would have a task done before it appears.
+fn refuse_appearances(at: &Cursor, plan: &Plan) {
+    let mut tasks = plan.instance.request.nodes.iter();
+    if let Some(task) = tasks.find(|task| Mission::appearance(task) != Some(0))
+        && plan.instance.routes.is_some()
+    {
+        refuse_appearance(
+            at,
+            &task.name,
+            format!(
+                "the task {} has `appears`, but routes are planned from time 0",
+                quoted(&task.name)
+            ),
+            "add `mission: {}`, or use `earliest` for a task that is known from the start",
+        );
+    }
+}
+
+fn check_tasks(at: &Cursor, plan: &Plan) {
+    for task in &plan.instance.request.nodes {
+        let name = quoted(&task.name);
+        let latest = task.attribute("latest").and_then(Value::number);
+        let (message, hint) = match Mission::appearance(task) {
+            None => (
+                format!("the `appears` of {name} must be a duration from 0 to 100 years"),
+                "appears: 30s",
+            ),
+            Some(appears)
+                if latest
+                    .is_some_and(|latest| (latest * SECOND as f64).round() < appears as f64) =>
+            {
+                (
+                    format!("the `latest` of {name} is before it appears"),
+                    "both count from the start of the mission",
+                )
+            }
+            Some(_) => continue,
+        };
+        // Many tasks often have the same mistake.
+        return refuse_appearance(at, &task.name, message, hint);
+    }
+}
+
+/// Points at the `appears` of a task, or at the request if it is not written on that node.
+fn refuse_appearance(at: &Cursor, task: &str, message: String, hint: &'static str) {
+    let request = at.get("request").unwrap_or(*at);
+    let nodes = request.get("nodes");
+    let node = nodes.as_ref().and_then(|nodes| nodes.get(task));
+    let written = node.as_ref().and_then(|node| node.get("appears"));
+    written.unwrap_or(request.on_key()).refuse(message, hint);
+}
+
+/// Refuses what a mission cannot follow, and warns of what it does not read.
+fn check_others(at: &Cursor, plan: &Plan) {
+    for event in at.get("events").iter().flat_map(Cursor::items) {
+        for change in ["attributes", "request"]
+            .iter()
+            .filter_map(|key| event.get(key))
+        {
+            change.on_key().refuse(
+                "in a mission, events cannot change robots or tasks",
+                "a task that comes later has `appears`",
+            );
+        }
+    }
+    if at
+        .get("container")
+        .is_some_and(|container| container.has("range"))
+        && let Some(network) = at.get("network")
+        && let Some(overlay) = network.get("overlay")
+    {
+        overlay.on_key().refuse(
+            "an overlay cannot be laid over links that follow the positions of robots",
+            "list links that always exist under `container.edges`",
+        );
+    }
+    if let Some(validate) = at.get("validate") {
+        validate
+            .on_key()
+            .refuse("a mission has no finished stitching to validate", None);
+    }
+    if plan.bidding.auction != Auction::English || plan.bidding.start != Start::default() {
+        at.context
+            .warn("bidding: a mission does not use `auction` and `start`".to_owned());
+    }
+    let has_objective = at
+        .get("routes")
+        .is_some_and(|it| it.has("objective") || it.has("discount"));
+    if !has_objective && plan.bidding.strategy != "nearest" && at.has("routes") {
+        at.context.warn(
+            "routes: without an `objective` or a `discount`, only the total distance counts, and one \
+             robot may get all tasks; `objective: makespan` ends the mission soonest"
+                .to_owned(),
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! The metrics of missions. They also have those of routes.
+
+use huddle_missions::mission_of;
+use huddle_problem::metric::Better::{Less, More};
+use huddle_problem::metric::Unit::{Count, Credits, Milliseconds};
+use huddle_problem::metric::{Group, Section, main, metric};
+
+/// The metrics of runs with a mission.
+pub static METRICS: Section = Section {
+    subject: "a mission",
+    requires: Some("mission"),
+    applies: |plan| mission_of(plan).is_some(),
+    groups: &[OUTCOME, WAITS],
+    ..Section::DEFAULT
+};
+
+const OUTCOME: Group = Group {
+    prefix: "",
+    about: "",
+    metrics: &[
+        main(
+            "tasks_done",
+            "tasks done",
+            Count,
+            More,
+            "how many tasks are done",
+        )
+        .blessed(),
+        metric(
+            "tasks_missed",
+            "tasks missed",
+            Count,
+            Less,
+            "how many tasks have appeared and are not done",
+        )
+        .blessed(),
+        main(
+            "duplicate_visits",
+            "duplicate visits",
+            Count,
+            Less,
+            "how often a robot came to a task that another one had taken or done",
+        )
+        .blessed(),
+        metric(
+            "late_visits",
+            "late visits",
+            Count,
+            Less,
+            "how often a robot came to a task that had expired",
+        ),
+        metric(
+            "reward",
+            "reward",
+            Credits,
+            More,
+            "the discounted credits of the tasks that are done",
+        ),
+        main(
+            "transmissions",
+            "transmissions",
+            Count,
+            Less,
+            "messages, of which one to all neighbours counts once",
+        ),
+    ],
+};
+
+const NONE_DONE: &str = "no task is done";
+
+const WAITS: Group = Group {
+    prefix: "task_wait_ms",
+    about: "milliseconds from the appearance of a task until it is done",
+    metrics: &[
+        metric(
+            "mean",
+            "mean wait of a task",
+            Milliseconds,
+            Less,
+            "their mean",
+        )
+        .or_none(NONE_DONE),
+        metric(
+            "median",
+            "median wait of a task",
+            Milliseconds,
+            Less,
+            "their median",
+        )
+        .or_none(NONE_DONE),
+        metric(
+            "p99",
+            "p99 wait of a task",
+            Milliseconds,
+            Less,
+            "their 99th percentile",
+        )
+        .or_none(NONE_DONE),
+    ],
+};

@@ -1,0 +1,159 @@
+//! Missions: robots drive their routes while they bid, and are judged by what they do.
+//!
+//! The crate in the folder `simulation` runs them, and is compiled with optimisations.
+
+mod animation;
+mod chart;
+mod invariants;
+mod keys;
+mod metrics;
+pub mod record;
+mod results;
+mod screen;
+mod tables;
+
+use std::io::{self, Write};
+use std::path::Path;
+
+use huddle_chart::Chart;
+use huddle_missions::log::MissionLog;
+pub use huddle_missions::*;
+use huddle_problem::metric::Section;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::plan::{Plan, RecordLevel};
+use huddle_problem::run::Run;
+use huddle_problem::wording::counted;
+use huddle_record::file::{if_present, write_file, write_json};
+use huddle_record::{ReadError, Recording, Summary};
+use huddle_screen::table::Rows;
+use huddle_strategies::Extension;
+
+use self::invariants::Deliveries;
+use self::record::{MissionRecord, MissionSummary};
+use crate::page::{Module, PageData, modules};
+use crate::routes::map::robot_color;
+use crate::{Facet, FacetObserver, Facets, Files, Outline, Presentation, Results, Shown, style};
+
+/// The facet.
+pub struct Missions;
+
+impl Facet for Missions {
+    fn name(&self) -> &'static str {
+        Mission::EXTENSION
+    }
+
+    fn is_used(&self, plan: &Plan) -> bool {
+        mission_of(plan).is_some()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        summary.sections.has("tasks_done")
+    }
+
+    fn extension(&self) -> Option<Box<dyn Extension>> {
+        Some(Box::new(MissionExtension))
+    }
+
+    fn register_strategies(&self, registry: &mut huddle_strategies::Registry) {
+        register_built_in(registry);
+    }
+}
+
+impl Results for Missions {
+    fn metrics(&self) -> Option<&'static Section> {
+        Some(&metrics::METRICS)
+    }
+
+    fn observer(&self, _: &Run) -> Option<Box<dyn FacetObserver>> {
+        Some(Box::new(Deliveries::default()))
+    }
+
+    fn begin(&self, run: &Run, recording: &mut Recording) {
+        recording.summary.sections.add(&results::summarise(
+            &Briefing::new(&run.plan),
+            &MissionLog::default(),
+        ));
+    }
+
+    fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {
+        let Some(log) = outcome.sections.get::<MissionLog>() else {
+            return;
+        };
+        let briefing = Briefing::new(plan);
+        summary.sections.add(&results::summarise(&briefing, log));
+        summary
+            .invariants
+            .extend(invariants::check(&briefing, log, outcome));
+    }
+
+    fn write(&self, plan: &Plan, outcome: &Outcome, _: &Summary, files: &Files) -> io::Result<()> {
+        let Some(log) = outcome.sections.get::<MissionLog>() else {
+            return Ok(());
+        };
+        if files.level < RecordLevel::Metrics {
+            return Ok(());
+        }
+        let briefing = Briefing::new(plan);
+        let record = results::record(&briefing, log, &outcome.run);
+        tables::write(files.folder, &briefing, log, &record.progress)?;
+        write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
+        write_file(&files.folder.join(animation::FILE_NAME), |file| {
+            file.write_all(animation::svg(&record).as_bytes())
+        })
+    }
+
+    fn read(&self, folder: &Path, recording: &mut Recording) -> Result<(), ReadError> {
+        recording.summary.section::<MissionSummary>(folder)?;
+        if let Some(record) =
+            if_present(&folder.join(MissionRecord::FILE_NAME), MissionRecord::read)?
+        {
+            recording.sections.insert(record);
+        }
+        Ok(())
+    }
+}
+
+impl Presentation for Missions {
+    fn size(&self, plan: &Plan) -> Option<String> {
+        Some(format!(
+            "a mission of {}",
+            counted(plan.instance.request.len() as u64, "task")
+        ))
+    }
+
+    fn outline(&self, summary: &Summary, _: Facets, outline: &mut Outline) {
+        let Some(mission) = summary.sections.get::<MissionSummary>() else {
+            return;
+        };
+        outline.method.push(summary.strategy_in_words());
+        outline.size.push(counted(mission.tasks, "task"));
+        outline.result = screen::result(&mission);
+        if mission.tasks_missed > 0 {
+            outline.pending = Some(format!("{} missed", counted(mission.tasks_missed, "task")));
+        }
+    }
+
+    fn result_rows(&self, run: &Shown, rows: &mut Rows) {
+        if let Some(mission) = run.summary.sections.get() {
+            screen::add_rows(rows, run.summary, &mission);
+        }
+    }
+
+    fn charts(&self) -> &'static [Chart] {
+        chart::ALL
+    }
+
+    fn page_data(&self, recording: &Recording, data: &mut PageData) {
+        let colors = (0..recording.summary.nodes).map(|robot| style::css(robot_color(robot)));
+        data.insert("mission", &recording.sections.get::<MissionRecord>());
+        data.insert("robot_colors", &colors.collect::<Vec<_>>());
+    }
+
+    fn modules(&self) -> &'static [Module] {
+        modules!["mission.js", "mission-map.js", "mission-page.js"]
+    }
+
+    fn entry_module(&self) -> Option<&'static str> {
+        Some("huddle/mission-page.js")
+    }
+}

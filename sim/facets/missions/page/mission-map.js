@@ -1,0 +1,235 @@
+// The map of a mission: robots with their links and planned routes, and tasks
+// in their states.
+
+import { COLORS } from "huddle/basics.js";
+import {
+  fillBox,
+  paintCross,
+  paintDisc,
+  paintLines,
+  paintRing,
+  prepareCanvas,
+  useFont,
+  withOpacity,
+  writeText,
+} from "huddle/canvas.js";
+import {
+  DUPLICATES,
+  MISSION,
+  isDown,
+  linksAt,
+  micros,
+  placeAt,
+  routeAt,
+  tasksAt,
+} from "huddle/mission.js";
+import { RUN, SELECTION } from "huddle/run.js";
+import { tallestMap } from "huddle/zoom.js";
+
+/** More robots are not named. */
+const MAX_NAMED = 20;
+
+const BORDER = 24;
+
+/** The lowest and the highest x, and the same of y. */
+const [[WEST, EAST], [SOUTH, NORTH]] = [0, 1].map((axis) =>
+  [
+    ...MISSION.robots.flatMap(({ trajectory }) =>
+      trajectory.map((it) => it[axis + 1]),
+    ),
+    ...MISSION.tasks.map(({ x, y }) => [x, y][axis]),
+  ].reduce(
+    ([low, high], it) => [Math.min(low, it), Math.max(high, it)],
+    [Infinity, -Infinity],
+  ),
+);
+
+/** How the map lies on the canvas, and where its marks were last painted. */
+const LAYOUT = {
+  width: 0,
+  scale: 1,
+  left: 0,
+  top: 0,
+  robots: /** @type {number[][]} */ ([]),
+  tasks: /** @type {(number[] | null)[]} */ ([]),
+};
+
+/** @param {number[]} place */
+const onCanvas = ([x, y]) => [
+  LAYOUT.left + (x - WEST) * LAYOUT.scale,
+  LAYOUT.top + (NORTH - y) * LAYOUT.scale,
+];
+
+/** @param {number} task */
+const siteOf = (task) =>
+  onCanvas([MISSION.tasks[task].x, MISSION.tasks[task].y]);
+
+/** @param {HTMLCanvasElement} canvas */
+function fit(canvas) {
+  const width = canvas.clientWidth;
+  if (LAYOUT.width === width) {
+    return;
+  }
+  const scale = Math.min(
+    (width - 2 * BORDER) / (EAST - WEST || 1e-9),
+    (tallestMap(canvas) - 2 * BORDER) / (NORTH - SOUTH || 1e-9),
+  );
+  const height = Math.max((NORTH - SOUTH) * scale + 2 * BORDER, 190);
+  const left = (width - (EAST - WEST) * scale) / 2;
+  const top = (height - (NORTH - SOUTH) * scale) / 2;
+  Object.assign(LAYOUT, { width, scale, left, top });
+  canvas.style.height = `${Math.round(height)}px`;
+}
+
+/**
+ * @param {CanvasRenderingContext2D} context
+ * @param {number} time
+ */
+function paintTasks(context, time) {
+  const size = MISSION.tasks.length > 100 ? 3 : 4.5;
+  LAYOUT.tasks = tasksAt(time).map(({ state, holders }, task) => {
+    if (state === "not there yet") {
+      return null;
+    }
+    const at = siteOf(task);
+    if (state === "done") {
+      paintDisc(context, at, size * 0.55, COLORS.frame);
+    } else if (state === "expired") {
+      paintRing(context, at, size, COLORS.bad, 1.5);
+    } else if (holders.length === 0) {
+      paintRing(context, at, size, COLORS.ink, 1.2);
+    } else {
+      const color =
+        holders.length > 1 ? COLORS.ink : RUN.robot_colors[holders[0]];
+      paintDisc(context, at, state === "in work" ? size * 3 : size, color);
+    }
+    if (SELECTION.request === task) {
+      paintRing(context, at, size + 6, COLORS.dot, 2);
+    }
+    return at;
+  });
+}
+
+/**
+ * The trail of the selected robot, and how far it hears and sees.
+ *
+ * @param {CanvasRenderingContext2D} context
+ * @param {number} robot
+ * @param {number} time
+ */
+function paintSelected(context, robot, time) {
+  const at = LAYOUT.robots[robot];
+  const passed = MISSION.robots[robot].trajectory.filter(
+    ([since]) => micros(since) <= time,
+  );
+  paintLines(
+    context,
+    [[...passed.map(([, ...place]) => onCanvas(place)), at]],
+    COLORS.muted,
+    1,
+  );
+  paintRing(
+    context,
+    at,
+    (MISSION.range ?? 0) * LAYOUT.scale,
+    COLORS.muted,
+    1,
+    [6, 4],
+  );
+  paintRing(
+    context,
+    at,
+    MISSION.sensing * LAYOUT.scale,
+    COLORS.muted,
+    1,
+    [1, 3],
+  );
+}
+
+/**
+ * @param {CanvasRenderingContext2D} context
+ * @param {number} time
+ */
+function paintRobots(context, time) {
+  useFont(context, 600, 12, "center");
+  MISSION.robots.forEach((robot, number) => {
+    const [x, y] = LAYOUT.robots[number];
+    fillBox(
+      context,
+      [x - 6.5, y - 6.5, 13, 13],
+      SELECTION.node === number ? COLORS.dot : COLORS.ink,
+    );
+    fillBox(
+      context,
+      [x - 5, y - 5, 10, 10],
+      isDown(robot, time) ? COLORS.paper : RUN.robot_colors[number],
+    );
+    if (MISSION.robots.length <= MAX_NAMED) {
+      writeText(context, robot.name, x, y - 15, COLORS.ink, COLORS.paper);
+    }
+  });
+}
+
+/**
+ * @param {HTMLCanvasElement} canvas
+ * @param {number} time
+ * @param {number} span For so long, a ring spreads from a duplicate visit.
+ */
+export function paintMap(canvas, time, span) {
+  if (canvas.clientWidth === 0 || MISSION.robots.length === 0) {
+    return;
+  }
+  fit(canvas);
+  const { context } = prepareCanvas(canvas);
+  LAYOUT.robots = MISSION.robots.map((robot) => onCanvas(placeAt(robot, time)));
+  const links = linksAt(time).map((ends) =>
+    ends.map((end) => LAYOUT.robots[end]),
+  );
+  paintLines(context, links, COLORS.muted, 1, [4, 4]);
+  MISSION.robots.forEach((robot, number) => {
+    const corners = [
+      LAYOUT.robots[number],
+      ...routeAt(robot, time).map(siteOf),
+    ];
+    withOpacity(
+      context,
+      SELECTION.node === null || SELECTION.node === number ? 0.8 : 0.2,
+      () => paintLines(context, [corners], RUN.robot_colors[number], 1.5),
+    );
+  });
+  if (SELECTION.node !== null) {
+    paintSelected(context, SELECTION.node, time);
+  }
+  paintTasks(context, time);
+  for (const { task, arrived_ms: arrived } of DUPLICATES) {
+    const age = (time - micros(arrived)) / span;
+    if (age >= 0) {
+      paintCross(context, siteOf(task), 5);
+    }
+    if (age >= 0 && age < 1) {
+      withOpacity(context, 1 - age, () =>
+        paintRing(context, siteOf(task), 8 + age * 20, COLORS.bad, 2),
+      );
+    }
+  }
+  paintRobots(context, time);
+}
+
+/**
+ * The robot or the task at a point of the canvas.
+ *
+ * @param {number} x
+ * @param {number} y
+ */
+export function hit(x, y) {
+  const near = (/** @type {(number[] | null)[]} */ marks) =>
+    marks.findIndex(
+      (at) => at !== null && Math.hypot(at[0] - x, at[1] - y) <= 8,
+    );
+  const node = near(LAYOUT.robots);
+  if (node >= 0) {
+    return { node };
+  }
+  const request = near(LAYOUT.tasks);
+  return request >= 0 ? { request } : null;
+}

@@ -1,0 +1,157 @@
+// The record of a mission, and its state at any moment. The record has
+// milliseconds; the functions take the microseconds of the page.
+
+import { countUpTo } from "huddle/basics.js";
+import { RUN } from "huddle/run.js";
+
+/**
+ * @typedef {object} Robot
+ * @property {string} name
+ * @property {number[][]} trajectory Time, x, y and z of each waypoint.
+ * @property {[number, number | null][]} outages
+ * @property {[number, number[]][]} routes
+ *
+ * @typedef {object} Task
+ * @property {string} name
+ * @property {number} x
+ * @property {number} y
+ * @property {number} appears_ms
+ * @property {number | null} closed_ms
+ * @property {number | null} done_by
+ *
+ * @typedef {object} Visit
+ * @property {number} task
+ * @property {number} robot
+ * @property {number} arrived_ms
+ * @property {number | null} started_ms
+ * @property {number} ended_ms
+ * @property {string} outcome
+ *
+ * @typedef {{time_ms: number, open: number, held_twice: number, done: number}} Progress
+ *
+ * @typedef {object} Mission
+ * @property {number | null} range
+ * @property {number} sensing
+ * @property {number[][]} fixed_links
+ * @property {Robot[]} robots
+ * @property {Task[]} tasks
+ * @property {Visit[]} visits
+ * @property {Progress[]} progress
+ */
+
+/**
+ * It is empty if the run has recorded only its summary.
+ *
+ * @type {Mission}
+ */
+export const MISSION = RUN.mission ?? {
+  range: null,
+  sensing: 0,
+  fixed_links: [],
+  robots: [],
+  tasks: [],
+  visits: [],
+  progress: [],
+};
+
+/** @param {number} milliseconds */
+export const micros = (milliseconds) => Math.round(milliseconds * 1e3);
+
+export const DUPLICATES = MISSION.visits.filter(
+  ({ outcome }) => outcome === "duplicate",
+);
+
+/**
+ * The last of some rows that has begun by a time.
+ *
+ * @template T
+ * @param {T[]} rows
+ * @param {number} time
+ * @param {(row: T) => number} begins In milliseconds.
+ */
+const positionAt = (rows, time, begins) =>
+  countUpTo(rows, time, (/** @type {T} */ row) => micros(begins(row))) - 1;
+
+/**
+ * @param {Robot} robot
+ * @param {number} time
+ * @returns {number[]} Its x, y and z.
+ */
+export function placeAt({ trajectory }, time) {
+  const passed = positionAt(trajectory, time, ([at]) => at);
+  const [since, ...from] = trajectory[Math.max(passed, 0)];
+  if (passed + 1 === trajectory.length) {
+    return from;
+  }
+  const [until, ...to] = trajectory[passed + 1];
+  const share = (time / 1e3 - since) / (until - since);
+  return from.map((start, axis) => start + share * (to[axis] - start));
+}
+
+/**
+ * @param {Robot} robot
+ * @param {number} time
+ */
+export const routeAt = ({ routes }, time) =>
+  routes[positionAt(routes, time, ([at]) => at)]?.[1] ?? [];
+
+/**
+ * @param {Robot} robot
+ * @param {number} time
+ */
+export const isDown = ({ outages }, time) =>
+  outages.some(
+    ([from, to]) => micros(from) <= time && (to === null || time < micros(to)),
+  );
+
+/** @param {number} time */
+export const progressAt = (time) =>
+  MISSION.progress[positionAt(MISSION.progress, time, (row) => row.time_ms)];
+
+/**
+ * The pairs of robots that hear each other.
+ *
+ * @param {number} time
+ */
+export function linksAt(time) {
+  const { robots, range } = MISSION;
+  const places = robots.map((robot) => placeAt(robot, time));
+  const links = [...MISSION.fixed_links];
+  for (let one = 0; range !== null && one < places.length; one++) {
+    for (let other = one + 1; other < places.length; other++) {
+      const offset = places[one].map((it, axis) => it - places[other][axis]);
+      if (Math.hypot(...offset) <= range) {
+        links.push([one, other]);
+      }
+    }
+  }
+  return links.filter((ends) =>
+    ends.every((end) => !isDown(robots[end], time)),
+  );
+}
+
+/**
+ * The state of each task, and the robots that have it on their routes.
+ *
+ * @param {number} time
+ */
+export function tasksAt(time) {
+  const tasks = MISSION.tasks.map((task) => {
+    let state = micros(task.appears_ms) <= time ? "open" : "not there yet";
+    if (task.closed_ms !== null && micros(task.closed_ms) <= time) {
+      state = task.done_by === null ? "expired" : "done";
+    }
+    return { state, holders: /** @type {number[]} */ ([]) };
+  });
+  for (const { task, started_ms: started, ended_ms: ended } of MISSION.visits) {
+    if (started !== null && micros(started) <= time && time < micros(ended)) {
+      tasks[task].state = "in work";
+    }
+  }
+  MISSION.robots.forEach((robot, number) => {
+    for (const task of routeAt(robot, time)) {
+      tasks[task].holders.push(number);
+    }
+  });
+  return tasks;
+}

@@ -1,0 +1,168 @@
+//! What a run records of a mission, apart from its tables. Times are in milliseconds, and robots and
+//! tasks are given by their positions in the container and the request.
+
+use std::path::Path;
+
+use huddle_missions::log::VisitOutcome;
+use huddle_record::file::read_json;
+use huddle_record::jobs::Quantiles;
+use huddle_record::{FileError, ReadError};
+use itertools::chain;
+use serde::{Deserialize, Serialize};
+
+/// The keys of a mission in `summary.json`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MissionSummary {
+    /// All tasks, also those that have not appeared.
+    pub tasks: u64,
+    /// Those that are done.
+    pub tasks_done: u64,
+    /// Those that have appeared and are not done.
+    pub tasks_missed: u64,
+    /// Visits of tasks that another robot had taken or done.
+    pub duplicate_visits: u64,
+    /// Visits of tasks that had expired.
+    pub late_visits: u64,
+    /// When the last task was done; 0 if none was.
+    pub makespan_ms: f64,
+    /// How far all robots have driven until then.
+    pub distance: f64,
+    /// The same for the robot that has driven farthest.
+    pub longest_distance: f64,
+    /// The discounted credits of the tasks that are done.
+    pub reward: f64,
+    /// The time from the appearance of a task until it is done.
+    pub task_wait_ms: Option<Quantiles>,
+    /// Messages, of which one to all neighbours counts once.
+    pub transmissions: u64,
+}
+
+/// `mission.json`: what the charts and the replay show.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MissionRecord {
+    /// When the mission ended.
+    pub ended_ms: f64,
+    /// Robots within this distance are linked.
+    pub range: Option<f64>,
+    /// The sensing radius.
+    pub sensing: f64,
+    /// The links that exist wherever their ends are.
+    pub fixed_links: Vec<(usize, usize)>,
+    /// All container nodes.
+    pub robots: Vec<RobotRecord>,
+    /// All request nodes.
+    pub tasks: Vec<TaskRecord>,
+    /// In the order of their arrivals.
+    pub visits: Vec<VisitRecord>,
+    /// The counts of tasks, whenever one changes.
+    pub progress: Vec<Progress>,
+}
+
+/// A robot, or a node that only relays messages.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RobotRecord {
+    /// Its name.
+    pub name: String,
+    /// The time, `x`, `y` and `z` of each waypoint. There is at least one.
+    pub trajectory: Vec<[f64; 4]>,
+    /// From when until when it is down.
+    pub outages: Vec<(f64, Option<f64>)>,
+    /// From when it plans which route. If there are very many, long ones are cut short.
+    pub routes: Vec<(f64, Vec<usize>)>,
+}
+
+/// A task.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TaskRecord {
+    /// Its name.
+    pub name: String,
+    /// Its place.
+    pub x: f64,
+    /// Its place.
+    pub y: f64,
+    /// When it begins to exist.
+    pub appears_ms: f64,
+    /// When it was done, or expired.
+    pub closed_ms: Option<f64>,
+    /// The robot that did it.
+    pub done_by: Option<usize>,
+}
+
+/// A robot comes to a task.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct VisitRecord {
+    /// The task.
+    pub task: usize,
+    /// The robot.
+    pub robot: usize,
+    /// When it is there.
+    pub arrived_ms: f64,
+    /// When it begins to work, if it does.
+    pub started_ms: Option<f64>,
+    /// When the visit is over.
+    pub ended_ms: f64,
+    /// What came of it.
+    pub outcome: VisitOutcome,
+}
+
+/// A row of `progress.csv`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Progress {
+    /// From when the counts hold.
+    pub time_ms: f64,
+    /// Tasks that have appeared, and are neither done nor expired.
+    pub open: u64,
+    /// Those among them that are on the routes of several robots.
+    pub held_twice: u64,
+    /// Tasks that are done.
+    pub done: u64,
+}
+
+impl MissionRecord {
+    /// The name of its file.
+    pub const FILE_NAME: &str = "mission.json";
+
+    pub(super) fn read(path: &Path) -> Result<Self, ReadError> {
+        let record: Self = read_json(path)?;
+        if record.is_consistent() {
+            return Ok(record);
+        }
+        Err(ReadError {
+            path: path.to_owned(),
+            reason: FileError::UnlistedNode("a visit, a route or a link"),
+        })
+    }
+
+    /// Whether it lists every robot and task that it names.
+    fn is_consistent(&self) -> bool {
+        let mut robots = chain!(
+            self.visits.iter().map(|visit| visit.robot),
+            self.tasks.iter().filter_map(|task| task.done_by),
+            self.fixed_links.iter().map(|(from, to)| *from.max(to))
+        );
+        let routes = self.robots.iter().flat_map(|robot| &robot.routes);
+        let mut tasks = chain!(
+            self.visits.iter().map(|visit| &visit.task),
+            routes.flat_map(|(_, route)| route)
+        );
+        robots.all(|robot| robot < self.robots.len())
+            && tasks.all(|task| *task < self.tasks.len())
+            && self.robots.iter().all(|robot| !robot.trajectory.is_empty())
+    }
+
+    /// The `x` and `y` of all waypoints and tasks.
+    pub(super) fn places(&self) -> impl Iterator<Item = (f64, f64)> {
+        let waypoints = self.robots.iter().flat_map(|robot| &robot.trajectory);
+        chain!(
+            waypoints.map(|[_, x, y, _]| (*x, *y)),
+            self.tasks.iter().map(|task| (task.x, task.y))
+        )
+    }
+
+    /// The visits of tasks that another robot had taken or done.
+    pub(super) fn duplicates(&self) -> impl Iterator<Item = &VisitRecord> {
+        self.visits
+            .iter()
+            .filter(|visit| visit.outcome == VisitOutcome::Duplicate)
+    }
+}

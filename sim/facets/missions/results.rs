@@ -1,0 +1,266 @@
+//! From the log of a mission to its metrics and its record.
+
+use huddle_missions::Briefing;
+use huddle_missions::log::{MissionLog, Visit, VisitOutcome};
+use huddle_problem::model::{ContainerId, RequestId};
+use huddle_problem::plan::Nanos;
+use huddle_problem::run::Run;
+use huddle_record::jobs::Quantiles;
+use itertools::Itertools;
+
+use super::record::{
+    MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
+};
+use crate::{milliseconds, percentile};
+
+/// About so many tasks of all planned routes together are recorded for the replay.
+const MAX_PLANNED: usize = 200_000;
+
+pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
+    let instance = &briefing.instance;
+    let count = |outcome| {
+        log.visits
+            .iter()
+            .filter(|visit| visit.outcome == outcome)
+            .count() as u64
+    };
+    let appeared = briefing
+        .appearances
+        .iter()
+        .filter(|at| **at <= log.ended_at)
+        .count() as u64;
+    let makespan = log.done().map(|visit| visit.ended).max().unwrap_or(0);
+    let nodes = (0..log.trajectories.len()).map(ContainerId::at);
+    let distances = nodes.map(|node| log.distance(node, makespan)).collect_vec();
+    let reward = |visit: &Visit| {
+        let credits = instance.base_credits(visit.robot, visit.task).ok()?;
+        let delay = visit
+            .started?
+            .saturating_sub(briefing.tasks[visit.task.index()].earliest);
+        Some(credits.to_f64() * briefing.robot(visit.robot)?.discount_after(delay))
+    };
+    let wait = |visit: &Visit| milliseconds(visit.ended - briefing.appearances[visit.task.index()]);
+    let waits = log.done().map(wait).sorted_by(f64::total_cmp).collect_vec();
+    let quantiles = percentile(&waits, 50).zip(percentile(&waits, 99));
+    MissionSummary {
+        tasks: briefing.tasks.len() as u64,
+        tasks_done: count(VisitOutcome::Done),
+        tasks_missed: appeared.saturating_sub(count(VisitOutcome::Done)),
+        duplicate_visits: count(VisitOutcome::Duplicate),
+        late_visits: count(VisitOutcome::Late),
+        makespan_ms: milliseconds(makespan),
+        distance: distances.iter().sum(),
+        longest_distance: distances.iter().copied().fold(0.0, f64::max),
+        // An empty sum would be −0.
+        reward: log
+            .done()
+            .filter_map(reward)
+            .fold(0.0, |sum, reward| sum + reward),
+        task_wait_ms: quantiles.map(|(median, p99)| Quantiles {
+            median,
+            p99,
+            mean: waits.iter().sum::<f64>() / waits.len() as f64,
+        }),
+        transmissions: log.transmissions,
+    }
+}
+
+pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord {
+    let container = &briefing.instance.container;
+    let closings = closings(briefing, log);
+    let task = |(id, closing): (RequestId, &Option<Closing>)| TaskRecord {
+        name: briefing.instance.request.name(id).to_owned(),
+        x: briefing.tasks[id.index()].place.x,
+        y: briefing.tasks[id.index()].place.y,
+        appears_ms: milliseconds(briefing.appearances[id.index()]),
+        closed_ms: closing.map(|it| milliseconds(it.at)),
+        done_by: closing.and_then(|it| it.done_by).map(ContainerId::index),
+    };
+    let visit = |visit: &Visit| VisitRecord {
+        task: visit.task.index(),
+        robot: visit.robot.index(),
+        arrived_ms: milliseconds(visit.arrived),
+        started_ms: visit.started.map(milliseconds),
+        ended_ms: milliseconds(visit.ended),
+        outcome: visit.outcome,
+    };
+    let mut fixed_links = Vec::new();
+    for link in briefing.fixed_links().ones().map(|link| link as u32) {
+        let [from, to] = [container.reverse(link), link].map(|it| container.target(it).index());
+        if from < to {
+            fixed_links.push((from, to));
+        }
+    }
+    MissionRecord {
+        ended_ms: milliseconds(log.ended_at),
+        range: briefing.mission.range,
+        sensing: briefing.mission.sensing,
+        fixed_links,
+        robots: robots(log, run),
+        tasks: briefing
+            .instance
+            .request
+            .ids()
+            .zip(&closings)
+            .map(task)
+            .collect(),
+        visits: log.visits.iter().map(visit).collect(),
+        progress: progress(briefing, log, &closings),
+    }
+}
+
+fn robots(log: &MissionLog, run: &Run) -> Vec<RobotRecord> {
+    let container = &run.plan.instance.container;
+    let mut robots = Vec::new();
+    for (node, trajectory) in container.nodes().zip(&log.trajectories) {
+        let outages = run
+            .events()
+            .map(|events| events.outages(node))
+            .unwrap_or_default();
+        let outages = outages
+            .into_iter()
+            .filter(|(from, _)| *from <= log.ended_at);
+        let outage = |(from, to)| {
+            (
+                milliseconds(from),
+                (to <= log.ended_at).then(|| milliseconds(to)),
+            )
+        };
+        let waypoints = trajectory
+            .iter()
+            .map(|it| [milliseconds(it.at), it.place.x, it.place.y, it.place.z]);
+        robots.push(RobotRecord {
+            name: container.name(node).to_owned(),
+            trajectory: waypoints.collect(),
+            outages: outages.map(outage).collect(),
+            routes: Vec::new(),
+        });
+    }
+    let planned: usize = log.routes.iter().map(|change| change.tasks.len()).sum();
+    let longest = if planned <= MAX_PLANNED {
+        usize::MAX
+    } else {
+        MAX_PLANNED.div_ceil(log.routes.len())
+    };
+    for change in &log.routes {
+        let at = milliseconds(change.at);
+        let routes = &mut robots[change.robot.index()].routes;
+        routes.pop_if(|(since, _)| *since == at);
+        routes.push((
+            at,
+            change
+                .tasks
+                .iter()
+                .take(longest)
+                .map(|task| task.index())
+                .collect(),
+        ));
+    }
+    robots
+}
+
+/// A task is done, or expires.
+#[derive(Clone, Copy)]
+struct Closing {
+    at: Nanos,
+    done_by: Option<ContainerId>,
+}
+
+/// By task; `None` for one that is open at the end.
+fn closings(briefing: &Briefing, log: &MissionLog) -> Vec<Option<Closing>> {
+    let expiry = |latest: Option<Nanos>| {
+        latest
+            .filter(|at| *at < log.ended_at)
+            .map(|at| Closing { at, done_by: None })
+    };
+    let mut closings = briefing
+        .tasks
+        .iter()
+        .map(|task| expiry(task.latest))
+        .collect_vec();
+    for visit in &log.visits {
+        let closing = &mut closings[visit.task.index()];
+        match (visit.outcome, closing) {
+            (VisitOutcome::Done, closing) => {
+                *closing = Some(Closing {
+                    at: visit.ended,
+                    done_by: Some(visit.robot),
+                })
+            }
+            // A task does not expire while a robot works on it.
+            (VisitOutcome::Interrupted, Some(closing)) => closing.at = closing.at.max(visit.ended),
+            _ => {}
+        }
+    }
+    closings
+}
+
+/// What changes the counts of tasks.
+enum Step<'a> {
+    Appearance(usize),
+    Closing(usize, Closing),
+    Route(ContainerId, &'a [RequestId]),
+}
+
+fn progress(briefing: &Briefing, log: &MissionLog, closings: &[Option<Closing>]) -> Vec<Progress> {
+    let appearances = briefing
+        .appearances
+        .iter()
+        .zip(0..)
+        .map(|(at, task)| (*at, Step::Appearance(task)));
+    let closed = closings
+        .iter()
+        .zip(0..)
+        .filter_map(|(it, task)| it.map(|it| (it.at, Step::Closing(task, it))));
+    let planned = log
+        .routes
+        .iter()
+        .map(|it| (it.at, Step::Route(it.robot, &it.tasks)));
+    let steps = appearances
+        .chain(closed)
+        .chain(planned)
+        .filter(|(at, _)| *at <= log.ended_at);
+
+    let mut routes: Vec<&[RequestId]> = vec![&[]; log.trajectories.len()];
+    let mut holders = vec![0_u32; closings.len()];
+    let mut is_open = vec![false; closings.len()];
+    let mut now = Progress::default();
+    let mut rows = vec![now];
+    for (at, step) in steps.sorted_by_key(|(at, _)| *at) {
+        match step {
+            Step::Appearance(task) => {
+                is_open[task] = true;
+                now.open += 1;
+            }
+            Step::Closing(task, closing) => {
+                is_open[task] = false;
+                now.open -= 1;
+                now.done += u64::from(closing.done_by.is_some());
+                now.held_twice -= u64::from(holders[task] > 1);
+            }
+            Step::Route(robot, route) => {
+                for task in std::mem::replace(&mut routes[robot.index()], route) {
+                    holders[task.index()] -= 1;
+                    now.held_twice -=
+                        u64::from(is_open[task.index()] && holders[task.index()] == 1);
+                }
+                for task in route {
+                    holders[task.index()] += 1;
+                    now.held_twice +=
+                        u64::from(is_open[task.index()] && holders[task.index()] == 2);
+                }
+            }
+        }
+        now.time_ms = milliseconds(at);
+        rows.pop_if(|last| last.time_ms == now.time_ms);
+        if rows.last().is_none_or(|last| {
+            Progress {
+                time_ms: now.time_ms,
+                ..*last
+            } != now
+        }) {
+            rows.push(now);
+        }
+    }
+    rows
+}

@@ -1,0 +1,69 @@
+//! A mission on the screen of a run.
+
+use huddle_problem::metric::Unit;
+use huddle_record::Summary;
+use huddle_screen::table::Rows;
+use huddle_screen::wording::{bytes, count, counted, milliseconds, only_if};
+
+use super::record::MissionSummary;
+
+/// The result in one line.
+pub fn result(mission: &MissionSummary) -> String {
+    format!(
+        "{}, with a distance of {} and {}",
+        tasks(mission),
+        Unit::Number.text(mission.distance),
+        counted(mission.duplicate_visits, "duplicate visit")
+    )
+}
+
+fn tasks(mission: &MissionSummary) -> String {
+    let after = only_if(
+        mission.tasks_done > 0,
+        format!(" after {}", milliseconds(mission.makespan_ms)),
+    );
+    format!(
+        "{} of {} done{after}",
+        count(mission.tasks_done),
+        counted(mission.tasks, "task")
+    )
+}
+
+pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
+    rows.add("mission", [tasks(mission)]);
+    let waits = mission.task_wait_ms.as_ref().map(|wait| {
+        format!(
+            "{} on average from appearance to end, p99 {}",
+            milliseconds(wait.mean),
+            milliseconds(wait.p99)
+        )
+    });
+    rows.add("tasks wait", waits);
+    let [all, longest] =
+        [mission.distance, mission.longest_distance].map(|it| Unit::Number.text(it));
+    rows.add(
+        "distance",
+        [format!("{all} in all, at most {longest} for one robot")],
+    );
+    let late = only_if(
+        mission.late_visits > 0,
+        format!(", {}", counted(mission.late_visits, "late visit")),
+    );
+    rows.add(
+        "in vain",
+        [counted(mission.duplicate_visits, "duplicate visit") + &late],
+    );
+    let lost = only_if(
+        summary.messages_lost > 0,
+        format!(", {} lost", count(summary.messages_lost)),
+    );
+    rows.add(
+        "radio",
+        [format!(
+            "{}; by receiver, {} of {}{lost}",
+            counted(mission.transmissions, "transmission"),
+            counted(summary.messages, "message"),
+            bytes(summary.bytes)
+        )],
+    );
+}

@@ -1,0 +1,127 @@
+//! Missions: robots drive their routes while they bid.
+//!
+//! ```text
+//!                 percepts                      events
+//!  world ─────────────────────▶ pilot ─────────────────────▶ MissionStrategy
+//!    │   ◀─────────────────────       ◀─────────────────────
+//!    ▼             routes       Onboard     routes, messages
+//! MissionLog
+//! ```
+//!
+//! The *world* knows where everything is: it moves the robots, lets tasks appear and expire, and
+//! says who can hear whom. The *pilot* of a robot is its agent in the engine. It keeps what the
+//! robot knows, [`Onboard`], and calls its [`MissionStrategy`].
+
+#![forbid(unsafe_code)]
+
+#[macro_use(named)]
+extern crate huddle_model;
+
+mod leg;
+pub mod log;
+mod mission;
+mod onboard;
+mod percept;
+mod pilot;
+mod strategies;
+mod strategy;
+mod world;
+
+use std::sync::Arc;
+
+use huddle_check::{CheckResult, Settings};
+use huddle_problem::event::Observer;
+use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::{Plan, Transport};
+use huddle_problem::run::Run;
+use huddle_protocol::AnyJobProtocol;
+use huddle_runtime::{Control, RuntimeError, Unsupported};
+use huddle_strategies::{Extension, Registry};
+use parking_lot::Mutex;
+
+pub use self::mission::{Briefing, Discovery, Idle, Mission, mission_of};
+pub use self::onboard::{Onboard, RouteError, TaskNews};
+use self::pilot::Pilot;
+pub use self::strategies::register_built_in;
+pub use self::strategy::{MissionEvent, MissionStrategy, Radio};
+use self::world::MissionWorld;
+
+/// Adds a strategy for missions under the name in its spec. `make` builds it for one run.
+///
+/// If a strategy for other work has that name, its spec stays, and the name stands for both.
+pub fn register<S: MissionStrategy>(
+    registry: &mut Registry,
+    spec: StrategySpec,
+    make: impl Fn(&Run) -> S + Send + Sync + 'static,
+) {
+    registry.register_for_world(spec, move |run| {
+        AnyJobProtocol::new(Pilot::new(make(run), Briefing::new(&run.plan)))
+    });
+}
+
+/// Runs plans that have a [`Mission`], and adds a [`log::MissionLog`] to the sections of the outcome.
+pub struct MissionExtension;
+
+impl Extension for MissionExtension {
+    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+        if plan.transport() == Transport::Reliable {
+            return Err(Unsupported::at(
+                "network.transport",
+                "in a mission, strategies cope with loss by themselves; use `raw`",
+            ));
+        }
+        strategies::check_parameters(plan)
+    }
+
+    fn run(
+        &self,
+        registry: &Registry,
+        run: &Arc<Run>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        let plan = &run.plan;
+        let protocol = registry.protocol_for_world(run)?;
+        let world = Arc::new(Mutex::new(MissionWorld::new(run, control)));
+        let mut outcome =
+            huddle_runtime::world::run(protocol, world.clone(), run, observer, control)?;
+
+        let is_out_of_time = outcome.verdict == Verdict::Exhausted
+            && !outcome.partial
+            && !outcome.has_reached_message_limit(plan.run.until.messages);
+        if is_out_of_time {
+            // The robots drive on between the last event and the limit.
+            outcome.ended_at = plan.run.until.time;
+        }
+        let log = world.lock().finish(outcome.ended_at);
+        outcome.ended_at = log.ended_at;
+        if log.has_stalled {
+            outcome.verdict = Verdict::Exhausted;
+            outcome.warnings.push(
+                "The mission was given up, since no task had appeared or been done for long. Set \
+                 `run.until.time` to see more."
+                    .to_owned(),
+            );
+        }
+        outcome.sections.insert(log);
+        Ok(outcome)
+    }
+
+    fn can_check(&self, _: &Plan) -> Result<(), Unsupported> {
+        Err(cannot_be_checked())
+    }
+
+    fn check(&self, _: &Plan, _: &Settings, _: &Control) -> Result<CheckResult, Unsupported> {
+        Err(cannot_be_checked())
+    }
+}
+
+fn cannot_be_checked() -> Unsupported {
+    Unsupported::at(
+        "mission",
+        "a check explores the orders of messages without a clock, but in a mission the time decides \
+         where robots are and whom they hear; try `huddle run --seeds`, or remove `mission` to check \
+         how routes are planned",
+    )
+}

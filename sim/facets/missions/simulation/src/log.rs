@@ -1,0 +1,110 @@
+//! What happened in a mission.
+
+use huddle_model::route::Place;
+use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, RequestId};
+use serde::{Deserialize, Serialize};
+
+/// The section of an outcome.
+#[derive(Clone, Debug, Default)]
+pub struct MissionLog {
+    /// When the mission ended.
+    pub ended_at: Nanos,
+    /// Whether it was given up, since no task appeared or was done any more.
+    pub has_stalled: bool,
+    /// By node: a waypoint at the start, at every change of motion, and at the end.
+    pub trajectories: Vec<Vec<Waypoint>>,
+    /// In the order of their arrivals.
+    pub visits: Vec<Visit>,
+    /// Every change of a planned route, in the order of time.
+    pub routes: Vec<RouteChange>,
+    /// Messages, of which one to all neighbours counts once.
+    pub transmissions: u64,
+}
+
+/// A corner of a trajectory.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Waypoint {
+    /// When the robot is there.
+    pub at: Nanos,
+    /// Where it is.
+    pub place: Place,
+}
+
+/// A robot comes to a task.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Visit {
+    /// The task.
+    pub task: RequestId,
+    /// The robot.
+    pub robot: ContainerId,
+    /// When it is there.
+    pub arrived: Nanos,
+    /// When it begins to work, if it does.
+    pub started: Option<Nanos>,
+    /// When the visit is over.
+    pub ended: Nanos,
+    /// What came of it.
+    pub outcome: VisitOutcome,
+}
+
+named! {
+    /// What came of a visit.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum VisitOutcome {
+        /// The robot did the task.
+        Done = "done",
+        /// Another robot had come first.
+        Duplicate = "duplicate",
+        /// The robot crashed, left, or came to the end of its shift or of the run.
+        Interrupted = "interrupted",
+        /// The window of the task had closed.
+        Late = "late",
+    }
+}
+
+/// From some moment on, a robot plans another route.
+#[derive(Clone, Debug)]
+pub struct RouteChange {
+    /// That moment.
+    pub at: Nanos,
+    /// The robot.
+    pub robot: ContainerId,
+    /// Its tasks in order, with the one at which it is.
+    pub tasks: Vec<RequestId>,
+}
+
+impl MissionLog {
+    /// The visits in which a task was done.
+    pub fn done(&self) -> impl Iterator<Item = &Visit> {
+        self.visits
+            .iter()
+            .filter(|visit| visit.outcome == VisitOutcome::Done)
+    }
+
+    /// Where a node is at a moment.
+    pub fn place(&self, node: ContainerId, at: Nanos) -> Place {
+        let trajectory = &self.trajectories[node.index()];
+        let passed = trajectory.partition_point(|waypoint| waypoint.at <= at);
+        let from = trajectory[passed.saturating_sub(1)];
+        match trajectory.get(passed) {
+            Some(to) => from
+                .place
+                .towards(to.place, (at - from.at) as f64 / (to.at - from.at) as f64),
+            None => from.place,
+        }
+    }
+
+    /// How far a node has driven by a moment.
+    pub fn distance(&self, node: ContainerId, until: Nanos) -> f64 {
+        let mut distance = 0.0;
+        for leg in self.trajectories[node.index()].windows(2) {
+            if leg[1].at > until {
+                return distance + leg[0].place.distance(self.place(node, until));
+            }
+            distance += leg[0].place.distance(leg[1].place);
+        }
+        distance
+    }
+}

@@ -1,0 +1,149 @@
+//! The settings of a mission, and its tasks.
+
+use std::sync::Arc;
+
+use fixedbitset::FixedBitSet;
+use huddle_model::route::{Bidder, Place, Robot, Task};
+use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Value};
+use huddle_problem::model::{Instance, LinkId};
+use huddle_problem::plan::{Plan, SECOND};
+
+/// The section `mission` of a scenario.
+#[derive(Clone, Debug)]
+pub struct Mission {
+    /// How robots learn of tasks.
+    pub tasks: Discovery,
+    /// Within this distance, a robot sees the state of tasks.
+    pub sensing: f64,
+    /// What a robot without a route does.
+    pub idle: Idle,
+    /// The width and the height of the rectangle at the origin that idle robots explore.
+    pub area: Option<(f64, f64)>,
+    /// The time after which the built-in strategies pass news on, or repeat it over a lossy radio.
+    pub beacon: Nanos,
+    /// The most tasks in a bundle of `cbba`.
+    pub bundle: Option<u32>,
+    /// Robots within this distance are linked.
+    pub range: Option<f64>,
+    /// So many of the first edges of the container exist wherever their ends are.
+    pub fixed_edges: usize,
+    /// Whether it is given up once no task appears or is done any more.
+    pub can_stall: bool,
+}
+
+named! {
+    /// How robots learn of tasks.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    pub enum Discovery {
+        /// Every robot learns of a task when it appears.
+        Announced = "announced",
+        /// Only by sensing, or by message.
+        Discovered = "discovered",
+    }
+}
+
+named! {
+    /// What a robot without a route does.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    pub enum Idle {
+        /// It stays where it is, or goes to its end point once it has set off.
+        Wait = "wait",
+        /// It goes to its end point, or else to its start.
+        Return = "return",
+        /// It goes from one random waypoint to the next.
+        Explore = "explore",
+    }
+}
+
+impl Mission {
+    /// The name of the extension that carries it out.
+    pub const EXTENSION: &str = "missions";
+
+    /// When a task begins to exist; `None` if its attribute `appears` is no time from 0 to a century.
+    pub fn appearance(task: &RequestNode) -> Option<Nanos> {
+        let seconds = task.attribute("appears").map_or(Some(0.0), Value::number)?;
+        let fits = (0.0..=100.0 * 365.25 * 86_400.0).contains(&seconds);
+        fits.then(|| (seconds * SECOND as f64).round() as Nanos)
+    }
+}
+
+/// The mission of a plan, if it has one.
+pub fn mission_of(plan: &Plan) -> Option<&Mission> {
+    plan.sections.get()
+}
+
+/// All robots and tasks of a mission, also those that no robot knows yet.
+#[derive(Debug)]
+pub struct Briefing {
+    /// The settings.
+    pub mission: Mission,
+    /// The container and the request.
+    pub instance: Arc<Instance>,
+    /// The tasks in the order of the request, without credits. None has its `earliest` before it
+    /// appears.
+    pub tasks: Vec<Task>,
+    /// When each of them appears.
+    pub appearances: Vec<Nanos>,
+}
+
+impl Briefing {
+    /// The briefing of a plan.
+    ///
+    /// # Panics
+    /// When the plan has no mission, or a request node is no task.
+    pub fn new(plan: &Plan) -> Arc<Self> {
+        let request = &plan.instance.request;
+        let mut tasks = Vec::new();
+        let mut appearances = Vec::new();
+        for (id, node) in request.ids().zip(&request.nodes) {
+            let appears = Mission::appearance(node).expect("the scenario has been checked");
+            let mut task =
+                Task::read(id, node, Credits::ZERO).expect("the scenario has been checked");
+            task.earliest = task.earliest.max(appears);
+            tasks.push(task);
+            appearances.push(appears);
+        }
+        Arc::new(Self {
+            mission: mission_of(plan).expect("the plan has a mission").clone(),
+            instance: Arc::clone(&plan.instance),
+            tasks,
+            appearances,
+        })
+    }
+
+    /// A node as a robot; `None` if it only relays messages.
+    pub fn robot(&self, node: ContainerId) -> Option<Robot> {
+        self.instance.robot(self.instance.container.host(node))
+    }
+
+    /// Where a node is at first. One without a place is at the origin.
+    pub fn start(&self, node: ContainerId) -> Place {
+        Place::of(self.instance.container.attributes_of(node)).unwrap_or(Place::flat(0.0, 0.0))
+    }
+
+    /// The directed links that exist wherever their ends are.
+    pub fn fixed_links(&self) -> FixedBitSet {
+        let container = &self.instance.container;
+        let mut fixed = FixedBitSet::with_capacity(container.directed_links());
+        if self.mission.range.is_none() {
+            fixed.insert_range(..);
+        }
+        for edge in container.edges().iter().take(self.mission.fixed_edges) {
+            let link = container.link(edge.from, edge.to).into_iter();
+            let both = link.flat_map(|link: LinkId| [link, container.reverse(link)]);
+            fixed.extend(both.map(|link| link as usize));
+        }
+        fixed
+    }
+
+    /// A node as a bidder on some tasks, which sets off as `robot` says.
+    pub(crate) fn bidder(&self, host: Host, robot: Robot, tasks: &[RequestId]) -> Bidder {
+        let mut bidder = Bidder::new(&self.instance, host, tasks).expect("the node is a robot");
+        bidder.robot = robot;
+        for task in bidder.tasks.iter_mut().flatten() {
+            task.earliest = self.tasks[task.request.index()].earliest;
+        }
+        bidder
+    }
+}

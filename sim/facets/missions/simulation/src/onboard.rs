@@ -1,0 +1,332 @@
+//! What a robot knows: its own state, what it has sensed, and what it was told.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use fixedbitset::FixedBitSet;
+use huddle_model::route::{Infeasible, Place, Robot, Route, RouteObjective, Task};
+use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, Credits, Local, RequestId};
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
+
+use crate::leg::Leg;
+use crate::percept::{Status, TaskState};
+use crate::{Briefing, Discovery, MissionEvent};
+
+/// The bytes of a task's number in a message, and of its place, its window and its duration.
+pub(crate) const ID_BYTES: usize = 4;
+const TASK_BYTES: usize = 48;
+
+/// What a robot knows, and the route that it drives.
+#[derive(Clone, Debug)]
+pub struct Onboard {
+    pub(crate) briefing: Arc<Briefing>,
+    local: Arc<Local>,
+    /// `None` if it only relays messages.
+    pub(crate) robot: Option<Robot>,
+    /// By task, what it is worth to this robot.
+    credits: Arc<[Option<Credits>]>,
+    pub(crate) now: Nanos,
+    pub(crate) status: Status,
+    pub(crate) neighbours: Vec<ContainerId>,
+    tasks: TaskNews,
+    /// The tasks at which it has seen another robot, and until when it trusts that one.
+    pub(crate) taken: BTreeMap<RequestId, Nanos>,
+    pub(crate) route: Vec<RequestId>,
+}
+
+/// The tasks that a robot knows of, and which of them are done or expired. Strategies pass this on
+/// in their messages.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct TaskNews {
+    known: FixedBitSet,
+    closed: FixedBitSet,
+    is_announced: bool,
+}
+
+impl TaskNews {
+    /// Its size in a message. Of a task that is closed, or that everybody knows, only the number is
+    /// of use.
+    pub fn bytes(&self) -> usize {
+        let closed = self.closed.count_ones(..);
+        let open = if self.is_announced {
+            0
+        } else {
+            self.known.count_ones(..) - closed
+        };
+        closed * ID_BYTES + open * (ID_BYTES + TASK_BYTES)
+    }
+}
+
+/// Why a robot cannot set out on a route.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum RouteError {
+    /// It has not learned of the task with this name.
+    #[error("the robot does not know of the task `{0}` yet")]
+    Unknown(String),
+    /// It does not bid on the task with this name.
+    #[error("the robot cannot do the task `{0}`")]
+    NoBid(String),
+    /// The task with this name is there twice.
+    #[error("the task `{0}` is on the route twice")]
+    Repeated(String),
+    /// The tasks that it has not begun exceed its capacity.
+    #[error("the robot has insufficient capacity for this route")]
+    Capacity,
+}
+
+impl Onboard {
+    pub(crate) fn new(briefing: &Arc<Briefing>, local: &Local) -> Self {
+        let instance = &briefing.instance;
+        let robot = briefing.robot(local.id);
+        let credits = |task| robot.and(instance.tender.base_credits(local.host(), task).ok());
+        let none = FixedBitSet::with_capacity(briefing.tasks.len());
+        Self {
+            briefing: Arc::clone(briefing),
+            local: Arc::new(local.clone()),
+            robot,
+            credits: instance.request.ids().map(credits).collect(),
+            now: 0,
+            status: Status {
+                leg: Leg::standing(briefing.start(local.id)),
+                stay: None,
+            },
+            neighbours: Vec::new(),
+            tasks: TaskNews {
+                known: none.clone(),
+                closed: none,
+                is_announced: briefing.mission.tasks == Discovery::Announced,
+            },
+            taken: BTreeMap::new(),
+            route: Vec::new(),
+        }
+    }
+
+    /// Its name, its attributes, and all links that it may ever have.
+    pub fn local(&self) -> &Arc<Local> {
+        &self.local
+    }
+
+    /// Its address in messages.
+    pub fn id(&self) -> ContainerId {
+        self.local.id
+    }
+
+    /// The time since the start of the mission.
+    pub fn now(&self) -> Nanos {
+        self.now
+    }
+
+    /// Where it is.
+    pub fn position(&self) -> Place {
+        self.status.leg.place(self.now)
+    }
+
+    /// The nodes that it can hear, in ascending order.
+    pub fn neighbours(&self) -> &[ContainerId] {
+        &self.neighbours
+    }
+
+    /// What makes routes better.
+    pub fn objective(&self) -> RouteObjective {
+        self.briefing.instance.route_objective()
+    }
+
+    /// The tasks that it knows of and believes to be open, with its own, in ascending order.
+    pub fn open_tasks(&self) -> impl Iterator<Item = RequestId> {
+        let unfinished = self.tasks.known.difference(&self.tasks.closed);
+        unfinished
+            .map(RequestId::at)
+            .filter(|task| !self.taken.contains_key(task))
+    }
+
+    /// The tasks that it knows to be done or expired.
+    pub fn closed_tasks(&self) -> impl Iterator<Item = RequestId> {
+        self.tasks.closed.ones().map(RequestId::at)
+    }
+
+    /// Whether a task is among the [open](Self::open_tasks) ones.
+    pub fn is_open(&self, task: RequestId) -> bool {
+        self.knows(task)
+            && !self.tasks.closed.contains(task.index())
+            && !self.taken.contains_key(&task)
+    }
+
+    /// Whether it has learned of a task.
+    pub fn knows(&self, task: RequestId) -> bool {
+        self.tasks.known.contains(task.index())
+    }
+
+    /// Whether a task that it knows of is within its sensing radius.
+    pub fn sees(&self, task: RequestId) -> bool {
+        let place = self.briefing.tasks[task.index()].place;
+        self.knows(task) && self.position().distance(place) <= self.briefing.mission.sensing
+    }
+
+    /// The place and the times of a task that it knows of, with its credits for it; these are 0 if
+    /// it cannot do the task.
+    pub fn details(&self, task: RequestId) -> Option<Task> {
+        self.knows(task).then(|| Task {
+            credits: self.credits[task.index()].unwrap_or(Credits::ZERO),
+            ..self.briefing.tasks[task.index()]
+        })
+    }
+
+    /// The same, but `None` if it cannot do the task.
+    pub fn task(&self, task: RequestId) -> Option<Task> {
+        self.credits[task.index()].and(self.details(task))
+    }
+
+    /// The task on which it works. It is the first of its route.
+    pub fn working_on(&self) -> Option<RequestId> {
+        self.status.work(self.now).map(|work| work.task)
+    }
+
+    /// Where and when it can set off anew, with what is left of its range; `None` if it only relays
+    /// messages.
+    pub fn when_free(&self) -> Option<Robot> {
+        Some(self.status.when_free(self.robot?, self.now))
+    }
+
+    /// Whether it has the capacity for these tasks together.
+    pub fn holds(&self, tasks: impl IntoIterator<Item = RequestId>) -> bool {
+        self.briefing
+            .instance
+            .tender
+            .holds(self.local.host(), tasks)
+    }
+
+    /// Its tasks in order. One that it knows not to be open is taken off.
+    pub fn route(&self) -> &[RequestId] {
+        &self.route
+    }
+
+    /// Its route without the task on which it works.
+    pub fn ahead(&self) -> &[RequestId] {
+        let work = self.working_on();
+        self.route
+            .strip_prefix(work.as_slice())
+            .unwrap_or(&self.route)
+    }
+
+    /// The times of a route that begins [when it is free](Self::when_free). The task on which it
+    /// works is left out.
+    ///
+    /// # Errors
+    /// Why the route is not feasible.
+    pub fn schedule(&self, route: &[RequestId]) -> Result<Route, Infeasible> {
+        let robot = self.when_free().ok_or(Infeasible::NoRobot)?;
+        let ahead = route
+            .iter()
+            .copied()
+            .filter(|task| Some(*task) != self.working_on());
+        let tasks = ahead
+            .clone()
+            .map(|task| self.task(task).ok_or(Infeasible::NoBid(task)));
+        let tasks: Vec<Task> = tasks.try_collect()?;
+        if let Some(twice) = route.iter().duplicates().next() {
+            return Err(Infeasible::Repeated(*twice));
+        }
+        if !self.holds(ahead) {
+            return Err(Infeasible::Capacity);
+        }
+        let route = Route::new(robot, tasks);
+        route.check().map(|()| route)
+    }
+
+    /// Changes its course. Tasks that it knows not to be open are left out. If the task on which it
+    /// works is not the first, that work is lost. Windows and limits are not checked: the robot
+    /// would come late, or be stranded.
+    ///
+    /// # Errors
+    /// Why it cannot set out on the route. It then keeps the old one.
+    pub fn set_route(&mut self, mut route: Vec<RequestId>) -> Result<(), RouteError> {
+        let name = |task: &RequestId| self.briefing.instance.request.name(*task).to_owned();
+        if let Some(task) = route.iter().find(|task| !self.knows(**task)) {
+            return Err(RouteError::Unknown(name(task)));
+        }
+        route.retain(|task| self.is_open(*task));
+        if route == self.route {
+            return Ok(());
+        }
+        if let Some(task) = route.iter().find(|task| self.task(**task).is_none()) {
+            return Err(RouteError::NoBid(name(task)));
+        }
+        if let Some(task) = route.iter().duplicates().next() {
+            return Err(RouteError::Repeated(name(task)));
+        }
+        if !self.holds(
+            route
+                .iter()
+                .copied()
+                .filter(|task| Some(*task) != self.working_on()),
+        ) {
+            return Err(RouteError::Capacity);
+        }
+        self.route = route;
+        Ok(())
+    }
+
+    /// Goes on with these tasks after its work. They must be distinct, and within its capacity.
+    pub(crate) fn set_ahead(&mut self, tasks: &[RequestId]) {
+        let work = self.working_on();
+        let is_left = |task: &&RequestId| self.is_open(**task) && Some(**task) != work;
+        self.route = work
+            .iter()
+            .chain(tasks.iter().filter(is_left))
+            .copied()
+            .collect();
+    }
+
+    /// What it can tell others about tasks.
+    pub fn news(&self) -> &TaskNews {
+        &self.tasks
+    }
+
+    /// Takes in what another robot knows. Returns whether any of it is new.
+    pub fn learn(&mut self, news: &TaskNews) -> bool {
+        if news.known.is_subset(&self.tasks.known) && news.closed.is_subset(&self.tasks.closed) {
+            return false;
+        }
+        self.tasks.known.union_with(&news.known);
+        self.tasks.closed.union_with(&news.closed);
+        self.route
+            .retain(|task| !news.closed.contains(task.index()));
+        true
+    }
+
+    /// Takes in what it was told about one task. A task that has not appeared is ignored.
+    pub fn learn_of(&mut self, task: RequestId, is_closed: bool) {
+        if self.briefing.appearances[task.index()] > self.now {
+            return;
+        }
+        self.tasks.known.insert(task.index());
+        if is_closed {
+            self.tasks.closed.insert(task.index());
+            self.route.retain(|other| *other != task);
+        }
+    }
+
+    /// Takes in what it sees. `grace` is how long it waits to hear that another robot has finished.
+    pub(crate) fn observe<M>(
+        &mut self,
+        task: RequestId,
+        state: TaskState,
+        grace: Nanos,
+    ) -> Option<MissionEvent<M>> {
+        let was_open = self.is_open(task);
+        let was_closed = self.tasks.closed.contains(task.index());
+        self.tasks.known.insert(task.index());
+        self.tasks.closed.set(task.index(), state.is_closed());
+        self.taken.remove(&task);
+        if let TaskState::InWork(ends) = state {
+            self.taken.insert(task, ends.saturating_add(grace));
+        }
+        if self.is_open(task) {
+            return (!was_open).then_some(MissionEvent::TaskSeen(task));
+        }
+        self.route.retain(|other| *other != task);
+        (!was_closed).then_some(MissionEvent::TaskDone(task))
+    }
+}

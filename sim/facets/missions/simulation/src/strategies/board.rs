@@ -1,0 +1,233 @@
+//! The latest known plan of each robot.
+//!
+//! A plan says which tasks its robot will do, and when it will be done with each. Of two plans of a
+//! robot, the one with the greater stamp wins. A claim *lapses* soon after its time: the task is
+//! then probably done, but its robot may as well have crashed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use huddle_model::route::{Robot, Route, Score};
+use huddle_model::time::Nanos;
+use huddle_model::{Attributes, ContainerId, RequestId};
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
+
+use crate::Onboard;
+use crate::leg::Leg;
+use crate::onboard::ID_BYTES;
+
+/// What a robot has resolved to do.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Intent {
+    pub stamp: u64,
+    /// The stamp of its last change, other than by doing its first tasks.
+    pub revision: u64,
+    /// In the order of the route.
+    pub claims: Vec<Claim>,
+    /// What others need to plan for the robot, if they do.
+    pub outset: Option<Outset>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Claim {
+    pub task: RequestId,
+    pub robot: ContainerId,
+    pub ends: Nanos,
+    /// Only under `cbba`.
+    pub bid: Option<Score>,
+}
+
+/// A robot at the beginning of its plan.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Outset {
+    /// Where and when it sets off.
+    pub robot: Robot,
+    /// Whether it does the first task before that.
+    pub is_working: bool,
+    /// How it moves, if it has no route.
+    pub leg: Leg,
+    /// What its bids depend on.
+    pub attributes: Attributes,
+    pub incoming: u32,
+}
+
+impl Intent {
+    /// The plan of a robot that goes on with these tasks after its work.
+    pub fn new(robot: &Onboard, ahead: &[RequestId], stamp: u64) -> Self {
+        let claim = |task, ends| Claim {
+            task,
+            robot: robot.id(),
+            ends,
+            bid: None,
+        };
+        let work = robot.status.work(robot.now());
+        let mut claims = Vec::from_iter(work.map(|work| claim(work.task, work.ends)));
+        if let Some(free) = robot.when_free() {
+            let route = Route::new(free, ahead.iter().filter_map(|task| robot.task(*task)));
+            claims.extend(
+                route
+                    .visits
+                    .iter()
+                    .map(|it| claim(it.task.request, it.ends())),
+            );
+        }
+        Self {
+            stamp,
+            revision: stamp,
+            claims,
+            outset: None,
+        }
+    }
+
+    pub fn tasks(&self) -> impl Iterator<Item = RequestId> {
+        self.claims.iter().map(|claim| claim.task)
+    }
+
+    /// Its size in a message, at eight bytes for a number.
+    pub fn bytes(&self) -> usize {
+        let claim = |claim: &Claim| ID_BYTES + 8 + claim.bid.map_or(0, |_| 16);
+        let outset = |it: &Outset| 8 * (12 + it.attributes.as_ref().entries().len());
+        ID_BYTES
+            + 16
+            + self.claims.iter().map(claim).sum::<usize>()
+            + self.outset.as_ref().map_or(0, outset)
+    }
+}
+
+/// By robot.
+pub type Intents = Vec<(ContainerId, Arc<Intent>)>;
+
+#[derive(Clone, Debug)]
+pub struct Board {
+    own: ContainerId,
+    /// By robot.
+    intents: Vec<Option<Arc<Intent>>>,
+    /// How long after its time a claim lapses.
+    grace: Nanos,
+}
+
+impl Board {
+    pub fn new(robot: &Onboard, grace: Nanos) -> Self {
+        let nodes = robot.briefing.instance.container.len();
+        Self {
+            own: robot.id(),
+            intents: vec![None; nodes],
+            grace,
+        }
+    }
+
+    pub fn of(&self, robot: ContainerId) -> Option<&Arc<Intent>> {
+        self.intents[robot.index()].as_ref()
+    }
+
+    pub fn own(&self) -> Option<&Arc<Intent>> {
+        self.of(self.own)
+    }
+
+    pub fn own_stamp(&self) -> u64 {
+        self.own().map_or(0, |own| own.stamp)
+    }
+
+    /// All known plans.
+    pub fn all(&self) -> Intents {
+        let known = |(robot, intent): (usize, &Option<Arc<Intent>>)| {
+            Some((ContainerId::at(robot), intent.clone()?))
+        };
+        self.intents.iter().enumerate().filter_map(known).collect()
+    }
+
+    /// Keeps the later plans. Returns whether there were any.
+    pub fn merge(&mut self, intents: &Intents) -> bool {
+        let mut has_news = false;
+        for (robot, intent) in intents {
+            let known = &mut self.intents[robot.index()];
+            if known
+                .as_ref()
+                .is_none_or(|known| known.stamp < intent.stamp)
+            {
+                *known = Some(Arc::clone(intent));
+                has_news = true;
+            }
+        }
+        has_news
+    }
+
+    /// The plan of the robot's present route.
+    ///
+    /// Its stamp leaves one number out, for a plan that the robot has proposed. It is at least the
+    /// time, so that it also exceeds those from before a crash.
+    pub fn draft(&self, robot: &Onboard) -> Intent {
+        let stamp = (self.own_stamp() + 2).max(robot.now());
+        let mut intent = Intent::new(robot, robot.ahead(), stamp);
+        if let Some(old) = self.own()
+            && !robot.route().is_empty()
+            && old.tasks().collect_vec().ends_with(robot.route())
+        {
+            intent.revision = old.revision;
+        }
+        intent
+    }
+
+    /// Whether the robot's plan has other tasks than its route, or claims that have lapsed.
+    pub fn is_outdated(&self, robot: &Onboard) -> bool {
+        self.own().is_none_or(|own| {
+            let is_overdue = own
+                .claims
+                .first()
+                .is_some_and(|it| self.has_lapsed(it, robot.now()));
+            is_overdue || !own.tasks().eq(robot.route().iter().copied())
+        })
+    }
+
+    pub fn publish(&mut self, intent: Intent) {
+        self.intents[self.own.index()] = Some(Arc::new(intent));
+    }
+
+    /// The claims of other robots on tasks that are open, lapsed or not.
+    pub fn rival_claims<'a>(&'a self, robot: &'a Onboard) -> impl Iterator<Item = &'a Claim> {
+        let claims = self
+            .intents
+            .iter()
+            .flatten()
+            .flat_map(|intent| &intent.claims);
+        claims.filter(|claim| claim.robot != self.own && robot.is_open(claim.task))
+    }
+
+    /// For each task, the one of these claims that has not lapsed and has the least key.
+    pub fn winners<K: Ord>(
+        &self,
+        robot: &Onboard,
+        key: impl Fn(&Claim) -> K,
+    ) -> BTreeMap<RequestId, Claim> {
+        let mut winners = BTreeMap::new();
+        for claim in self.rival_claims(robot) {
+            if !self.has_lapsed(claim, robot.now()) {
+                let winner = winners.entry(claim.task).or_insert(*claim);
+                if key(claim) < key(winner) {
+                    *winner = *claim;
+                }
+            }
+        }
+        winners
+    }
+
+    pub fn has_lapsed(&self, claim: &Claim, now: Nanos) -> bool {
+        claim.ends.saturating_add(self.grace) <= now
+    }
+
+    /// When the next claim of another robot lapses.
+    pub fn next_lapse(&self, robot: &Onboard) -> Option<Nanos> {
+        let lapses = self
+            .rival_claims(robot)
+            .map(|claim| claim.ends.saturating_add(self.grace));
+        lapses.filter(|at| *at > robot.now()).min()
+    }
+}
+
+impl Claim {
+    /// Of two claims on a task, that of the robot that is done first has the lesser one.
+    pub fn precedence(&self) -> (Nanos, ContainerId) {
+        (self.ends, self.robot)
+    }
+}

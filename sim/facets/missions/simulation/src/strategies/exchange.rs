@@ -1,0 +1,441 @@
+//! `exchange` in a mission: robots take what is free, and trade with their neighbours.
+//!
+//! 1. Of two robots that claim a task, the one that would be done later gives it up.
+//! 2. A robot adds the tasks that nobody claims to its route, and those whose claim has lapsed if it
+//!    sees that they are open.
+//! 3. Two neighbours plan their routes together whenever one of them has changed.
+//! 4. An idle robot looks after a task whose claim has lapsed, or helps another robot: it
+//!    takes the nearest task that it can finish earlier.
+//!
+//! ```text
+//!  A (the lower node)                                    B
+//!  plans both routes ── B's new route, A's next plan ──▶ accepts, if its plan is still the same
+//!  adopts that plan  ◀───────── both new plans ────────
+//! ```
+//!
+//! B publishes both plans in one bulletin, so nobody sees a task between two holders. If A has
+//! changed its plan meanwhile, a task can be claimed twice or not at all, which 1 and 2 repair.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use huddle_model::random::{Purpose, combine, draw, unit};
+use huddle_model::route::planner::Search;
+use huddle_model::route::{Robot, RouteObjective};
+use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, Host, RequestId, parameter};
+use huddle_problem::run::Run;
+use huddle_runtime::timing::long_round_trip;
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
+
+use super::board::{Board, Claim, Intent, Outset};
+use super::gossip::{Policy, Turn, repeats};
+use super::planning::{self, Party, next_visit};
+use crate::Onboard;
+use crate::leg::Leg;
+use crate::onboard::ID_BYTES;
+
+/// The default of the parameter `effort`, at which a plan has one step for each task.
+const EFFORT: u64 = 100;
+
+/// So many tasks are counted for the steps of a plan. Few still need some tries, and with many, each
+/// step takes long.
+const MIN_COUNTED_TASKS: usize = 30;
+const MAX_COUNTED_TASKS: usize = 100;
+
+/// Under `makespan`, two robots minimise this norm of their ends. The later end alone would not
+/// reward a shorter route for the other robot, which could then help a third one.
+const NORM: u8 = 3;
+
+/// With so few tasks left, no such help will be needed, and nearly only the later end counts.
+const FEW_TASKS: usize = 12;
+const NORM_OF_FEW: u8 = 12;
+
+pub struct Exchange {
+    seed: u64,
+    effort: u64,
+    /// How long a robot waits for an answer, and how often it then asks again.
+    timeout: Nanos,
+    repeats: u64,
+}
+
+/// A trade that one robot offers to a neighbour.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Proposal {
+    from: ContainerId,
+    /// The next plan of the proposer, if the trade is accepted.
+    intent: Arc<Intent>,
+    /// The stamp of the receiver's plan that it builds on, and the receiver's new route.
+    base: u64,
+    route: Vec<RequestId>,
+}
+
+impl Proposal {
+    pub fn bytes(&self) -> usize {
+        self.intent.bytes() + 8 + self.route.len() * ID_BYTES
+    }
+}
+
+#[derive(Clone, Default)]
+pub struct State {
+    /// For each partner, the revisions of both plans at which they had nothing to trade.
+    settled: BTreeMap<ContainerId, [u64; 2]>,
+    /// The free tasks that did not fit, and the stamp of its plan at that time.
+    unfit: (Vec<RequestId>, u64),
+    /// The tasks that it has taken on while idle. It takes none from its holder twice, since a trade may
+    /// have given it back.
+    errands: BTreeSet<RequestId>,
+    /// When it next plans with a partner.
+    trades_at: Option<Nanos>,
+    /// Its last proposal, for as long as that can be accepted.
+    pending: Option<Pending>,
+}
+
+#[derive(Clone)]
+struct Pending {
+    to: ContainerId,
+    proposal: Proposal,
+    /// When the answer is overdue.
+    until: Nanos,
+    repeats_left: u64,
+}
+
+impl Exchange {
+    pub fn new(run: &Run) -> Self {
+        let plan = &run.plan;
+        Self {
+            seed: run.seed,
+            effort: parameter::whole(&plan.bidding.parameters, "effort", EFFORT),
+            timeout: long_round_trip(plan),
+            repeats: repeats(run),
+        }
+    }
+
+    fn random(&self, robot: &Onboard) -> u64 {
+        draw(
+            self.seed,
+            Purpose::Solving,
+            robot.id().0.into(),
+            robot.now(),
+        )
+    }
+
+    fn improve(&self, robot: &Onboard, parties: &mut [Party], free: &[RequestId]) {
+        let tasks = free.len() + parties.iter().map(|party| party.route.len()).sum::<usize>();
+        let counted = tasks.clamp(MIN_COUNTED_TASKS, MAX_COUNTED_TASKS);
+        let steps = (self.effort * counted as u64).div_ceil(EFFORT);
+        let norm = if tasks <= FEW_TASKS {
+            NORM_OF_FEW
+        } else {
+            NORM
+        };
+        let search = Search {
+            norm: Some(norm),
+            ..Search::new(robot.objective(), steps, self.random(robot))
+        };
+        planning::improve(&robot.briefing, parties, free, robot.now(), search, || true);
+    }
+
+    /// Rules 1, 2 and 4.
+    fn revise_route(&self, state: &mut State, robot: &mut Onboard, board: &Board) {
+        let winners = board.winners(robot, Claim::precedence);
+        let own = board.own().into_iter().flat_map(|own| &own.claims);
+        let is_lost = |own: &&Claim| {
+            winners
+                .get(&own.task)
+                .is_some_and(|rival| rival.precedence() < own.precedence())
+        };
+        let lost: BTreeSet<RequestId> = own.filter(is_lost).map(|claim| claim.task).collect();
+        let kept = robot
+            .ahead()
+            .iter()
+            .copied()
+            .filter(|task| !lost.contains(task))
+            .collect_vec();
+        robot.set_ahead(&kept);
+
+        let mut is_claimed = vec![false; robot.briefing.tasks.len()];
+        for task in winners.keys().chain(robot.route()) {
+            is_claimed[task.index()] = true;
+        }
+        let lapsed: BTreeSet<RequestId> = board
+            .rival_claims(robot)
+            .map(|claim| claim.task)
+            .filter(|task| !is_claimed[task.index()])
+            .collect();
+        let unclaimed = robot
+            .open_tasks()
+            .filter(|task| !is_claimed[task.index()])
+            .collect_vec();
+        let is_free = |task: &RequestId| !lapsed.contains(task) || robot.sees(*task);
+        let free = unclaimed.iter().copied().filter(is_free).collect_vec();
+
+        let has_news = !free.is_empty()
+            && (board.is_outdated(robot)
+                || (&free, board.own_stamp()) != (&state.unfit.0, state.unfit.1));
+        let is_late = board
+            .own()
+            .and_then(|own| own.claims.first())
+            .is_some_and(|it| board.has_lapsed(it, robot.now()));
+        if (has_news || is_late || !lost.is_empty())
+            && let Some(party) = Party::of(robot)
+        {
+            let mut parties = [party];
+            self.improve(robot, &mut parties, &free);
+            let [Party { route, .. }] = parties;
+            robot.set_ahead(&route);
+            state.unfit = (free, board.own_stamp());
+        }
+
+        if robot.route().is_empty() {
+            let claims = winners
+                .values()
+                .filter(|claim| !state.errands.contains(&claim.task));
+            // The planner may just have dropped the last errand, which must not give way to a worse one.
+            let errand = errand(robot, &[unclaimed, kept].concat(), claims);
+            robot.set_ahead(errand.as_slice());
+            state.errands.extend(errand);
+        }
+    }
+
+    /// Rule 3: plans with one neighbour, if it is time for that.
+    fn trade(&self, state: &mut State, turn: &mut Turn) {
+        let robot = &*turn.robot;
+        let now = robot.now();
+        let unsettled = |other: &ContainerId| {
+            let revisions = revisions(turn.board, *other)?;
+            (*other > robot.id() && state.settled.get(other) != Some(&revisions))
+                .then_some((*other, revisions))
+        };
+        let partners = robot
+            .neighbours()
+            .iter()
+            .filter_map(unsettled)
+            .collect_vec();
+        if partners.is_empty() {
+            state.trades_at = None;
+            return;
+        }
+        // Random pauses keep most trades with the same robot apart.
+        let longest = self
+            .timeout
+            .saturating_mul(4 * robot.neighbours().len() as u64);
+        let after_pause =
+            now.saturating_add(1 + (unit(self.random(robot)) * longest as f64) as Nanos);
+        if *state.trades_at.get_or_insert(after_pause) <= now {
+            let (partner, revisions) =
+                partners[combine(self.random(robot), 1) as usize % partners.len()];
+            state.settled.insert(partner, revisions);
+            state.trades_at = Some(after_pause);
+            if let Some(proposal) = self.propose(robot, turn.board, partner) {
+                let until = now.saturating_add(self.timeout);
+                turn.proposal = Some((partner, proposal.clone()));
+                turn.wakes_at = Some(until);
+                state.pending = Some(Pending {
+                    to: partner,
+                    proposal,
+                    until,
+                    repeats_left: self.repeats,
+                });
+                return;
+            }
+        }
+        turn.wakes_at = state.trades_at;
+    }
+
+    fn propose(&self, robot: &Onboard, board: &Board, partner: ContainerId) -> Option<Proposal> {
+        let theirs = board.of(partner)?;
+        let mut parties = [Party::of(robot)?, reckon(robot, partner, theirs)?];
+        let before = parties.each_ref().map(|party| party.route.clone());
+        self.improve(robot, &mut parties, &[]);
+        let routes = parties.each_ref().map(|party| &party.route);
+        // The planner drops a task whose worth has decayed to nothing, and an idle robot would take it again.
+        let drops_task = before
+            .iter()
+            .flatten()
+            .any(|task| !routes.iter().any(|route| route.contains(task)));
+        if drops_task || routes == before.each_ref() {
+            return None;
+        }
+        let [own, other] = parties;
+        let intent = Intent {
+            outset: outset(robot),
+            ..Intent::new(robot, &own.route, board.own_stamp() + 1)
+        };
+        Some(Proposal {
+            from: robot.id(),
+            intent: Arc::new(intent),
+            base: theirs.stamp,
+            route: other.route,
+        })
+    }
+}
+
+impl Policy for Exchange {
+    type State = State;
+
+    fn decide(&self, state: &mut State, turn: &mut Turn) {
+        let now = turn.robot.now();
+        if let Some(pending) = &mut state.pending {
+            if now >= pending.until && pending.repeats_left > 0 {
+                pending.repeats_left -= 1;
+                pending.until = now.saturating_add(self.timeout);
+                turn.proposal = Some((pending.to, pending.proposal.clone()));
+            }
+            if now < pending.until {
+                // The robot drives on, but keeps its plan.
+                turn.wakes_at = Some(pending.until);
+                return;
+            }
+        }
+        self.revise_route(state, turn.robot, turn.board);
+        let robot = &*turn.robot;
+        let known = turn.board.own().and_then(|own| own.outset.as_ref());
+        let has_turned =
+            robot.route().is_empty() && known.is_some_and(|it| it.leg != robot.status.leg);
+        if has_turned || turn.board.is_outdated(robot) {
+            publish(robot, turn.board);
+            state.pending = None;
+        }
+        self.trade(state, turn);
+    }
+
+    fn hear(&self, state: &mut State, turn: &mut Turn, proposal: Option<&Proposal>) {
+        let Turn { robot, board, .. } = turn;
+        if let Some(Pending { to, proposal, .. }) = &state.pending {
+            if board.own_stamp() == proposal.intent.stamp {
+                robot.set_ahead(&proposal.intent.tasks().collect_vec());
+                state
+                    .settled
+                    .extend(revisions(board, *to).map(|it| (*to, it)));
+                state.pending = None;
+            } else if board
+                .of(*to)
+                .is_some_and(|theirs| theirs.stamp != proposal.base)
+            {
+                // It is declined, so the two must plan again.
+                state.settled.remove(to);
+                state.pending = None;
+            }
+        }
+        let Some(proposal) = proposal else {
+            return;
+        };
+        turn.answers = true;
+        if proposal.base != board.own_stamp() {
+            return;
+        }
+        if state
+            .pending
+            .as_ref()
+            .is_some_and(|pending| robot.now() < pending.until)
+        {
+            // Its own proposal comes first. The other robot plans again once that has changed something.
+            return;
+        }
+        robot.set_ahead(&proposal.route);
+        board.merge(&vec![(proposal.from, Arc::clone(&proposal.intent))]);
+        publish(robot, board);
+        state.pending = None;
+        turn.wakes_at = Some(robot.now());
+    }
+
+    fn meet(&self, state: &mut State, neighbour: ContainerId) {
+        state.settled.remove(&neighbour);
+    }
+}
+
+/// Rule 4: the task that an idle robot finishes first, of those that it can help with.
+fn errand<'a>(
+    robot: &Onboard,
+    unclaimed: &[RequestId],
+    claims: impl Iterator<Item = &'a Claim>,
+) -> Option<RequestId> {
+    let is_urgent = match robot.objective() {
+        RouteObjective::Makespan => true,
+        RouteObjective::Reward => robot.robot?.decay > 0.0,
+        RouteObjective::Distance => false,
+    };
+    let mut visits = unclaimed
+        .iter()
+        .filter_map(|task| next_visit(robot, *task))
+        .collect_vec();
+    if is_urgent {
+        let earlier =
+            |claim: &Claim| next_visit(robot, claim.task).filter(|visit| visit.ends() < claim.ends);
+        visits.extend(claims.filter_map(earlier));
+    }
+    let soonest = visits.iter().min_by_key(|visit| visit.ends())?;
+    Some(soonest.task.request)
+}
+
+fn publish(robot: &Onboard, board: &mut Board) {
+    board.publish(Intent {
+        outset: outset(robot),
+        ..board.draft(robot)
+    });
+}
+
+fn outset(robot: &Onboard) -> Option<Outset> {
+    Some(Outset {
+        robot: robot.when_free()?,
+        is_working: robot.working_on().is_some(),
+        leg: robot.status.leg,
+        attributes: robot.local().attributes.clone(),
+        incoming: robot.local().incoming,
+    })
+}
+
+/// The revisions of the robot's own plan and of another one's, if both are known.
+fn revisions(board: &Board, other: ContainerId) -> Option<[u64; 2]> {
+    Some([board.own()?.revision, board.of(other)?.revision])
+}
+
+/// Another robot as it must be by now, if it has followed its plan (dead reckoning).
+fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option<Party<'a>> {
+    let outset = intent.outset.as_ref()?;
+    let now = robot.now();
+    let ahead = intent.tasks().skip(outset.is_working.into());
+    let mut ahead = ahead.filter_map(|task| robot.details(task)).peekable();
+    let mut state = outset.robot;
+    let mut leg = Leg::standing(state.place);
+    if intent.claims.is_empty() {
+        let before = outset.leg.stopped(state.earliest).driven;
+        leg = Leg {
+            driven: outset.leg.driven - before,
+            ..outset.leg
+        };
+    }
+    while let Some(task) = ahead.peek() {
+        let visit = state.visit(None, *task);
+        leg = Leg {
+            from: state.place,
+            to: task.place,
+            departs: state.earliest,
+            arrives: visit.arrives,
+            driven: 0.0,
+        };
+        if visit.starts > now {
+            break;
+        }
+        state = Robot {
+            earliest: visit.ends(),
+            ..leg.robot_at(state, visit.arrives)
+        };
+        leg = Leg::standing(state.place);
+        ahead.next();
+    }
+    Some(Party {
+        host: Host {
+            id: other,
+            attributes: outset.attributes.as_ref(),
+            incoming: outset.incoming,
+        },
+        robot: leg.robot_at(state, now),
+        route: ahead
+            .map(|task| task.request)
+            .filter(|task| robot.is_open(*task) && robot.working_on() != Some(*task))
+            .collect(),
+    })
+}

@@ -1,0 +1,41 @@
+//! `nearest`: a robot takes the nearest task that no neighbour is known to want, and keeps it until
+//! it is done. If two neighbours want the same one, it goes to the robot that would be done first.
+
+use super::board::Claim;
+use super::gossip::{Policy, Turn};
+use super::planning::next_visit;
+
+pub struct Nearest;
+
+impl Policy for Nearest {
+    type State = ();
+
+    const RELAYS_PLANS: bool = false;
+
+    fn decide(&self, (): &mut (), turn: &mut Turn) {
+        let Turn { robot, board, .. } = turn;
+        // A wish still counts when its robot has left the range. Otherwise, the loser would turn back
+        // as soon as it has turned away.
+        let is_heeded = |claim: &&Claim| !board.has_lapsed(claim, robot.now());
+        let wanted: Vec<&Claim> = board.rival_claims(robot).filter(is_heeded).collect();
+        let is_kept = |own: &Claim| {
+            robot.route() == [own.task]
+                && next_visit(robot, own.task).is_some()
+                && wanted
+                    .iter()
+                    .all(|rival| rival.task != own.task || own.precedence() < rival.precedence())
+        };
+        let own = board.own().and_then(|own| own.claims.first());
+        if robot.working_on().is_none() && !own.is_some_and(is_kept) {
+            let free = robot
+                .open_tasks()
+                .filter(|task| wanted.iter().all(|it| it.task != *task));
+            let visits = free.filter_map(|task| next_visit(robot, task));
+            let nearest = visits.min_by(|one, other| one.travelled.total_cmp(&other.travelled));
+            robot.set_ahead(nearest.map(|visit| visit.task.request).as_slice());
+        }
+        if board.is_outdated(robot) {
+            board.publish(board.draft(robot));
+        }
+    }
+}

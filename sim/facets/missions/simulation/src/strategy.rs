@@ -1,0 +1,89 @@
+//! What a strategy for missions implements.
+
+use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, RequestId};
+use huddle_protocol::Serializable;
+
+use crate::Onboard;
+
+/// How the robots of a mission share their tasks. [`register`](crate::register) gives it a name.
+///
+/// `sim/examples/own_mission_strategy.rs` is a complete one.
+pub trait MissionStrategy: Send + Sync + 'static {
+    /// What a robot remembers, besides what is [`Onboard`]. A crash erases both.
+    type Memory: Clone + Send + 'static;
+    /// What robots send each other.
+    type Message: Serializable;
+
+    /// The memory of a robot that is switched on.
+    fn memory(&self, robot: &Onboard) -> Self::Memory;
+
+    /// One step. The robot drives the route that it has afterwards.
+    fn step(
+        &self,
+        memory: &mut Self::Memory,
+        robot: &mut Onboard,
+        event: MissionEvent<Self::Message>,
+        radio: &mut Radio<Self::Message>,
+    );
+
+    /// The size of a message in bytes.
+    fn wire_bytes(&self, message: &Self::Message) -> u32;
+
+    /// Why a robot cannot go on. This ends the run with an error.
+    fn failure(&self, memory: &Self::Memory) -> Option<String> {
+        let _ = memory;
+        None
+    }
+}
+
+/// Something that happens to a robot. [`Onboard`] already knows all that happens at that moment.
+#[derive(Clone, Debug)]
+pub enum MissionEvent<M> {
+    /// The robot is switched on: at first, and after a crash or a pause.
+    Start,
+    /// A message arrives.
+    Message {
+        /// The sender.
+        from: ContainerId,
+        /// What it sent.
+        message: M,
+    },
+    /// A [timer](Radio::wake_after) expires.
+    Timer(u32),
+    /// A task is announced or comes into view. One that another robot was working on is open again
+    /// if that robot is seen to fail, or is not known to have finished in time.
+    TaskSeen(RequestId),
+    /// The robot has done a task, or sees that it is done, expired, or taken by another robot. It
+    /// is no longer on the route.
+    TaskDone(RequestId),
+    /// Another node comes into range, or starts there.
+    NeighbourUp(ContainerId),
+    /// A neighbour leaves the range, or stops.
+    NeighbourDown(ContainerId),
+}
+
+/// The messages and timers of one step.
+#[derive(Debug)]
+pub struct Radio<M> {
+    /// Each message with its receiver; `None` stands for all neighbours.
+    pub(crate) sent: Vec<(Option<ContainerId>, M)>,
+    pub(crate) timers: Vec<(Nanos, u32)>,
+}
+
+impl<M> Radio<M> {
+    /// Sends a message to a neighbour. To any other node, nothing is sent.
+    pub fn send(&mut self, to: ContainerId, message: M) {
+        self.sent.push((Some(to), message));
+    }
+
+    /// Sends a message to all neighbours, in one transmission.
+    pub fn broadcast(&mut self, message: M) {
+        self.sent.push((None, message));
+    }
+
+    /// Sets a timer with a number below 2³¹. Timers cannot be cancelled.
+    pub fn wake_after(&mut self, delay: Nanos, timer: u32) {
+        self.timers.push((delay, timer));
+    }
+}

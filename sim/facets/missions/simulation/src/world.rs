@@ -1,0 +1,416 @@
+//! The world of a mission: where the robots are, and what becomes of the tasks.
+//!
+//! There are no time steps. Whenever a robot changes its course, the world solves for what follows
+//! from that, and puts it on an agenda. An entry is void once a robot that it concerns has changed
+//! its course again.
+//!
+//! - `driving`: routes, visits, and what idle robots do.
+//! - `sensing`: which tasks a robot sees, and which robots it hears.
+//! - `oracle`: the strategy `central`.
+
+mod driving;
+mod oracle;
+mod sensing;
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use std::sync::Arc;
+
+use fixedbitset::FixedBitSet;
+use huddle_model::route::{Place, Robot};
+use huddle_model::time::{Nanos, SECOND};
+use huddle_model::{ContainerId, RequestId};
+use huddle_problem::faults::Step;
+use huddle_problem::model::LinkId;
+use huddle_problem::run::Run;
+use huddle_protocol::Signal;
+use huddle_runtime::Control;
+use huddle_runtime::world::World;
+use itertools::{Itertools, chain};
+
+use self::driving::Goal;
+use self::oracle::Oracle;
+use crate::leg::Leg;
+use crate::log::{MissionLog, Waypoint};
+use crate::percept::{Action, Observation, Percept, Status, TaskState};
+use crate::{Briefing, Discovery};
+
+/// A mission stalls after the time in which the slowest robot crosses the area so often.
+const CROSSINGS: f64 = 100.0;
+
+pub struct MissionWorld {
+    briefing: Arc<Briefing>,
+    seed: u64,
+    now: Nanos,
+    agenda: BinaryHeap<Reverse<(Nanos, Change)>>,
+    bodies: Vec<Body>,
+    tasks: Vec<TaskState>,
+    /// How many tasks are neither done nor expired.
+    unfinished: usize,
+    /// The directed links that exist everywhere, and those that exist at present.
+    fixed: FixedBitSet,
+    linked: FixedBitSet,
+    notified: Vec<ContainerId>,
+    oracle: Option<Oracle>,
+    /// For how long no task may be done, and from when that counts.
+    patience: Nanos,
+    progressed_at: Nanos,
+    /// When something last happened, and when the mission ended.
+    changed_at: Nanos,
+    ended_at: Option<Nanos>,
+    log: MissionLog,
+}
+
+/// A node in the world.
+struct Body {
+    /// `None` if it only relays messages.
+    robot: Option<Robot>,
+    is_up: bool,
+    status: Status,
+    /// Counts its changes of course.
+    course: u64,
+    /// What it drives to, or stays at.
+    goal: Option<Goal>,
+    route: Vec<RequestId>,
+    /// The position in the log of the visit at which it stays.
+    visit: usize,
+    /// How many random waypoints it has reached.
+    waypoints: u64,
+    /// Each task as it last saw it.
+    seen: Vec<TaskState>,
+    /// What it has not been told yet; `None` if not even its status has changed.
+    untold: Option<Vec<Observation>>,
+}
+
+/// An entry of the agenda. Those of one moment happen in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Change {
+    Appearance(RequestId),
+    Expiry(RequestId),
+    /// A robot's leg or stay is over, or its shift begins.
+    Due {
+        robot: ContainerId,
+        course: u64,
+    },
+    /// A task comes into view.
+    Sight {
+        robot: ContainerId,
+        course: u64,
+        task: RequestId,
+    },
+    /// The ends of a link come into range, or leave it. `courses` is the sum of theirs.
+    Range {
+        link: LinkId,
+        courses: u64,
+    },
+}
+
+impl MissionWorld {
+    pub fn new(run: &Run, control: &Control) -> Self {
+        let briefing = Briefing::new(&run.plan);
+        let container = &run.plan.instance.container;
+        let tasks = vec![TaskState::Hidden; briefing.tasks.len()];
+        let body = |node| Body {
+            robot: briefing.robot(node),
+            is_up: false,
+            status: Status {
+                leg: Leg::standing(briefing.start(node)),
+                stay: None,
+            },
+            course: 0,
+            goal: None,
+            route: Vec::new(),
+            visit: 0,
+            waypoints: 0,
+            seen: tasks.clone(),
+            untold: None,
+        };
+        let start = |node| {
+            vec![Waypoint {
+                at: 0,
+                place: briefing.start(node),
+            }]
+        };
+        let appearances = briefing.tasks.iter().zip(&briefing.appearances);
+        let agenda = appearances.map(|(task, at)| Reverse((*at, Change::Appearance(task.request))));
+        let mut world = Self {
+            seed: run.seed,
+            now: 0,
+            agenda: agenda.collect(),
+            bodies: container.nodes().map(body).collect(),
+            unfinished: tasks.len(),
+            tasks,
+            fixed: briefing.fixed_links(),
+            linked: briefing.fixed_links(),
+            notified: Vec::new(),
+            oracle: Oracle::of(run, control),
+            patience: patience(&briefing),
+            progressed_at: last_opportunity(run, &briefing),
+            changed_at: 0,
+            ended_at: None,
+            log: MissionLog {
+                trajectories: container.nodes().map(start).collect(),
+                ..MissionLog::default()
+            },
+            briefing: Arc::clone(&briefing),
+        };
+        for node in container.nodes() {
+            world.watch_links(node);
+        }
+        for node in container.nodes() {
+            if run
+                .events()
+                .is_none_or(|events| events.is_present_at_start(node))
+            {
+                world.switch_on(node, false);
+            }
+        }
+        world
+    }
+
+    /// The log of a run whose last event was at this time, unless the world has ended it.
+    pub fn finish(&mut self, last_event: Nanos) -> MissionLog {
+        self.advance(last_event);
+        self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
+        for node in self.briefing.instance.container.nodes() {
+            self.interrupt(node);
+            self.add_waypoint(node);
+        }
+        self.log.ended_at = self.now;
+        std::mem::take(&mut self.log)
+    }
+
+    fn body(&mut self, node: ContainerId) -> &mut Body {
+        &mut self.bodies[node.index()]
+    }
+
+    fn schedule(&mut self, at: Nanos, change: Change) {
+        self.agenda.push(Reverse((at, change)));
+    }
+
+    /// Gives a node a percept with its status, to which observations can be added.
+    fn notify(&mut self, node: ContainerId) -> &mut Vec<Observation> {
+        self.bodies[node.index()].untold.get_or_insert_with(|| {
+            self.notified.push(node);
+            Vec::new()
+        })
+    }
+
+    fn is_void(&self, change: Change) -> bool {
+        match change {
+            Change::Appearance(_) => false,
+            Change::Expiry(task) => self.tasks[task.index()].is_closed(),
+            Change::Due { robot, course } | Change::Sight { robot, course, .. } => {
+                self.bodies[robot.index()].course != course
+            }
+            Change::Range { link, courses } => self.courses_at(link) != courses,
+        }
+    }
+
+    fn apply(&mut self, change: Change) {
+        match change {
+            Change::Appearance(task) => self.appear(task),
+            Change::Expiry(task) => {
+                if self.tasks[task.index()] == TaskState::Open {
+                    self.set_state(task, TaskState::Expired);
+                }
+            }
+            Change::Due { robot, .. } => self.go_on(robot),
+            Change::Sight { robot, task, .. } => self.watch_task(robot, task),
+            Change::Range { link, .. } => self.watch_link(link),
+        }
+    }
+
+    fn appear(&mut self, task: RequestId) {
+        if self.briefing.mission.tasks == Discovery::Announced {
+            for node in self.briefing.instance.container.nodes() {
+                self.show(node, task, TaskState::Open);
+            }
+        }
+        self.set_state(task, TaskState::Open);
+        if let Some(latest) = self.briefing.tasks[task.index()].latest {
+            self.schedule((latest + 1).max(self.now), Change::Expiry(task));
+        }
+    }
+
+    fn set_state(&mut self, task: RequestId, state: TaskState) {
+        self.tasks[task.index()] = state;
+        if state.is_closed() {
+            self.unfinished -= 1;
+        }
+        if let Some(oracle) = &mut self.oracle {
+            oracle.note_task(state);
+        }
+        for node in self.briefing.instance.container.nodes() {
+            self.watch_task(node, task);
+        }
+    }
+
+    fn switch_on(&mut self, node: ContainerId, has_memory: bool) {
+        let body = self.body(node);
+        body.is_up = true;
+        if !has_memory {
+            body.seen.fill(TaskState::Hidden);
+        }
+        body.untold = None;
+        self.notify(node).push(Observation::Started);
+        for task in self.briefing.instance.request.ids() {
+            let is_announced = self.briefing.mission.tasks == Discovery::Announced
+                && self.tasks[task.index()] != TaskState::Hidden;
+            if is_announced && self.body(node).seen[task.index()] == TaskState::Hidden {
+                self.show(node, task, TaskState::Open);
+            }
+        }
+        self.tell_neighbours(node, Observation::NeighbourUp);
+        self.halt(node);
+        self.steer(node);
+    }
+
+    fn switch_off(&mut self, node: ContainerId) {
+        self.tell_neighbours(node, Observation::NeighbourDown);
+        self.body(node).is_up = false;
+        self.set_route(node, Vec::new());
+    }
+}
+
+impl World for MissionWorld {
+    fn advance(&mut self, now: Nanos) {
+        while self.ended_at.is_none() {
+            // The oracle plans once all changes of a moment have happened.
+            if self.next_change() != Some(self.now) {
+                if self.unfinished == 0 {
+                    self.ended_at = Some(self.now);
+                    return;
+                }
+                self.consult_oracle();
+            }
+            let due = self.next_change().filter(|at| *at <= now);
+            let stalls_at = self.progressed_at.saturating_add(self.patience);
+            if due.unwrap_or(now) > stalls_at {
+                self.log.has_stalled = true;
+                self.ended_at = Some(stalls_at);
+                return;
+            }
+            if due.is_none() {
+                self.now = self.now.max(now);
+                return;
+            }
+            if let Some(Reverse((at, change))) = self.agenda.pop() {
+                self.now = at;
+                self.changed_at = at;
+                self.apply(change);
+            }
+        }
+    }
+
+    fn next_change(&mut self) -> Option<Nanos> {
+        while let Some(&Reverse((at, change))) = self.agenda.peek() {
+            if !self.is_void(change) {
+                return Some(at);
+            }
+            self.agenda.pop();
+        }
+        None
+    }
+
+    fn act(&mut self, node: ContainerId, action: &Signal) {
+        let action: &Action = action.get().expect("only pilots act in a mission");
+        self.log.transmissions += action.transmissions;
+        if let Some(route) = &action.route
+            && !self.is_over()
+        {
+            // On live actors, a robot can have done a task since its last percept.
+            let seen = &self.bodies[node.index()].seen;
+            let open = route.iter().filter(|task| !seen[task.index()].is_closed());
+            self.set_route(node, open.copied().collect());
+        }
+    }
+
+    fn suffer(&mut self, node: ContainerId, fault: Step) {
+        match fault {
+            Step::Down { .. } => self.switch_off(node),
+            Step::Up { memory } => self.switch_on(node, memory),
+            Step::ProblemChanged(_) => return,
+        }
+        self.changed_at = self.now;
+        if let Some(oracle) = &mut self.oracle {
+            oracle.note_fault();
+        }
+        self.consult_oracle();
+    }
+
+    fn take_notified(&mut self) -> Vec<ContainerId> {
+        std::mem::take(&mut self.notified)
+    }
+
+    fn take_percept(&mut self, node: ContainerId) -> Option<Signal> {
+        let body = self.body(node);
+        let observations = body.untold.take()?;
+        Some(Signal::new(Percept {
+            status: body.status,
+            observations,
+        }))
+    }
+
+    fn link_length(&self, from: ContainerId, to: ContainerId) -> Option<f64> {
+        let link = self.briefing.instance.container.link(from, to)?;
+        let place = |node: ContainerId| self.bodies[node.index()].status.leg.place(self.now);
+        self.linked
+            .contains(link as usize)
+            .then(|| place(from).distance(place(to)))
+    }
+
+    fn is_over(&self) -> bool {
+        self.ended_at.is_some()
+    }
+}
+
+/// For how long no task may be done before the mission is given up.
+fn patience(briefing: &Briefing) -> Nanos {
+    let mission = &briefing.mission;
+    if !mission.can_stall {
+        return Nanos::MAX;
+    }
+    let nodes = briefing.instance.container.nodes();
+    let robots = nodes.filter_map(|node| briefing.robot(node)).collect_vec();
+    let corners = mission
+        .area
+        .map(|(x, y)| [Place::flat(0.0, 0.0), Place::flat(x, y)]);
+    let places = chain!(
+        robots.iter().map(|robot| robot.place),
+        briefing.tasks.iter().map(|task| task.place),
+        corners.into_iter().flatten()
+    );
+    let extent = |axis: fn(Place) -> f64| {
+        let ends = places.clone().map(axis).minmax().into_option();
+        ends.map_or(0.0, |(min, max)| max - min)
+    };
+    let size = Place {
+        x: extent(|it| it.x),
+        y: extent(|it| it.y),
+        z: extent(|it| it.z),
+    };
+    let slowest = robots
+        .iter()
+        .map(|robot| robot.speed)
+        .fold(f64::INFINITY, f64::min);
+    let crossing = size.distance(Place::flat(0.0, 0.0)) / slowest * SECOND as f64;
+    // In a tiny area, claims still need their time to lapse.
+    (CROSSINGS * crossing.max(mission.beacon as f64)) as Nanos
+}
+
+/// The last moment at which a window opens, a shift begins or a fault happens. Until then, robots
+/// may have good reasons to do nothing.
+fn last_opportunity(run: &Run, briefing: &Briefing) -> Nanos {
+    let robots = briefing
+        .instance
+        .container
+        .nodes()
+        .filter_map(|node| briefing.robot(node));
+    let moments = chain!(
+        briefing.tasks.iter().map(|task| task.earliest),
+        robots.map(|robot| robot.earliest),
+        run.events().map(|events| events.last())
+    );
+    moments.max().unwrap_or(0)
+}

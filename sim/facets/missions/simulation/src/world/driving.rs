@@ -1,0 +1,287 @@
+//! How robots follow their routes, and what they do without one.
+
+use huddle_model::random::{Purpose, draw, unit};
+use huddle_model::route::{Place, Robot};
+use huddle_model::time::SECOND;
+use huddle_model::{ContainerId, RequestId};
+
+use super::{Change, MissionWorld};
+use crate::Idle;
+use crate::leg::Leg;
+use crate::log::{RouteChange, Visit, VisitOutcome, Waypoint};
+use crate::percept::{Stay, TaskState};
+
+/// A journey may exceed what a robot has left by this share of its whole range, which comes from
+/// rounding.
+const ROUNDING: f64 = 1e-11;
+
+/// What a robot is after.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Goal {
+    Task(RequestId),
+    Waypoint(Place),
+    Home(Place),
+    /// The beginning of its shift.
+    Shift,
+}
+
+impl MissionWorld {
+    pub(super) fn set_route(&mut self, node: ContainerId, route: Vec<RequestId>) {
+        if self.body(node).route != route {
+            self.log.routes.push(RouteChange {
+                at: self.now,
+                robot: node,
+                tasks: route.clone(),
+            });
+            self.body(node).route = route;
+        }
+        self.steer(node);
+    }
+
+    /// Changes the course of a robot, unless it is already after the right thing.
+    pub(super) fn steer(&mut self, node: ContainerId) {
+        let Some(robot) = self.body(node).robot else {
+            return;
+        };
+        let goal = self.next_goal(node, robot);
+        if goal == self.body(node).goal {
+            return;
+        }
+        self.interrupt(node);
+        self.body(node).goal = goal;
+        match goal {
+            Some(Goal::Task(task)) => {
+                self.drive(node, robot, self.briefing.tasks[task.index()].place)
+            }
+            Some(Goal::Waypoint(place) | Goal::Home(place)) => self.drive(node, robot, place),
+            Some(Goal::Shift) => {
+                let course = self.halt(node);
+                self.schedule(
+                    robot.earliest,
+                    Change::Due {
+                        robot: node,
+                        course,
+                    },
+                );
+            }
+            None => _ = self.halt(node),
+        }
+    }
+
+    fn next_goal(&self, node: ContainerId, robot: Robot) -> Option<Goal> {
+        let body = &self.bodies[node.index()];
+        if !body.is_up || robot.is_off_duty(self.now) {
+            return None;
+        }
+        if self.now < robot.earliest {
+            return Some(Goal::Shift);
+        }
+        if let Some(task) = body.route.first() {
+            return Some(Goal::Task(*task));
+        }
+        let mission = &self.briefing.mission;
+        if let (Idle::Explore, Some((width, height))) = (mission.idle, mission.area) {
+            let share = |axis| {
+                unit(draw(
+                    self.seed,
+                    Purpose::Waypoints,
+                    node.0.into(),
+                    2 * body.waypoints + axis,
+                ))
+            };
+            let waypoint = Place {
+                x: share(0) * width,
+                y: share(1) * height,
+                z: robot.place.z,
+            };
+            // A robot with an end point must still get there.
+            let rest = body.status.leg.robot_at(robot, self.now);
+            if robot.end.is_none() || can_pass(rest, waypoint) {
+                return Some(Goal::Waypoint(waypoint));
+            }
+        }
+        let has_set_off = body.status.leg.stopped(self.now).driven > 0.0;
+        match mission.idle {
+            Idle::Return => Some(Goal::Home(robot.end.unwrap_or(robot.place))),
+            Idle::Wait | Idle::Explore if has_set_off => robot.end.map(Goal::Home),
+            Idle::Wait | Idle::Explore => None,
+        }
+    }
+
+    /// Sets off for a place, and gets as far as the robot's range and shift allow.
+    fn drive(&mut self, node: ContainerId, robot: Robot, target: Place) {
+        let mut leg = self.bodies[node.index()].status.leg.stopped(self.now);
+        let distance = leg.from.distance(target);
+        let mut length = distance;
+        if let Some(max) = robot.max_length
+            && leg.driven + distance > max * (1.0 + ROUNDING)
+        {
+            length = (max - leg.driven).max(0.0);
+        }
+        leg.arrives = self.now.saturating_add(robot.travel_time(length));
+        if let Some(latest) = robot.latest
+            && leg.arrives > latest
+        {
+            leg.arrives = latest;
+            length = robot.speed * (latest - self.now) as f64 / SECOND as f64;
+        }
+        leg.to = if length < distance {
+            leg.from.towards(target, length / distance)
+        } else {
+            target
+        };
+        let course = self.set_leg(node, leg);
+        self.schedule(
+            leg.arrives,
+            Change::Due {
+                robot: node,
+                course,
+            },
+        );
+    }
+
+    /// Stops a robot where it is. Returns the number of its new course.
+    pub(super) fn halt(&mut self, node: ContainerId) -> u64 {
+        let leg = self.bodies[node.index()].status.leg.stopped(self.now);
+        self.set_leg(node, leg)
+    }
+
+    fn set_leg(&mut self, node: ContainerId, leg: Leg) -> u64 {
+        if leg.is_moving() || self.body(node).status.leg.is_moving() {
+            self.add_waypoint(node);
+        }
+        let body = self.body(node);
+        body.status.leg = leg;
+        body.course += 1;
+        self.notify(node);
+        self.watch_links(node);
+        for task in self.briefing.instance.request.ids() {
+            self.watch_task(node, task);
+        }
+        self.body(node).course
+    }
+
+    pub(super) fn add_waypoint(&mut self, node: ContainerId) {
+        let place = self.bodies[node.index()].status.leg.place(self.now);
+        let trajectory = &mut self.log.trajectories[node.index()];
+        if trajectory.last().is_none_or(|last| last.at < self.now) {
+            trajectory.push(Waypoint {
+                at: self.now,
+                place,
+            });
+        }
+    }
+
+    /// The leg, the stay or the wait of a robot is over.
+    pub(super) fn go_on(&mut self, node: ContainerId) {
+        if let Some(stay) = self.body(node).status.stay {
+            return self.end_stay(node, stay);
+        }
+        self.halt(node);
+        let place = self.body(node).status.leg.to;
+        match self.bodies[node.index()].goal {
+            Some(Goal::Task(task)) if self.briefing.tasks[task.index()].place == place => {
+                self.arrive(node, task);
+            }
+            Some(Goal::Waypoint(waypoint)) if waypoint == place => {
+                self.body(node).waypoints += 1;
+                self.steer(node);
+            }
+            Some(Goal::Shift) => self.steer(node),
+            // It is at home, or stranded.
+            _ => {}
+        }
+    }
+
+    fn arrive(&mut self, node: ContainerId, id: RequestId) {
+        let task = self.briefing.tasks[id.index()];
+        let state = self.tasks[id.index()];
+        self.body(node).visit = self.log.visits.len();
+        self.log.visits.push(Visit {
+            task: id,
+            robot: node,
+            arrived: self.now,
+            started: None,
+            ended: self.now,
+            outcome: match state {
+                TaskState::Expired => VisitOutcome::Late,
+                _ => VisitOutcome::Duplicate,
+            },
+        });
+        if state != TaskState::Open {
+            self.show(node, id, state);
+            return self.pass(node);
+        }
+        let starts = self.now.max(task.earliest);
+        let ends = starts.saturating_add(task.duration);
+        self.progressed_at = self.progressed_at.max(ends);
+        let body = self.body(node);
+        body.status.stay = Some(Stay {
+            task: id,
+            starts,
+            ends,
+        });
+        let leaves = body
+            .robot
+            .and_then(|robot| robot.latest)
+            .map_or(ends, |latest| latest.min(ends));
+        let course = body.course;
+        self.schedule(
+            leaves,
+            Change::Due {
+                robot: node,
+                course,
+            },
+        );
+        self.set_state(id, TaskState::InWork(ends));
+    }
+
+    fn end_stay(&mut self, node: ContainerId, stay: Stay) {
+        if self.now < stay.ends {
+            // Its shift is over.
+            return self.interrupt(node);
+        }
+        self.leave(node, VisitOutcome::Done);
+        self.set_state(stay.task, TaskState::Done);
+        self.pass(node);
+    }
+
+    /// Goes on to the next task of the route.
+    fn pass(&mut self, node: ContainerId) {
+        let rest = self.body(node).route[1..].to_vec();
+        self.set_route(node, rest);
+    }
+
+    /// Ends the stay of a robot at a task, if it has one. Its work is lost.
+    pub(super) fn interrupt(&mut self, node: ContainerId) {
+        if let Some(task) = self.leave(node, VisitOutcome::Interrupted) {
+            let latest = self.briefing.tasks[task.index()].latest;
+            let is_late = latest.is_some_and(|latest| self.now > latest);
+            self.set_state(
+                task,
+                if is_late {
+                    TaskState::Expired
+                } else {
+                    TaskState::Open
+                },
+            );
+        }
+    }
+
+    fn leave(&mut self, node: ContainerId, outcome: VisitOutcome) -> Option<RequestId> {
+        let body = &mut self.bodies[node.index()];
+        let stay = body.status.stay.take()?;
+        let visit = &mut self.log.visits[body.visit];
+        visit.started = (stay.starts <= self.now).then_some(stay.starts);
+        visit.ended = self.now;
+        visit.outcome = outcome;
+        Some(stay.task)
+    }
+}
+
+/// Whether a robot can go to a place, and from there to its end point.
+fn can_pass(robot: Robot, place: Place) -> bool {
+    let length = robot.place.distance(place) + robot.end.map_or(0.0, |end| place.distance(end));
+    robot.reaches(length)
+        && !robot.is_off_duty(robot.earliest.saturating_add(robot.travel_time(length)))
+}

@@ -1,0 +1,133 @@
+//! Runs in a world that reacts to what the nodes do.
+//!
+//! ```text
+//!            percepts, and which links carry messages
+//!  World ───────────────────────────────────────────▶ nodes
+//!        ◀───────────────────────────────────────────
+//!                       actions, faults
+//! ```
+//!
+//! A world is passive. Before a node handles anything, the world advances to that moment, and the
+//! node gets its percept. Afterwards, the driver wakes the nodes that have a new one, and sets an
+//! alarm for the world's next change. So both drivers need only one more kind of event.
+//!
+//! The container has every link that may ever exist. Agents keep their memory, whatever they
+//! perceive, and no transport lies between them and the network.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use huddle_problem::event::Observer;
+use huddle_problem::faults::Step;
+use huddle_problem::model::ContainerId;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::plan::{Nanos, RuntimeKind, Start};
+use huddle_problem::run::Run;
+use huddle_protocol::{AnyJobProtocol, Signal};
+use parking_lot::Mutex;
+
+use crate::environment::Environment;
+use crate::nodes::Driven;
+use crate::observers::Observers;
+use crate::{Control, RuntimeError, Unsupported, live, virtual_time};
+
+/// What surrounds the nodes. All methods refer to the moment to which it has advanced.
+pub trait World: Send {
+    /// Lets everything happen that is due by this time. In a live run, it may already be later.
+    fn advance(&mut self, now: Nanos);
+
+    /// When it next changes by itself, if ever.
+    fn next_change(&mut self) -> Option<Nanos>;
+
+    /// Carries out what a node [does](huddle_protocol::Effects::act).
+    fn act(&mut self, node: ContainerId, action: &Signal);
+
+    /// A node goes down, or comes up.
+    fn suffer(&mut self, node: ContainerId, fault: Step);
+
+    /// The nodes that have got a percept since the last call.
+    fn take_notified(&mut self) -> Vec<ContainerId>;
+
+    /// All that a node has perceived since its last percept, if anything.
+    fn take_percept(&mut self, node: ContainerId) -> Option<Signal>;
+
+    /// The length of the link between two nodes; `None` while it carries no messages.
+    fn link_length(&self, from: ContainerId, to: ContainerId) -> Option<f64>;
+
+    /// Whether the run must end.
+    fn is_over(&self) -> bool;
+}
+
+/// A world, as all nodes of a run share it.
+pub(crate) struct SharedWorld {
+    pub world: Arc<Mutex<dyn World>>,
+    /// The moments for which an alarm is set.
+    alarms: Mutex<BTreeSet<Nanos>>,
+}
+
+impl SharedWorld {
+    /// The moment for which an alarm must be set, unless one rings by the world's next change.
+    pub fn missing_alarm(&self, now: Nanos) -> Option<Nanos> {
+        let mut alarms = self.alarms.lock();
+        while alarms.first().is_some_and(|alarm| *alarm <= now) {
+            alarms.pop_first();
+        }
+        let next = self.world.lock().next_change()?.max(now);
+        if alarms.first().is_some_and(|alarm| *alarm <= next) {
+            return None;
+        }
+        alarms.insert(next);
+        Some(next)
+    }
+}
+
+/// Runs a protocol until its world is over, or until nothing can happen any more. The verdict is
+/// then `completed`. The caller keeps the world, and reads from it what came out.
+///
+/// The protocol is erased like one for jobs, since its nodes hold no views either. A type of its
+/// own would compile both drivers once more.
+///
+/// # Errors
+/// If an agent or the observer fails, or several processes should simulate the run.
+pub fn run(
+    protocol: AnyJobProtocol,
+    world: Arc<Mutex<dyn World>>,
+    run: &Arc<Run>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+) -> Result<Outcome, RuntimeError> {
+    if control.peers().is_some() {
+        return Err(Unsupported::WorldInSeveralProcesses.into());
+    }
+    let mut environment = Environment::new(run);
+    // Any node can perceive something, so none waits to be woken by a message.
+    environment.plan.bidding.start = Start::default();
+    environment.world = Some(SharedWorld {
+        world,
+        alarms: Mutex::default(),
+    });
+    let observers = Observers::default();
+    let (outcome, _) = match run.plan.run.runtime {
+        RuntimeKind::Virtual => {
+            let driven = Driven::without_views(&protocol);
+            virtual_time::drive(
+                driven,
+                environment,
+                observers,
+                Vec::new(),
+                observer,
+                control,
+            )?
+        }
+        RuntimeKind::Live => live::drive(
+            protocol,
+            |protocol| Driven::without_views(protocol),
+            environment,
+            observers,
+            Vec::new(),
+            observer,
+            control,
+        )?,
+    };
+    Ok(outcome)
+}

@@ -1,0 +1,178 @@
+//! Random missions, as plain numbers and as scenarios.
+
+use huddle_sim::random::{combine, unit};
+use serde_json::{Map, Value, json};
+
+#[derive(Clone, Copy)]
+pub struct Robot {
+    pub x: f64,
+    pub y: f64,
+    pub speed: f64,
+    pub shift: Option<(f64, f64)>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Task {
+    pub x: f64,
+    pub y: f64,
+    pub appears: f64,
+    pub duration: f64,
+    pub window: Option<(f64, f64)>,
+}
+
+#[derive(Clone)]
+pub struct Case {
+    seed: u64,
+    pub strategy: &'static str,
+    pub robots: Vec<Robot>,
+    pub tasks: Vec<Task>,
+    pub range: f64,
+    pub is_discovered: bool,
+    pub max_length: Option<f64>,
+    /// The keys that the judge does not read.
+    rest: Value,
+}
+
+/// Random numbers.
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, bound: usize) -> f64 {
+        self.0 = combine(self.0, 1);
+        (unit(self.0) * bound as f64).floor()
+    }
+
+    fn choose<T: Clone>(&mut self, values: &[T]) -> T {
+        values[self.below(values.len()) as usize].clone()
+    }
+}
+
+impl Case {
+    /// A mission without windows and limits. In some, places lie on a coarse grid, so that robots and
+    /// tasks coincide, and distances equal the range.
+    pub fn random(seed: u64, strategy: &'static str) -> Self {
+        let mut dice = Dice(seed);
+        let grid = dice.choose(&[1, 1, 50]);
+        let place = |dice: &mut Dice| dice.below(200 / grid) * grid as f64;
+        let mut robots = Vec::new();
+        for _ in 0..=dice.below(6) as usize {
+            let speed = dice.choose(&[1.0, 1.0, 0.3, 7.0]);
+            robots.push(Robot {
+                x: place(&mut dice),
+                y: place(&mut dice),
+                speed,
+                shift: None,
+            });
+        }
+        let mut tasks = Vec::new();
+        for _ in 0..=dice.below(20) as usize {
+            tasks.push(Task {
+                x: place(&mut dice),
+                y: place(&mut dice),
+                appears: dice.below(2) * dice.below(300),
+                duration: dice.below(2) * dice.below(30),
+                window: None,
+            });
+        }
+        let is_discovered = dice.below(2) == 0.0;
+        let mission = if is_discovered {
+            json!({"tasks": "discovered", "sensing": 70, "idle": "explore", "area": [200, 200]})
+        } else {
+            let idle = dice.choose(&["wait", "return", "explore"]);
+            json!({"sensing": dice.choose(&[0, 0, 50]), "idle": idle, "area": [200, 200]})
+        };
+        let objectives = [
+            json!({"objective": "makespan"}),
+            json!({"objective": "distance"}),
+            json!({"discount": 0.9}),
+        ];
+        let rest = json!({
+            "version": 1,
+            "name": "random",
+            "mapping": {"t": "r"},
+            "mission": mission,
+            "routes": dice.choose(&objectives),
+            "bidding": {"strategy": strategy, "gossip_interval": dice.choose(&["0ms", "5ms"])},
+            "solvers": {"local_search": {"effort": 5}},
+            "network": {
+                "loss": dice.choose(&[0.0, 0.3, 0.9]),
+                "duplication": dice.choose(&[0.0, 0.2]),
+                "latency": dice.choose(&[json!("0ms"), json!("10ms"), json!({"uniform": ["1ms", "2s"]})]),
+            },
+        });
+        let range = dice.choose(&[10.0, 50.0, 100.0, 1000.0]);
+        Self {
+            seed,
+            strategy,
+            robots,
+            tasks,
+            range,
+            is_discovered,
+            max_length: None,
+            rest,
+        }
+    }
+
+    /// Adds windows, shifts, a capacity, a longest distance and end points, each at random.
+    pub fn with_limits(mut self) -> Self {
+        let mut dice = Dice(combine(self.seed, 2));
+        for task in &mut self.tasks {
+            let earliest = dice.below(300);
+            let window = (earliest, earliest.max(task.appears) + dice.below(200));
+            task.window = dice.choose(&[None, None, Some(window)]);
+        }
+        for robot in &mut self.robots {
+            let shift = (dice.below(50), 50.0 + dice.below(400));
+            robot.shift = dice.choose(&[None, None, Some(shift)]);
+        }
+        self.max_length = dice.choose(&[None, None, Some(250.0)]);
+        self.rest["routes"]["return"] = dice.choose(&[false, true]).into();
+        self.rest["capacity"] = dice.choose(&[1, 3, 100]).into();
+        self
+    }
+
+    /// Lets all robots but the first crash or pause. Some of them come back.
+    pub fn with_crashes(mut self) -> Self {
+        let mut dice = Dice(combine(self.seed, 3));
+        let mut events = Vec::new();
+        for robot in 1..self.robots.len() {
+            let mut event =
+                json!({"at": format!("{}s", dice.below(200)), "crash": format!("r{robot}")});
+            if dice.below(2) == 0.0 {
+                event["lasts"] = format!("{}s", 1.0 + dice.below(100)).into();
+                event["memory"] = dice.choose(&[false, true]).into();
+            }
+            events.push(event);
+        }
+        self.rest["events"] = events.into();
+        self
+    }
+
+    /// The scenario, to which further keys can be appended.
+    pub fn text(&self) -> String {
+        let times = |mut node: Value, times: Option<(f64, f64)>| {
+            if let Some((earliest, latest)) = times {
+                node["earliest"] = earliest.into();
+                node["latest"] = latest.into();
+            }
+            node
+        };
+        let robots = self.robots.iter().zip(0..).map(|(it, number)| {
+            let node = json!({"type": "r", "x": it.x, "y": it.y, "speed": it.speed});
+            (format!("r{number}"), times(node, it.shift))
+        });
+        let tasks = self.tasks.iter().zip(0..).map(|(it, number)| {
+            let node = json!({"type": "t", "x": it.x, "y": it.y, "appears": it.appears, "duration": it.duration});
+            (format!("t{number:02}"), times(node, it.window))
+        });
+        let mut scenario = self.rest.clone();
+        scenario["container"] = json!({"range": self.range, "nodes": Map::from_iter(robots)});
+        scenario["request"] = json!({"nodes": Map::from_iter(tasks)});
+        if let Some(length) = self.max_length {
+            scenario["routes"]["max_length"] = length.into();
+        }
+        let keys = scenario.as_object().unwrap().iter();
+        keys.map(|(key, value)| format!("{key}: {value}\n"))
+            .collect()
+    }
+}
