@@ -22,8 +22,11 @@ const MAX_ROWS: usize = 500_000;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Standing {
     version: u64,
-    pub price: Credits,
+    /// The price as it was recorded.
+    recorded: Credits,
     pub holder: Option<ContainerId>,
+    /// What the holder would pay.
+    pub price: Credits,
 }
 
 /// A request node after a node has recorded something about it.
@@ -47,10 +50,21 @@ pub struct History {
     standing: HashMap<RequestId, Standing>,
     /// The last price at which each node has held each request node.
     last_prices: HashMap<(ContainerId, RequestId), Credits>,
+    /// The last bid of each node, if no node pays more than that.
+    last_bids: Option<HashMap<ContainerId, Credits>>,
     is_thinned: bool,
 }
 
 impl History {
+    /// For a strategy whose nodes announce a bid before each price at which they hold a request
+    /// node, and pay no more than that.
+    pub fn limited_by_bids() -> Self {
+        Self {
+            last_bids: Some(HashMap::new()),
+            ..Self::default()
+        }
+    }
+
     /// The last price at which a node has said that it holds a request node.
     pub fn last_price(&self, node: ContainerId, request: RequestId) -> Option<Credits> {
         self.last_prices.get(&(node, request)).copied()
@@ -119,16 +133,24 @@ impl History {
 impl Observer for History {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
         match event.kind {
+            EventKind::Bid { credits, .. } => {
+                if let Some(bids) = &mut self.last_bids {
+                    bids.insert(event.node, credits);
+                }
+            }
             EventKind::Price {
                 request,
                 price,
                 is_held,
                 version,
             } => {
+                let holder = is_held.then_some(event.node);
+                let bid = holder.and_then(|node| self.last_bids.as_ref()?.get(&node));
                 let new = Standing {
                     version,
-                    price,
-                    holder: is_held.then_some(event.node),
+                    recorded: price,
+                    holder,
+                    price: bid.map_or(price, |bid| price.min(*bid)),
                 };
                 self.set_price(event, request, new);
             }

@@ -23,6 +23,7 @@ mod vcg;
 use std::io;
 use std::path::Path;
 
+use huddle_agent::strategy::Prices;
 use huddle_chart::Chart;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
@@ -87,6 +88,9 @@ impl Results for Market {
     fn observer(&self, run: &Run) -> Option<Box<dyn FacetObserver>> {
         if !run.protocol.records_prices {
             return None;
+        }
+        if run.plan.bidding.strategy == Prices::NAME {
+            return Some(Box::new(History::limited_by_bids()));
         }
         Some(Box::new(History::default()))
     }

@@ -193,3 +193,30 @@ fn a_strategy_without_prices_cannot_charge_them() {
     let refusal = Registry::default().can_run(&plan).unwrap_err();
     assert_eq!(refusal.field(), "bidding.payment");
 }
+
+#[test]
+fn no_part_of_the_offset_is_paid() {
+    let by_price = "strategy: prices, payment: price";
+    // The lead over the request node that is left is more than the others are worth.
+    let alone = payments(&market(&[vec![10, 7, -50]], "credits", by_price));
+    assert_eq!(alone.revenue, Some(17.0));
+
+    for seed in 0..24 {
+        let dice = &mut Dice { seed, thrown: 0 };
+        let nodes = 1 + dice.below(3);
+        let values = random_values(dice, nodes, 5, [1, -500][seed as usize % 2]);
+        let mut text = market(&values, "credits", by_price);
+        if seed % 4 > 1 {
+            text = text
+                .replace("host,", "host, cpu: 4,")
+                .replacen("task,", "task, demand: {cpu: 3},", 2)
+                .replace("task, scores", "task, demand: {cpu: 2}, scores")
+                + "resources: {cpu: {}}";
+        }
+        for account in payments(&text).payments {
+            assert!(account.payment <= account.value, "{account:?}: {text}");
+            // Half an offset is 6,000 or more.
+            assert!(account.payment > -6_000.0, "{account:?}: {text}");
+        }
+    }
+}

@@ -40,6 +40,20 @@ pub(super) enum Bidder {
     Bundles(Arc<Bundles>, BundleBidder),
 }
 
+impl Bidder {
+    /// What an item is worth to the node, if it bids on it.
+    fn value(&self, item: usize) -> Option<Price> {
+        let candidates = match self {
+            Self::Slots(slots, _) => slots.candidates(),
+            Self::Bundles(own, _) => &own.candidates,
+        };
+        let first = candidates.first()?.item;
+        let place = |item: usize| (item < first, item);
+        let found = candidates.binary_search_by_key(&place(item), |it| place(it.item));
+        Some(candidates[found.ok()?].value.into())
+    }
+}
+
 impl Protocol for Prices {
     type Agent = PricesAgent;
     /// The entries that have changed since the last message, in the order of their items.
@@ -233,20 +247,24 @@ impl PricesAgent {
     }
 
     /// Tells the recording of a change. The request nodes of a `same` group share its price.
+    ///
+    /// What a price has above the value of its holder comes from an offset, and is no part of the
+    /// bid. The price itself is recorded with it, since it tells which of two bids has won.
     fn note(&mut self, strategy: &Prices, change: Change, effects: &mut impl Effects<Vec<Quote>>) {
         let Entry { holder, price, .. } = change.entry;
         let is_held = holder == Some(self.list.owner());
         let members = strategy.items.members(change.item);
-        let mut rest = strategy.terms.without_offset(price);
+        let price = strategy.terms.without_offset(price);
+        let value = self.bidder.value(change.item);
+        let bid = value.map_or(price, |value| value.min(price));
         for (position, &request) in members.iter().enumerate() {
-            let share = rest / (members.len() - position) as Price;
-            rest -= share;
+            let share = |sum: Price| (sum + position as Price).div_euclid(members.len() as Price);
             self.version += 1;
             let version = self.version;
             if is_held {
                 effects.note(EventKind::Bid {
                     request,
-                    credits: credits(share),
+                    credits: credits(share(bid)),
                     version,
                 });
             } else if change.was_held {
@@ -256,7 +274,7 @@ impl PricesAgent {
             if is_held || holder.is_none() {
                 effects.note(EventKind::Price {
                     request,
-                    price: credits(share),
+                    price: credits(share(price)),
                     is_held,
                     version: strategy.terms.rank(&change.entry),
                 });

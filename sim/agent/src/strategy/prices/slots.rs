@@ -133,6 +133,11 @@ impl Slots {
         Self { count, candidates }
     }
 
+    /// In the order of their items, but beginning anywhere.
+    pub fn candidates(&self) -> &[Candidate] {
+        &self.candidates
+    }
+
     pub fn bytes(&self) -> usize {
         size_of_val(&*self.candidates)
     }

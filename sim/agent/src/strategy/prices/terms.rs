@@ -73,6 +73,8 @@ pub struct Terms {
     /// More than twice the difference in welfare between any two stitchings. A subsidy of this size
     /// puts the number of request nodes before the welfare.
     offset: Price,
+    /// How far below 0 differences between bids can take a price. Only an offset takes it further.
+    depth: Price,
 }
 
 impl Terms {
@@ -91,6 +93,10 @@ impl Terms {
         let count = items.tender.request.len() as Price;
         let range = highest.max(0) - lowest.min(0) + increment;
         let offset = 2 * (count + 1) * 10 * power_of_ten_below(range);
+
+        // With slots, a price makes up for a chain of nodes that each give way to the next.
+        let chain = if items.are_alike() { count } else { 1 };
+        let depth = (chain * range - below_bids.min(0)).min(offset / 2);
 
         // Often it is enough that every item is worth its reserve price. A whole offset would only
         // have to be bid away again. But where slots are scarce, nobody would bid a smaller subsidy
@@ -125,6 +131,7 @@ impl Terms {
             openings,
             spread,
             offset,
+            depth,
         }
     }
 
@@ -135,10 +142,10 @@ impl Terms {
         u64::from(entry.version) << 4 | (offsets + 8).clamp(1, 15) as u64
     }
 
-    /// A price without the multiple of the offset that it contains.
+    /// A price without the multiple of the offset that it contains. If only a part of an offset has
+    /// been bid away, that part is left, and can exceed the value of the holder.
     pub fn without_offset(&self, price: Price) -> Price {
-        let half = self.offset / 2;
-        (price + half).rem_euclid(self.offset) - half
+        (price + self.depth).rem_euclid(self.offset) - self.depth
     }
 }
 
