@@ -321,3 +321,36 @@ bidding: {{strategy: {strategy}, bid: 'credits * or(claims, 1)'}}"
         assert_eq!(summary.request().welfare_gap, None, "{strategy}");
     }
 }
+
+/// The welfare on two nodes with so much `cpu`. A request node is its demand and its two scores.
+fn welfare_of_knapsacks([a, b]: [u32; 2], requests: &[[i64; 3]]) -> f64 {
+    let mut text = format!(
+        "version: 1
+name: knapsacks
+container: {{nodes: {{A: {{type: host, cpu: {a}}}, B: {{type: host, cpu: {b}}}}}, edges: [[A, B]]}}
+mapping: {{task: host}}
+resources: {{cpu: {{}}}}
+bidding: {{strategy: prices}}
+request:
+  nodes:
+"
+    );
+    for (number, [cpu, a, b]) in requests.iter().enumerate() {
+        let keys = format!("demand: {{cpu: {cpu}}}, scores: {{A: {a}, B: {b}}}");
+        let _ = writeln!(text, "    r{number}: {{type: task, {keys}}}");
+    }
+    run(&plan_of_text("knapsacks", &text)).request().welfare
+}
+
+#[test]
+fn the_bids_decide_what_is_left_out_of_a_request_that_cannot_fit() {
+    let requests = [[3, 100, 76], [2, 38, 40], [2, 11, 55], [3, 3, 49]];
+    assert_eq!(welfare_of_knapsacks([6, 3], &requests), 100.0 + 38.0 + 55.0);
+}
+
+#[test]
+fn a_bid_that_stands_for_never_is_not_taken_without_need() {
+    let never = -1_000_000_000;
+    let requests = [[2, 3, 4], [2, 2, never], [2, never, 1]];
+    assert_eq!(welfare_of_knapsacks([2, 4], &requests), 4.0 + 2.0 + 1.0);
+}

@@ -1,17 +1,21 @@
 //! The terms of an auction: what an operator announces before it begins.
 //!
-//! They are chosen from the bids of all nodes, but only from their orders of magnitude. So they say
-//! next to nothing about any one node. They stay right if nodes fail.
+//! They are chosen from the orders of magnitude of all bids, and from whether the request can fit at
+//! all. So they say next to nothing about any one node. They stay right if nodes fail.
 
 use huddle_model::random::combine;
 use huddle_model::{Credits, Host, Necessity};
 use itertools::Itertools;
 
-use super::items::Items;
+use super::items::{Candidate, Items};
+use super::knapsack::{Knapsack, Load};
 use super::list::{Entry, Price};
 
 /// One credit.
 const CREDIT: Price = Credits::ONE.micros() as Price;
+
+/// A bid that is so many spreads below the median stands for "never".
+const OUTLIER: Price = 16;
 
 /// What an operator finds out about the bidders.
 pub struct Survey {
@@ -24,6 +28,8 @@ pub struct Survey {
     /// Whether any two nodes bid on the same items or on no common one. Then no item is left over
     /// because nodes have taken the wrong ones.
     is_dense: bool,
+    /// Whether the items that are not optional need more of something than all knapsacks have.
+    is_overfull: bool,
 }
 
 impl Survey {
@@ -33,7 +39,9 @@ impl Survey {
             slots: 0,
             is_unlimited: true,
             is_dense: true,
+            is_overfull: false,
         };
+        let mut balance = Balance::new(items);
         // By item, a hash of all that its first bidder bids on.
         let mut markets = vec![None; items.len()];
         for host in hosts {
@@ -48,11 +56,61 @@ impl Survey {
             if !candidates.is_empty() {
                 survey.slots += items.slots(host);
                 survey.is_unlimited &= items.slots(host) >= candidates.len();
+                if !items.are_alike() {
+                    balance.add(&candidates, items.knapsack(host, &candidates));
+                }
             }
         }
+        survey.is_overfull = balance.is_overfull(items);
         survey.bids.sort_unstable();
         survey.bids.dedup();
         survey
+    }
+}
+
+/// What all knapsacks have together, and what the items need at least.
+struct Balance {
+    /// By limit.
+    supply: Vec<u64>,
+    /// By item, the least that it takes of each limit on any node; `None` if no node bids on it.
+    needs: Vec<Option<Vec<Load>>>,
+}
+
+impl Balance {
+    fn new(items: &Items) -> Self {
+        Self {
+            supply: Vec::new(),
+            needs: vec![None; items.len()],
+        }
+    }
+
+    fn add(&mut self, candidates: &[Candidate], knapsack: Knapsack) {
+        self.supply.resize(knapsack.limits.len(), 0);
+        for (sum, limit) in self.supply.iter_mut().zip(knapsack.limits) {
+            *sum = sum.saturating_add(limit);
+        }
+        for (candidate, size) in candidates.iter().zip(knapsack.sizes) {
+            // An item has its loads in the same order on every node.
+            let needs = self.needs[candidate.item].get_or_insert_with(|| size.loads.clone());
+            for (need, load) in needs.iter_mut().zip(size.loads) {
+                need.amount = need.amount.min(load.amount);
+            }
+        }
+    }
+
+    fn is_overfull(mut self, items: &Items) -> bool {
+        for (item, needs) in self.needs.iter().enumerate() {
+            if items.necessities(item).all(|it| it == Necessity::Optional) {
+                continue;
+            }
+            for need in needs.iter().flatten() {
+                match self.supply[need.limit].checked_sub(need.amount) {
+                    Some(rest) => self.supply[need.limit] = rest,
+                    None => return true,
+                }
+            }
+        }
+        false
     }
 }
 
@@ -84,7 +142,8 @@ impl Terms {
         let highest = Price::from(survey.bids.last().copied().unwrap_or(0));
         let spread: Price = 1 << typical_spread(&survey.bids).ilog2();
         let unit = power_of_ten_below(spread * 3 / 4);
-        let below_bids = (lowest - 1).div_euclid(unit) * unit;
+        let below = |bid: Price| (bid - 1).div_euclid(unit) * unit;
+        let below_bids = below(lowest);
         let increment = match increment {
             Some(given) => given.micros().into(),
             None if items.are_alike() => unit / 1_000,
@@ -117,9 +176,16 @@ impl Terms {
         let reserves: Vec<Price> = (0..items.len()).map(reserve).collect();
 
         let mut openings = reserves.clone();
-        if !items.are_alike() {
-            // These prices can fall, so they begin where every bid has some profit.
-            let opening = (below_bids - 2 * spread).max(below_bids.min(0));
+        if survey.is_overfull {
+            // Prices would sink by an offset, and the steps would outgrow the bids on the way.
+            for price in &mut openings {
+                *price = (-offset).max(*price);
+            }
+        } else if !items.are_alike() {
+            // These prices can fall, so they begin where every ordinary bid has some profit. From
+            // below an outlier, their steps would never bring them up to the other bids.
+            let start = below(lowest_ordinary(&survey.bids, spread));
+            let opening = (start - 2 * spread).max(start.min(0));
             for price in &mut openings {
                 *price = if *price == 0 { 0 } else { opening };
             }
@@ -168,6 +234,15 @@ fn typical_spread(bids: &[i64]) -> Price {
     let middle = (gaps.len() - 1) / 2;
     let (_, median, _) = gaps.select_nth_unstable(middle);
     Price::from(*median) * bids.len() as Price
+}
+
+/// The lowest of some sorted bids that is no outlier; 0 if there are none.
+fn lowest_ordinary(bids: &[i64], spread: Price) -> Price {
+    let Some(&median) = bids.get(bids.len() / 2) else {
+        return 0;
+    };
+    let limit = Price::from(median) - OUTLIER * spread;
+    bids[bids.partition_point(|bid| Price::from(*bid) < limit)].into()
 }
 
 /// The largest power of ten that is not above a number, and at least 1.
