@@ -499,3 +499,35 @@ fn a_task_is_explained_by_what_it_would_cost_each_robot() {
     );
     assert!(changes.contains(",a,0,shop\n"), "{changes}");
 }
+
+/// An auction of nodes with one slot each, on the scores of `scores.csv`.
+const AUCTION: &str = "\
+version: 1
+name: auction
+container: {nodes: {A: {type: c}, B: {type: c}}, edges: [[A, B]]}
+request: {scores: scores.csv}
+mapping: {t: c}
+capacity: 1
+bidding: {strategy: prices}
+";
+
+/// The explanations of `x` and `y`, of which only `B` can take both.
+fn explained_auction(options: &str) -> Vec<serde_json::Value> {
+    let scores = ",x,y\nA,10,\nB,100,1\n";
+    let place = Place::with(&[("auction.yaml", AUCTION), ("scores.csv", scores)]);
+    place.run(&format!("run --no-charts auction.yaml {options}"));
+    place
+        .run("explain --format json output/auction")
+        .json_lines()
+}
+
+#[test]
+fn a_node_whose_only_bid_was_outdated_has_dropped_out_at_the_price_that_stood() {
+    let rival = &explained_auction("")[0]["rivals"][0];
+    let why = rival["why"].as_str().unwrap();
+    assert!(why.starts_with("dropped out at a price of 10;"), "{why}");
+    // Its bid of 99 had a subsidy, and would seem to have lost against less.
+    let bids = rival["bids"].as_array().unwrap();
+    assert_eq!(bids.len(), 1);
+    assert!(bids[0]["credits"].is_null());
+}

@@ -44,18 +44,29 @@ pub struct PriceRow {
 
 impl PriceTable {
     /// In a few words, at which price a node that does not hold a request node has given up on it.
-    pub fn fate(&self, request: &str, node: &str) -> Option<String> {
+    ///
+    /// A bid that is outdated when it is made has no row, so `last_bid_ms` says when the node has
+    /// bid last, if that is known.
+    pub fn fate(&self, request: &str, node: &str, last_bid_ms: Option<f64>) -> Option<String> {
         let rows = self.requests.get(request)?;
-        let Some(last) = rows
+        let last_price = self.final_price(request)?;
+        let end = decimal(last_price, 6);
+        let last_own = rows
             .iter()
-            .rposition(|row| row.holder.as_deref() == Some(node))
-        else {
-            let price = decimal(self.final_price(request)?, 6);
-            return Some(format!("never led the bidding, which ended at {price}"));
+            .rposition(|row| row.holder.as_deref() == Some(node));
+        let at_last_bid = last_bid_ms.and_then(|at| rows.iter().rposition(|row| row.at_ms <= at));
+        let Some(from) = last_own.map(|row| row + 1).max(at_last_bid) else {
+            return Some(format!(
+                "never had the highest bid, and the bidding ended at {end}"
+            ));
         };
-        let next = rows[last + 1..].iter().find(|row| row.holder.is_some());
-        let price = decimal(next.or(rows.last())?.price?, 6);
-        Some(format!("dropped out at a price of {price}"))
+        let next = rows[from..].iter().find(|row| row.holder.is_some());
+        let price = next.or(rows.last())?.price?;
+        if price > last_price {
+            // That price was cut later, or had a subsidy that the last one has not.
+            return Some(format!("dropped out, and stayed out at a price of {end}"));
+        }
+        Some(format!("dropped out at a price of {}", decimal(price, 6)))
     }
 
     /// The last price of a request node.

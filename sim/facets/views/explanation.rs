@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{self, AtomicUsize};
 use std::time::Duration;
 
-use huddle_agent::strategy::QRouting;
+use huddle_agent::strategy::{Prices, QRouting};
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching,
@@ -148,7 +148,8 @@ pub struct Rival {
     pub node: String,
     /// Its base credits.
     pub credits: f64,
-    /// Its announced bids; empty if it announced none, or its bids were not recorded.
+    /// Its announced bids; empty if it announced none, or its bids were not recorded. Under
+    /// `prices`, those above the last price are left out.
     pub bids: Vec<Bid>,
     /// Whether its bids were recorded.
     pub bids_recorded: bool,
@@ -587,8 +588,13 @@ impl<'a> Explainer<'a> {
     fn holder(&self, request: RequestId, node: ContainerId) -> Holder {
         let name = self.instance.container.name(node);
         let credits = self.credits(node, request).to_f64();
-        let bids = auction::bids(self.recording, request, name);
-        let boost = if self.recording.sections.get::<PriceTable>().is_some() {
+        let mut bids = auction::bids(self.recording, request, name);
+        let boost = if let Some(prices) = self.recording.sections.get::<PriceTable>() {
+            if self.recording.summary.strategy == Prices::NAME
+                && let Some(price) = prices.final_price(self.instance.request.name(request))
+            {
+                auction::drop_above(&mut bids, price);
+            }
             // A price is no multiple of the credits.
             None
         } else {
@@ -621,13 +627,15 @@ impl<'a> Explainer<'a> {
             None
         };
         let mut why = self.why(request, node, &swap, alternative);
-        if let Some(prices) = self.recording.sections.get::<PriceTable>()
-            && let Some(fate) = prices.fate(
-                self.instance.request.name(request),
-                self.instance.container.name(node),
-            )
-        {
-            why = format!("{fate}; {why}");
+        if let Some(prices) = self.recording.sections.get::<PriceTable>() {
+            let name = self.instance.container.name(node);
+            let bids = auction::bids(self.recording, request, name);
+            let last_bid = bids.iter().rfind(|bid| bid.credits.is_some());
+            let last_bid_ms = last_bid.map(|bid| bid.at_ms);
+            if let Some(fate) = prices.fate(self.instance.request.name(request), name, last_bid_ms)
+            {
+                why = format!("{fate}; {why}");
+            }
         }
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();
         let Holder {

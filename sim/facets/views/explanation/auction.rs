@@ -38,6 +38,14 @@ pub fn bids(recording: &Recording, request: RequestId, bidder: &str) -> Vec<Bid>
     .collect()
 }
 
+/// Leaves out the earlier bids that are above the last price. They were made with a subsidy that has
+/// been bid away since, or before a cut, so they cannot be compared with it.
+pub fn drop_above(bids: &mut Vec<Bid>, last_price: f64) {
+    let last = bids.pop();
+    bids.retain(|bid| bid.credits.is_none_or(|credits| credits <= last_price));
+    bids.extend(last);
+}
+
 /// Whether the bids of a container node were recorded.
 pub fn are_recorded(recording: &Recording, bidder: &str) -> bool {
     let nodes = recording.summary.event_nodes.as_ref();
