@@ -531,3 +531,9 @@ fn a_node_whose_only_bid_was_outdated_has_dropped_out_at_the_price_that_stood() 
     assert_eq!(bids.len(), 1);
     assert!(bids[0]["credits"].is_null());
 }
+
+#[test]
+fn an_empty_cell_is_not_blamed_on_only_alone() {
+    let ruled_out = &explained_auction("")[1]["ruled_out"][0];
+    assert_eq!(ruled_out["reason"], "excluded by `only` or `scores`");
+}

@@ -87,7 +87,7 @@ fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: 
                     .join(" or ")
             )
         }
-        NoBid::NotListed => "not listed under `only`".to_owned(),
+        NoBid::NotListed => "excluded by `only` or `scores`".to_owned(),
         NoBid::NoDemand(position) => {
             let resource = &instance.resources[*position].name;
             match instance.request.nodes[request.index()]

@@ -102,7 +102,10 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
                     "seed {seed}"
                 );
                 // Of equally good stitchings, one in which the rival holds it may be shown.
-                assert!(found.holds || best.get(request) != Some(node), "seed {seed}");
+                assert!(
+                    found.holds || best.get(request) != Some(node),
+                    "seed {seed}"
+                );
                 compared += 1;
                 left_out += usize::from(!found.holds);
             }
@@ -513,7 +516,7 @@ request: {nodes: {vital: {type: t, only: A, required: true}, rich: {type: t, onl
     let best = [Some(0), None, None];
     let loss = explained(&plan, &best, "loss");
     assert_eq!(loss.shortfall, Some(Shortfall::Optional));
-    assert_eq!(loss.ruled_out[0].reason, "not listed under `only`");
+    assert_eq!(loss.ruled_out[0].reason, "excluded by `only` or `scores`");
     assert_eq!(
         loss.rivals[0].why,
         "optional, and with it the stitching is worth 2 less"
