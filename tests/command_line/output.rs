@@ -420,3 +420,27 @@ fn a_run_does_not_report_the_peak_memory_of_an_earlier_one() {
     assert!(peak(0).is_some());
     assert_eq!(peak(1), None);
 }
+
+#[test]
+fn the_stitching_of_many_holders_is_a_matrix() {
+    for (holders, is_matrix) in [(15, false), (16, true)] {
+        let requests: Vec<String> = (0..holders)
+            .map(|it| format!("r{it}: {{type: t}}"))
+            .collect();
+        let scenario = format!(
+            "version: 1
+name: many
+container: {{generate: {{topology: star, nodes: {holders}}}, attributes: {{type: {{constant: c}}}}}}
+request: {{nodes: {{{}}}}}
+mapping: {{t: c}}
+capacity: 1
+bidding: {{strategy: prices}}",
+            requests.join(", ")
+        );
+        let place = Place::with(&[("many.yaml", &scenario)]);
+        place.run("run many.yaml");
+        let chart = place.path("output/many/seed0-prices-virtual/stitching.svg");
+        let chart = std::fs::read_to_string(chart).unwrap();
+        assert_eq!(chart.contains("A row for each holder"), is_matrix);
+    }
+}

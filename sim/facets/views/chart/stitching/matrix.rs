@@ -13,7 +13,7 @@ use crate::scene::Scene;
 use crate::style;
 
 /// Up to so many holders, the stitches are drawn between the graphs.
-const MAX_HOLDERS_IN_GRAPH: usize = 30;
+const MAX_HOLDERS_IN_GRAPH: usize = 15;
 
 /// The space for the names of rows.
 const NAME_WIDTH: f64 = 90.0;
