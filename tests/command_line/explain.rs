@@ -537,3 +537,18 @@ fn an_empty_cell_is_not_blamed_on_only_alone() {
     let ruled_out = &explained_auction("")[1]["ruled_out"][0];
     assert_eq!(ruled_out["reason"], "excluded by `only` or `scores`");
 }
+
+#[test]
+fn an_attribute_that_the_bid_needs_and_no_node_has_is_named_as_the_reason() {
+    let scenario = AUCTION.replace("prices", "prices, bid: credits * shading");
+    let place = Place::with(&[
+        ("auction.yaml", &scenario),
+        ("scores.csv", ",x\nA,1\nB,2\n"),
+    ]);
+    for line in ["run --no-charts auction.yaml", "explain output/auction"] {
+        let output = place.run(line).output;
+        let words: Vec<&str> = output.split_whitespace().collect();
+        let reason = "2 lacks a number that `bid` needs";
+        assert!(words.join(" ").contains(reason), "{output}");
+    }
+}

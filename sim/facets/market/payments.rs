@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
+use huddle_problem::model::{ContainerId, Credits, Expression, Instance, RequestId};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Payment, Plan};
 use huddle_record::table::Columns;
@@ -67,6 +67,9 @@ pub fn apply_to(plan: &Plan) -> bool {
 pub struct Payments {
     /// The name of the rule.
     pub payment_rule: String,
+    /// The formula by which nodes have bid, if not by their credits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bid_formula: Option<Expression>,
     /// The sum of all payments; `None` if there are none, as for an invalid outcome.
     pub revenue: Option<f64>,
     /// By how much the true revenue can be higher, if an optimum for VCG was not proven.
@@ -112,6 +115,7 @@ impl Payments {
         let names = Bidders::of(plan).into_iter();
         let mut payments = Self {
             payment_rule: plan.bidding.payment.name().to_owned(),
+            bid_formula: plan.bidding.bid.clone(),
             revenue: None,
             revenue_gap: None,
             utility: names.map(|name| (name.to_owned(), None)).collect(),

@@ -127,7 +127,7 @@ impl<'a> TaskExplainer<'a> {
         let holder = self.summary.request().stitching.get(name);
         let holder = holder.and_then(|holder| container.find(holder));
         let live = container.components().iter().flatten().copied();
-        let (robots, ruled_out) = rule_out(self.problem, live.sorted_unstable(), task);
+        let (robots, ruled_out) = rule_out(self.problem, None, live.sorted_unstable(), task);
 
         let others = robots.into_iter().filter(|robot| Some(*robot) != holder);
         let tried = others.map(|it| (it, self.problem.best_addition(it, &self.tasks_of(it), task)));

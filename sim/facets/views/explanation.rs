@@ -35,7 +35,7 @@ use std::time::Duration;
 use huddle_agent::strategy::{Prices, QRouting};
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
 use huddle_problem::model::{
-    ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching,
+    ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching, Tender,
 };
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Run;
@@ -172,16 +172,19 @@ pub struct Rival {
 }
 
 /// Splits container nodes into those that could take a request node if nothing else were stitched,
-/// and those that cannot, by reason, the most frequent first.
+/// and those that cannot, by reason, the most frequent first. `as_bid` is the tender with the formula
+/// of `bidding.bid`, if there is one.
 pub fn rule_out(
     instance: &Instance,
+    as_bid: Option<&Tender>,
     nodes: impl Iterator<Item = ContainerId>,
     request: RequestId,
 ) -> (Vec<ContainerId>, Vec<RuledOut>) {
     let mut obstacles: BTreeMap<String, Vec<ContainerId>> = BTreeMap::new();
     let mut bidders = Vec::new();
     for node in nodes {
-        match obstacle::of(instance, node, request) {
+        let of_bid = || obstacle::of_bid(as_bid?, instance.container.host(node), request);
+        match obstacle::of(instance, node, request).or_else(of_bid) {
             Some(reason) => obstacles.entry(reason).or_default().push(node),
             None => bidders.push(node),
         }
@@ -329,6 +332,8 @@ const WORK_FOR_CONFLICTS: u64 = 4 * Budget::SECOND;
 pub struct Explainer<'a> {
     recording: &'a Recording,
     instance: std::sync::Arc<Instance>,
+    /// `None` if nodes bid their credits.
+    as_bid: Option<Tender>,
     /// `None` if no edge needs a path.
     router: Option<Router>,
     stitching: Stitching,
@@ -432,6 +437,7 @@ impl<'a> Explainer<'a> {
         let boosts = auction::boosts(plan);
         Ok(Self {
             recording,
+            as_bid: obstacle::as_bid(&instance, plan.bidding.bid.as_ref()),
             router: Router::of(&instance),
             instance,
             stitching,
@@ -566,7 +572,7 @@ impl<'a> Explainer<'a> {
             None => container.components(),
         };
         let nodes = components.iter().flatten().copied().sorted_unstable();
-        let (bidders, ruled_out) = rule_out(&self.instance, nodes, request);
+        let (bidders, ruled_out) = rule_out(&self.instance, self.as_bid.as_ref(), nodes, request);
         let held_twice = &self.recording.summary.request().held_elsewhere;
         let holders = held_twice.get(self.instance.request.name(request));
         let holds = |node: ContainerId| {

@@ -32,6 +32,20 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
     })
 }
 
+/// The tender as nodes act on it, if they bid by a formula of their own.
+pub fn as_bid(instance: &Instance, bid: Option<&Expression>) -> Option<Tender> {
+    bid.map(|bid| Tender {
+        bid: Some(bid.clone()),
+        ..instance.tender.clone()
+    })
+}
+
+/// Why a node that could take a request node does not bid on it under such a tender.
+pub fn of_bid(as_bid: &Tender, node: Host, request: RequestId) -> Option<String> {
+    let is_missing = as_bid.base_credits(node, request) == Err(NoBid::MissingInExpression);
+    is_missing.then(|| "lacks a number that `bid` needs".to_owned())
+}
+
 /// This request node, and those that `same` conditions put on the same container node.
 pub fn together(instance: &Instance, request: RequestId) -> Requests {
     tied(instance, BTreeSet::from([request]), |composition| {

@@ -3,14 +3,17 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::model::route::{Infeasible, RouteObjective};
-use huddle_problem::model::{ContainerId, Credits, Enforce, Instance, Necessity, RequestId};
+use huddle_problem::model::{
+    ContainerId, Credits, Enforce, Instance, Necessity, RequestId, Tender,
+};
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::Transport;
 use huddle_problem::wording::{count, counted, list};
 use huddle_record::Summary;
 use itertools::Itertools;
 
-use super::rule_out;
+use super::{obstacle, rule_out};
+use crate::market::Payments;
 
 /// Reasons are recorded for as many request nodes as have this many pairs with container nodes.
 const MAX_PAIRS: usize = 200_000;
@@ -21,6 +24,8 @@ const MIN_RECORDED: usize = 20;
 /// Finds the reasons for the unstitched request nodes of one run.
 pub struct Unstitched<'a> {
     problem: &'a Instance,
+    /// `None` if nodes bid their credits.
+    as_bid: Option<Tender>,
     /// The request nodes by their names.
     ids: BTreeMap<&'a str, RequestId>,
     /// The route of each robot that has one, by its name.
@@ -54,8 +59,11 @@ impl<'a> Unstitched<'a> {
                 .filter_map(|task| ids.get(task.as_str()).copied());
             (robot.as_str(), tasks.collect())
         });
+        let payments = summary.sections.get::<Payments>();
+        let bid = payments.and_then(|payments| payments.bid_formula);
         Self {
             problem,
+            as_bid: obstacle::as_bid(problem, bid.as_ref()),
             routes: routes.collect(),
             ids,
             cut_short,
@@ -78,7 +86,8 @@ impl<'a> Unstitched<'a> {
             return "no container node is there to hold it".to_owned();
         }
         let nodes = |nodes: &[_]| counted(nodes.len() as u64, "container node");
-        let (bidders, ruled_out) = rule_out(problem, live.iter().copied(), request);
+        let (bidders, ruled_out) =
+            rule_out(problem, self.as_bid.as_ref(), live.iter().copied(), request);
         if bidders.is_empty() {
             let mut reasons = ruled_out
                 .iter()
