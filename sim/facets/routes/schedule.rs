@@ -30,7 +30,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     if rows.is_empty() {
         return None;
     }
-    let reading = "What each robot does, from the moment at which all set off.";
+    let reading = "What each robot does, from the start of the routes.";
     let mut scene = heading::begin_run(summary, style::WIDTH, &title(summary), reading);
 
     let has_names = rows.len() <= MAX_NAMED_ROWS;

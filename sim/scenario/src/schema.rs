@@ -311,6 +311,10 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     let routes = at.optional("routes", |at| {
         routes::read(at, bidding.as_mut(), &mut problem, &mut faults)
     });
+    // In a world that reacts, a robot sets off when it joins.
+    if routes.is_some() && !plan.work.has_world {
+        routes::check_joins(&at, &faults);
+    }
     resources::check(&at, &faults);
     let validators = at.optional("validate", validate::read).unwrap_or_default();
     let last = names.as_ref().map(|names| names.at_the_end(&faults));

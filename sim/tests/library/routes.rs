@@ -454,6 +454,16 @@ fn what_routes_cannot_do_is_refused_with_the_reason() {
             "events: [{rate: 1, until: 5s, attributes: {attribute: y, values: [1]}}]\nroutes:",
             "changes the `y` of a robot",
         ),
+        (
+            "routes:",
+            "events: [{at: 1s, attributes: {node: A, values: {speed: 9}}}]\nroutes:",
+            "changes the `speed` of a robot",
+        ),
+        (
+            "routes:",
+            "events: [{at: 9s, join: A}]\nroutes:",
+            "the robot `A` joins after its shift has begun",
+        ),
         ("cbba", "classic", "one that can: `cbba`"),
         (
             "speed: 4",

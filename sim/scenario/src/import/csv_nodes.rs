@@ -31,10 +31,13 @@ const KNOWN: [&str; 6] = [
 ];
 
 /// Short names of some.
-const ALIASES: [(&str, &str); 3] = [
+const ALIASES: [(&str, &str); 6] = [
     ("lat", "latitude"),
     ("lon", "longitude"),
     ("lng", "longitude"),
+    ("end_lat", "end_latitude"),
+    ("end_lon", "end_longitude"),
+    ("end_lng", "end_longitude"),
 ];
 
 /// The table in a text, if it has a column of names or of places.

@@ -3,6 +3,7 @@
 mod events;
 pub mod places;
 
+pub use events::check_joins;
 use std::sync::Arc;
 
 use huddle_problem::model::route::{

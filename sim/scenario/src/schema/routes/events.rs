@@ -3,6 +3,7 @@
 
 use huddle_problem::model::route::{ROBOT_ATTRIBUTES, Task};
 use huddle_problem::model::{Credits, Request, RequestId};
+use huddle_problem::plan::SECOND;
 use huddle_problem::plan::faults::{Fault, Faults};
 
 use super::places::DEGREES;
@@ -11,7 +12,8 @@ use crate::schema::prelude::*;
 
 const WHY: &str = "but routes are planned from time 0";
 
-/// Refuses the events of a scenario that add or change a task, or move a robot or its shift.
+/// Refuses the events of a scenario that add or change a task, or change the place, the shift or
+/// the speed of a robot.
 pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
     let Some(events) = document.get("events") else {
         return;
@@ -21,7 +23,8 @@ pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
             continue;
         };
         let refuse = |at: &Cursor, name: &str| {
-            if ROBOT_ATTRIBUTES.contains(&name) || DEGREES.as_flattened().contains(&name) {
+            let is_place = DEGREES.as_flattened().contains(&name);
+            if name == "speed" || is_place || ROBOT_ATTRIBUTES.contains(&name) {
                 at.refuse(
                     format!("this event changes the {} of a robot, {WHY}", quoted(name)),
                     "give the robot this value from the start; robots move in a `mission`",
@@ -62,6 +65,29 @@ pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
             );
         }
         before = after;
+    }
+}
+
+/// Refuses a robot that joins after its shift has begun: it would drive before it exists.
+pub fn check_joins(at: &Cursor, faults: &Faults) {
+    let document = at.document();
+    let (Some(events), Some(robots)) = (document.get("events"), at.container()) else {
+        return;
+    };
+    for event in &faults.events {
+        let Fault::Join(node) = event.fault else {
+            continue;
+        };
+        let number = |name| robots.attribute(node, name).and_then(Value::number);
+        let joins_at = event.at as f64 / SECOND as f64;
+        if number("speed").is_some() && number("earliest").unwrap_or(0.0) < joins_at {
+            let is_it = |entry: &Cursor| entry.has("join") && time_of(entry.node) == event.at;
+            let name = quoted(robots.name(node));
+            return events.items().find(is_it).unwrap_or(events).refuse(
+                format!("the robot {name} joins after its shift has begun, {WHY}"),
+                format!("give it `earliest: {joins_at}`, or a later time"),
+            );
+        }
     }
 }
 

@@ -27,7 +27,8 @@ pub fn place_robots(at: &Cursor, robots: &mut ContainerBuilder) -> Option<Projec
     }
     let has = |name| robots.values(name).next().is_some();
     if has("x") || !has("latitude") {
-        if has("end_latitude") && !has("end_x") {
+        let lacks_end_x = |(node, _)| Container::attribute(robots, node, "end_x").is_none();
+        if robots.values("end_latitude").any(lacks_end_x) {
             at.refuse(
                 "robots have `end_latitude`, but start at `x` and `y`",
                 "use `end_x` and `end_y`",
