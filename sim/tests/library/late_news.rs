@@ -367,12 +367,9 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
         )
     };
     let uneven = Registry::default().run(&plan("skew: 3"), 1, None, &Control::default());
-    let summary = summarise(
-        &plan("skew: 1"),
-        1,
-        &uneven.expect("the plan can be run"),
-        Measured::default(),
-    );
+    let mut uneven = uneven.expect("the plan can be run");
+    uneven.run = Registry::default().resolve(&plan("skew: 1"), 1).unwrap();
+    let summary = summarise(&uneven.run.plan, 1, &uneven, Measured::default());
     let broken: Vec<_> = summary
         .invariants
         .iter()

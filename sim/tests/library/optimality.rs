@@ -98,7 +98,7 @@ fn one_case_apart() {
 }
 
 #[test]
-fn charts_go_without_the_optimum_where_limits_on_latencies_make_it_slow_to_prove() {
+fn charts_have_the_optimum_under_limits_on_latencies_if_their_budget_proves_it() {
     let optimum = |side: u32| {
         let text = format!(
             "version: 1
@@ -116,5 +116,5 @@ network: {{latency: 1ms}}"
         Judge::new(&plan).known_optimum(&plan, outcome(&plan, None).request())
     };
     assert_eq!(optimum(3), Some(2.0));
-    assert_eq!(optimum(10), None);
+    assert_eq!(optimum(10), Some(2.0));
 }
