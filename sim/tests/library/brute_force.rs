@@ -17,7 +17,7 @@ use huddle_sim::outcome::Verdict;
 use huddle_sim::solver::{Limits, by_name};
 use itertools::Itertools;
 
-use crate::support::{from_environment, outcome, plan_of_text};
+use crate::support::{cases, from_environment, outcome, plan_of_text};
 use judge::Value;
 use network::Paths;
 use problem::{Necessity, Problem};
@@ -159,7 +159,7 @@ fn judge_all(seeds: Range<u64>, problem_of: fn(u64) -> Problem, contenders: &[Co
 
 fn seeds(count: u64) -> Range<u64> {
     let first = from_environment("HUDDLE_FIRST", 0);
-    first..first + from_environment("HUDDLE_INSTANCES", count)
+    first..first + cases("HUDDLE_INSTANCES", count)
 }
 
 const OF_REQUESTS: [Contender; 3] = [

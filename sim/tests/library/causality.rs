@@ -21,7 +21,7 @@ use huddle_sim::workload::Job;
 use itertools::Itertools;
 
 use crate::support::faulty::{case, more_events};
-use crate::support::{Dice, copy_nodes, from_environment, outcome_of_seed, plan_of_text};
+use crate::support::{Dice, cases, copy_nodes, from_environment, outcome_of_seed, plan_of_text};
 
 /// All strategies that send messages. Plain `central` is an oracle.
 const FOR_REQUESTS: [&str; 7] = [
@@ -46,7 +46,7 @@ const LATENCY: Nanos = 10 * MILLISECOND;
 /// Half of 1,000 cases, for requests and for jobs each.
 fn seeds() -> Range<u64> {
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
-    first..first + from_environment("HUDDLE_SCHEDULES", 500)
+    first..first + cases("HUDDLE_SCHEDULES", 500)
 }
 
 /// Tries all cases. `differs` says how the two runs of a case differ too early, if they do.

@@ -14,7 +14,7 @@ use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, SECOND, Start};
 use huddle_sim::solver::exhaustive;
 
-use crate::support::{from_environment, outcome_of_seed, varied_latency};
+use crate::support::{cases, from_environment, outcome_of_seed, varied_latency};
 
 /// A plan in which every `order` gives another message order, with different latencies, auctions
 /// and starts.
@@ -144,7 +144,7 @@ fn every_message_order_ends_in_the_sequential_greedy_assignment() {
         task_attributes: 0.3,
         ..plain()
     };
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 400) {
         check(seed, &mix, |instance, outcome, case| {
             for (part, nodes) in outcome
                 .request()
@@ -175,7 +175,7 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
         capacity: 1.0,
         ..plain()
     };
-    for seed in 1_000_000..1_000_000 + from_environment("HUDDLE_INSTANCES", 300) {
+    for seed in 1_000_000..1_000_000 + cases("HUDDLE_INSTANCES", 300) {
         let instance = instances::random(seed, &mix);
         let outcome = run(&instance, seed);
         for (part, nodes) in outcome
@@ -200,7 +200,7 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
 
 #[test]
 fn without_capacities_every_request_node_goes_to_its_best_bidder() {
-    for seed in 2_000_000..2_000_000 + from_environment("HUDDLE_INSTANCES", 200) {
+    for seed in 2_000_000..2_000_000 + cases("HUDDLE_INSTANCES", 200) {
         check(seed, &plain(), |instance, outcome, case| {
             let best = exhaustive::best(instance);
             let found = outcome.request().components.iter().map(|it| &it.stitching);
@@ -219,7 +219,7 @@ fn no_node_of_capacity_1_gets_two_request_nodes() {
         missing: 0.0,
         ..plain()
     };
-    for seed in 3_000_000..3_000_000 + from_environment("HUDDLE_INSTANCES", 100) {
+    for seed in 3_000_000..3_000_000 + cases("HUDDLE_INSTANCES", 100) {
         let mut instance = instances::random(seed, &mix);
         instance.capacity = Some(huddle_sim::model::Capacity::Uniform(1));
         let outcome = run(&instance, seed);

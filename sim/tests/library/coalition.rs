@@ -17,7 +17,7 @@ use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
-use crate::support::{from_environment, plan_of_text, varied_latency};
+use crate::support::{cases, from_environment, plan_of_text, varied_latency};
 
 /// A plan in which every `order` gives another message order, with different gossip intervals,
 /// auctions and starts.
@@ -121,7 +121,7 @@ fn check(seed: u64, instance: &Instance, orders: u64) {
 /// but always the same.
 #[test]
 fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 400) {
         let instance = instances::random(seed, &Mix::further());
         let best = exhaustive::best(&instance);
         let mut first = None;
@@ -167,7 +167,7 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
 }
 
 fn check_random(mix: &Mix, first_seed: u64, instances: u64, orders: u64) {
-    let instances = from_environment("HUDDLE_INSTANCES", instances);
+    let instances = cases("HUDDLE_INSTANCES", instances);
     let orders = from_environment("HUDDLE_ORDERS", orders);
     for seed in first_seed..first_seed + instances {
         check(seed, &instances::random(seed, mix), orders);
@@ -176,7 +176,7 @@ fn check_random(mix: &Mix, first_seed: u64, instances: u64, orders: u64) {
 
 #[test]
 fn every_message_order_ends_in_the_best_complete_stitching() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 2_000) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 2_000) {
         check(
             seed,
             &instances::feasible(seed, &Mix::small()),
@@ -214,7 +214,7 @@ fn every_message_order_ends_in_the_best_stitching_with_capacities_and_demands() 
 
 #[test]
 fn selecting_from_two_selections_gives_the_selection_from_all_their_bids() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 500) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 500) {
         // Without `share` no bundle has a ceiling, so the selection is a join.
         let mix = Mix {
             kinds: CompositionWeights {
@@ -308,7 +308,7 @@ fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
 #[test]
 fn merging_sets_gives_the_selection_from_all_their_bids() {
     let mut with_ceilings = 0;
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 600) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 600) {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
         let all: Vec<BidId> = thirds.iter().flat_map(Retained::ids).collect();
@@ -328,7 +328,7 @@ fn merging_sets_gives_the_selection_from_all_their_bids() {
 
 #[test]
 fn a_set_admits_exactly_the_bids_that_would_change_it() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 600) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 600) {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
         for (own, theirs) in [(0, 1), (1, 2), (2, 0)] {

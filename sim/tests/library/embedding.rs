@@ -14,7 +14,7 @@ use huddle_sim::workload::refusal::Refusal;
 use itertools::Itertools;
 
 use crate::outages::run;
-use crate::support::{Dice, from_environment, outcome, plan_of_text};
+use crate::support::{Dice, cases, from_environment, outcome, plan_of_text};
 
 const STRATEGIES: [&str; 2] = ["contract_net", "central"];
 
@@ -460,7 +460,7 @@ fn random_kind(dice: &mut Dice) -> String {
 #[test]
 fn random_faults_never_overfill_a_link_and_everything_is_given_back() {
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
-    let schedules = from_environment("HUDDLE_SCHEDULES", 200);
+    let schedules = cases("HUDDLE_SCHEDULES", 200);
     let mut reservations = 0;
     let mut interruptions = 0;
     let mut broken = Vec::new();

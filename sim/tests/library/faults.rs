@@ -17,7 +17,9 @@ use huddle_sim::record::{InvariantSummary, Summary};
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
-use crate::support::{from_environment, outcome_of_seed, plan_of_text, shipped_file, summed_up};
+use crate::support::{
+    cases, from_environment, outcome_of_seed, plan_of_text, shipped_file, summed_up,
+};
 
 /// Runs a plan and checks the invariants that the strategy guarantees.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
@@ -38,7 +40,7 @@ fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
 fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_silent() {
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
     let mut judged = 0;
-    for seed in first..first + from_environment("HUDDLE_SCHEDULES", 2_000) {
+    for seed in first..first + cases("HUDDLE_SCHEDULES", 2_000) {
         let Case { plan, left, dead } = case(seed);
         if dead.len() == left.container.len() {
             continue;

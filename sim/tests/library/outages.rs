@@ -9,7 +9,7 @@ use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 
-use crate::support::{Dice, from_environment, plan_of_text, plan_with, shipped_file};
+use crate::support::{Dice, cases, from_environment, plan_of_text, plan_with, shipped_file};
 
 /// Three nodes that are all neighbours.
 pub const TRIANGLE: &str = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: \
@@ -579,7 +579,7 @@ run: {{until: {{time: 1000h, messages: 1000000}}}}
 fn random_runs_end_and_keep_all_invariants_also_if_faults_last_forever() {
     // In case 1736, a list of all jobs overtakes an earlier one on its way to a server.
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
-    for seed in (first..first + from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
+    for seed in (first..first + cases("HUDDLE_SCHEDULES", 100)).chain([1736]) {
         for strategy in [
             "contract_net",
             "{central: {at: n0}}",

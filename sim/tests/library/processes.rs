@@ -17,7 +17,7 @@ use huddle_sim::runtime::{
 };
 
 use crate::support::faulty::{Case, case};
-use crate::support::{from_environment, plan_with, shipped, shipped_file, stem};
+use crate::support::{cases, from_environment, plan_with, shipped, shipped_file, stem};
 
 /// For `ten-thousand`: still enough nodes for windows.
 const FEWER_NODES: [(&str, &str); 2] = [
@@ -94,7 +94,7 @@ fn random_runs_with_faults_end_alike_with_several_processes() {
     let strategies = ["coalition", "cbba", "classic", "classic_sync"];
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
     // In case 5112, equal bids mean something else after the request has changed.
-    for seed in (first..first + from_environment("HUDDLE_SCHEDULES", 100)).chain([5112]) {
+    for seed in (first..first + cases("HUDDLE_SCHEDULES", 100)).chain([5112]) {
         let Case { mut plan, dead, .. } = case(seed);
         if dead.len() == plan.instance.container.len() {
             continue;

@@ -18,7 +18,7 @@ use huddle_sim::solver::{self, Limits, Status, exact, exhaustive};
 use itertools::Itertools;
 
 use crate::support::{
-    Dice, from_environment, outcome, outcome_of_seed, plan_of_text, run, summed_up, varied_latency,
+    Dice, cases, outcome, outcome_of_seed, plan_of_text, run, summed_up, varied_latency,
 };
 
 /// From A to C, the direct link has room for one of two streams. The way over B has room for both.
@@ -36,7 +36,7 @@ network: {latency: 1ms}
 ";
 
 fn seeds() -> Range<u64> {
-    0..from_environment("HUDDLE_INSTANCES", 300)
+    0..cases("HUDDLE_INSTANCES", 300)
 }
 
 fn paths(summary: &Summary) -> Vec<String> {

@@ -16,7 +16,7 @@ use huddle_sim::runtime::strategies;
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact};
 
-use crate::support::{from_environment, varied_latency};
+use crate::support::{cases, varied_latency};
 
 /// Instances in which most nodes hold only one or two request nodes.
 fn scarce() -> Mix {
@@ -154,7 +154,7 @@ fn for_all(
 #[test]
 fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for() {
     let mut decisive = 0;
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 400) {
         let instance = instances::random(seed, &scarce());
         let solved = exact::solve(&instance, Limits::NONE);
         for (part, nodes) in solved
@@ -199,7 +199,7 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
 
 #[test]
 fn a_stitching_is_invalid_if_a_node_holds_more_than_it_has() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 100) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 100) {
         let instance = instances::random(
             seed,
             &Mix {
@@ -307,7 +307,7 @@ fn watch<S: Hints>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
 #[test]
 fn at_no_moment_does_a_node_hold_more_than_it_has() {
     let mut stitched = [0; 4];
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 200) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 200) {
         println!("seed {seed}");
         let mix = Mix {
             nodes: 6..=12,

@@ -21,7 +21,7 @@ use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::solver::{Limits, Solved, Status, by_name};
 
 use crate::support::{
-    from_environment, outcome, outcome_of_seed, plan_of_text, plan_with, run, shipped_file,
+    cases, from_environment, outcome, outcome_of_seed, plan_of_text, plan_with, run, shipped_file,
     summed_up,
 };
 
@@ -83,7 +83,7 @@ fn cbba_and_ssi_end_with_the_routes_of_sequential_greedy_on_any_network() {
         "network: {latency: {uniform: [1ms, 9ms]}, burst: {enter: 0.1, leave: 0.3}}",
     ];
     let mut with_rising_gains = 0;
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 150) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 150) {
         let mission = Mission::varied(seed, 2 + seed as usize % 5, 1 + seed as usize % 14);
         let greedy = mission.routes_of(solve("greedy", &plan(&mission, "")).stitching());
         with_rising_gains += usize::from(has_rising_gains(&mission));
@@ -162,7 +162,7 @@ fn the_tasks_of_a_robot_that_crashes_go_to_the_others() {
 #[test]
 fn exact_finds_what_a_brute_force_finds() {
     let mut better = 0;
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 120) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 120) {
         let mission = Mission::varied(seed, 1 + seed as usize % 3, 1 + seed as usize % 7);
         let plan = plan(&mission, "");
         let exact = solve("exact", &plan);

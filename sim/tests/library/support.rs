@@ -53,6 +53,18 @@ pub fn from_environment(name: &str, default: u64) -> u64 {
         .unwrap_or(default)
 }
 
+/// How many random cases a test tries: as many as this variable says, or else a fifth of `thorough`,
+/// and all of them if `HUDDLE_THOROUGH` is set.
+pub fn cases(name: &str, thorough: u64) -> u64 {
+    let is_thorough = std::env::var_os("HUDDLE_THOROUGH").is_some();
+    let default = if is_thorough {
+        thorough
+    } else {
+        thorough.div_ceil(5)
+    };
+    from_environment(name, default)
+}
+
 /// The files with an extension in a folder, in alphabetical order.
 pub fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("the folder exists");

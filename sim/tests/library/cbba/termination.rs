@@ -19,7 +19,7 @@ use huddle_sim::runtime::strategies;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::{from_environment, greedy, outcome_of_seed, plain, plan};
+use super::{cases, greedy, outcome_of_seed, plain, plan};
 use crate::support::sketch::{Sketch, soft};
 
 /// A run with more deliveries counts as endless. The longest known run has less than a hundredth of
@@ -282,7 +282,7 @@ fn scarce() -> Mix {
 #[test]
 fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messages_in_any_order() {
     let mut most = 0;
-    for seed in 5_000_000..5_000_000 + from_environment("HUDDLE_INSTANCES", 600) {
+    for seed in 5_000_000..5_000_000 + cases("HUDDLE_INSTANCES", 600) {
         let drawn = if seed % 4 == 0 {
             instances::random(seed, &scarce())
         } else {
@@ -337,7 +337,7 @@ fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messag
 #[test]
 fn runs_converge_within_the_proven_time() {
     let latency_most = 10 * MILLISECOND;
-    for seed in 6_000_000..6_000_000 + from_environment("HUDDLE_INSTANCES", 150) {
+    for seed in 6_000_000..6_000_000 + cases("HUDDLE_INSTANCES", 150) {
         let instance = if seed % 2 == 0 {
             instances::random(seed, &scarce())
         } else {

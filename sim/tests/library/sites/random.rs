@@ -8,7 +8,7 @@ use huddle_sim::record::Summary;
 use itertools::Itertools;
 
 use crate::outages::run_unchecked;
-use crate::support::{Dice, from_environment};
+use crate::support::{Dice, cases, from_environment};
 
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
@@ -173,7 +173,7 @@ fn problems(summary: &Summary) -> Vec<String> {
 
 fn try_schedules(scenario: fn(u64) -> String, default_count: u64) {
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
-    let count = from_environment("HUDDLE_SCHEDULES", default_count);
+    let count = cases("HUDDLE_SCHEDULES", default_count);
     let mut failed = Vec::new();
     let mut interrupted = 0;
     let mut lost = 0;
