@@ -50,11 +50,14 @@ const LAYOUT = {
   scale: 1,
   left: 0,
   top: 0,
-  robots: /** @type {number[][]} */ ([]),
+  robots: /** @type {[number, number][]} */ ([]),
   tasks: /** @type {(number[] | null)[]} */ ([]),
 };
 
-/** @param {number[]} place */
+/**
+ * @param {number[]} place
+ * @returns {[number, number]}
+ */
 const onCanvas = ([x, y]) => [
   LAYOUT.left + (x - WEST) * LAYOUT.scale,
   LAYOUT.top + (NORTH - y) * LAYOUT.scale,
