@@ -85,7 +85,7 @@ pub fn check_joins(at: &Cursor, faults: &Faults) {
             let name = quoted(robots.name(node));
             return events.items().find(is_it).unwrap_or(events).refuse(
                 format!("the robot {name} joins after its shift has begun, {WHY}"),
-                format!("give it `earliest: {joins_at}`, or a later time"),
+                Some(format!("give it `earliest: {joins_at}`, or a later time")),
             );
         }
     }
