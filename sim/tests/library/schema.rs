@@ -126,7 +126,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
 
 #[test]
 fn both_schemas_conform_to_the_meta_schema() {
-    for format in [&&STUDY] {
+    for format in [scenario_format(), &STUDY] {
         assert_eq!(
             validates_against_the_meta_schema(&schema(format)),
             Ok(()),
@@ -365,7 +365,7 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
 
 #[test]
 fn every_default_and_every_example_is_valid_for_its_key() {
-    for format in [&&STUDY] {
+    for format in [scenario_format(), &STUDY] {
         let schema = schema(format);
         let mut values = 0;
         let mut validator = Validator::new(schema.clone());
