@@ -117,7 +117,7 @@ impl PythonMissionStrategy {
                     );
                 }
                 Effect::Broadcast(content) => {
-                    radio.broadcast(self.class.message(node.py(), content)?)
+                    radio.broadcast(self.class.message(node.py(), content)?);
                 }
                 other => node.borrow_mut().effects.push(other),
             }

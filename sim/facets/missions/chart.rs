@@ -58,7 +58,7 @@ fn legend<'a>(scene: &'a mut Scene, mission: &MissionRecord) -> Legend<'a> {
     let mut legend = Legend::below(scene, above);
     if mission.duplicates().next().is_some() {
         legend.add("duplicate visit", 12.0, |scene, key| {
-            draw_cross(scene, key.centre(), 4.5)
+            draw_cross(scene, key.centre(), 4.5);
         });
     }
     legend
@@ -94,14 +94,14 @@ fn trajectories(recording: &Recording) -> Option<Scene> {
     }
     let mut legend = legend(&mut scene, mission);
     legend.add("start of a robot", 12.0, |scene, key| {
-        draw_robot(scene, key.centre(), 4.5, style::FRAME)
+        draw_robot(scene, key.centre(), 4.5, style::FRAME);
     });
     legend.add("task that is done", 12.0, |scene, key| {
-        draw_task(scene, key.centre(), 4.0, Some(style::FRAME))
+        draw_task(scene, key.centre(), 4.0, Some(style::FRAME));
     });
     if mission.tasks.iter().any(|task| task.done_by.is_none()) {
         legend.add("task that is not", 12.0, |scene, key| {
-            draw_task(scene, key.centre(), 4.0, None)
+            draw_task(scene, key.centre(), 4.0, None);
         });
     }
     Some(heading::end(scene, None::<&str>))
@@ -186,7 +186,7 @@ fn visits(recording: &Recording) -> Option<Scene> {
             VisitOutcome::Done => scene.fill(work, robot_color(visit.robot)),
             VisitOutcome::Interrupted | VisitOutcome::Late => scene.fill(work, style::INK),
             VisitOutcome::Duplicate => {
-                draw_cross(&mut scene, at(visit.robot, visit.arrived_ms), 4.5)
+                draw_cross(&mut scene, at(visit.robot, visit.arrived_ms), 4.5);
             }
         }
     }

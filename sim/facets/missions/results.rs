@@ -185,7 +185,7 @@ fn closings(briefing: &Briefing, log: &MissionLog) -> Vec<Option<Closing>> {
                 *closing = Some(Closing {
                     at: visit.ended,
                     done_by: Some(visit.robot),
-                })
+                });
             }
             // A task does not expire while a robot works on it.
             (VisitOutcome::Interrupted, Some(closing)) => closing.at = closing.at.max(visit.ended),

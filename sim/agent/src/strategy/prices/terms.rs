@@ -61,7 +61,7 @@ impl Survey {
                 }
             }
         }
-        survey.is_overfull = balance.is_overfull(items);
+        survey.is_overfull = balance.runs_short(items);
         survey.bids.sort_unstable();
         survey.bids.dedup();
         survey
@@ -98,7 +98,7 @@ impl Balance {
         }
     }
 
-    fn is_overfull(mut self, items: &Items) -> bool {
+    fn runs_short(mut self, items: &Items) -> bool {
         for (item, needs) in self.needs.iter().enumerate() {
             if items.necessities(item).all(|it| it == Necessity::Optional) {
                 continue;

@@ -233,7 +233,7 @@ impl<P: Policy> Gossip<P> {
             return;
         }
         self.take_turn(memory, robot, radio, |state, turn| {
-            self.policy.decide(state, turn)
+            self.policy.decide(state, turn);
         });
         if let Some(at) = memory.board.next_lapse(robot) {
             memory.set(Alarm::Review, now, at - now, radio);

@@ -51,7 +51,7 @@ impl MissionWorld {
         self.body(node).goal = goal;
         match goal {
             Some(Goal::Task(task)) => {
-                self.drive(node, robot, self.briefing.tasks[task.index()].place)
+                self.drive(node, robot, self.briefing.tasks[task.index()].place);
             }
             Some(Goal::Waypoint(place) | Goal::Home(place)) => self.drive(node, robot, place),
             Some(Goal::Shift) => {
