@@ -35,7 +35,12 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
         .into_iter()
         .filter_map(|[from, to]| Some([table.column(from)?, table.column(to)?]));
     let Some(ends) = pairs.next() else {
-        if let Some(nodes) = csv_nodes::table(text) {
+        // With one end and no places, it is a table of edges whose other end is misspelt.
+        let mut ends = END_COLUMNS.as_flattened().iter();
+        let has_an_end = ends.any(|end| table.column(end).is_some());
+        if let Some(nodes) = csv_nodes::table(text)
+            && (!has_an_end || csv_nodes::has_places(&nodes))
+        {
             return csv_nodes::read(&nodes, draft);
         }
         let start = table.start();

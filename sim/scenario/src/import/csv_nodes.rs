@@ -58,6 +58,12 @@ pub(super) fn table(text: &str) -> Option<CsvTable<'_>> {
     has_any.then_some(table)
 }
 
+/// Whether a table has a column of places.
+pub(super) fn has_places(table: &CsvTable) -> bool {
+    let mut names = ["x", "latitude", "lat"].into_iter();
+    names.any(|name| table.column(name).is_some())
+}
+
 /// Reads a table into a draft.
 pub(super) fn read(table: &CsvTable, draft: &mut Draft) -> Result<(), ParseError> {
     check_closed(&table.header)?;
