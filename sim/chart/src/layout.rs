@@ -1,8 +1,8 @@
 //! A deterministic layout for graphs, which is the same on every machine.
 //!
 //! Nodes with coordinates stand where these say ([`map`]); all others are laid out by forces. Each
-//! connected component starts from a pivot embedding ([`pivot`]), which unfolds paths, grids and
-//! trees at once, and is then relaxed by forces ([`forces`]), which keep nodes apart. The
+//! connected component starts from a pivot embedding (`pivot`), which unfolds paths, grids and
+//! trees at once, and is then relaxed by forces (`forces`), which keep nodes apart. The
 //! components are packed side by side, with all isolated nodes in one block. The only operations
 //! are additions, multiplications, divisions and square roots, which IEEE 754 rounds the same way
 //! everywhere, and a cosine of `libm`.

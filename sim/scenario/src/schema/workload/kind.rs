@@ -110,7 +110,7 @@ pub const MAX_WEIGHT: f64 = 1e9;
 /// The maximum number of tasks of all kinds together. Each takes more than a hundred bytes.
 const MAX_TASKS: usize = 5_000_000;
 
-/// The workload exceeds [`MAX_TASKS`].
+/// The workload exceeds `MAX_TASKS`.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 #[error("all kinds of jobs together have more than 5,000,000 tasks")]
 pub struct TooManyTasks;
