@@ -4,7 +4,7 @@
 //! that of the list on which they would agree if nobody bid any more. So a bid that is outdated when
 //! it is made does not show as a fall of the price.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashSet};
 use std::io;
 
 use huddle_problem::event::{Event, EventKind, Observer, ValueName};
@@ -47,11 +47,11 @@ pub struct History {
     pub rows: Vec<Row>,
     /// How often a price or its holder has changed.
     pub changes: u64,
-    standing: HashMap<RequestId, Standing>,
+    standing: BTreeMap<RequestId, Standing>,
     /// The last price at which each node has held each request node.
-    last_prices: HashMap<(ContainerId, RequestId), Credits>,
+    last_prices: BTreeMap<(ContainerId, RequestId), Credits>,
     /// The last bid of each node, if no node pays more than that.
-    last_bids: Option<HashMap<ContainerId, Credits>>,
+    last_bids: Option<BTreeMap<ContainerId, Credits>>,
     is_thinned: bool,
 }
 
@@ -60,7 +60,7 @@ impl History {
     /// node, and pay no more than that.
     pub fn limited_by_bids() -> Self {
         Self {
-            last_bids: Some(HashMap::new()),
+            last_bids: Some(BTreeMap::new()),
             ..Self::default()
         }
     }
