@@ -16,12 +16,12 @@ section! {
         /// or by message
         tasks: Tasks = Word(&["announced", "discovered"]).or("announced"),
         /// within this distance, a robot sees which tasks are open, in work or done
-        sensing: f64 = Number(0.0, 1e100).or("0").such_as(&["300"]),
+        sensing: f64 = Number(0.0, 1e12).or("0").such_as(&["300"]),
         /// what a robot without a route does: `wait`, `return` to its start, or `explore` random
         /// waypoints. One with an end point goes there instead of waiting or returning
         idle: WhenIdle = Word(&["wait", "return", "explore"]).or("wait"),
         /// the width and the height of what robots explore, from `x` and `y` of 0
-        area: Option<Area> = Pair(&Number(1e-3, 1e100)).such_as(&["[1400, 1000]"]),
+        area: Option<Area> = Pair(&Number(1e-3, 1e12)).such_as(&["[1400, 1000]"]),
         /// the time after which the built-in strategies pass news on, and repeat it over a lossy
         /// radio
         beacon: Nanos = DurationFrom("1ms").or("1s"),

@@ -107,7 +107,7 @@ section! {
     /// 1 − exp(−(d / `range`) ^ `path_loss`).
     Fading("network.fading") {
         /// the distance at which 37% of the messages arrive
-        range = Number(1e-9, 1e100).required().such_as(&["300"]),
+        range = Number(1e-9, 1e12).required().such_as(&["300"]),
         /// the path-loss exponent: 2 in free space, and up to 6 indoors
         path_loss = Number(1.0, 100.0).or("2"),
     }
