@@ -22,7 +22,7 @@ request:
     x: {uniform: [0, 1000]}
     y: {uniform: [0, 600]}
     duration: {uniform: [5, 20]}
-    appears: {choice: {0: 4, 150: 1, 300: 1}}
+    appears: {choice: {0s: 4, 150s: 1, 300s: 1}}
 mapping: {service: robot}
 routes: {objective: makespan}
 mission:

@@ -244,13 +244,14 @@ fn live_actors_carry_out_a_short_mission() {
         let tasks = "a: {type: t, x: 0.2, y: 0}, b: {type: t, x: 99.9, y: 0, appears: 100ms, duration: 50ms}";
         let more =
             format!("mission: {{}}\nrun: {{runtime: live}}\nbidding: {{strategy: {strategy}}}");
+        // Who takes which task depends on who starts first, so even the far robot must be quick.
         let text = on_a_line(tasks, &more).replace("range: 5", "range: 500");
+        let text = text.replace("speed: 1,", "speed: 200,");
         let (outcome, _) = run(&load(&text));
         assert_eq!(outcome.verdict, Verdict::Completed);
-        assert_eq!(
-            Vec::from_iter(log(&outcome).done().map(|it| it.robot.0 == it.task.0)),
-            [true; 2]
-        );
+        let mut done = Vec::from_iter(log(&outcome).done().map(|it| it.task.0));
+        done.sort_unstable();
+        assert_eq!(done, [0, 1], "{strategy}");
     }
 }
 

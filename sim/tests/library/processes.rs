@@ -83,7 +83,7 @@ fn shipped_scenarios_end_alike_with_several_processes() {
             "ten-thousand" => plan_with(path, &FEWER_NODES),
             _ => plan_with(path, &[]),
         };
-        if plan.run.runtime == RuntimeKind::Virtual && plan.jobs().is_none() {
+        if plan.run.runtime == RuntimeKind::Virtual && plan.work.has_views() {
             compare(&plan, plan.run.seed, stem(path));
         }
     }

@@ -71,6 +71,8 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "tasks-in-a-file",
         "tasks-at-places",
         "batteries",
+        "mission",
+        "plain-mission",
         "jobs-at-places",
         "lossy-routes",
         "costly-links",

@@ -124,11 +124,18 @@ pub fn has_frameworks(path: &Path) -> bool {
         .contains("\nframeworks:")
 }
 
+fn is_mission(path: &Path) -> bool {
+    std::fs::read_to_string(path)
+        .expect("the file can be read")
+        .contains("\nmission:")
+}
+
 /// The shipped scenarios that have a request. `robot-fleet` takes seconds, so it is left to the tests
 /// of routes, which run it once.
 pub fn with_a_request() -> impl Iterator<Item = PathBuf> {
-    let has_one =
-        |path: &PathBuf| !has_workload(path) && !has_entities(path) && !has_frameworks(path);
+    let has_one = |path: &PathBuf| {
+        !has_workload(path) && !has_entities(path) && !has_frameworks(path) && !is_mission(path)
+    };
     let is_quick = |path: &PathBuf| stem(path) != "robot-fleet";
     shipped().into_iter().filter(has_one).filter(is_quick)
 }

@@ -1,0 +1,17 @@
+# The keys and the metrics of a mission, over a radio that fades.
+version: 1
+name: mission
+container: {nodes: {a: {type: a, x: 0, y: 0, speed: 1}}, range: 10}
+request: {nodes: {visit: {type: t, x: 3, y: 4}}}
+mapping: {t: a}
+routes: {objective: makespan}
+mission: {beacon: 2s, bundle: 3}
+bidding: {strategy: cbba}
+network: {fading: {range: 100, path_loss: 3}}
+expect:
+  tasks_done: 1
+  duplicate_visits: 0
+  late_visits: 0
+  reward: 1
+  transmissions: {at_most: 100}
+  task_wait_ms: {mean: 5000, median: 5000, p99: 5000}
