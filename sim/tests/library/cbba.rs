@@ -175,7 +175,7 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
         capacity: 1.0,
         ..plain()
     };
-    for seed in 1_000_000..1_000_000 + cases("HUDDLE_INSTANCES", 300) {
+    for seed in 1_000_000..1_000_000 + from_environment("HUDDLE_INSTANCES", 300) {
         let instance = instances::random(seed, &mix);
         let outcome = run(&instance, seed);
         for (part, nodes) in outcome

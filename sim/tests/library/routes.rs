@@ -83,7 +83,7 @@ fn cbba_and_ssi_end_with_the_routes_of_sequential_greedy_on_any_network() {
         "network: {latency: {uniform: [1ms, 9ms]}, burst: {enter: 0.1, leave: 0.3}}",
     ];
     let mut with_rising_gains = 0;
-    for seed in 0..cases("HUDDLE_INSTANCES", 150) {
+    for seed in 0..from_environment("HUDDLE_INSTANCES", 150) {
         let mission = Mission::varied(seed, 2 + seed as usize % 5, 1 + seed as usize % 14);
         let greedy = mission.routes_of(solve("greedy", &plan(&mission, "")).stitching());
         with_rising_gains += usize::from(has_rising_gains(&mission));
