@@ -376,7 +376,7 @@ def random_problem(seed):
 def test_published_baselines_keep_their_promises(seed):
     study = huddle.compare(
         {
-            "prices": PriceAuction(increment=0.2),
+            "bertsekas": PriceAuction(increment=0.2),
             "sequential": SequentialAuction(),
             "coalition": "coalition",
             "optimum": "exact",
@@ -390,7 +390,7 @@ def test_published_baselines_keep_their_promises(seed):
     worst = runs.groupby("contender")["welfare"].min()
     assert worst["coalition"] == worst["optimum"]
     # Bertsekas: within one increment per request node.
-    assert worst["optimum"] - 4 * 0.2 <= worst["prices"] <= worst["optimum"]
+    assert worst["optimum"] - 4 * 0.2 <= worst["bertsekas"] <= worst["optimum"]
     # The greedy assignment is worth at least half of the best.
     assert worst["optimum"] / 2 <= worst["sequential"] <= worst["optimum"]
 
