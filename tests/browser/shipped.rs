@@ -88,8 +88,19 @@ fn expected(summary: &Json) -> Vec<String> {
         } else {
             ""
         };
+        // Where each node knows only its own part, there is no agreement to show.
+        let first = if summary["agreement"].is_null() {
+            let held = summary["stitching"].as_object().map_or(0, |all| all.len());
+            format!(
+                "{} of {}",
+                whole(&json!(held)),
+                whole(&summary["request_nodes"])
+            )
+        } else {
+            percent(&summary["agreement"])
+        };
         return vec![
-            percent(&summary["agreement"]),
+            first,
             format!("{welfare}{flaw}"),
             whole(&summary["messages"]),
         ];
