@@ -83,6 +83,7 @@ impl Keys for Missions {
                 "give `mission.sensing` a distance above 0",
             );
         }
+        check_speeds(at, plan, written.area.as_ref());
         if idle == Idle::Explore && !section.has("area") {
             section
                 .get("idle")
@@ -146,6 +147,52 @@ fn check_tasks(at: &Cursor, plan: &Plan) {
         };
         // Many tasks often have the same mistake.
         return refuse_appearance(at, &task.name, message, hint);
+    }
+}
+
+/// Refuses a robot whose journeys could outlast the longest run: their ends cannot be represented.
+fn check_speeds(at: &Cursor, plan: &Plan, area: Option<&Area>) {
+    const HUNDRED_YEARS: f64 = 100.0 * 365.0 * 86_400.0;
+    let Some(robots) = at.container() else {
+        return;
+    };
+    let mut squares = 0.0;
+    for (axis, names) in [["x", "end_x"], ["y", "end_y"], ["z", "end_z"]]
+        .iter()
+        .enumerate()
+    {
+        let of_robots = robots
+            .nodes()
+            .flat_map(|node| names.map(|name| robots.attribute(node, name)));
+        let tasks = plan.instance.request.nodes.iter();
+        let of_tasks = tasks.map(|task| task.attribute(names[0]));
+        let given = of_robots
+            .chain(of_tasks)
+            .flatten()
+            .filter_map(Value::number);
+        let explored =
+            area.and_then(|Area((width, height))| Some([0.0, *[*width, *height].get(axis)?]));
+        if let Some((low, high)) = given
+            .chain(explored.into_iter().flatten())
+            .minmax()
+            .into_option()
+        {
+            squares += (high - low) * (high - low);
+        }
+    }
+    let least_speed = f64::sqrt(squares) / HUNDRED_YEARS;
+    let is_slow = |node: &_| {
+        let speed = robots.attribute(*node, "speed").and_then(Value::number);
+        speed.is_some_and(|speed| speed > 0.0 && speed < least_speed)
+    };
+    if let Some(robot) = robots.nodes().find(is_slow) {
+        at.get("container").unwrap_or(*at).on_key().refuse(
+            format!(
+                "the robot {} needs more than 100 years to cross the area of the mission",
+                quoted(robots.name(robot))
+            ),
+            "`speed` is in units of `x` and `y` per second",
+        );
     }
 }
 

@@ -342,3 +342,14 @@ fn what_a_mission_cannot_do_is_refused_with_the_reason() {
     let refusal = registry.can_check(&load(&on_a_line(task, "mission: {}")), &Settings::default());
     assert!(refusal.unwrap_err().to_string().contains("without a clock"));
 }
+
+#[test]
+fn a_robot_that_would_drive_for_centuries_is_refused() {
+    let text = on_a_line("a: {type: t, x: 1e6, y: 0}", "mission: {}");
+    let text = text.replace("speed: 1,", "speed: 0.00001,");
+    let specs = huddle_sim::Registry::default().specs();
+    let read =
+        huddle_sim::scenario::load_text(&text, "m.yaml".as_ref(), &Default::default(), &specs);
+    let refusal = read.unwrap_err().render(false);
+    assert!(refusal.contains("more than 100 years"), "{refusal}");
+}
