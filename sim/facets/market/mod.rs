@@ -64,7 +64,7 @@ impl Facet for Market {
 
     /// Only the run shows whether there are prices.
     fn is_used(&self, plan: &Plan) -> bool {
-        plan.jobs().is_none()
+        plan.work.has_views()
     }
 
     fn is_in(&self, summary: &Summary) -> bool {
