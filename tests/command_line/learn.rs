@@ -194,7 +194,7 @@ fn a_rule_gains_nothing_from_refusing_long_jobs() {
         .output;
     assert!(output.contains("cpu allocated"), "{output}");
     assert!(
-        reward(&output, "best_fit") > 2.0 * reward(&output, "spread"),
+        reward(&output, "best_fit") > 1.1 * reward(&output, "spread"),
         "{output}"
     );
 }

@@ -26,6 +26,7 @@ mod json;
 mod kubernetes;
 mod learn;
 mod like_central;
+mod measurement;
 mod networks;
 mod new;
 mod optimum;

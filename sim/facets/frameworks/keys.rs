@@ -228,6 +228,12 @@ fn read_workload(at: &Cursor) -> Option<Workload> {
             .on_key()
             .refuse("jobs of a framework always wait for hosts", None);
     }
+    if let Some(warm_up) = at.get("warm_up") {
+        warm_up.on_key().refuse(
+            "frameworks have no warm-up: their metrics cover the whole run",
+            "remove `warm_up`",
+        );
+    }
     let refuse_idle = |at: &Cursor, keys: &[&str]| {
         for idle in keys.iter().filter_map(|key| at.get(key)) {
             idle.on_key()

@@ -53,6 +53,12 @@ impl Keys for Handovers {
                 "the jobs of entities arrive at their cluster heads",
                 "remove `entry`",
             );
+            if let Some(warm_up) = workload.get("warm_up") {
+                warm_up.on_key().refuse(
+                    "runs with entities have no warm-up: their handovers count from the start",
+                    "remove `warm_up`",
+                );
+            }
         }
         let workload = plan.workload_mut();
         let Some(mobility) = clusters::read(&entities, time_limit(at), Some(workload)) else {

@@ -86,9 +86,9 @@ const GROUPS: &[Group] = &[
     },
     Group {
         prefix: "time_to_place_ms",
-        about: "milliseconds from arrival to start; refused jobs and those that are `running` at \
-                the start do not count. One that still waits counts with its wait so far, but for \
-                `expect` it waits for ever if the run is completed",
+        about: "milliseconds from arrival to start; refused jobs, those of the warm-up and those \
+                that are `running` at the start do not count. One that still waits counts with its \
+                wait so far, but for `expect` it waits for ever if the run is completed",
         metrics: &[
             main(
                 "median",
@@ -111,7 +111,7 @@ const GROUPS: &[Group] = &[
     },
     Group {
         prefix: "kbit_per_s",
-        about: "means up to the end of the run, including heartbeats, in kilobits per second",
+        about: "means over the measurement period, including heartbeats, in kilobits per second",
         metrics: &[
             main(
                 "per_node",
@@ -240,8 +240,8 @@ const GROUPS: &[Group] = &[
     Group {
         prefix: "allocated",
         about: "the share of each resource that jobs hold: in the end if no job that ran has a \
-                run time, and otherwise the mean over time. A run that refuses long jobs ends \
-                earlier, which can raise that mean. A job that runs twice counts once",
+                run time, and otherwise the mean over the measurement period. A job that runs \
+                twice counts once",
         metrics: &[
             main("*", "allocated", Share, More, "of this resource").with_gap("not allocated")
         ],
@@ -255,8 +255,8 @@ const GROUPS: &[Group] = &[
                 "earned",
                 Share,
                 More,
-                "the worth of the jobs that ran as a share of that of all jobs, if kinds differ \
-                 in `worth`",
+                "the worth of the jobs that ran as a share of that of all jobs after the warm-up, \
+                 if kinds differ in `worth`",
             )
             .with_gap("not earned"),
             main(
@@ -264,7 +264,8 @@ const GROUPS: &[Group] = &[
                 "acceptance ratio",
                 Share,
                 More,
-                "the share of jobs that have finished or still run, if their edges have demands",
+                "the share of the jobs after the warm-up that have finished or still run, if their \
+                 edges have demands",
             ),
             main(
                 "revenue_to_cost_ratio",
@@ -281,7 +282,7 @@ const GROUPS: &[Group] = &[
                 Number,
                 More,
                 "the demands of accepted jobs, summed over all resources of nodes and links, times \
-                 their lifetimes, divided by the time until the last arrival",
+                 their lifetimes, divided by the time from the warm-up to the last arrival",
             )
             .or_none("jobs have no lifetimes, or all arrive at once"),
             main(
@@ -289,7 +290,7 @@ const GROUPS: &[Group] = &[
                 "refused",
                 Share,
                 Less,
-                "refused jobs as a share of all",
+                "refused jobs as a share of all that arrive after the warm-up",
             )
             .computed(refused_share),
             main(
@@ -297,8 +298,9 @@ const GROUPS: &[Group] = &[
                 "messages per job",
                 Number,
                 Less,
-                "`messages`, divided by jobs arrived",
-            ),
+                "`messages`, divided by jobs arrived; both without the warm-up",
+            )
+            .computed(messages_per_job),
             main(
                 "bytes",
                 "bytes",
@@ -338,8 +340,17 @@ fn has_own_jobs(plan: &Plan) -> bool {
 }
 
 fn refused_share(summary: &Value) -> Option<Value> {
-    let jobs = |state| summary.get("jobs")?.get(state)?.as_f64();
+    let measured = summary.get("measurement").unwrap_or(summary);
+    let jobs = |state| measured.get("jobs")?.get(state)?.as_f64();
     Some(json!(
         jobs("refused")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?
     ))
+}
+
+/// A run whose jobs all belong to the warm-up must not count as one without messages.
+fn messages_per_job(summary: &Value) -> Option<Value> {
+    if summary["measurement"]["jobs"]["arrived"] == 0 {
+        return None;
+    }
+    summary.get("messages_per_job").cloned()
 }

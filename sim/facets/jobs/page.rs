@@ -19,7 +19,7 @@ pub fn add_data(recording: &Recording, data: &mut PageData) {
     let jobs = &recording.jobs;
     let scarcest = summary
         .scarcest()
-        .and_then(|name| summary.allocated.get_index_of(name));
+        .and_then(|name| summary.requested.get_index_of(name));
     let hits = summary
         .disruptions
         .iter()
@@ -65,7 +65,7 @@ pub fn add_data(recording: &Recording, data: &mut PageData) {
         "backlog": worst.map(|load| load.waiting),
         "states": JobState::ALL.iter().map(|state| state.name()).collect_vec(),
         "letters": String::from_utf8_lossy(Replay::LETTERS),
-        "time_series": load(jobs, summary.allocated.len()),
+        "time_series": load(jobs, summary.requested.len()),
         "network": network_map(recording),
         "auctions": jobs.auctions,
         "waits": waits(&jobs.waits_ms),

@@ -19,7 +19,7 @@ use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, LinkTraffic, LoadSample, Reservation,
 };
 use huddle_problem::workload::refusal::{Filter, Refusal};
-use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
+use huddle_problem::workload::{Demand, MeasurementPeriod, Rule, WHOLE, WhenFull, Workload};
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
 use huddle_record::table::Columns;
@@ -88,7 +88,16 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
             .zip((0..).map(share))
             .collect()
     };
-    let lasted = outcome.quiescent_at();
+    let allocated = match last {
+        Some(load) if runs_on => shares(&|resource| load.allocated[resource] as f64),
+        _ if outcome.period.is_all_warm_up(outcome.ended_at) => IndexMap::new(),
+        _ => shares(&|resource| outcome.mean_allocated[resource]),
+    };
+    let measured_jobs = outcome.measured_jobs().count();
+    let is_left_out = outcome.period.from > 0 && measured_jobs == 0;
+    let has_earnings = workload.has_worth() && !is_left_out;
+    let messages = messages.saturating_sub(outcome.warm_up_messages);
+    let lasted = outcome.period.overlap(0, outcome.quiescent_at());
     // Bits per millisecond are kilobits per second.
     let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(lasted);
     let kbit_per_s = outcome.busiest_link.map(
@@ -112,16 +121,14 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
         },
         unplaced: unplaced(workload, outcome),
         requested: shares(&|resource| last.map_or(0.0, |load| load.requested[resource] as f64)),
-        allocated: shares(&|resource| match last {
-            Some(load) if runs_on => load.allocated[resource] as f64,
-            _ => outcome.mean_allocated[resource],
-        }),
+        allocated,
         allocated_is_final: runs_on,
-        earned: workload.has_worth().then(|| outcome.earned(workload)),
+        measurement: measurement(outcome),
+        earned: has_earnings.then(|| outcome.earned(workload)),
         embedding: embedding::summarise(workload, outcome),
         running_at_start,
         time_to_place_ms: time_to_place(outcome, running_at_start, Some(outcome.ended_at)),
-        messages_per_job: messages as f64 / outcome.jobs.len().max(1) as f64,
+        messages_per_job: messages as f64 / measured_jobs.max(1) as f64,
         kbit_per_s: kbit_per_s.filter(|_| lasted > 0),
         awards: ReservationCounts {
             made: outcome.awards.made,
@@ -132,15 +139,31 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
     }
 }
 
+/// What the means and shares describe; `None` if that is the whole run.
+fn measurement(outcome: &JobsOutcome) -> Option<Measurement> {
+    let period = outcome.period;
+    (period != MeasurementPeriod::WHOLE_RUN).then(|| Measurement {
+        from_ms: milliseconds(period.from),
+        until_ms: milliseconds(period.until.min(outcome.ended_at)),
+        jobs: counts(outcome.measured_jobs().map(|job| job.state)),
+    })
+}
+
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
 pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     let summary = &recorded.summary;
     let jobs = &recorded.jobs.replay.jobs;
-    let again = summarise(&outcome.run, outcome.jobs(), outcome.messages);
+    let mut again = summarise(&outcome.run, outcome.jobs(), outcome.messages);
+    let before = summary.jobs();
+    if before.measurement.is_none() && again.measurement.take().is_some() {
+        // An earlier release has taken these means over the whole run, so they cannot be compared.
+        again.allocated.clone_from(&before.allocated);
+        again.kbit_per_s.clone_from(&before.kbit_per_s);
+    }
     // Fractions may change a little when they are written and read.
     let again =
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
-    again.is_ok_and(|again| again == *summary.jobs())
+    again.is_ok_and(|again| again == *before)
         && (jobs.is_empty() || *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs)
 }
 
@@ -217,6 +240,7 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
     });
     chain!(
         time_up,
+        nothing_measured(outcome),
         forgotten(plan, outcome),
         late_servers(run),
         truncated,
@@ -229,6 +253,18 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
         overtakes
     )
     .collect()
+}
+
+/// Says why means are missing. A scenario is only checked with its own seed, and a run may be
+/// interrupted.
+fn nothing_measured(outcome: &JobsOutcome) -> Option<String> {
+    let period = outcome.period;
+    let has_no_jobs = period.from > 0 && outcome.measured_jobs().next().is_none();
+    (has_no_jobs || period.is_all_warm_up(outcome.ended_at)).then(|| {
+        "No job arrived after `workload.warm_up`, so means and shares are missing. Shorten the \
+         warm-up, or let more jobs arrive."
+            .to_owned()
+    })
 }
 
 /// Says if jobs count as refused that were waiting at first. Whoever looks only for lost jobs would
@@ -384,15 +420,22 @@ fn running_at_start(workload: &Workload, outcome: &JobsOutcome) -> usize {
 
 /// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue
 /// that grows without end would look short. Jobs that are `running` when the run starts do not
-/// count, since nobody has placed them.
+/// count, since nobody has placed them, and neither do those of the warm-up.
 pub fn time_to_place(
     outcome: &JobsOutcome,
     running_at_start: usize,
     until: Option<Nanos>,
 ) -> Option<Quantiles> {
+    // Any warm-up leaves out the jobs that run from the start already.
+    let settled = if outcome.period.from == 0 {
+        running_at_start
+    } else {
+        0
+    };
     let waits = first_starts(outcome)
         .into_iter()
         .zip(&outcome.jobs)
+        .filter(|(_, record)| outcome.period.includes(&record.job))
         .filter_map(|(start, record)| {
             let arrives = record.job.arrives;
             let wait = start.or(until).map_or(f64::INFINITY, |end| {
@@ -402,7 +445,7 @@ pub fn time_to_place(
         });
     let waits = waits
         .sorted_unstable_by(f64::total_cmp)
-        .skip(running_at_start)
+        .skip(settled)
         .collect_vec();
     let mean = waits.iter().sum::<f64>() / waits.len() as f64;
     Some(Quantiles {

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use huddle_problem::metric::Unit;
 use huddle_problem::workload::refusal::Refusal;
-use huddle_record::jobs::{DisruptionImpact, EmbeddingSummary, JobsSummary, Unplaced};
+use huddle_record::jobs::{DisruptionImpact, EmbeddingSummary, JobsSummary, Measurement, Unplaced};
 use huddle_screen::console::{WRONG, printable, styled};
 use huddle_screen::table::Rows;
 use huddle_screen::wording::{
@@ -27,6 +27,7 @@ const MAX_REASONS: usize = 3;
 pub fn add(rows: &mut Rows, summary: &JobsSummary, role: JobRole) {
     let refused = &summary.refused;
     let has_jobs = role != JobRole::Absent;
+    rows.add("means", summary.measurement.as_ref().map(period));
     rows.add("allocated", allocated(summary));
     rows.add(
         "earned",
@@ -65,6 +66,25 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary, role: JobRole) {
         rows.add("placement", [placing(summary, noun)]);
         rows.add("traffic", traffic(summary));
     }
+}
+
+/// The time that means describe. After a warm-up, the share of refusals does not follow from the
+/// counts of all jobs.
+fn period(measurement: &Measurement) -> String {
+    let jobs = measurement.jobs;
+    let from = milliseconds(measurement.from_ms);
+    let until = milliseconds(measurement.until_ms);
+    if measurement.from_ms == 0.0 {
+        return format!("cover the first {until}");
+    }
+    if jobs.arrived == 0 {
+        return format!("none: no job arrived after the warm-up of {from}");
+    }
+    format!(
+        "cover {from} to {until}: {}, {} refused",
+        counted(jobs.arrived, "job"),
+        percent(jobs.refused as f64 / jobs.arrived as f64)
+    )
 }
 
 /// The metrics of embedding, under the names that the field gives them.
@@ -261,7 +281,7 @@ fn placing(summary: &JobsSummary, noun: &str) -> String {
         .unwrap_or_else(|| format!("no {noun} was placed"));
     times
         + &only_if(
-            summary.counts.arrived > 0,
+            summary.measured_jobs().arrived > 0,
             format!(
                 "; {} messages per {noun}",
                 decimal(summary.messages_per_job, 1)

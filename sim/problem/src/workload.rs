@@ -38,6 +38,7 @@
 
 mod generate;
 pub mod outcome;
+mod period;
 pub mod refusal;
 mod running;
 
@@ -54,6 +55,7 @@ pub use huddle_model::job::{
     Affinities, BidCache, Bidder, FREE, Kind, Learned, Loss, Place, Relation, Row, Rule, Scorer,
     Scoring, Shape, WhenFull, affinity, preemption, relation,
 };
+pub use period::MeasurementPeriod;
 pub use running::initial_placements;
 
 /// Where jobs come from.
@@ -116,6 +118,8 @@ pub struct Workload {
     pub lifetime: Option<Distribution>,
     /// When arrivals stop.
     pub until: Until,
+    /// When the [`MeasurementPeriod`] begins.
+    pub warm_up: Nanos,
     /// What happens to a job for which there is no free capacity.
     pub when_full: WhenFull,
     /// Whether jobs that fit start before earlier ones that wait. Without a scheduler they always
@@ -130,6 +134,9 @@ pub struct Workload {
     pub rule: Rule,
     /// The jobs by time of arrival, if they have been generated in advance.
     pub generated: Option<Arc<[Job]>>,
+    /// The measurement period, if `generated` does not tell it: the rest of a job that follows an
+    /// entity is listed like an arrival.
+    pub fixed_period: Option<MeasurementPeriod>,
     /// Whether `central` chooses at random among equally good nodes for a job of one task, as the
     /// Kubernetes scheduler does. Otherwise it takes the first.
     pub breaks_ties_randomly: bool,

@@ -49,12 +49,16 @@ pub struct JobsSummary {
     /// What all jobs asked for, as a share of what all nodes have, by resource.
     pub requested: IndexMap<String, f64>,
     /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job
-    /// that ran has a run time, otherwise the mean over time.
+    /// that ran has a run time, otherwise the mean over the measurement period. Empty if the
+    /// warm-up has left no time for that.
     pub allocated: IndexMap<String, f64>,
     /// Whether that is the share at the end.
     pub allocated_is_final: bool,
-    /// The worth of the jobs that ran, as a share of the worth of all jobs; left out if all jobs
-    /// are worth the same.
+    /// What the means and shares describe; left out if that is the whole run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measurement: Option<Measurement>,
+    /// The worth of the measured jobs that ran, as a share of the worth of all of them; left out
+    /// if all jobs are worth the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
     /// The metrics of embedding, if the edges of jobs have demands. Their keys are flattened into
@@ -65,7 +69,7 @@ pub struct JobsSummary {
     pub running_at_start: usize,
     /// Milliseconds from arrival to start, or so far; `null` if no job was placed or waits.
     pub time_to_place_ms: Option<Quantiles>,
-    /// Messages sent, divided by jobs arrived.
+    /// Messages sent, divided by jobs arrived; both without the warm-up.
     pub messages_per_job: f64,
     /// How much was sent; left out if nothing was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -79,7 +83,19 @@ pub struct JobsSummary {
     pub disruptions: Option<DisruptionSummary>,
 }
 
-/// Means up to the last message or the end of the run, in kilobits per second.
+/// The measurement period of a run, and the jobs that count in its means and shares.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Measurement {
+    /// The end of the warm-up, in milliseconds.
+    pub from_ms: f64,
+    /// The last generated arrival, or the end of the run. If that is not after `from_ms`, nothing
+    /// was measured.
+    pub until_ms: f64,
+    /// How the jobs ended that arrived after the warm-up.
+    pub jobs: JobCounts,
+}
+
+/// Means over the measurement period, in kilobits per second.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct TrafficSummary {
     /// What a node sends.
@@ -142,18 +158,21 @@ impl JobsSummary {
     /// The most kinds in `unplaced`.
     pub const MAX_UNPLACED: usize = 20;
 
+    /// How the jobs ended that count in means and shares.
+    pub fn measured_jobs(&self) -> JobCounts {
+        self.measurement
+            .map_or(self.counts, |measurement| measurement.jobs)
+    }
+
     /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within
     /// 97 ms`. Refused ones do not count.
     pub fn waits(&self, noun: &str, time: impl Fn(f64) -> String) -> Option<String> {
         let Quantiles { median, p99, .. } = self.time_to_place_ms?;
         let median = time(median);
         let p99 = time(p99);
-        let which = if self.counts.refused > 0 {
-            "accepted "
-        } else {
-            ""
-        };
-        Some(match self.counts.waiting {
+        let jobs = self.measured_jobs();
+        let which = if jobs.refused > 0 { "accepted " } else { "" };
+        Some(match jobs.waiting {
             0 => format!("half of the {which}{noun}s start within {median}, 99% within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
@@ -199,7 +218,7 @@ pub struct LoadRecord {
 pub struct JobsRecording {
     /// The time series of the run, by time.
     pub time_series: Vec<LoadRecord>,
-    /// Milliseconds from arrival to start of every job that started, in ascending order.
+    /// Milliseconds from arrival to start of every measured job that started, in ascending order.
     pub waits_ms: Vec<f64>,
     /// Why jobs have no place; empty unless the replay lists the jobs.
     pub reasons: JobReasons,
@@ -245,7 +264,7 @@ impl JobsRecording {
         if !path.exists() {
             return Ok(recording);
         }
-        let resources = summary.allocated.len();
+        let resources = summary.requested.len();
         read_csv(&path, |row| {
             let at_ms = row.finite(0)?;
             let arrived = row.finite(1)?;
@@ -267,14 +286,17 @@ impl JobsRecording {
         })?;
         let path = folder.join(format!("{JOBS}.csv"));
         let keeps_reasons = summary.counts.arrived <= Replay::MAX_JOBS as u64;
+        let warm_up_ms = summary.measurement.map_or(0.0, |measured| measured.from_ms);
         let mut jobs = 0;
         read_csv(&path, |row| {
             let arrives_ms = row.finite(3)?;
-            if let Some(started_ms) = row.optional::<f64>(4)? {
+            if let Some(started_ms) = row.optional::<f64>(4)?
+                && arrives_ms >= warm_up_ms
+            {
                 recording.waits_ms.push(started_ms - arrives_ms);
             }
             if keeps_reasons && let Some(why) = row.name(8, run.format_version) {
-                let (position, _) = recording.reasons.texts.insert_full(why.to_owned());
+                let (position, _) = recording.reasons.texts.insert_full(why.into());
                 recording.reasons.of_job.insert(jobs, position);
             }
             jobs += 1;
@@ -282,9 +304,11 @@ impl JobsRecording {
         })?;
         run.check_count(&path, "jobs", jobs, summary.counts.arrived)?;
         recording.waits_ms.sort_by(f64::total_cmp);
-        recording
-            .waits_ms
-            .drain(..summary.running_at_start.min(recording.waits_ms.len()));
+        // Any warm-up has left out the jobs that run from the start already.
+        if warm_up_ms == 0.0 {
+            let settled = summary.running_at_start.min(recording.waits_ms.len());
+            recording.waits_ms.drain(..settled);
+        }
         let path = folder.join(Replay::FILE_NAME);
         recording.replay = read_json(&path)?;
         if let listed @ 1.. = recording.replay.jobs.len() {

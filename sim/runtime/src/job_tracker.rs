@@ -11,7 +11,7 @@ use huddle_problem::workload::Place;
 use huddle_problem::workload::outcome::{
     Execution, JobRecord, JobState, JobsOutcome, LoadSample, Reservation, ReservationCounts,
 };
-use huddle_problem::workload::{Demand, FreeCapacity, Job, Workload, no_demand};
+use huddle_problem::workload::{Demand, FreeCapacity, Job, MeasurementPeriod, Workload, no_demand};
 use huddle_protocol::{JobEvent, Tasks};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -26,6 +26,9 @@ pub struct JobTracker {
     pub jobs: Vec<JobRecord>,
     pub load: LoadSample,
     time_series: TimeSeries<LoadSample>,
+    pub period: MeasurementPeriod,
+    /// The allocated amount of each resource, integrated over that period so far.
+    allocated_time: Vec<u128>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     free_capacities: Vec<FreeCapacity>,
     links: LinkTracker,
@@ -75,6 +78,8 @@ impl JobTracker {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
             time_series: TimeSeries::new(&load, JobsOutcome::MAX_SAMPLES),
+            period: workload.measurement_period(jobs),
+            allocated_time: vec![0; workload.resources.len()],
             load,
             free_capacities: full_capacities(workload, container),
             links: LinkTracker::default(),
@@ -528,6 +533,10 @@ impl JobTracker {
     /// Lets time pass until `now`, unless it is later already.
     pub fn pass_time(&mut self, now: Nanos) {
         self.time_series.pass(&self.load, now);
+        let measured = u128::from(self.period.overlap(self.load.at, now));
+        for (sum, allocated) in self.allocated_time.iter_mut().zip(&self.load.allocated) {
+            *sum += measured * u128::from(*allocated);
+        }
         self.load.at = now.max(self.load.at);
     }
 
@@ -789,6 +798,8 @@ impl JobTracker {
         let ended_at = self.load.at;
         let reservations = self.settle();
         let time_series = self.time_series.rows(&self.load, JobsOutcome::MAX_SAMPLES);
+        let measured = self.period.overlap(0, ended_at).max(1) as f64;
+        let mean_allocated = self.allocated_time.iter().map(|sum| *sum as f64 / measured);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -802,7 +813,8 @@ impl JobTracker {
             amounts: self.amounts,
             time_series,
             free_capacities: self.free_capacities,
-            mean_allocated: self.time_series.overall(&self.load).mean_allocated,
+            period: self.period,
+            mean_allocated: mean_allocated.collect(),
             ended_at,
             awards: self.awards,
             ..JobsOutcome::default()

@@ -84,15 +84,6 @@ impl<T: State> TimeSeries<T> {
         }
     }
 
-    /// The present state with its means since time 0. At that time, they are 0.
-    pub fn overall(&self, now: &T) -> T {
-        now.with_means(&Vec::from_iter(
-            self.sums
-                .iter()
-                .map(|sum| *sum as f64 / now.at().max(1) as f64),
-        ))
-    }
-
     /// At most `max` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, max: usize) -> Vec<T> {
         let at_start = self.at_start.items();

@@ -442,6 +442,9 @@ fn read_jobs(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     for facet in &specs.format.facets {
         facet.read_keys(at, &mut plan);
     }
+    if let (Some(at), Some(workload)) = (at.get("workload"), plan.workload()) {
+        workload::check_warm_up(&at, workload, plan.run.seed, plan.run.until.time);
+    }
     // What refers to a workload with mistakes is not checked.
     let mut workload = is_valid.then(|| plan.workload_mut());
     if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {

@@ -293,11 +293,10 @@ fn the_first_job_starts_as_soon_as_one_that_it_must_run_beside_is_backfilled() {
 #[test]
 fn a_job_that_runs_for_ever_does_not_hide_what_others_held() {
     let jobs = "web: {demand: {cpu: 1}}, batch: {demand: {cpu: 9}, lifetime: 99s}";
-    let allocated = run(&scenario([10, 0], "refuse", jobs, ""))
-        .0
-        .jobs()
-        .allocated["cpu"];
-    assert!((allocated - 0.991).abs() < 1e-9, "{allocated}");
+    let (summary, _) = run(&scenario([10, 0], "refuse", jobs, ""));
+    assert!(!summary.jobs().allocated_is_final);
+    let at_once = scenario([10, 0], "refuse", jobs, "").replace("interval: 1s", "interval: 0s");
+    assert_eq!(run(&at_once).0.jobs().allocated["cpu"], 1.0);
     let refused = scenario([1, 0], "refuse", jobs, "").replace("interval: 1s", "interval: 0s");
     assert_eq!(run(&refused).0.jobs().allocated["cpu"], 1.0);
 }

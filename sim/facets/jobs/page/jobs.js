@@ -312,6 +312,18 @@ function bandSeries() {
 const peakOf = ({ running, waiting }) =>
   Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
 
+/** The time over which the run's means are taken, in words. */
+function measuredText() {
+  if (!SUMMARY.measurement) {
+    return "over the run";
+  }
+  const from = formatDuration(SUMMARY.measurement.from_ms * 1000);
+  const until = formatDuration(SUMMARY.measurement.until_ms * 1000);
+  return SUMMARY.measurement.from_ms > 0
+    ? `from ${from} to ${until}`
+    : `until ${until}`;
+}
+
 function jobNumbers(time) {
   if (hasClients()) {
     return CLIENTS.numbers(time);
@@ -323,7 +335,7 @@ function jobNumbers(time) {
   const mean = SUMMARY.allocated[main];
   const inUse = [
     approximateAt(time) + formatPercent(shareAt(time, MAP.resource)),
-    `of all ${main} in use${isOver ? `; ${formatPercent(mean)} on average over the run` : ""}`,
+    `of all ${main} in use${isOver && mean !== undefined ? `; ${formatPercent(mean)} on average ${measuredText()}` : ""}`,
   ];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time);
@@ -970,7 +982,7 @@ function addJobCharts() {
   if (longest > 0) {
     addChart(
       JOB === "job" ? "Time to place" : `Time to get a ${JOB}`,
-      `cumulative distribution of the time from arrival to start, over the ${JOB}s that ran`,
+      `cumulative distribution of the time from arrival to start, over the ${JOB}s that ${SUMMARY.measurement?.from_ms > 0 ? "arrived after the warm-up and " : ""}ran`,
       200,
       (plot) => {
         addYAxis(plot, 0, 1, formatPercent);

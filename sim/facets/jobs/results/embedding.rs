@@ -8,7 +8,7 @@ use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{ContainerId, EdgeId, LinkOffer, Paths, UNLIMITED};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, LinkReservation};
-use huddle_problem::workload::{Demand, Kind, Workload};
+use huddle_problem::workload::{Demand, Kind, MeasurementPeriod, Workload};
 use huddle_record::jobs::{
     EmbeddingSummary, LINKS_FILE_NAME, LinkLine, LinkLoads, PATHS, PathsLine, Replay,
 };
@@ -24,12 +24,14 @@ pub(super) fn summarise(workload: &Workload, outcome: &JobsOutcome) -> Option<Em
     if edges.all(|edge| edge.demand.is_empty()) {
         return None;
     }
-    let last_arrival = outcome.jobs.last()?.job.arrives;
+    let period = outcome.period;
+    let last_arrival = outcome.measured_jobs().last()?.job.arrives;
+    let arriving = period.overlap(0, last_arrival);
     let has_lifetimes = outcome.jobs.iter().any(|it| it.job.runs.is_some());
     let mut accepted = 0;
     let mut revenue = 0.0;
     let mut cost = 0.0;
-    for record in &outcome.jobs {
+    for record in outcome.measured_jobs() {
         if !matches!(record.state, JobState::Running | JobState::Finished) {
             continue;
         }
@@ -43,15 +45,17 @@ pub(super) fn summarise(workload: &Workload, outcome: &JobsOutcome) -> Option<Em
         revenue += seconds(lifetime) * demands(kind, |_| 1);
         cost += seconds(lifetime) * taken(kind, &record.paths);
     }
-    for execution in outcome.interrupted.iter().filter(|_| has_lifetimes) {
-        let kind = &workload.kinds[outcome.jobs[execution.job as usize].job.kind as usize];
-        cost += seconds(execution.ended - execution.started) * taken(kind, &execution.paths);
+    for execution in &outcome.interrupted {
+        let job = &outcome.jobs[execution.job as usize].job;
+        if has_lifetimes && period.includes(job) {
+            let kind = &workload.kinds[job.kind as usize];
+            cost += seconds(execution.ended - execution.started) * taken(kind, &execution.paths);
+        }
     }
     Some(EmbeddingSummary {
-        acceptance_ratio: f64::from(accepted) / outcome.jobs.len() as f64,
+        acceptance_ratio: f64::from(accepted) / outcome.measured_jobs().count() as f64,
         revenue_to_cost_ratio: (cost > 0.0).then(|| revenue / cost),
-        average_revenue: (has_lifetimes && last_arrival > 0)
-            .then(|| revenue / seconds(last_arrival)),
+        average_revenue: (has_lifetimes && arriving > 0).then(|| revenue / seconds(arriving)),
     })
 }
 
@@ -127,7 +131,7 @@ pub(super) fn link_loads(plan: &Plan, outcome: &JobsOutcome) -> LinkLoads {
     let mut links = Vec::new();
     for offer in container.link_offers() {
         let reservations = by_link.remove(&offer.id).unwrap_or_default();
-        let mut line = link_line(offer, &reservations, outcome.ended_at);
+        let mut line = link_line(offer, &reservations, outcome.period, outcome.ended_at);
         if !lists_jobs {
             line.load = Vec::new();
         }
@@ -145,23 +149,29 @@ pub(super) fn link_loads(plan: &Plan, outcome: &JobsOutcome) -> LinkLoads {
     }
 }
 
-fn link_line(offer: &LinkOffer, reservations: &[&LinkReservation], ended_at: Nanos) -> LinkLine {
+fn link_line(
+    offer: &LinkOffer,
+    reservations: &[&LinkReservation],
+    period: MeasurementPeriod,
+    ended_at: Nanos,
+) -> LinkLine {
     let resources = offer.free.len();
+    let measured = period.overlap(0, ended_at).max(1);
     let mut mean = vec![0.0; resources];
     // What is released at a moment is free for what is reserved at that moment.
     let mut changes: BTreeMap<Nanos, Vec<i128>> = BTreeMap::new();
     for reservation in reservations {
-        let held = reservation
-            .to
-            .min(ended_at)
-            .saturating_sub(reservation.from);
+        let held = period.overlap(reservation.from, reservation.to.min(ended_at));
         for (resource, amount) in reservation.amounts.iter().enumerate() {
-            mean[resource] += in_units(*amount) * held as f64 / ended_at.max(1) as f64;
+            mean[resource] += in_units(*amount) * held as f64 / measured as f64;
             for (at, sign) in [(reservation.from, 1), (reservation.to, -1)] {
                 let change = changes.entry(at).or_insert_with(|| vec![0; resources]);
                 change[resource] += sign * i128::from(*amount);
             }
         }
+    }
+    if period.is_all_warm_up(ended_at) {
+        mean.clear();
     }
     let mut used = vec![0; resources];
     let mut peak = vec![0.0_f64; resources];
@@ -232,7 +242,7 @@ pub(super) fn write_links(folder: &Path, plan: &Plan, loads: &LinkLoads) -> io::
             link.capacity[position]
         });
         columns.number(&format!("mean[{resource}]"), move |link| {
-            link.mean[position]
+            link.mean.get(position).copied()
         });
         columns.number(&format!("peak[{resource}]"), move |link| {
             link.peak[position]

@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::Place;
 use super::refusal::Refusal;
-use super::{Demand, FreeCapacity, HeldUnits, Job, Workload};
+use super::{Demand, FreeCapacity, HeldUnits, Job, MeasurementPeriod, Workload};
 pub use crate::event::AuctionStep;
 use crate::model::{Container, ContainerId, EdgeId, Paths, link_loads};
 use crate::plan::Nanos;
@@ -221,7 +221,9 @@ pub struct JobsOutcome {
     pub time_series: Vec<LoadSample>,
     /// What each node had free at the end.
     pub free_capacities: Vec<FreeCapacity>,
-    /// The mean allocated amount over time, by resource, in millionths.
+    /// The time and the jobs that means and shares describe.
+    pub period: MeasurementPeriod,
+    /// The mean allocated amount over that period, by resource, in millionths.
     pub mean_allocated: Vec<f64>,
     /// When the run ended.
     pub ended_at: Nanos,
@@ -241,11 +243,13 @@ pub struct JobsOutcome {
     /// The jobs of which no node has reported progress since a message about them was lost for
     /// good; `None` if no message at all was.
     pub stalled: Option<BTreeSet<u32>>,
-    /// The link with the most traffic, if there was any.
+    /// The link with the most traffic in the measurement period, if there was any.
     pub busiest_link: Option<LinkTraffic>,
-    /// The bytes on all links until the end of the run, including heartbeats.
+    /// The bytes on all links in the measurement period, including heartbeats.
     pub bytes: u64,
-    /// When the last of these was sent.
+    /// The protocol's messages about the jobs of the warm-up, and those about no job during it.
+    pub warm_up_messages: u64,
+    /// When the last message of the run was sent.
     pub last_message_at: Nanos,
 }
 
@@ -293,10 +297,13 @@ impl JobsOutcome {
 
     /// Lets the run last until a later time. Nothing changes for jobs meanwhile.
     pub fn extend_to(&mut self, end: Nanos) {
-        if let Some(last) = self.time_series.last().filter(|_| end > self.ended_at) {
-            let added = (end - self.ended_at) as f64 / end as f64;
+        let added = self.period.overlap(self.ended_at, end);
+        if let Some(last) = self.time_series.last()
+            && added > 0
+        {
+            let weight = added as f64 / self.period.overlap(0, end) as f64;
             for (mean, last) in self.mean_allocated.iter_mut().zip(&last.allocated) {
-                *mean += (*last as f64 - *mean) * added;
+                *mean += (*last as f64 - *mean) * weight;
             }
         }
         self.ended_at = end;
@@ -391,12 +398,19 @@ impl JobsOutcome {
             .filter(|_| record.state.has_no_place())
     }
 
-    /// The worth of the jobs that ran, as a share of the worth of all jobs.
+    /// The jobs that count in means and shares: those that arrive after the warm-up.
+    pub fn measured_jobs(&self) -> impl Iterator<Item = &JobRecord> {
+        self.jobs
+            .iter()
+            .filter(|record| self.period.includes(&record.job))
+    }
+
+    /// The worth of the measured jobs that ran, as a share of the worth of all measured jobs.
     pub fn earned(&self, workload: &Workload) -> f64 {
         let worth = |job: &JobRecord| workload.kinds[job.job.kind as usize].worth;
         let ran = |job: &&JobRecord| matches!(job.state, JobState::Finished | JobState::Running);
-        let all: f64 = self.jobs.iter().map(worth).sum();
-        let earned: f64 = self.jobs.iter().filter(ran).map(worth).sum();
+        let all: f64 = self.measured_jobs().map(worth).sum();
+        let earned: f64 = self.measured_jobs().filter(ran).map(worth).sum();
         if all > 0.0 { earned / all } else { 0.0 }
     }
 

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The metrics of virtual network embedding.
+/// The metrics of virtual network embedding, over the jobs that arrive after the warm-up.
 ///
 /// The *revenue* of a job is the sum of the demands of its tasks and edges, over all resources, times
 /// its lifetime in seconds. The benchmark Virne (Wang et al., arXiv 2507.19234) divides the demands of
@@ -18,8 +18,8 @@ pub struct EmbeddingSummary {
     /// Their revenue, divided by the cost of all jobs; `null` if that is 0. It is 1 if every path
     /// has one link. If no job has a lifetime, each counts for one second.
     pub revenue_to_cost_ratio: Option<f64>,
-    /// Their revenue, divided by the seconds until the last arrival; `null` if all jobs arrive at
-    /// 0, or none has a lifetime.
+    /// Their revenue, divided by the seconds from the warm-up to the last arrival; `null` if all
+    /// jobs arrive at once, or none has a lifetime.
     pub average_revenue: Option<f64>,
 }
 
@@ -57,7 +57,7 @@ pub struct LinkLine {
     pub directed: bool,
     /// What it has; `None` if that is unlimited.
     pub capacity: Vec<Option<f64>>,
-    /// What was reserved, as a mean over the run.
+    /// What was reserved, as a mean over the measurement period; empty if the warm-up has left none.
     pub mean: Vec<f64>,
     /// The most that was reserved at once.
     pub peak: Vec<f64>,

@@ -1,7 +1,7 @@
-//! What was sent on each link, including heartbeats, up to the end of the run.
+//! What was sent on each link, including heartbeats, in the measurement period.
 //!
-//! That end is only known a quiet period later. So recent messages wait until it is clear whether
-//! they came before it.
+//! That may last to the end of the run, which is only known a quiet period later. So recent
+//! messages wait until it is clear whether they came before it.
 
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use huddle_problem::event::TrafficClass;
 use huddle_problem::model::{Container, LinkId};
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::MeasurementPeriod;
 use huddle_problem::workload::outcome::LinkTraffic;
 
 pub struct LinkCounts {
@@ -17,18 +18,20 @@ pub struct LinkCounts {
     /// The messages that are not in `bytes` yet: when each was sent, on which link, and its size.
     recent: VecDeque<(Nanos, LinkId, u32)>,
     quiet_period: Nanos,
+    measured: MeasurementPeriod,
     /// The protocol's own messages on all links, so far.
     pub messages: u64,
-    /// When the last message in `bytes` was sent.
+    /// When the last message was sent that is known to lie within the run.
     pub last_at: Nanos,
 }
 
 impl LinkCounts {
-    pub fn new(container: &Container, quiet_period: Nanos) -> Self {
+    pub fn new(container: &Container, quiet_period: Nanos, measured: MeasurementPeriod) -> Self {
         Self {
             bytes: vec![0; container.directed_links()],
             recent: VecDeque::new(),
             quiet_period,
+            measured,
             messages: 0,
             last_at: 0,
         }
@@ -46,7 +49,9 @@ impl LinkCounts {
     /// Counts the messages up to a moment that the run is known to reach.
     pub fn count_until(&mut self, end: Nanos) {
         while let Some((at, link, bytes)) = self.recent.pop_front_if(|(at, ..)| *at <= end) {
-            self.bytes[link as usize] += u64::from(bytes);
+            if self.measured.contains(at) {
+                self.bytes[link as usize] += u64::from(bytes);
+            }
             self.last_at = at;
         }
     }

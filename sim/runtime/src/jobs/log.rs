@@ -77,6 +77,8 @@ pub struct JobLog {
     has_faults: bool,
     /// See [`JobsOutcome::stalled`].
     stalled: Option<BTreeSet<JobId>>,
+    /// See [`JobsOutcome::warm_up_messages`].
+    warm_up_messages: u64,
 }
 
 impl JobLog {
@@ -92,13 +94,14 @@ impl JobLog {
         let running = table.running.iter();
         tracker.begin_with(running.filter_map(|job| Some((job.id, &job.running.as_ref()?.place))));
         Self {
+            links: LinkCounts::new(container, quiet_period(run), tracker.period),
             tracker,
-            links: LinkCounts::new(container, quiet_period(run)),
             traced: table.traced,
             trace: AuctionTrace::default(),
             hands_over_safely,
             has_faults: run.plan.has_faults(),
             stalled: None,
+            warm_up_messages: 0,
         }
     }
 
@@ -169,6 +172,9 @@ impl JobLog {
                 about,
             } => {
                 self.links.add(link, class, bytes, now);
+                if class == TrafficClass::Protocol && self.belongs_to_warm_up(about, now) {
+                    self.warm_up_messages += 1;
+                }
                 if let Some(job) = about.filter(|_| self.has_faults) {
                     self.tracker.sent_about(now, job as usize);
                 }
@@ -190,6 +196,13 @@ impl JobLog {
             }
             Entry::Heard { job, from, number } => self.trace.heard(job, (from, node), number, now),
         }
+    }
+
+    /// Whether a message that is sent now, perhaps about a job, is left out of the messages per job.
+    fn belongs_to_warm_up(&self, about: Option<JobId>, now: Nanos) -> bool {
+        let record = about.and_then(|job| self.tracker.jobs.get(job as usize));
+        let since = record.map_or(now, |record| record.job.arrives);
+        since < self.tracker.period.from
     }
 
     /// Whether every job so far is over, and all capacity is given back.
@@ -214,6 +227,7 @@ impl JobLog {
         self.links.count_until(ended.at);
         let jobs = JobsOutcome {
             stalled: self.stalled,
+            warm_up_messages: self.warm_up_messages,
             last_message_at: self.links.last_at,
             bytes: self.links.bytes(),
             busiest_link: self.links.busiest(environment.container()),

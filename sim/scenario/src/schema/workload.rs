@@ -11,6 +11,8 @@ pub(super) use table::is_missing;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use huddle_problem::plan::MILLISECOND;
+use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{FREE, Listed, Rule, Source, Until, WHOLE, WhenFull, Workload};
 
 use super::duration::{PERCENT, millionths};
@@ -53,6 +55,9 @@ pub const WORKLOAD: Reader<Workload> = reader! {
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
         /// when arrivals end; the first limit reached applies
         "until" = Until::FORM.such_as(&["{requested: {cpu: 130%}}"]),
+        /// the time in which the cluster fills. Means over time begin after it, and other means
+        /// and shares leave out the jobs that arrive during it; counts stay totals
+        warm_up = Duration.or("0s").such_as(&["5min"]),
         /// what happens to a job if free capacity is insufficient; `wait`: a scheduler serves by
         /// priority and then first come, first served, and without a scheduler each job is retried;
         /// `backfill`: jobs may overtake unless that delays the head of the queue
@@ -293,6 +298,42 @@ fn check_count(at: &Cursor, jobs: f64) -> Option<()> {
             None,
         );
     })
+}
+
+/// Refuses a warm-up that leaves nothing to measure in a run with this seed and time limit.
+pub fn check_warm_up(at: &Cursor, workload: &Workload, seed: u64, limit: Nanos) -> Option<()> {
+    // With mistakes in the workload, generating its jobs might take very long.
+    if workload.warm_up == 0 || !at.context.is_empty() {
+        return None;
+    }
+    let warm_up = at.get("warm_up")?;
+    let time = |nanos: Nanos| milliseconds(nanos as f64 / MILLISECOND as f64);
+    if workload.warm_up >= limit {
+        return warm_up.fail(
+            format!(
+                "the warm-up leaves nothing to measure: the run ends at {}",
+                time(limit)
+            ),
+            "shorten the warm-up, or raise `run.until.time`",
+        );
+    }
+    let last_arrival = workload.jobs(at.container()?, seed).last()?.arrives;
+    if last_arrival == 0 {
+        return warm_up.fail(
+            "the warm-up leaves nothing to measure: all jobs arrive at once",
+            "remove `warm_up`, or spread the jobs over time with `arrivals`",
+        );
+    }
+    if workload.warm_up >= last_arrival {
+        return warm_up.fail(
+            format!(
+                "the warm-up leaves nothing to measure: the last job arrives at {}",
+                time(last_arrival)
+            ),
+            "shorten the warm-up, or let more jobs arrive",
+        );
+    }
+    Some(())
 }
 
 /// Says so if a node is too small for the jobs that are said to run there.

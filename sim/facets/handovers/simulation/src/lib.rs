@@ -86,6 +86,8 @@ impl Extension for MobilityExtension {
             seed,
             plan.run.until.time,
         );
+        let submitted = workload.jobs(&plan.instance.container, seed);
+        workload.fixed_period = Some(workload.measurement_period(&submitted));
         workload.generated = Some(arrivals.into());
         listed
             .work
