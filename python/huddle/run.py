@@ -28,8 +28,12 @@ _NAME_COLUMNS = re.compile(
 #: The columns of a timeline that can have fractions, also if they are whole numbers in one run.
 _FRACTION_COLUMNS = re.compile(r"\w+_ms|welfare|agreement")
 
-#: A cell of CSV with the apostrophe that keeps spreadsheets from taking its text for a formula.
-_ESCAPED = r"^'('* *[=+\-@\t\r\n])"
+#: The apostrophe that keeps spreadsheets from taking text in CSV for a formula, by the format of the folder.
+#: The first format has none.
+_ESCAPES = {
+    2: re.compile(r"^'(?='* *[=+\-@\t\r\n])"),
+    3: re.compile(r"(?:^|(?<=[,;\t\r\n]))'(?=['\" ]*[=+\-@\t\r\n])"),
+}
 
 
 class Run:
@@ -143,25 +147,29 @@ def read_table(folder: Path, name: str) -> pa.Table:
         options = pyarrow.csv.ConvertOptions(column_types=types, null_values=[""], strings_can_be_null=True)
         parsing = pyarrow.csv.ParseOptions(newlines_in_values=True)
         table = pyarrow.csv.read_csv(file, parse_options=parsing, convert_options=options)
-        return _unescaped(table) if _has_escapes(folder) else table
+        escape = _ESCAPES.get(_format_version(folder))
+        return _unescaped(table, escape) if escape else table
     names = sorted({file.stem for ending in ("csv", "parquet") for file in folder.glob(f"*.{ending}")})
     raise ValueError(f"there is no table {name!r}; there are {', '.join(names) or 'none'}")
 
 
-def _has_escapes(folder: Path) -> bool:
-    """Whether the CSV files of a folder are escaped for spreadsheets, as all but its first format are."""
+def _format_version(folder: Path) -> int:
+    """The format of the folder of a run or a study."""
     summaries = [file for name in ("summary.json", "study.json") if (file := folder / name).is_file()]
-    return any(json.loads(file.read_bytes()).get("format_version", 1) > 1 for file in summaries)
+    return max((int(json.loads(file.read_bytes()).get("format_version", 1)) for file in summaries), default=1)
 
 
-def _unescaped(table: pa.Table) -> pa.Table:
+def _unescaped(table: pa.Table, escape: re.Pattern[str]) -> pa.Table:
     """A table of CSV with the exact text in its header and its cells."""
-    import pyarrow.compute
+    import pyarrow
 
-    columns = [
-        pyarrow.compute.replace_substring_regex(column, _ESCAPED, r"\1")
-        if pyarrow.types.is_string(column.type)
-        else column
-        for column in table.columns
-    ]
-    return pyarrow.table(columns, names=[re.sub(_ESCAPED, r"\1", name) for name in table.column_names])
+    columns = []
+    for column in table.columns:
+        if pyarrow.types.is_string(column.type):
+            # Arrow's regular expressions cannot look ahead, so Python's go over the distinct texts.
+            encoded = column.combine_chunks().dictionary_encode()
+            texts = [escape.sub("", cell) for cell in encoded.dictionary.to_pylist()]
+            columns.append(pyarrow.array(texts, column.type).take(encoded.indices))
+        else:
+            columns.append(column)
+    return pyarrow.table(columns, names=[escape.sub("", name) for name in table.column_names])

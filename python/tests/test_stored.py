@@ -71,3 +71,12 @@ def test_a_repeated_run_keeps_the_files_of_the_user_and_draws_its_own_charts(tmp
     assert not (folder / "stitching.svg").exists()
     assert not (folder / "report.html").exists()
     assert "stitching" in second.charts
+
+
+def test_names_with_separators_are_read_back_from_each_format(tmp_path):
+    cells = {1: "=1;'=2", 2: "'=1;'=2", 3: "'=1;''=2"}
+    for version, cell in cells.items():
+        (tmp_path / "summary.json").write_text(json.dumps({"format_version": version}))
+        (tmp_path / "nodes.csv").write_text(f"node,{cell}\n{cell},1\n,2\n")
+        table = read_table(tmp_path, "nodes")
+        assert table.to_pydict() == {"node": ["=1;'=2", None], "=1;'=2": [1, 2]}, version

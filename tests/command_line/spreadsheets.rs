@@ -38,8 +38,11 @@ clusters: {leaders: [=A1, '@B']}
 
 /// Runs a command on a scenario with the container above, and returns the CSV files.
 fn tables(command: &str, rest: &str) -> (Place, Vec<PathBuf>) {
-    let scenario = format!("version: 1\nname: it\n{CONTAINER}{rest}");
-    let place = Place::with(&[("it.yaml", &scenario)]);
+    tables_of(command, &format!("version: 1\nname: it\n{CONTAINER}{rest}"))
+}
+
+fn tables_of(command: &str, scenario: &str) -> (Place, Vec<PathBuf>) {
+    let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run(&format!("{command} it.yaml --no-charts"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     let files = WalkDir::new(place.path("output")).into_iter();
@@ -79,6 +82,28 @@ fn no_cell_is_a_formula_and_names_read_back_exactly() {
             recording.contains("\"=A1\"") && !recording.contains("'=A1"),
             "{rest}"
         );
+    }
+}
+
+#[test]
+fn no_formula_hides_behind_a_separator_within_a_name() {
+    let name = "n;=1,@2\t+3";
+    for rest in [PATHS, ROUTES, JOBS, ENTITIES] {
+        let scenario = format!("version: 1\nname: it\n{CONTAINER}{rest}")
+            .replace("=A1", &format!("{name:?}"))
+            .replace("+a", "'a;=4'");
+        let (_place, tables) = tables_of("run", &scenario);
+        for table in &tables {
+            let text = std::fs::read_to_string(table).unwrap();
+            for cell in text.split([',', ';', '\t', '\n']) {
+                let is_formula = cell.trim_start_matches('"').starts_with(['=', '+', '@']);
+                assert!(!is_formula, "{cell} in {table:?}");
+            }
+        }
+        let recording = Facets::default().read(tables[0].parent().unwrap()).unwrap();
+        let recording = format!("{recording:?}");
+        assert!(recording.contains(&format!("{name:?}")), "{rest}");
+        assert!(!recording.contains(";'="), "{rest}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! Reads and writes single files of a run's folder, with errors that name the file.
 
+use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -220,8 +221,13 @@ impl CsvReader {
     }
 
     /// A cell with users' text, in a folder of this format; `None` if it is empty.
-    pub fn name(&self, column: usize, version: FormatVersion) -> Option<&str> {
+    pub fn name(&self, column: usize, version: FormatVersion) -> Option<Cow<'_, str>> {
         Some(unescaped(self.text(column)?, version))
+    }
+
+    /// The names of the columns, which may contain users' text, in a folder of this format.
+    pub fn columns(&self, version: FormatVersion) -> impl Iterator<Item = Cow<'_, str>> {
+        self.header.iter().map(move |cell| unescaped(cell, version))
     }
 
     pub fn number<T: FromStr>(&self, column: usize) -> Result<T, FileError> {

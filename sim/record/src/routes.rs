@@ -77,7 +77,7 @@ pub(crate) fn read(
             let tasks = row.text(2).unwrap_or_default().split_whitespace();
             changes.push(RouteChangeRecord {
                 at_ms,
-                node: row.name(1, version).unwrap_or_default().to_owned(),
+                node: row.name(1, version).unwrap_or_default().into_owned(),
                 route: tasks.map(task).try_collect()?,
             });
             Ok(())

@@ -221,7 +221,7 @@ fn read_timeline(
     read_file(path, MAX_WHOLE_BYTES, |file| {
         let table = CsvReader::new(file)?;
         let mut time_series = TimeSeriesRecord {
-            requests: request_columns(&table, requests)?,
+            requests: request_columns(&table, requests, version)?,
             ..Default::default()
         };
         table.for_each_row(|row| {
@@ -241,7 +241,7 @@ fn read_timeline(
             {
                 request
                     .holder
-                    .push(row.name(column, version).map(str::to_owned));
+                    .push(row.name(column, version).map(String::from));
                 request.reassignments.push(row.number(column + 1)?);
             }
             Ok(())
@@ -251,7 +251,11 @@ fn read_timeline(
 }
 
 /// Checks the header, and finds the request nodes in it.
-fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeries>, FileError> {
+fn request_columns(
+    table: &CsvReader,
+    requests: usize,
+    version: FormatVersion,
+) -> Result<Vec<RequestSeries>, FileError> {
     check_columns(table, &COLUMNS)?;
     let found = table.header.len() - COLUMNS.len();
     let wanted = requests.saturating_mul(2);
@@ -260,8 +264,7 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeri
     }
     let all_series =
         table
-            .header
-            .iter()
+            .columns(version)
             .skip(COLUMNS.len())
             .tuples()
             .map(|(holder, reassignments)| {

@@ -14,6 +14,7 @@ use crate::file::{ReadError, read_json};
 /// |---|---|
 /// | 1 | states no version; CSV cells hold their text as it is |
 /// | 2 | CSV cells are escaped for spreadsheets, and names in paths are quoted where needed |
+/// | 3 | so is the text behind a separator or a line break within a cell |
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "u64")]
 pub struct FormatVersion(u64);
@@ -22,8 +23,11 @@ impl FormatVersion {
     /// The format of a folder that states none.
     pub const FIRST: Self = Self(1);
 
+    /// The format of release 0.2.0.
+    pub const SECOND: Self = Self(2);
+
     /// The format that this release writes.
-    pub const CURRENT: Self = Self(2);
+    pub const CURRENT: Self = Self(3);
 
     /// [`Self::FIRST`], for `#[serde(default = "…")]`.
     pub fn unstated() -> Self {

@@ -111,7 +111,10 @@ impl ViewsRecord {
             let table = CsvReader::new(file)?;
             check_columns(&table, &VIEW_COLUMNS)?;
             let edge = |name: &str| Some(name.strip_prefix("path[")?.strip_suffix(']')?.to_owned());
-            let edges = table.header.iter().filter_map(edge).collect_vec();
+            let edges = table
+                .columns(version)
+                .filter_map(|name| edge(&name))
+                .collect_vec();
             let holders = VIEW_COLUMNS.len()..table.header.len() - edges.len();
             let paths = holders.end..table.header.len();
             if holders.len() != requests {
@@ -129,11 +132,11 @@ impl ViewsRecord {
                     valid: boolean(row, 2)?,
                     holders: holders
                         .clone()
-                        .map(|column| row.name(column, version).map(str::to_owned))
+                        .map(|column| row.name(column, version).map(String::from))
                         .collect(),
                     paths: paths
                         .clone()
-                        .map(|column| row.name(column, version).unwrap_or_default().to_owned())
+                        .map(|column| row.name(column, version).unwrap_or_default().into_owned())
                         .collect(),
                 });
                 Ok(())
@@ -155,7 +158,7 @@ impl ViewsRecord {
                 }
                 record.push(
                     at_ms,
-                    row.name(1, version).unwrap_or_default(),
+                    &row.name(1, version).unwrap_or_default(),
                     row.optional(2)?,
                 );
                 Ok(())

@@ -8,6 +8,7 @@ use csv::StringRecord;
 use huddle_facets::Facets;
 use huddle_record::FormatVersion;
 use huddle_record::file::{located, open_regular};
+use huddle_record::text::unescaped;
 use itertools::Itertools;
 
 use super::{Recipe, StudySummary};
@@ -89,13 +90,17 @@ impl StoredStudy {
 
     fn read_runs(&mut self, file: File, max_runs: usize) -> io::Result<()> {
         let mut table = csv::Reader::from_reader(file);
-        let header = table.headers()?.clone();
+        let version = self.summary.format_version;
+        let exact = |cells: &StringRecord| -> StringRecord {
+            cells.iter().map(|cell| unescaped(cell, version)).collect()
+        };
+        let header = exact(table.headers()?);
         let layout = Layout::of(&header, self.summary.facets)?;
         let keys = layout.metrics.iter().map(|column| &header[*column]);
         self.metrics = keys.map(str::to_owned).collect();
         for row in table.records().take(max_runs) {
             let row = row?;
-            let Some(run) = layout.read(&row, self.recipe.as_ref()) else {
+            let Some(run) = layout.read(&exact(&row), self.recipe.as_ref()) else {
                 let line = row.position().map_or(0, csv::Position::line);
                 return Err(damaged(format!("line {line} is not a run of this study")));
             };
@@ -133,7 +138,6 @@ impl Layout {
         let run = row[self.run].parse().ok()?;
         let variant = match recipe {
             Some(Recipe { shown, .. }) if run >= shown.runs() => return None,
-            // Cells are escaped for spreadsheets, and the recipe is not.
             Some(Recipe { shown, .. }) => shown.values(shown.index(run).variant),
             None => (self.seed + 1..self.verdict)
                 .map(|column| row[column].to_owned())
