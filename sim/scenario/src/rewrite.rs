@@ -12,7 +12,7 @@
 
 mod change;
 mod edit;
-mod layout;
+pub(crate) mod layout;
 mod written;
 
 #[cfg(test)]

@@ -3,11 +3,13 @@
 //! [`parse`] makes it from text, overrides edit it, and `schema` reads it. Duplicate keys are kept,
 //! so that all of them can be reported at once.
 
+mod aliases;
 mod identifiers;
 mod spaces;
 
 use std::{fmt, iter, panic, thread};
 
+use granit_parser::{Event, Parser, Span};
 use huddle_problem::diagnostic::{TextPosition, quoted};
 use huddle_problem::model::Value;
 use itertools::Itertools;
@@ -24,12 +26,9 @@ pub(crate) use spaces::quote_lookalikes;
 /// aliases counted each time.
 const MAX_NODES: usize = 4_000_000;
 
-/// The maximum number of values behind all aliases of a short document together.
-const MAX_ALIASED: usize = 500_000;
-
-/// The same for a long one, for each of its bytes. One anchor may serve all nodes of a container,
-/// whereas an alias bomb is short.
-const MAX_ALIASED_PER_BYTE: usize = 32;
+/// The parser keeps a copy of each value for every anchor around it. This many copies of the
+/// largest document fit in memory.
+const MAX_ANCHORED_COPIES: usize = 2;
 
 /// The maximum number of bytes of all keys and scalars together, with those behind aliases counted
 /// each time.
@@ -48,6 +47,9 @@ const STACK_BYTES: usize = 32 << 20;
 /// The maximum number of characters of a key, or of a name in a graph file: some tables repeat
 /// names in every row.
 pub const MAX_NAME: usize = 1_000;
+
+/// How many characters a key may take in the text. Quotes and escapes make it longer than its name.
+const MAX_WRITTEN_KEY: usize = 16 * MAX_NAME;
 
 /// Where a value comes from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -136,7 +138,8 @@ pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
 
 /// Like [`parse`], with another limit on the number of values.
 pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node, SyntaxError> {
-    let parse = || serde_yaml::from_str_with_options(text, options(text, values, 1));
+    aliases::check(text, values)?;
+    let parse = || serde_yaml::from_str_with_options(text, options(values, 1));
     let mut node: Node = on_enough_stack(text, || {
         parse().map_err(|error| syntax_error(&error, text, values))
     })?;
@@ -158,8 +161,8 @@ pub(crate) fn write(root: &Node) -> Result<String, serde_yaml::ser::Error> {
 /// # Errors
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    let parse =
-        || serde_yaml::from_multiple_with_options(text, options(text, MAX_NODES, MAX_NODES));
+    aliases::check(text, MAX_NODES)?;
+    let parse = || serde_yaml::from_multiple_with_options(text, options(MAX_NODES, MAX_NODES));
     let mut nodes: Vec<Node> = on_enough_stack(text, || {
         parse().map_err(|error| syntax_error(&error, text, MAX_NODES))
     })?;
@@ -212,23 +215,50 @@ fn on_enough_stack<T: Send>(text: &str, parse: impl Fn() -> T + Sync) -> T {
     })
 }
 
-fn options(text: &str, values: usize, documents: usize) -> serde_yaml::Options {
-    let aliased = MAX_ALIASED.max(MAX_ALIASED_PER_BYTE.saturating_mul(text.len()));
+/// The options with which the parser under the reader accepts whatever the reader does.
+pub(crate) fn parser_options() -> granit_parser::Options {
+    granit_parser::options! {
+        max_buffered_comment_events: usize::MAX,
+        simple_key_max_lookahead: MAX_WRITTEN_KEY,
+    }
+}
+
+/// What is written in a text, without comments, up to its first syntax error.
+fn events(text: &str) -> impl Iterator<Item = (Event<'_>, Span)> {
+    let mut options = parser_options();
+    options.emit_comments = false;
+    Parser::new_from_str_with_options(text, options).map_while(Result::ok)
+}
+
+fn start_of(span: Span) -> TextPosition {
+    TextPosition {
+        line: span.start.line(),
+        column: span.start.col() + 1,
+    }
+}
+
+/// Every budget of the reader is set here or never reached, so that only documented limits refuse
+/// a document.
+fn options(values: usize, documents: usize) -> serde_yaml::Options {
     serde_yaml::options! {
         budget: serde_yaml::budget! {
             max_nodes: values,
-            max_events: 2 * values,
             max_depth: MAX_DEPTH,
             max_documents: documents,
             max_total_scalar_bytes: MAX_TEXT_BYTES,
-            // The limit on what aliases stand for is enough against bombs. One anchor may well
-            // serve all nodes of a container.
-            max_aliases: values,
-            max_anchors: values,
-            max_merge_keys: values,
+            simple_key_max_lookahead: MAX_WRITTEN_KEY,
+            max_recorded_anchor_bytes: MAX_ANCHORED_COPIES * MAX_TEXT_BYTES,
+            // The limit on values and `aliases::check` bound these.
+            max_recorded_anchor_events: usize::MAX,
+            max_events: usize::MAX,
+            max_aliases: usize::MAX,
+            max_anchors: usize::MAX,
+            max_merge_keys: usize::MAX,
             enforce_alias_anchor_ratio: false,
         },
-        alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: aliased },
+        alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: usize::MAX },
+        // Comments that are kept count against several budgets.
+        emit_comments: false,
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
         non_finite_float_policy: serde_yaml::options::NonFiniteFloatPolicy::PassThrough,
         strict_booleans: true,
@@ -263,19 +293,17 @@ fn describe_syntax(error: &serde_yaml::Error) -> String {
     }
 }
 
+fn too_many_values(max: usize) -> String {
+    format!("{TOO_LARGE} {max} values")
+}
+
 fn describe_limit(error: &serde_yaml::Error, values: usize) -> Option<String> {
-    use serde_yaml::Error::{
-        AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag,
+    use serde_yaml::Error::{AliasError, Budget, UnknownAnchor, UnsupportedTag};
+    use serde_yaml::budget::BudgetBreach::{
+        Depth, Documents, Nodes, RecordedAnchorBytes, ScalarBytes,
     };
-    use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes, ScalarBytes};
     Some(match error.without_snippet() {
         AliasError { error, .. } => return describe_limit(error, values),
-        AliasReplayLimitExceeded {
-            max_total_replayed_events: max,
-            ..
-        } => {
-            format!("aliases expand to more than {max} values, as in an alias bomb")
-        }
         UnknownAnchor { .. } => "undefined anchor".to_owned(),
         UnsupportedTag { tag, .. } => {
             format!(
@@ -286,10 +314,15 @@ fn describe_limit(error: &serde_yaml::Error, values: usize) -> Option<String> {
         Budget { breach, .. } => match breach {
             Depth { .. } => format!("lists and mappings are nested more than {MAX_DEPTH} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
-            Nodes { .. } | Events { .. } => format!("{TOO_LARGE} {values} values"),
+            Nodes { .. } => too_many_values(values),
             ScalarBytes { .. } => {
                 format!("{TOO_LARGE} {} MiB of text", MAX_TEXT_BYTES >> 20)
             }
+            RecordedAnchorBytes { .. } => format!(
+                "anchors within anchors hold more than {} MiB of text, counted once for each \
+                 anchor; remove the outer ones",
+                (MAX_ANCHORED_COPIES * MAX_TEXT_BYTES) >> 20
+            ),
             _ => return None,
         },
         _ => return None,

@@ -6,6 +6,7 @@ use huddle_problem::diagnostic::{escaped, escaped_json};
 use huddle_problem::model::Container;
 use huddle_problem::plan::Plan;
 use huddle_protocol::Timer;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
@@ -52,6 +53,25 @@ struct WrittenStep {
     probes: Option<String>,
     crash: Option<bool>,
     restart: Option<bool>,
+}
+
+/// Reads YAML of any length: the budgets grow with the text, so that only aliases can exceed them.
+fn parse<T: DeserializeOwned>(text: &str) -> Result<T, ScheduleError> {
+    let events = serde_yaml::Budget::default().max_events + text.len();
+    let options = serde_yaml::options! {
+        budget: serde_yaml::budget! {
+            max_events: events,
+            max_nodes: events,
+            max_aliases: events,
+            max_anchors: events,
+            max_merge_keys: events,
+            max_recorded_anchor_events: events,
+            enforce_alias_anchor_ratio: false,
+        },
+        alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: events },
+        emit_comments: false,
+    };
+    serde_yaml::from_str_with_options(text, options).map_err(ScheduleError::Syntax)
 }
 
 impl Replay {
@@ -106,11 +126,11 @@ impl Replay {
     /// container.
     pub fn read(text: &str, plan: &Plan) -> Result<Self, ScheduleError> {
         // A later version may have other keys, so its number is read first.
-        let Version { version } = serde_yaml::from_str(text).map_err(ScheduleError::Syntax)?;
+        let Version { version } = parse(text)?;
         if version != VERSION {
             return Err(ScheduleError::UnknownVersion(version));
         }
-        let document: Document = serde_yaml::from_str(text).map_err(ScheduleError::Syntax)?;
+        let document: Document = parse(text)?;
         for (key, found, expected) in [
             ("scenario", &document.scenario, &plan.name),
             ("strategy", &document.strategy, &plan.bidding.strategy),
@@ -291,6 +311,13 @@ mod tests {
             schedule,
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_schedule_may_have_many_comments_and_aliases() {
+        let comments = "  # a remark\n".repeat(2_000);
+        let text = format!("steps:\n{comments}  - &a 1\n{}", "  - *a\n".repeat(200));
+        assert!(parse::<Json>(&text).is_ok());
     }
 
     #[test]

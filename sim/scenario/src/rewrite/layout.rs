@@ -5,6 +5,7 @@ use std::ops::Range;
 use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
 
 use super::RewriteError;
+use crate::tree;
 
 /// The layout of a text.
 pub struct Layout {
@@ -60,7 +61,8 @@ impl Extent {
 /// Reads the layout of a text.
 pub fn read(text: &str) -> Result<Layout, RewriteError> {
     let unreadable = |why: &str| RewriteError::Unreadable(why.to_owned());
-    let options = granit_parser::options! { emit_unresolved_aliases: true };
+    let mut options = tree::parser_options();
+    options.emit_unresolved_aliases = true;
     // The lists and mappings that have not ended yet, the outermost first.
     let mut open: Vec<Extent> = Vec::new();
     let mut root = None;

@@ -27,7 +27,40 @@ fn an_alias_bomb_is_one_located_diagnostic() {
         let aliases = vec![format!("*a{}", level - 1); 9].join(", ");
         bomb += &format!("a{level}: &a{level} [{aliases}]\n");
     }
-    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:6:35: aliases expand to more than 500000 values, as in an alias bomb");
+    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:7:35: aliases expand the document to more than 4000000 values, as in an alias bomb");
+}
+
+#[test]
+fn comments_count_against_no_limit() {
+    let comments = "  # a remark\n".repeat(2_000);
+    let text = format!("a:\n{comments}  b: 1\n");
+    assert!(tree::parse_up_to(5, &text, 0).is_ok());
+    assert!(tree::parse_all(&text).is_ok());
+    assert!(crate::rewrite::layout::read(&text).is_ok());
+    let error = tree::parse(&format!("{text}  c: [d,\u{a0}e]"), 0).expect_err("it is no space");
+    assert!(error.message.contains("no-break space"), "{error:?}");
+}
+
+#[test]
+fn anchors_and_aliases_may_fill_a_document() {
+    // Empty lists take the most events for each value.
+    let anchored = format!("&all [&most [{}]]", "[],".repeat(98));
+    assert!(tree::parse_up_to(100, &anchored, 0).is_ok());
+    let aliased = |aliases| format!("[&a [[], []], {}]", "*a,".repeat(aliases));
+    assert!(tree::parse_up_to(100, &aliased(32), 0).is_ok());
+    let error = tree::parse_up_to(100, &aliased(33), 0).expect_err("three too many");
+    assert!(error.message.contains("more than 100 values"), "{error:?}");
+
+    let nested = format!("&a [&b [&c [{}]]]", "[],".repeat(97));
+    let error = tree::parse_up_to(100, &nested, 0).expect_err("each value is kept three times");
+    assert!(error.message.contains("within anchors"), "{error:?}");
+}
+
+#[test]
+fn the_longest_name_may_be_written_with_escapes() {
+    let text = format!("\"{}\": 1", "\\u00e9".repeat(tree::MAX_NAME));
+    assert!(tree::parse(&text, 0).is_ok());
+    assert!(crate::rewrite::layout::read(&text).is_ok());
 }
 
 #[test]

@@ -5,10 +5,9 @@
 
 use std::borrow::Cow;
 
-use granit_parser::{Event, Parser, ScalarStyle, Span};
-use huddle_problem::diagnostic::TextPosition;
+use granit_parser::{Event, ScalarStyle, Span};
 
-use super::SyntaxError;
+use super::{SyntaxError, events, start_of};
 use crate::writing;
 
 fn is_lookalike(character: char) -> bool {
@@ -42,18 +41,18 @@ fn misplaced(scalar: &str) -> Option<char> {
 /// nor as a block. Each comes with that character.
 fn suspects(text: &str) -> impl Iterator<Item = (Cow<'_, str>, Span, char)> {
     // Only the parser knows how a scalar is written, but few texts need to be parsed again.
-    let parser = text
-        .contains(is_lookalike)
-        .then(|| Parser::new_from_str(text));
-    let events = parser.into_iter().flatten().map_while(Result::ok);
-    events.filter_map(|(event, span)| match event {
-        Event::Scalar {
-            value,
-            style: ScalarStyle::Plain { .. },
-            ..
-        } => misplaced(&value).map(|character| (value, span, character)),
-        _ => None,
-    })
+    let parsed = text.contains(is_lookalike).then(|| events(text));
+    parsed
+        .into_iter()
+        .flatten()
+        .filter_map(|(event, span)| match event {
+            Event::Scalar {
+                value,
+                style: ScalarStyle::Plain { .. },
+                ..
+            } => misplaced(&value).map(|character| (value, span, character)),
+            _ => None,
+        })
 }
 
 /// Refuses a document that has one in place of a space.
@@ -62,10 +61,7 @@ pub(super) fn check(text: &str) -> Result<(), SyntaxError> {
         return Ok(());
     };
     Err(SyntaxError {
-        place: Some(TextPosition {
-            line: span.start.line(),
-            column: span.start.col() + 1,
-        }),
+        place: Some(start_of(span)),
         message: format!(
             "found {}; replace it, or write the text in quotes",
             describe(character)
