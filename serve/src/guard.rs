@@ -3,7 +3,8 @@
 //!
 //! - A foreign page can make its own name resolve to this machine ("DNS rebinding"), but then sends
 //!   that name as `Host`. So only addresses, `localhost` and the name from the command line are
-//!   accepted.
+//!   accepted. A request with the token in `Authorization` may name any host: such a page cannot
+//!   know the token, and Prometheus on another machine needs a name.
 //! - A foreign page that submits a form or opens a socket (CSRF) sends its own `Origin`. So an
 //!   `Origin` must be that of this server. Programs other than browsers send none.
 //! - A foreign page can also load an address as an image, which may make the server run a scenario
@@ -45,6 +46,12 @@ const HEADERS: [(HeaderName, &str); 5] = [
     (header::CROSS_ORIGIN_RESOURCE_POLICY, "same-origin"),
 ];
 
+const OTHER_HOST: &str = "Without the header `Authorization: Bearer TOKEN`, this server only \
+                          answers to localhost, addresses such as 127.0.0.1, and the name given \
+                          with --bind.";
+
+const OTHER_SITE: &str = "Only pages of this server may do this.";
+
 /// Refuses requests that are not meant for this server, and adds the headers to every response.
 ///
 /// # Errors
@@ -54,9 +61,14 @@ pub async fn guard(
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, Error> {
     let shared: &Data<Shared> = request.app_data().expect("the server has its state");
-    let intercepted = match refusal(request.headers(), request.method(), &shared.host) {
-        Some(reason) => Some(text(StatusCode::FORBIDDEN, reason)),
-        None => shared.token.intercept(request.request()),
+    let is_meant_for_us =
+        shared.token.authorises(request.request()) || is_own(host(request.headers()), &shared.host);
+    let intercepted = if !is_meant_for_us {
+        Some(text(StatusCode::FORBIDDEN, OTHER_HOST))
+    } else if is_cross_site(request.headers(), request.method()) {
+        Some(text(StatusCode::FORBIDDEN, OTHER_SITE))
+    } else {
+        shared.token.intercept(request.request())
     };
     let mut response = match intercepted {
         Some(response) => request.into_response(response),
@@ -71,20 +83,19 @@ pub async fn guard(
     Ok(response)
 }
 
-/// Why a request is refused, if it is.
-fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'static str> {
-    let text = |name| {
-        headers
-            .get(name)
-            .map(|value: &HeaderValue| value.to_str().unwrap_or("\u{fffd}"))
-    };
-    let host = text(header::HOST).unwrap_or_default();
-    if !is_own(host, served) {
-        return Some(
-            "This server only answers to localhost, addresses such as 127.0.0.1, and the name \
-             given with --bind.",
-        );
-    }
+fn text_of(headers: &HeaderMap, name: HeaderName) -> Option<&str> {
+    let value = headers.get(name)?;
+    Some(value.to_str().unwrap_or("\u{fffd}"))
+}
+
+fn host(headers: &HeaderMap) -> &str {
+    text_of(headers, header::HOST).unwrap_or_default()
+}
+
+/// Whether a foreign page has sent a request that is more than a link.
+fn is_cross_site(headers: &HeaderMap, method: &Method) -> bool {
+    let text = |name| text_of(headers, name);
+    let host = host(headers);
     // Requests for a socket have this header, however they spell the path.
     let is_open = method.is_safe() && !headers.contains_key(header::UPGRADE);
     let is_foreign = |origin: &str| !origin.eq_ignore_ascii_case(&format!("http://{host}"));
@@ -92,8 +103,7 @@ fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'stati
         ["sec-fetch-site", "sec-fetch-dest"].map(|name| text(HeaderName::from_static(name)));
     let is_embedded =
         matches!(site, Some("cross-site" | "same-site")) && purpose != Some("document");
-    (is_embedded || !is_open && text(header::ORIGIN).is_some_and(is_foreign))
-        .then_some("Only pages of this server may do this.")
+    is_embedded || !is_open && text(header::ORIGIN).is_some_and(is_foreign)
 }
 
 /// Whether a `Host` names this server. Its port does not matter, because ports may be forwarded.
@@ -121,7 +131,7 @@ mod tests {
         if let Some(origin) = origin {
             headers.insert(header::ORIGIN, HeaderValue::from_static(origin));
         }
-        refusal(&headers, &method, "mybox").is_some()
+        !is_own(host, "mybox") || is_cross_site(&headers, &method)
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! `?token=TOKEN`, and is redirected to the same page without it, with a cookie. So no page can
 //! read the token, not even a report that somebody else wrote.
 
+use std::borrow::Cow;
 use std::{fmt, io};
 
 use actix_web::http::{StatusCode, header};
@@ -61,6 +62,12 @@ impl Token {
         format!("{PARAMETER}{}", utf8_percent_encode(&self.0, ENCODED))
     }
 
+    /// Whether a request has the token in `Authorization`, which no browser sends by itself.
+    pub(crate) fn authorises(&self, request: &HttpRequest) -> bool {
+        headers(request, header::AUTHORIZATION)
+            .any(|line| bearer_token(&line).is_some_and(|given| self.is(given.as_bytes())))
+    }
+
     /// The response to a request that must not reach its route: a refusal, or the redirect of a
     /// browser.
     pub(crate) fn intercept(&self, request: &HttpRequest) -> Option<HttpResponse> {
@@ -70,10 +77,11 @@ impl Token {
             .partition(|pair| pair.starts_with(PARAMETER));
         let in_query = given.iter().map(|pair| &pair[PARAMETER.len()..]);
         let cookie = cookie_name(request);
-        let in_cookies = headers(request, header::COOKIE)
-            .flat_map(|line| line.split(';'))
+        let cookies = headers(request, header::COOKIE).join(";");
+        let in_cookies = cookies
+            .split(';')
             .filter_map(|pair| pair.trim().strip_prefix(&cookie)?.strip_prefix('='));
-        let is_admitted = bearers(request).any(|given| self.is(given.as_bytes()))
+        let is_admitted = self.authorises(request)
             || chain(in_query, in_cookies)
                 .any(|given| self.is(&percent_decode_str(given).collect_vec()));
         if !is_admitted {
@@ -113,19 +121,17 @@ impl fmt::Debug for Token {
     }
 }
 
-fn headers(request: &HttpRequest, name: header::HeaderName) -> impl Iterator<Item = &str> {
+fn headers(request: &HttpRequest, name: header::HeaderName) -> impl Iterator<Item = Cow<'_, str>> {
     let values = request.headers().get_all(name);
-    // Cookies of other programs on this host need not be ASCII.
-    values.filter_map(|value| str::from_utf8(value.as_bytes()).ok())
+    // Cookies of other programs on this host share a line with ours, and need not be UTF-8.
+    values.map(|value| String::from_utf8_lossy(value.as_bytes()))
 }
 
-/// The tokens in `Authorization`. Users of Jupyter know the scheme as `token`.
-fn bearers(request: &HttpRequest) -> impl Iterator<Item = &str> {
-    headers(request, header::AUTHORIZATION).filter_map(|line| {
-        let (scheme, token) = line.split_once(' ')?;
-        let is_known = ["bearer", "token"].contains(&&*scheme.to_ascii_lowercase());
-        is_known.then_some(token.trim())
-    })
+/// The token in a line of `Authorization`. Users of Jupyter know the scheme as `token`.
+fn bearer_token(line: &str) -> Option<&str> {
+    let (scheme, token) = line.split_once(' ')?;
+    let is_known = ["bearer", "token"].contains(&&*scheme.to_ascii_lowercase());
+    is_known.then_some(token.trim())
 }
 
 /// All ports of a host share their cookies, so each server needs a name of its own.

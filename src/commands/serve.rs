@@ -1,5 +1,6 @@
 //! `huddle serve`: serves a local page with recorded runs and runs in progress, until Ctrl-C.
 
+use std::env;
 use std::io::{self, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -62,6 +63,9 @@ pub struct Arguments {
     #[arg(long, value_name = "TOKEN", env = "HUDDLE_TOKEN", hide_env = true)]
     token: Option<String>,
     /// Open the page in the browser
+    ///
+    /// The browser gets the link through a private file in your home folder, which is removed when
+    /// the server stops.
     #[arg(long)]
     open: bool,
 }
@@ -110,7 +114,12 @@ pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
              tunnel\n",
         );
     }
-    let redirect = open.then(|| redirect_to(&link)).transpose()?;
+    let redirect = open.then(|| redirect_to(&link)).transpose();
+    let redirect = redirect.map_err(|error| {
+        Failure::System(format!(
+            "--open cannot write a page into your home folder: {error}; open the link yourself"
+        ))
+    })?;
     if let Some(page) = &redirect {
         open_in_browser(page.path().as_os_str())?;
     }
@@ -121,11 +130,15 @@ pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
 
 /// A page that leads to the link, and that only this user can read. As an argument of the browser,
 /// the link would show its token to all users of the machine.
+///
+/// A browser that is a Snap sees neither the system's temporary folder nor hidden files, so the page
+/// is a plain file in the home folder. It is removed when it is dropped.
 fn redirect_to(link: &str) -> io::Result<NamedTempFile> {
+    let home = env::home_dir().ok_or(io::ErrorKind::NotFound)?;
     let mut page = Builder::new()
-        .prefix("huddle-")
+        .prefix("huddle-serve-")
         .suffix(".html")
-        .tempfile()?;
+        .tempfile_in(home)?;
     writeln!(
         page,
         "<!doctype html><title>Huddle</title><meta http-equiv=\"refresh\" content=\"0; url={link}\">"

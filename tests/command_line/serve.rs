@@ -214,7 +214,17 @@ fn requests_for_other_hosts_and_from_foreign_pages_are_refused() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let serving = Serving::of(&place, "--scenario two.yaml");
     let wanted = json!({"scenario": "two.yaml"}).to_string();
-    let post = |headers: &[(&str, &str)]| serving.request("POST", "/start", headers, &wanted);
+    // A browser sends its cookie along, whichever page makes the request.
+    let port = serving.host.rsplit(':').next().unwrap();
+    let cookies = format!(
+        "huddle-token-{port}={0}; huddle-token-80={0}",
+        serving.token
+    );
+    let send = |method, path, headers: &[(&str, &str)]| {
+        let headers = [headers, &[("Cookie", &*cookies)]].concat();
+        serving.bare_request(method, path, &headers, &wanted)
+    };
+    let post = |headers: &[(&str, &str)]| send("POST", "/start", headers);
     let own = format!("http://{}", serving.host);
     let json = ("Content-Type", "application/json");
     for headers in [
@@ -236,12 +246,8 @@ fn requests_for_other_hosts_and_from_foreign_pages_are_refused() {
     // A form on a foreign page can send this without a preflight request.
     let form = [("Host", &*serving.host), ("Content-Type", "text/plain")];
     assert_eq!(post(&form).status, 415);
-    assert_eq!(
-        serving
-            .request("GET", "/runs", &[("Host", "evil.example:80")], "")
-            .status,
-        403
-    );
+    let rebound = send("GET", "/runs", &[("Host", "evil.example:80")]);
+    assert_eq!(rebound.status, 403);
     for (path, origin) in [
         ("/socket", "http://evil.example"),
         ("/socket", "null"),

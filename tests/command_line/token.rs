@@ -1,5 +1,8 @@
 //! `huddle serve` answers only those who have its token.
 
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
 use crate::place::{Place, TWO_GROUPS, files_below};
 use crate::serving::Serving;
 
@@ -80,4 +83,62 @@ fn an_option_or_a_variable_sets_the_token() {
     let mut help = place.huddle("serve --help");
     let help = help.env("HUDDLE_TOKEN", "s3cret").output().unwrap();
     assert!(!String::from_utf8_lossy(&help.stdout).contains("s3cret"));
+}
+
+#[test]
+fn only_the_right_bearer_token_admits_any_host_name() {
+    let place = Place::with(&[]);
+    let serving = Serving::of(&place, "--token secret");
+    for (path, header, expected) in [
+        ("/metrics", ("Authorization", "Bearer secret"), 200),
+        ("/metrics", ("Authorization", "Bearer guess"), 403),
+        ("/metrics", ("Cookie", "huddle-token-80=secret"), 403),
+        ("/metrics?token=secret", ("Accept", "*/*"), 403),
+    ] {
+        let answer = serving.bare_request("GET", path, &[("Host", "mybox"), header], "");
+        assert_eq!(answer.status, expected, "{path} {header:?}");
+    }
+}
+
+#[test]
+fn a_cookie_that_is_not_utf_8_does_not_hide_ours() {
+    let place = Place::with(&[]);
+    let serving = Serving::of(&place, "--token secret");
+    let mut stream = TcpStream::connect(&serving.host).unwrap();
+    let request = b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\
+                    Cookie: theirs=\xff; huddle-token-80=secret\r\n\r\n";
+    stream.write_all(request).unwrap();
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).unwrap();
+    assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn the_browser_gets_a_private_file_that_a_snap_can_read_and_never_the_token() {
+    use std::fs;
+    use std::io::{BufRead, BufReader};
+    use std::os::unix::fs::PermissionsExt;
+    use std::process::Stdio;
+
+    let place = Place::with(&[("xdg-open", "#!/bin/sh\necho \"$@\" >&2\n")]);
+    fs::set_permissions(place.path("xdg-open"), fs::Permissions::from_mode(0o755)).unwrap();
+    let home = place.path("home");
+    fs::create_dir(&home).unwrap();
+    let mut command = place.huddle_process("serve --port 0 --open --token s3cret");
+    command.env("HOME", &home).env("PATH", place.path(""));
+    command.stderr(Stdio::piped());
+    let mut serving = Serving::by(command);
+    let mut arguments = String::new();
+    let mut errors = BufReader::new(serving.process.0.stderr.take().unwrap());
+    errors.read_line(&mut arguments).unwrap();
+
+    let page = fs::read_dir(&home).unwrap().next().unwrap().unwrap().path();
+    assert_eq!(arguments.trim_end(), page.to_str().unwrap());
+    assert!(!page.file_name().unwrap().to_str().unwrap().starts_with('.'));
+    assert_eq!(fs::metadata(&page).unwrap().permissions().mode() & 0o077, 0);
+    assert!(fs::read_to_string(&page).unwrap().contains("token=s3cret"));
+    serving.process.interrupt();
+    serving.process.0.wait().unwrap();
+    assert!(!page.exists());
 }
