@@ -18,6 +18,8 @@ const STUDY: &str = "output/study/sweep";
 const JOURNAL: &str = "output/study/journal/runs.journal";
 pub const SWEEP: &str =
     "sweep request.yaml --vary network.latency=1ms,2ms --seeds 2 --name study --no-charts";
+const SWEEP_OF_AUCTIONS: &str =
+    "sweep auction.yaml --vary bidding.payment=first_price,vcg --seeds 2 --name study --no-charts";
 
 /// A copy of the files of release 0.1.0.
 pub fn released() -> Place {
@@ -262,29 +264,43 @@ fn jobs_are_explained_from_the_recording_unless_their_file_gives_the_same_run() 
 
 #[test]
 fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
-    let place = released();
-    let stored = text(&place, JOURNAL);
-    let merged = done(
-        &place,
-        &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
-    );
-    assert!(merged.output.contains("earlier release"), "{merged:?}");
-    let table = format!("{STUDY}/runs.csv");
-    for name in text(&place, &table).lines().next().unwrap().split(',') {
-        let again = column(&place, "merged/study/sweep/runs.csv", name);
-        assert_eq!(again, column(&place, &table, name), "{name}");
-    }
+    for (release, format, sweep) in [("0.1.0", 7, SWEEP), ("0.2.0", 8, SWEEP_OF_AUCTIONS)] {
+        let place = files_of(release);
+        let stored = text(&place, JOURNAL);
+        let merged = done(
+            &place,
+            &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
+        );
+        assert!(merged.output.contains("earlier release"), "{merged:?}");
+        let table = format!("{STUDY}/runs.csv");
+        for name in text(&place, &table).lines().next().unwrap().split(',') {
+            let again = column(&place, "merged/study/sweep/runs.csv", name);
+            assert_eq!(again, column(&place, &table, name), "{name}");
+        }
 
-    let resumed = done(&place, SWEEP);
-    let kept = "output/study/journal/runs-v7.journal";
-    assert!(resumed.error.contains("runs are repeated") && resumed.error.contains(kept));
-    assert_eq!(text(&place, kept), stored);
-    let journal = text(&place, JOURNAL);
-    assert_eq!(journal.lines().count(), 5);
-    assert!(journal.lines().all(|line| !stored.contains(line)));
-    assert_eq!(done(&place, SWEEP).error, "");
-    let mixed = place.run(&format!("sweep --merge {JOURNAL} {kept}"));
-    assert!(mixed.code == Some(2) && mixed.error.contains("different releases"));
+        let resumed = done(&place, sweep);
+        let kept = format!("output/study/journal/runs-v{format}.journal");
+        assert!(resumed.error.contains("runs are repeated") && resumed.error.contains(&kept));
+        assert_eq!(text(&place, &kept), stored);
+        let journal = text(&place, JOURNAL);
+        assert_eq!(journal.lines().count(), 5);
+        assert!(journal.lines().all(|line| !stored.contains(line)));
+        assert_eq!(done(&place, sweep).error, "");
+        let mixed = place.run(&format!("sweep --merge {JOURNAL} {kept}"));
+        assert!(mixed.code == Some(2) && mixed.error.contains("different releases"));
+    }
+}
+
+#[test]
+fn the_run_of_an_older_checkpoint_is_repeated_with_a_note() {
+    let place = files_of("0.2.0");
+    let run = "run ring.yaml --record summary --no-charts --format json";
+    let repeated = done(&place, &format!("{run} --processes 1 --checkpoint 1ms"));
+    assert!(repeated.error.contains("starts over"), "{repeated:?}");
+    let fresh = done(&place, &format!("{run} -o fresh"));
+    for key in ["verdict", "stitching", "messages", "converged_at_ms"] {
+        assert_eq!(repeated.json_lines()[0][key], fresh.json_lines()[0][key]);
+    }
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The journal of a sweep: one line per finished run.
 //!
 //! ```text
-//! 8f3a09c1 {"huddle_sweep":8,"study":{...},"scenarios":[...],"shard":{"index":0,"of":1}}
+//! 8f3a09c1 {"huddle_sweep":9,"study":{...},"scenarios":[...],"shard":{"index":0,"of":1}}
 //! 02b91d7e 0,1,converged,true,...
 //! 9910ac55 2,3,converged,true,...
 //! ```
@@ -25,7 +25,7 @@ use super::{About, Run, Study};
 
 /// The version of the format, and of the simulation. It rises with each release that changes a
 /// result, so that the runs of two releases are never mixed.
-const VERSION: u32 = 8;
+const VERSION: u32 = 9;
 
 /// The longest line to read, in bytes.
 const MAX_LINE: u64 = 256 << 20;
