@@ -10,7 +10,7 @@
 //!
 //! A robot leaves its place when its shift begins, travels in straight lines at its speed, and starts
 //! each task as soon as it is there and the task's window is open. After the last one, it travels to
-//! its end point, if it has one. A robot without tasks stays where it is. A task is worth its
+//! its end point, if it has one. A robot that never sets off stays where it is. A task is worth its
 //! credits × discount ^ (seconds from `earliest` to its start): the time-discounted reward of Choi,
 //! Brunet and How, IEEE Transactions on Robotics 25(4), 2009, section IV, with the time windows of
 //! Ponda et al., American Control Conference, 2010.
@@ -58,7 +58,7 @@ use crate::time::{Nanos, SECOND};
 use crate::{Credits, Host, RequestId, Tender};
 
 pub use attributes::{AttributeError, ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
-pub use bidder::Bidder;
+pub use bidder::{Bidder, Load};
 pub use growing::GrowingRoute;
 pub use insertion::{Insertion, OpenRoute};
 pub use objective::{RouteObjective, Score};
@@ -155,6 +155,8 @@ pub struct Robot {
     pub place: Place,
     /// Where it goes after its last task, if anywhere.
     pub end: Option<Place>,
+    /// Whether it is under way in a mission. It then goes to its end point even without tasks.
+    pub has_set_off: bool,
     /// When it sets off: the beginning of its shift.
     pub earliest: Nanos,
     /// When it must be done, and at its end point; never if absent.
@@ -173,6 +175,7 @@ impl Robot {
         Self {
             place,
             end: None,
+            has_set_off: false,
             earliest: 0,
             latest: None,
             speed,
@@ -235,6 +238,18 @@ impl Robot {
         Finish {
             length: last.travelled + distance,
             ends: last.ends().saturating_add(self.travel_time(distance)),
+        }
+    }
+
+    /// The end of a route without tasks.
+    pub fn finish_without_tasks(&self) -> Finish {
+        match self.end {
+            Some(end) if self.has_set_off => {
+                let length = self.place.distance(end);
+                let ends = self.earliest.saturating_add(self.travel_time(length));
+                Finish { length, ends }
+            }
+            _ => Finish::default(),
         }
     }
 
@@ -320,11 +335,13 @@ impl Route {
         Self { robot, visits }
     }
 
-    /// Its length and the time of its end; both are 0 without tasks.
+    /// Its length and the time of its end; both are 0 if the robot never sets off.
     #[inline]
     pub fn finish(&self) -> Finish {
-        let last = self.visits.last();
-        last.map_or(Finish::default(), |last| self.robot.finish(last))
+        match self.visits.last() {
+            Some(last) => self.robot.finish(last),
+            None => self.robot.finish_without_tasks(),
+        }
     }
 
     /// The distance from the robot's place through all tasks to its end point.
@@ -345,6 +362,10 @@ impl Route {
     pub fn check(&self) -> Result<(), Infeasible> {
         if let Some(visit) = self.visits.iter().find(|visit| visit.is_late()) {
             return Err(Infeasible::Late(visit.task.request));
+        }
+        if self.visits.is_empty() {
+            // Even a stranded robot can go without tasks.
+            return Ok(());
         }
         let finish = self.finish();
         if !self.robot.reaches(finish.length) {

@@ -61,6 +61,7 @@ impl Robot {
         Ok(Self {
             place,
             end,
+            has_set_off: false,
             earliest: node.time("earliest")?.unwrap_or(0),
             latest: node.time("latest")?,
             speed: node.number("speed", "a number above 0", |speed| speed > 0.0)?,

@@ -16,25 +16,65 @@ pub struct Bidder {
     load: Option<Load>,
 }
 
+/// The capacity of a robot, and what some tasks would take of it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Load {
+pub struct Load {
     capacity: FreeCapacity,
+    /// What earlier tasks have used up. It is not subtracted from the capacity, since the parts of
+    /// units are packed all together.
+    used: Vec<Demand>,
     /// By task.
     demands: Vec<Demand>,
+}
+
+impl Load {
+    /// The load of some request nodes on a node that has `served` others. Those have used up their
+    /// resources, but no longer count towards its `capacity`.
+    pub fn new(tender: &Tender, node: Host, served: &[RequestId], requests: &[RequestId]) -> Self {
+        let demand = |request: &RequestId| tender.demand_on(node, *request);
+        let mut used: Vec<Demand> = served.iter().map(demand).collect();
+        for demand in &mut used {
+            demand.truncate(tender.resources.len());
+        }
+        Self {
+            capacity: tender.capacity(node),
+            used,
+            demands: requests.iter().map(demand).collect(),
+        }
+    }
+
+    /// Whether there is capacity for the tasks at these positions together.
+    #[inline]
+    pub fn holds(&self, tasks: impl Iterator<Item = usize> + Clone) -> bool {
+        let demands = tasks.map(|task| &self.demands[task]);
+        self.capacity.holds(demands.chain(&self.used))
+    }
+
+    /// Whether there is capacity for all its tasks together.
+    pub fn holds_all(&self) -> bool {
+        self.holds(0..self.demands.len())
+    }
 }
 
 impl Bidder {
     /// A container node as a bidder on these request nodes; `None` if it is no robot.
     pub fn new(tender: &Tender, node: Host, requests: &[RequestId]) -> Option<Self> {
+        Self::after(tender, node, &[], requests)
+    }
+
+    /// The same for a node that has [served](Load::new) other request nodes before.
+    pub fn after(
+        tender: &Tender,
+        node: Host,
+        served: &[RequestId],
+        requests: &[RequestId],
+    ) -> Option<Self> {
         let robot = tender.robot(node)?;
-        let capacity = tender.capacity(node);
-        let demand = |request: &RequestId| tender.demand_on(node, *request);
-        let demands: Vec<Demand> = requests.iter().map(demand).collect();
-        let is_limited = !capacity.holds(demands.iter());
+        let load = Load::new(tender, node, served, requests);
         Some(Self {
             robot,
             tasks: requests.iter().map(|it| tender.task(node, *it)).collect(),
-            load: is_limited.then_some(Load { capacity, demands }),
+            load: (!load.holds_all()).then_some(load),
         })
     }
 
@@ -56,10 +96,7 @@ impl Bidder {
     /// Whether it has the capacity for these tasks together.
     #[inline]
     pub fn holds(&self, tasks: impl Iterator<Item = usize> + Clone) -> bool {
-        self.load.as_ref().is_none_or(|load| {
-            let demands = tasks.map(|task| &load.demands[task]);
-            load.capacity.holds(demands)
-        })
+        self.load.as_ref().is_none_or(|load| load.holds(tasks))
     }
 
     /// The memory that it takes.

@@ -149,10 +149,10 @@ impl OpenRoute {
                 Some(visit) => (visit.task.place, visit.ends()),
                 None => (robot.place, robot.earliest),
             };
-            // A robot without tasks does not travel to its end point.
+            // A robot that never sets off does not travel to its end point.
             let to = destination(&self.route, position);
             let length = match to {
-                Some(to) if !visits.is_empty() => from.distance(to),
+                Some(to) if !visits.is_empty() || robot.has_set_off => from.distance(to),
                 _ => 0.0,
             };
             let discount = if is_discounted {

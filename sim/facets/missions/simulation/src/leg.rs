@@ -70,6 +70,7 @@ impl Leg {
         let stop = self.stopped(now);
         Robot {
             place: stop.to,
+            has_set_off: robot.has_set_off || stop.driven > 0.0,
             earliest: robot.earliest.max(now),
             max_length: robot.max_length.map(|max| (max - stop.driven).max(0.0)),
             ..robot
