@@ -137,5 +137,5 @@ fn makespan(plan: &Plan, seed: u64) -> Result<f64, Box<dyn Error>> {
     if log.done().count() != plan.instance.request.nodes.len() {
         return Err(format!("`{}` leaves tasks undone", plan.bidding.strategy).into());
     }
-    Ok(log.makespan() as f64 / SECOND as f64)
+    Ok(log.makespan.ok_or("no task is done")? as f64 / SECOND as f64)
 }

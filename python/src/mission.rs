@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use huddle_sim::agent::{Input, Outbox, Timer};
-use huddle_sim::missions::{MissionEvent, MissionStrategy, Onboard, Radio};
+use huddle_sim::missions::{Briefing, MissionEvent, MissionStrategy, Onboard, Radio};
 use huddle_sim::model::{Instance, RequestId, Tender};
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use pyo3::exceptions::{PyTypeError, PyValueError};
@@ -38,7 +38,7 @@ impl PythonMissionStrategy {
                 .flag("batches_gossip")
                 .then_some(plan.bidding.gossip_interval),
             class,
-            tender: Arc::new(plan.instance.tender.clone()),
+            tender: Arc::new(Briefing::new(plan).as_bid.clone()),
             instance: Arc::clone(&plan.instance),
         }
     }

@@ -118,12 +118,35 @@ impl Checker<'_> {
         if let Some(visit) = self.log.done().duplicates_by(|visit| visit.task).next() {
             return Some(format!("{} is done twice", name(visit)));
         }
+        if let Some(overuse) = self.overuse() {
+            return Some(overuse);
+        }
         self.log.done().find_map(|visit| {
             Some(format!(
                 "{} does {} {}",
                 self.name(visit.robot),
                 name(visit),
                 self.flaw(visit)?
+            ))
+        })
+    }
+
+    /// A robot whose tasks together need more of a resource than it has.
+    fn overuse(&self) -> Option<String> {
+        let instance = &self.briefing.instance;
+        let mut demands = vec![Vec::new(); instance.container.len()];
+        for visit in self.log.done() {
+            demands[visit.robot.index()].push(instance.demand_on(visit.robot, visit.task));
+        }
+        instance.container.nodes().find_map(|node| {
+            let mut capacity = instance.capacity(node);
+            // `capacity` limits only what is planned at one time.
+            capacity.truncate(instance.resources.len());
+            let resource = capacity.lacking(demands[node.index()].iter()).next()?;
+            let resource = &instance.resources[resource].name;
+            Some(format!(
+                "{} uses more {resource} than it has",
+                self.name(node)
             ))
         })
     }

@@ -1,12 +1,13 @@
 //! The section `mission`, and how it goes with the rest of a scenario.
 
 use huddle_missions::{Discovery, Idle, Mission};
-use huddle_problem::model::route::Place;
+use huddle_problem::model::route::RouteObjective;
 use huddle_problem::plan::{Auction, MAX_RUN_TIME, Payment, Plan, Start, Transport};
 use huddle_scenario::schema::prelude::*;
 use huddle_scenario::schema::time_limit;
 
 use super::Missions;
+use super::area::WrittenArea;
 use crate::{AddedKey, Keys};
 
 section! {
@@ -21,8 +22,9 @@ section! {
         /// what a robot without a route does: `wait`, `return` to its start, or `explore` random
         /// waypoints. One with an end point goes there instead of waiting or returning
         idle: WhenIdle = Word(&["wait", "return", "explore"]).or("wait"),
-        /// the width and the height of what robots explore, from `x` and `y` of 0
-        area: Option<Area> = Pair(&Number(1e-3, 1e12)).such_as(&["[1400, 1000]"]),
+        /// what robots explore: a rectangle, or its width and height. It then begins at `x` and `y` of
+        /// 0, or lies around the robots if they have latitudes
+        area: Option<WrittenArea> = WrittenArea::FORM.such_as(&["[1400, 1000]", "{x: [-700, 700], y: [0, 1000]}"]),
         /// the time after which the built-in strategies pass news on, and repeat it over a lossy
         /// radio
         beacon: Nanos = DurationFrom("1ms").or("1s"),
@@ -34,13 +36,10 @@ section! {
 // Only types of this crate can be made readable here.
 struct Tasks(Discovery);
 struct WhenIdle(Idle);
-struct Area((f64, f64));
 
 readable! {
-
     Tasks: Form::Text => |at| at.variant(Discovery::ALL, Discovery::name).map(Tasks),
     WhenIdle: Form::Text => |at| at.variant(Idle::ALL, Idle::name).map(WhenIdle),
-    Area: Form::Pair(&f64::FORM) => |at| at.both(f64::read).map(Area),
 }
 
 const KEYS: &[AddedKey] = &[AddedKey {
@@ -84,9 +83,8 @@ impl Keys for Missions {
                 "give `mission.sensing` a distance above 0",
             );
         }
-        if let Some(area) = &written.area {
-            check_speeds(at, area);
-        }
+        let area = written.area.zip(section.get("area"));
+        let area = area.map(|(area, at)| area.locate(&at, idle));
         if idle == Idle::Explore && !section.has("area") {
             section
                 .get("idle")
@@ -100,7 +98,7 @@ impl Keys for Missions {
             tasks,
             sensing: written.sensing,
             idle,
-            area: written.area.map(|Area(size)| size),
+            area,
             beacon: written.beacon,
             bundle: written.bundle,
             range: at.optional("container", |at| at.get("range")?.number()),
@@ -153,33 +151,6 @@ fn check_tasks(at: &Cursor, plan: &Plan) {
     }
 }
 
-/// Refuses a robot whose journey to a waypoint could outlast the longest run: its end cannot be
-/// represented. The section `routes` does the same for the journeys to tasks.
-fn check_speeds(at: &Cursor, &Area((width, height)): &Area) {
-    const HUNDRED_YEARS: f64 = 100.0 * 365.0 * 86_400.0;
-    let Some(robots) = at.container() else {
-        return;
-    };
-    let starts = robots
-        .nodes()
-        .filter_map(|node| Place::of(robots.host(node).attributes));
-    let corners = [Place::flat(0.0, 0.0), Place::flat(width, height)];
-    let least_speed = Place::diagonal(starts.chain(corners)) / HUNDRED_YEARS;
-    let is_slow = |node: &_| {
-        let speed = robots.attribute(*node, "speed").and_then(Value::number);
-        speed.is_some_and(|speed| speed > 0.0 && speed < least_speed)
-    };
-    if let Some(robot) = robots.nodes().find(is_slow) {
-        at.get("container").unwrap_or(*at).on_key().refuse(
-            format!(
-                "the robot {} needs more than 100 years to cross the area of the mission",
-                quoted(robots.name(robot))
-            ),
-            "`speed` is in units of `x` and `y` per second",
-        );
-    }
-}
-
 /// Points at the `appears` of a task, or at the request if it is not written on that node.
 fn refuse_appearance(at: &Cursor, task: &str, message: String, hint: &'static str) {
     let request = at.get("request").unwrap_or(*at);
@@ -225,6 +196,18 @@ fn check_others(at: &Cursor, plan: &Plan) {
         payment.refuse(
             "a mission has no payments",
             "without `mission`, robots agree on routes before they set off, and can pay for them",
+        );
+    }
+    if plan.instance.route_objective() != RouteObjective::Reward
+        && let Some(bidding) = at.get("bidding")
+        && let Some(bid) = bidding.get("bid")
+    {
+        bid.refuse(
+            format!(
+                "under the objective `{}`, every task counts alike, so a bid has no effect",
+                plan.instance.route_objective().name()
+            ),
+            "bids count under `routes: {objective: reward, discount: 0.999}`",
         );
     }
     if plan.bidding.auction != Auction::English || plan.bidding.start != Start::default() {

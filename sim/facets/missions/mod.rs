@@ -3,6 +3,7 @@
 //! The crate in the folder `simulation` runs them, and is compiled with optimisations.
 
 mod animation;
+mod area;
 mod chart;
 mod invariants;
 mod keys;

@@ -7,6 +7,7 @@ use huddle_missions::log::VisitOutcome;
 use huddle_record::file::read_json;
 use huddle_record::jobs::Quantiles;
 use huddle_record::{FileError, ReadError};
+use indexmap::IndexMap;
 use itertools::chain;
 use serde::{Deserialize, Serialize};
 
@@ -19,13 +20,16 @@ pub struct MissionSummary {
     pub tasks_done: u64,
     /// Those that have appeared and are not done.
     pub tasks_missed: u64,
+    /// Each task that is not done, with the reason.
+    #[serde(default, skip_serializing_if = "IndexMap::is_empty")]
+    pub undone: IndexMap<String, String>,
     /// Visits of tasks that another robot had taken or done.
     pub duplicate_visits: u64,
     /// Visits of tasks that had expired.
     pub late_visits: u64,
-    /// When the last task was done; 0 if none was.
-    pub makespan_ms: f64,
-    /// How far all robots have driven until then.
+    /// When the last task was done, and the robots were at their end points; `None` if no task was done.
+    pub makespan_ms: Option<f64>,
+    /// How far all robots have driven until then, or else in all.
     pub distance: f64,
     /// The same for the robot that has driven farthest.
     pub longest_distance: f64,

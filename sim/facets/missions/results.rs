@@ -1,7 +1,7 @@
 //! From the log of a mission to its metrics and its record.
 
 use huddle_missions::Briefing;
-use huddle_missions::log::{MissionLog, Visit, VisitOutcome};
+use huddle_missions::log::{MissionLog, Obstacle, Visit, VisitOutcome};
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
@@ -29,9 +29,9 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         .iter()
         .filter(|at| **at <= log.ended_at)
         .count() as u64;
-    let makespan = log.makespan();
+    let until = log.makespan.unwrap_or(log.ended_at);
     let nodes = (0..log.trajectories.len()).map(ContainerId::at);
-    let distances = nodes.map(|node| log.distance(node, makespan)).collect_vec();
+    let distances = nodes.map(|node| log.distance(node, until)).collect_vec();
     let reward = |visit: &Visit| {
         let credits = instance.base_credits(visit.robot, visit.task).ok()?;
         let delay = visit
@@ -42,13 +42,18 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
     let wait = |visit: &Visit| milliseconds(visit.ended - briefing.appearances[visit.task.index()]);
     let waits = log.done().map(wait).sorted_by(f64::total_cmp).collect_vec();
     let quantiles = percentile(&waits, 50).zip(percentile(&waits, 99));
+    let undone = log.undone.iter().map(|(task, obstacle)| {
+        let name = instance.request.name(*task);
+        (name.to_owned(), reason(*obstacle).to_owned())
+    });
     MissionSummary {
         tasks: briefing.tasks.len() as u64,
         tasks_done: count(VisitOutcome::Done),
         tasks_missed: appeared.saturating_sub(count(VisitOutcome::Done)),
+        undone: undone.collect(),
         duplicate_visits: count(VisitOutcome::Duplicate),
         late_visits: count(VisitOutcome::Late),
-        makespan_ms: milliseconds(makespan),
+        makespan_ms: log.makespan.map(milliseconds),
         distance: distances.iter().sum(),
         longest_distance: distances.iter().copied().fold(0.0, f64::max),
         // An empty sum would be −0.
@@ -62,6 +67,23 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
             mean: waits.iter().sum::<f64>() / waits.len() as f64,
         }),
         transmissions: log.transmissions,
+    }
+}
+
+fn reason(obstacle: Obstacle) -> &'static str {
+    match obstacle {
+        Obstacle::NotAppeared => "had not appeared when the run ended",
+        Obstacle::NoBid => "no robot bids, by its type, `only`, the conditions or its resources",
+        Obstacle::Worthless => "no robot bids more than 0, so there is no reward to gain",
+        Obstacle::OutOfReach => "out of reach from the start, by a window, a shift or `max_length`",
+        Obstacle::OutsideArea => "never discovered, and out of sight from `mission.area`",
+        Obstacle::Undiscovered => "never discovered: no robot came within `mission.sensing`",
+        Obstacle::Expired => "expired before a robot had done the work",
+        Obstacle::Down => "the robots that could do the work are down",
+        Obstacle::UsedUp => "no robot that is up has enough resources left",
+        Obstacle::NoLongerInReach => "no longer in reach, by a window, a shift or `max_length`",
+        Obstacle::NotTaken => "within reach, but no robot that could do the work has taken it on",
+        Obstacle::Planned => "still on the route of a robot when the run ended",
     }
 }
 
@@ -136,7 +158,7 @@ fn robots(log: &MissionLog, run: &Run) -> Vec<RobotRecord> {
             routes: Vec::new(),
         });
     }
-    let planned: usize = log.routes.iter().map(|change| change.tasks.len()).sum();
+    let planned: usize = log.routes.iter().map(|change| change.tasks().len()).sum();
     let longest = if planned <= MAX_PLANNED {
         usize::MAX
     } else {
@@ -149,7 +171,7 @@ fn robots(log: &MissionLog, run: &Run) -> Vec<RobotRecord> {
         routes.push((
             at,
             change
-                .tasks
+                .tasks()
                 .iter()
                 .take(longest)
                 .map(|task| task.index())
@@ -215,7 +237,7 @@ fn progress(briefing: &Briefing, log: &MissionLog, closings: &[Option<Closing>])
     let planned = log
         .routes
         .iter()
-        .map(|it| (it.at, Step::Route(it.robot, &it.tasks)));
+        .map(|it| (it.at, Step::Route(it.robot, it.tasks())));
     let steps = appearances
         .chain(closed)
         .chain(planned)

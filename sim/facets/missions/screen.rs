@@ -1,11 +1,17 @@
 //! A mission on the screen of a run.
 
 use huddle_problem::metric::Unit;
+use huddle_problem::wording::list;
 use huddle_record::Summary;
+use huddle_screen::console::printable;
 use huddle_screen::table::Rows;
-use huddle_screen::wording::{bytes, count, counted, milliseconds, only_if};
+use huddle_screen::wording::{at_most, bytes, count, counted, milliseconds, only_if};
+use indexmap::IndexMap;
 
 use super::record::MissionSummary;
+
+/// More tasks with the same reason are only counted.
+const MAX_NAMES: usize = 5;
 
 /// The result in one line.
 pub fn result(mission: &MissionSummary) -> String {
@@ -18,10 +24,10 @@ pub fn result(mission: &MissionSummary) -> String {
 }
 
 fn tasks(mission: &MissionSummary) -> String {
-    let after = only_if(
-        mission.tasks_done > 0,
-        format!(" after {}", milliseconds(mission.makespan_ms)),
-    );
+    let after = match mission.makespan_ms {
+        Some(makespan) if mission.tasks_done > 0 => format!(" after {}", milliseconds(makespan)),
+        _ => String::new(),
+    };
     format!(
         "{} of {} done{after}",
         count(mission.tasks_done),
@@ -29,8 +35,23 @@ fn tasks(mission: &MissionSummary) -> String {
     )
 }
 
+/// Each reason, after the tasks that it holds for.
+fn undone(mission: &MissionSummary) -> Vec<String> {
+    let mut by_reason: IndexMap<&str, Vec<&str>> = IndexMap::new();
+    for (task, reason) in &mission.undone {
+        by_reason.entry(reason).or_default().push(task);
+    }
+    let lines = by_reason.into_iter().map(|(reason, tasks)| {
+        let names = tasks.into_iter().map(printable);
+        let names = at_most(MAX_NAMES, names, |more| format!("{} more", count(more)));
+        format!("{}: {reason}", list(&names))
+    });
+    lines.collect()
+}
+
 pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
     rows.add("mission", [tasks(mission)]);
+    rows.add("not done", undone(mission));
     let waits = mission.task_wait_ms.as_ref().map(|wait| {
         format!(
             "{} on average from appearance to end, p99 {}",

@@ -38,7 +38,7 @@ const GROUPS: &[Group] = &[Group {
             Milliseconds,
             Less,
             "milliseconds from the start of the routes until the last robot has done its tasks, and \
-             is at its end point; in a mission, until the last task is done",
-        ).measures(Effort),
+             is at its end point",
+        ).measures(Effort).or_none("a mission has done no task"),
     ],
 }];

@@ -1,20 +1,19 @@
 //! Missions: what robots do is judged from the tables of their runs.
 
+mod ending;
 mod judge;
+mod planned;
 mod random;
-
-use std::collections::BTreeMap;
+mod searching;
 
 use huddle_sim::Registry;
 use huddle_sim::event::Event;
 use huddle_sim::missions::log::{MissionLog, VisitOutcome};
-use huddle_sim::model::{ContainerId, RequestId};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Plan, SECOND};
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::Settings;
 use huddle_sim::scenario::{Overrides, load_text};
-use huddle_sim::solver::{self, Limits};
 
 use self::random::{Case, Task};
 
@@ -38,6 +37,11 @@ fn run(plan: &Plan) -> (Outcome, Vec<Event>) {
 
 fn log(outcome: &Outcome) -> &MissionLog {
     outcome.sections.get().unwrap()
+}
+
+/// The summary of a mission, as in `summary.json`.
+fn summary(text: &str) -> serde_json::Value {
+    serde_json::to_value(crate::support::run(&load(text))).unwrap()
 }
 
 /// The seeds of random missions; `HUDDLE_MISSIONS` asks for more.
@@ -117,7 +121,7 @@ fn a_task_changes_nothing_before_a_robot_could_know_of_it() {
             let is_past = |at: u64| at < half * SECOND;
             let routes = log(outcome).routes.iter().filter(|it| is_past(it.at));
             let routes: Vec<_> = routes
-                .map(|it| (it.at, it.robot, it.tasks.clone()))
+                .map(|it| (it.at, it.robot, it.tasks().to_vec()))
                 .collect();
             (
                 routes,
@@ -128,39 +132,6 @@ fn a_task_changes_nothing_before_a_robot_could_know_of_it() {
             past(&outcome, events) == past(&changed, changed_events),
             "{text}"
         );
-    }
-}
-
-#[test]
-fn with_instant_messages_and_nothing_new_robots_drive_the_static_plan() {
-    for (seed, strategy) in seeds(12).zip(["cbba", "central"].into_iter().cycle()) {
-        let text = |strategy: &str, more: &str| {
-            format!(
-                "version: 1\nname: still\nmapping: {{t: r}}\nroutes: {{discount: 0.99}}\n\
-                 container: {{pools: {{r: {{count: 3, type: r, speed: 2}}}}, range: 1000, seed: {seed}, \
-                 attributes: &places {{x: {{uniform: [0, 100]}}, y: {{uniform: [0, 100]}}}}}}\n\
-                 request: {{nodes: {{t: {{type: t, replicas: 9, duration: 3}}}}, attributes: *places}}\n\
-                 network: {{latency: 0ms}}\nbidding: {{strategy: {strategy}, gossip_interval: 0ms}}\n\
-                 solvers: {{local_search: {{effort: 20}}}}\n{more}"
-            )
-        };
-        let still = load(&text("cbba", ""));
-        let planned = if strategy == "central" {
-            let solver =
-                solver::with_parameters("local_search", &still.solvers["local_search"]).unwrap();
-            solver
-                .solve(&still.instance, 1, Limits::NONE)
-                .stitching()
-                .routes()
-        } else {
-            run(&still).0.stitching().routes()
-        };
-        let (outcome, _) = run(&load(&text(strategy, "mission: {bundle: 9}")));
-        let mut driven: BTreeMap<ContainerId, Vec<RequestId>> = BTreeMap::new();
-        for visit in &log(&outcome).visits {
-            driven.entry(visit.robot).or_default().push(visit.task);
-        }
-        assert_eq!(driven, planned, "{strategy}, seed {seed}");
     }
 }
 
@@ -216,8 +187,8 @@ fn a_mission_without_progress_is_given_up_and_one_without_events_is_complete() {
         "mission: {tasks: discovered, sensing: 1, idle: explore, area: [100, 100]}",
     )));
     assert_eq!(roaming.verdict, Verdict::Exhausted);
-    // The diagonal of 100 by 1,000, a hundred times.
-    assert_eq!(roaming.ended_at / SECOND, 100_498);
+    // The diagonal of 100 by 1,000 a hundred times, and two beacons.
+    assert_eq!(roaming.ended_at / SECOND, 100_500);
     let (waiting, _) = run(&load(&text("mission: {tasks: discovered, sensing: 1}")));
     assert_eq!(waiting.verdict, Verdict::Completed);
     assert_eq!(log(&waiting).done().count(), 0);
@@ -296,6 +267,16 @@ fn what_a_mission_cannot_do_is_refused_with_the_reason() {
             "no task is ever discovered",
         ),
         (task, "mission: {idle: explore}", "need an area"),
+        (
+            task,
+            "mission: {area: {x: [5, -5], y: [0, 1]}}",
+            "must exceed the first",
+        ),
+        (
+            task,
+            "mission: {}\nbidding: {bid: credits / 2}",
+            "a bid has no effect",
+        ),
         (task, "bidding: {strategy: nearest}", "needs a `mission`"),
         (
             task,
@@ -399,5 +380,8 @@ fn a_journey_of_less_than_a_nanosecond_has_its_length() {
     let log = log(&outcome);
     let robot = log.done().next().unwrap().robot;
     let start = [0.0_f64, 100.0][robot.index()];
-    assert_eq!(log.distance(robot, log.makespan()), (start - 30.0).abs());
+    assert_eq!(
+        log.distance(robot, log.makespan.unwrap()),
+        (start - 30.0).abs()
+    );
 }

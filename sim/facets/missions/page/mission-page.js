@@ -40,6 +40,9 @@ import { CLOCK, momentText, paintArea, paintBandLegend } from "huddle/time.js";
 /** More robots get no row in the schedule. */
 const MAX_ROWS = 50;
 
+/** More tasks that are not done are folded away. */
+const MAX_UNDONE = 4;
+
 const TIMES = MISSION.progress.map((row) => micros(row.time_ms));
 const OPEN = MISSION.progress.map((row) => row.open);
 const HELD_TWICE = MISSION.progress.map((row) => row.held_twice);
@@ -114,6 +117,34 @@ function visitTable(time, isShown) {
   );
 }
 
+/**
+ * The tasks that are not done at the end, with the reasons.
+ *
+ * @param {(name: string) => boolean} isShown
+ */
+function undoneTable(isShown) {
+  /** @type {[string, string][]} */
+  const all = Object.entries(SUMMARY.undone ?? {});
+  const undone = all.filter(([name]) => isShown(name));
+  if (undone.length === 0) {
+    return [];
+  }
+  const cell = (/** @type {string} */ name) => {
+    const request = MISSION.tasks.findIndex((task) => task.name === name);
+    return request < 0 ? name : linkedCell(name, () => select({ request }));
+  };
+  return [
+    element("h3", "Not done at the end"),
+    foldedTable(
+      "undone",
+      ["task", "why"],
+      undone,
+      (/** @type {[string, string]} */ [name, reason]) => [cell(name), reason],
+      MAX_UNDONE,
+    ),
+  ];
+}
+
 /** @param {number} time */
 function inspect(time) {
   const { node, request } = SELECTION;
@@ -150,10 +181,12 @@ function inspect(time) {
         ["appears", momentText(micros(MISSION.tasks[request].appears_ms))],
         ["on the routes of", namesOf(MISSION.robots, holders)],
       ]),
+      ...undoneTable((name) => name === MISSION.tasks[request].name),
       visitTable(time, (visit) => visit.task === request),
     ];
   }
   return [
+    ...undoneTable(() => true),
     element("h3", `At ${momentText(time)}`),
     visitTable(time, () => true),
     element(

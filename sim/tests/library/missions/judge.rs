@@ -72,6 +72,8 @@ pub fn confirm(case: &Case) {
     };
     judge.motion();
     judge.visits();
+    judge.payloads();
+    judge.way_home(&events, &summary.verdict);
     judge.events(&events);
     judge.metrics(&serde_json::to_value(summary).unwrap());
 }
@@ -169,6 +171,27 @@ impl Judge<'_> {
         }
     }
 
+    fn payloads(&self) {
+        let mut carried = vec![0.0; self.case.robots.len()];
+        for visit in self.visits.iter().filter(|it| it.outcome == "done") {
+            carried[visit.robot] += self.case.tasks[visit.task].weight;
+        }
+        let payload = self.case.payload.unwrap_or(f64::INFINITY);
+        assert!(carried.iter().all(|it| *it <= payload), "{carried:?}");
+    }
+
+    /// Robots that never went down have planned for their way home, so they get there.
+    fn way_home(&self, events: &[Event], verdict: &str) {
+        if !self.case.returns || verdict != "completed" {
+            return;
+        }
+        for (number, robot) in self.case.robots.iter().enumerate() {
+            let stops = |it: &Event| it.node.index() == number && it.kind == EventKind::Stopped;
+            let is_home = apart(self.place(number, self.ended), [robot.x, robot.y]) < EPSILON;
+            assert!(is_home || events.iter().any(stops), "r{number} is away");
+        }
+    }
+
     fn events(&self, events: &[Event]) {
         let seconds = |event: &Event| event.at as f64 / 1e9;
         for (position, event) in events.iter().enumerate() {
@@ -203,8 +226,19 @@ impl Judge<'_> {
     fn metrics(&self, summary: &Value) {
         let with = |outcome| self.visits.iter().filter(move |it| it.outcome == outcome);
         let done = with("done").count() as f64;
-        let makespan = with("done").map(|it| it.ended).fold(0.0, f64::max);
-        let distances = (0..self.case.robots.len()).map(|robot| self.driven(robot, 0.0, makespan));
+        let mut makespan = with("done").map(|it| it.ended).reduce(f64::max);
+        for leg in self.trajectories.iter().flat_map(|it| it.windows(2)) {
+            if self.case.returns && leg[0][1..] != leg[1][1..] {
+                makespan = makespan.map(|it| it.max(leg[1][0]));
+            }
+        }
+        assert_eq!(summary["makespan_ms"].is_null(), makespan.is_none());
+        let until = makespan.unwrap_or(self.ended);
+        let distances = (0..self.case.robots.len()).map(|robot| self.driven(robot, 0.0, until));
+        for task in 0..self.case.tasks.len() {
+            let has_reason = summary["undone"][format!("t{task:02}")].is_string();
+            assert_eq!(has_reason, with("done").all(|it| it.task != task));
+        }
         let appeared = self
             .case
             .tasks
@@ -219,7 +253,7 @@ impl Judge<'_> {
             ("/tasks_missed", appeared - done),
             ("/duplicate_visits", with("duplicate").count() as f64),
             ("/late_visits", with("late").count() as f64),
-            ("/makespan_ms", makespan * 1e3),
+            ("/makespan_ms", makespan.unwrap_or(0.0) * 1e3),
             ("/distance", distances.clone().sum()),
             ("/longest_distance", distances.fold(0.0, f64::max)),
             ("/task_wait_ms/mean", waited * 1e3 / done.max(1.0)),

@@ -18,6 +18,7 @@ pub struct Task {
     pub appears: f64,
     pub duration: f64,
     pub window: Option<(f64, f64)>,
+    pub weight: f64,
 }
 
 #[derive(Clone)]
@@ -29,6 +30,9 @@ pub struct Case {
     pub range: f64,
     pub is_discovered: bool,
     pub max_length: Option<f64>,
+    pub returns: bool,
+    /// The weight of all tasks that one robot can do.
+    pub payload: Option<f64>,
     /// The keys that the judge does not read.
     rest: Value,
 }
@@ -72,6 +76,7 @@ impl Case {
                 appears: dice.below(2) * dice.below(300),
                 duration: dice.below(2) * dice.below(30),
                 window: None,
+                weight: 1.0 + (tasks.len() % 4) as f64,
             });
         }
         let is_discovered = dice.below(2) == 0.0;
@@ -109,11 +114,13 @@ impl Case {
             range,
             is_discovered,
             max_length: None,
+            returns: false,
+            payload: None,
             rest,
         }
     }
 
-    /// Adds windows, shifts, a capacity, a longest distance and end points, each at random.
+    /// Adds windows, shifts, a capacity, a longest distance, end points and a payload, each at random.
     pub fn with_limits(mut self) -> Self {
         let mut dice = Dice(combine(self.seed, 2));
         for task in &mut self.tasks {
@@ -126,8 +133,9 @@ impl Case {
             robot.shift = dice.choose(&[None, None, Some(shift)]);
         }
         self.max_length = dice.choose(&[None, None, Some(250.0)]);
-        self.rest["routes"]["return"] = dice.choose(&[false, true]).into();
+        self.returns = dice.choose(&[false, true]);
         self.rest["capacity"] = dice.choose(&[1, 3, 100]).into();
+        self.payload = dice.choose(&[None, Some(7.0)]);
         self
     }
 
@@ -158,16 +166,21 @@ impl Case {
             node
         };
         let robots = self.robots.iter().zip(0..).map(|(it, number)| {
-            let node = json!({"type": "r", "x": it.x, "y": it.y, "speed": it.speed});
+            let payload = self.payload.unwrap_or(0.0);
+            let node = json!({"type": "r", "x": it.x, "y": it.y, "speed": it.speed, "kg": payload});
             (format!("r{number}"), times(node, it.shift))
         });
         let tasks = self.tasks.iter().zip(0..).map(|(it, number)| {
-            let node = json!({"type": "t", "x": it.x, "y": it.y, "appears": it.appears, "duration": it.duration});
+            let node = json!({"type": "t", "x": it.x, "y": it.y, "appears": it.appears, "duration": it.duration, "kg": it.weight});
             (format!("t{number:02}"), times(node, it.window))
         });
         let mut scenario = self.rest.clone();
         scenario["container"] = json!({"range": self.range, "nodes": Map::from_iter(robots)});
         scenario["request"] = json!({"nodes": Map::from_iter(tasks)});
+        scenario["routes"]["return"] = self.returns.into();
+        if self.payload.is_some() {
+            scenario["resources"] = json!({"kg": {}});
+        }
         if let Some(length) = self.max_length {
             scenario["routes"]["max_length"] = length.into();
         }

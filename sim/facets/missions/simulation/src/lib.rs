@@ -17,6 +17,7 @@
 #[macro_use(named)]
 extern crate huddle_model;
 
+mod area;
 mod leg;
 pub mod log;
 mod mission;
@@ -42,6 +43,7 @@ use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_strategies::{Extension, Registry};
 use parking_lot::Mutex;
 
+pub use self::area::Area;
 use self::log::{GivenUp, MAX_WAYPOINTS};
 pub use self::mission::{Briefing, Discovery, Idle, Mission, mission_of};
 pub use self::onboard::{Onboard, RouteError, TaskNews};
@@ -127,8 +129,8 @@ fn cannot_be_checked() -> Unsupported {
 
 fn warning(cause: GivenUp, plan: &Plan) -> String {
     match cause {
-        GivenUp::Stalled => "The mission was given up, since no task had appeared or been done \
-                             for long. Set `run.until.time` to see more."
+        GivenUp::Stalled => "The mission was given up, since no task had been found or done for \
+                             long, and no robot was expected to change that."
             .to_owned(),
         GivenUp::Explored(robot) => format!(
             "The mission was given up, since the robot {} had explored {} waypoints, \

@@ -1,5 +1,7 @@
 //! What happened in a mission.
 
+use std::sync::Arc;
+
 use huddle_model::route::Place;
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
@@ -10,6 +12,11 @@ use serde::{Deserialize, Serialize};
 pub struct MissionLog {
     /// When the mission ended.
     pub ended_at: Nanos,
+    /// When the last task was done, or a robot with an end point last moved, whichever is later;
+    /// `None` if no task was done.
+    pub makespan: Option<Nanos>,
+    /// The tasks that are not done, in the order of the request.
+    pub undone: Vec<(RequestId, Obstacle)>,
     /// Why it was given up, if it was.
     pub given_up: Option<GivenUp>,
     /// By node: a waypoint at the start, at every change of motion, and at the end.
@@ -25,10 +32,40 @@ pub struct MissionLog {
 /// Why the world ends a mission that has tasks left.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GivenUp {
-    /// No task appeared or was done any more.
+    /// No task appeared, was found or was done any more.
     Stalled,
     /// This robot has explored [`MAX_WAYPOINTS`] random waypoints.
     Explored(ContainerId),
+}
+
+/// What has kept a task from being done. Where robots have different ones, the last in this order
+/// counts, since that robot came closest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Obstacle {
+    /// The run ended before it appeared.
+    NotAppeared,
+    /// The robot does not bid on it.
+    NoBid,
+    /// Under `reward`, its bid is not above 0.
+    Worthless,
+    /// Even a straight route from the robot's start is infeasible.
+    OutOfReach,
+    /// Nobody has sensed it, and it cannot be sensed from `mission.area`.
+    OutsideArea,
+    /// Nobody has sensed it.
+    Undiscovered,
+    /// Its window has closed.
+    Expired,
+    /// The robot is down at the end.
+    Down,
+    /// The robot has too little left of a resource.
+    UsedUp,
+    /// A straight route from where the robot is at the end is infeasible.
+    NoLongerInReach,
+    /// The robot could still do it, but its strategy has not taken it.
+    NotTaken,
+    /// It is on the robot's route at the end.
+    Planned,
 }
 
 /// The most random waypoints of one robot. The log has them all, and no limit on time or messages
@@ -84,8 +121,17 @@ pub struct RouteChange {
     pub at: Nanos,
     /// The robot.
     pub robot: ContainerId,
+    /// The route that it set out on. The changes in which it only passes tasks share that, or a long
+    /// route would take memory in the square of its length.
+    pub(crate) planned: Arc<[RequestId]>,
+    pub(crate) passed: usize,
+}
+
+impl RouteChange {
     /// Its tasks in order, with the one at which it is.
-    pub tasks: Vec<RequestId>,
+    pub fn tasks(&self) -> &[RequestId] {
+        &self.planned[self.passed..]
+    }
 }
 
 impl MissionLog {
@@ -94,11 +140,6 @@ impl MissionLog {
         self.visits
             .iter()
             .filter(|visit| visit.outcome == VisitOutcome::Done)
-    }
-
-    /// When the last task was done; 0 if none was.
-    pub fn makespan(&self) -> Nanos {
-        self.done().map(|visit| visit.ended).max().unwrap_or(0)
     }
 
     /// Where a node is at a moment.

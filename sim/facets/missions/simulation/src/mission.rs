@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::route::{Bidder, Place, Robot, Task};
+use huddle_model::route::{Bidder, Load, Place, Robot, Task};
 use huddle_model::time::Nanos;
-use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Value};
+use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Tender, Value};
 use huddle_problem::model::{Instance, LinkId};
 use huddle_problem::plan::{Plan, SECOND};
+
+use crate::Area;
 
 /// The section `mission` of a scenario.
 #[derive(Clone, Debug)]
@@ -18,8 +20,8 @@ pub struct Mission {
     pub sensing: f64,
     /// What a robot without a route does.
     pub idle: Idle,
-    /// The width and the height of the rectangle at the origin that idle robots explore.
-    pub area: Option<(f64, f64)>,
+    /// What idle robots explore.
+    pub area: Option<Area>,
     /// The time after which the built-in strategies pass news on, or repeat it over a lossy radio.
     pub beacon: Nanos,
     /// The most tasks in a bundle of `cbba`.
@@ -49,7 +51,7 @@ named! {
     pub enum Idle {
         /// It stays where it is, or goes to its end point once it has set off.
         Wait = "wait",
-        /// It goes to its end point, or else to its start.
+        /// Once it has set off, it goes to its end point, or else to its start.
         Return = "return",
         /// It goes from one random waypoint to the next.
         Explore = "explore",
@@ -78,8 +80,10 @@ pub fn mission_of(plan: &Plan) -> Option<&Mission> {
 pub struct Briefing {
     /// The settings.
     pub mission: Mission,
-    /// The container and the request.
+    /// The container and the request, with the true credits.
     pub instance: Arc<Instance>,
+    /// What robots act on: the same, but with `bidding.bid`.
+    pub as_bid: Tender,
     /// The tasks in the order of the request, without credits. None has its `earliest` before it
     /// appears.
     pub tasks: Vec<Task>,
@@ -107,6 +111,10 @@ impl Briefing {
         Arc::new(Self {
             mission: mission_of(plan).expect("the plan has a mission").clone(),
             instance: Arc::clone(&plan.instance),
+            as_bid: Tender {
+                bid: plan.bidding.bid.clone(),
+                ..plan.instance.tender.clone()
+            },
             tasks,
             appearances,
         })
@@ -137,9 +145,48 @@ impl Briefing {
         fixed
     }
 
-    /// A node as a bidder on some tasks, which sets off as `robot` says.
-    pub(crate) fn bidder(&self, host: Host, robot: Robot, tasks: &[RequestId]) -> Bidder {
-        let mut bidder = Bidder::new(&self.instance, host, tasks).expect("the node is a robot");
+    /// A task with the bid of a node as its credits; `None` if the node cannot do it.
+    pub(crate) fn task(&self, host: Host, task: RequestId) -> Option<Task> {
+        Some(Task {
+            credits: self.as_bid.base_credits(host, task).ok()?,
+            ..self.tasks[task.index()]
+        })
+    }
+
+    /// Whether a node that has served some tasks has the capacity to plan others.
+    pub(crate) fn holds(&self, host: Host, served: &[RequestId], tasks: &[RequestId]) -> bool {
+        Load::new(&self.instance, host, served, tasks).holds_all()
+    }
+
+    /// Takes the tasks off a route for which a node that has served others has no resources left.
+    pub(crate) fn trim(&self, host: Host, served: &[RequestId], route: &mut Vec<RequestId>) {
+        if self.instance.resources.is_empty() {
+            return;
+        }
+        let mut served = [served, route].concat();
+        if self.holds(host, &served, &[]) {
+            return;
+        }
+        served.truncate(served.len() - route.len());
+        route.retain(|task| {
+            let fits = self.holds(host, &served, &[*task]);
+            if fits {
+                served.push(*task);
+            }
+            fits
+        });
+    }
+
+    /// A node as a bidder on some tasks, which has served others and sets off as `robot` says.
+    pub(crate) fn bidder(
+        &self,
+        host: Host,
+        robot: Robot,
+        served: &[RequestId],
+        tasks: &[RequestId],
+    ) -> Bidder {
+        let mut bidder =
+            Bidder::after(&self.as_bid, host, served, tasks).expect("the node is a robot");
         bidder.robot = robot;
         for task in bidder.tasks.iter_mut().flatten() {
             task.earliest = self.tasks[task.request.index()].earliest;

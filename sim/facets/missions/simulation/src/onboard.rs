@@ -10,7 +10,6 @@ use huddle_model::{ContainerId, Credits, Local, RequestId};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use crate::leg::Leg;
 use crate::percept::{Status, TaskState};
 use crate::{Briefing, Discovery, MissionEvent};
 
@@ -25,7 +24,7 @@ pub struct Onboard {
     local: Arc<Local>,
     /// `None` if it only relays messages.
     pub(crate) robot: Option<Robot>,
-    /// By task, what it is worth to this robot.
+    /// By task, what this robot bids on it.
     credits: Arc<[Option<Credits>]>,
     pub(crate) now: Nanos,
     pub(crate) status: Status,
@@ -71,7 +70,7 @@ pub enum RouteError {
     /// The task with this name is there twice.
     #[error("the task `{0}` is on the route twice")]
     Repeated(String),
-    /// The tasks that it has not begun exceed its capacity.
+    /// The tasks that it has not begun exceed its `capacity`, or the resources that it has left.
     #[error("the robot has insufficient capacity for this route")]
     Capacity,
 }
@@ -80,7 +79,7 @@ impl Onboard {
     pub(crate) fn new(briefing: &Arc<Briefing>, local: &Local) -> Self {
         let instance = &briefing.instance;
         let robot = briefing.robot(local.id);
-        let credits = |task| robot.and(instance.tender.base_credits(local.host(), task).ok());
+        let credits = |task| robot.and(briefing.as_bid.base_credits(local.host(), task).ok());
         let none = FixedBitSet::with_capacity(briefing.tasks.len());
         Self {
             briefing: Arc::clone(briefing),
@@ -88,10 +87,7 @@ impl Onboard {
             robot,
             credits: instance.request.ids().map(credits).collect(),
             now: 0,
-            status: Status {
-                leg: Leg::standing(briefing.start(local.id)),
-                stay: None,
-            },
+            status: Status::at(briefing.start(local.id)),
             neighbours: Vec::new(),
             tasks: TaskNews {
                 known: none.clone(),
@@ -164,8 +160,8 @@ impl Onboard {
         self.knows(task) && self.position().distance(place) <= self.briefing.mission.sensing
     }
 
-    /// The place and the times of a task that it knows of, with its credits for it; these are 0 if
-    /// it cannot do the task.
+    /// The place and the times of a task that it knows of, with its bid as the credits; these are 0
+    /// if it cannot do the task.
     pub fn details(&self, task: RequestId) -> Option<Task> {
         self.knows(task).then(|| Task {
             credits: self.credits[task.index()].unwrap_or(Credits::ZERO),
@@ -189,12 +185,14 @@ impl Onboard {
         Some(self.status.when_free(self.robot?, self.now))
     }
 
-    /// Whether it has the capacity for these tasks together.
+    /// Whether it has the capacity for these tasks together, when it is free. The tasks that it has
+    /// done by then have used up their resources.
     pub fn holds(&self, tasks: impl IntoIterator<Item = RequestId>) -> bool {
+        let work = self.working_on();
+        let tasks = tasks.into_iter().filter(|task| Some(*task) != work);
+        let served = self.status.served_when_free(self.now);
         self.briefing
-            .instance
-            .tender
-            .holds(self.local.host(), tasks)
+            .holds(self.local.host(), &served, &tasks.collect_vec())
     }
 
     /// Its tasks in order. One that it knows not to be open is taken off.
@@ -256,19 +254,21 @@ impl Onboard {
         if let Some(task) = route.iter().duplicates().next() {
             return Err(RouteError::Repeated(name(task)));
         }
-        if !self.holds(
-            route
-                .iter()
-                .copied()
-                .filter(|task| Some(*task) != self.working_on()),
-        ) {
+        let is_within_capacity = if route.first().copied() == self.working_on() {
+            self.holds(route.iter().copied())
+        } else {
+            // Work that it abandons uses nothing up.
+            let host = self.local.host();
+            self.briefing.holds(host, &self.status.served, &route)
+        };
+        if !is_within_capacity {
             return Err(RouteError::Capacity);
         }
         self.route = route;
         Ok(())
     }
 
-    /// Goes on with these tasks after its work. They must be distinct, and within its capacity.
+    /// Goes on with these tasks after its work. They must be distinct, and within its `capacity`.
     pub(crate) fn set_ahead(&mut self, tasks: &[RequestId]) {
         let work = self.working_on();
         let is_left = |task: &&RequestId| self.is_open(**task) && Some(**task) != work;
@@ -277,6 +277,15 @@ impl Onboard {
             .chain(tasks.iter().filter(is_left))
             .copied()
             .collect();
+        // A partner can only estimate what the robot has used up.
+        self.trim_route();
+    }
+
+    /// Gives up the tasks for which it has no resources left.
+    pub(crate) fn trim_route(&mut self) {
+        let host = self.local.host();
+        self.briefing
+            .trim(host, &self.status.served, &mut self.route);
     }
 
     /// What it can tell others about tasks.

@@ -1,6 +1,8 @@
 //! What passes between the world and the pilot of a robot.
 
-use huddle_model::route::Robot;
+use std::sync::Arc;
+
+use huddle_model::route::{Place, Robot};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 
@@ -13,10 +15,13 @@ pub struct Percept {
 }
 
 /// What a robot is doing.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Status {
     pub leg: Leg,
     pub stay: Option<Stay>,
+    pub has_done_a_task: bool,
+    /// The tasks that it has done, if tasks use up resources.
+    pub served: Arc<[RequestId]>,
 }
 
 /// A robot is at a task that nobody else has taken, and waits or works.
@@ -28,6 +33,16 @@ pub struct Stay {
 }
 
 impl Status {
+    /// A robot at the start of a mission.
+    pub fn at(place: Place) -> Self {
+        Self {
+            leg: Leg::standing(place),
+            stay: None,
+            has_done_a_task: false,
+            served: Arc::default(),
+        }
+    }
+
     /// The stay, if the work has begun.
     pub fn work(&self, now: Nanos) -> Option<Stay> {
         self.stay.filter(|stay| stay.starts <= now)
@@ -35,8 +50,18 @@ impl Status {
 
     /// The robot as it can set off anew: at once, or after its work.
     pub fn when_free(&self, robot: Robot, now: Nanos) -> Robot {
-        self.leg
-            .robot_at(robot, self.work(now).map_or(now, |work| work.ends.max(now)))
+        let work = self.work(now);
+        let free_at = work.map_or(now, |work| work.ends.max(now));
+        let mut robot = self.leg.robot_at(robot, free_at);
+        // As on a planned route, a task at its very start sets it off, too.
+        robot.has_set_off |= self.has_done_a_task || work.is_some();
+        robot
+    }
+
+    /// The tasks that will have used up resources when it is free.
+    pub fn served_when_free(&self, now: Nanos) -> Vec<RequestId> {
+        let work = self.work(now).map(|work| work.task);
+        self.served.iter().copied().chain(work).collect()
     }
 }
 
@@ -71,4 +96,6 @@ pub struct Action {
     /// Its route, if that has changed.
     pub route: Option<Vec<RequestId>>,
     pub transmissions: u64,
+    /// The delay of a timer that it has set, if that is its longest so far.
+    pub longest_timer: Option<Nanos>,
 }

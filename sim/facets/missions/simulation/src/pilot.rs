@@ -30,6 +30,8 @@ pub struct Agent<M> {
     driven: Vec<RequestId>,
     /// When the timer [`DOUBT`] expires, if it is set.
     doubts_at: Option<Nanos>,
+    /// The longest delay of the timers that its strategy has set.
+    longest_timer: Nanos,
 }
 
 impl<S: MissionStrategy> Pilot<S> {
@@ -44,7 +46,7 @@ impl<S: MissionStrategy> Pilot<S> {
     ) -> Vec<MissionEvent<S::Message>> {
         let robot = &mut agent.robot;
         let grace = self.briefing.mission.beacon.saturating_mul(GRACE_BEACONS);
-        robot.status = percept.status;
+        robot.status = percept.status.clone();
         // On live actors, the world can be a little ahead.
         robot.now = robot.now.max(percept.status.leg.departs);
         let mut events = Vec::new();
@@ -67,6 +69,8 @@ impl<S: MissionStrategy> Pilot<S> {
                 }
             }
         }
+        // On live actors, it can have done a task that it had meant to give up.
+        robot.trim_route();
         events
     }
 }
@@ -114,6 +118,7 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             robot,
             driven: Vec::new(),
             doubts_at: None,
+            longest_timer: 0,
         }
     }
 
@@ -152,7 +157,12 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
         }
 
         let transmissions = transmit(robot, &radio, effects);
+        let mut longest_timer = None;
         for (delay, timer) in radio.timers {
+            if delay > agent.longest_timer {
+                agent.longest_timer = delay;
+                longest_timer = Some(delay);
+            }
             effects.wake_after(delay, Timer(timer));
         }
         if let Some(&until) = robot.taken.values().min()
@@ -166,10 +176,11 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             route = Some(robot.route.clone());
             agent.driven.clone_from(&robot.route);
         }
-        if route.is_some() || transmissions > 0 {
+        if route.is_some() || transmissions > 0 || longest_timer.is_some() {
             effects.act(Signal::new(Action {
                 route,
                 transmissions,
+                longest_timer,
             }));
         }
     }

@@ -7,9 +7,13 @@
 //! - `driving`: routes, visits, and what idle robots do.
 //! - `sensing`: which tasks a robot sees, and which robots it hears.
 //! - `oracle`: the strategy `central`.
+//! - `patience`: when a mission is given up.
+//! - `obstacles`: why tasks are not done.
 
 mod driving;
+mod obstacles;
 mod oracle;
+mod patience;
 mod sensing;
 
 use std::cmp::Reverse;
@@ -17,26 +21,23 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::route::{Place, Robot};
-use huddle_model::time::{Nanos, SECOND};
+use huddle_model::route::Robot;
+use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
-use huddle_problem::faults::Step;
+use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::LinkId;
 use huddle_problem::run::Run;
 use huddle_protocol::Signal;
 use huddle_runtime::Control;
 use huddle_runtime::world::World;
-use itertools::{Itertools, chain};
+use itertools::Itertools;
 
 use self::driving::Goal;
 use self::oracle::Oracle;
-use crate::leg::Leg;
+use self::patience::Patience;
 use crate::log::{GivenUp, MissionLog, Waypoint};
 use crate::percept::{Action, Observation, Percept, Status, TaskState};
 use crate::{Briefing, Discovery};
-
-/// A mission stalls after the time in which the slowest robot crosses the area so often.
-const CROSSINGS: f64 = 100.0;
 
 pub struct MissionWorld {
     briefing: Arc<Briefing>,
@@ -47,14 +48,16 @@ pub struct MissionWorld {
     tasks: Vec<TaskState>,
     /// How many tasks are neither done nor expired.
     unfinished: usize,
+    /// The tasks that any robot has learned of.
+    discovered: FixedBitSet,
+    /// Whether the robots have been sent home, since no task is left.
+    is_recalled: bool,
     /// The directed links that exist everywhere, and those that exist at present.
     fixed: FixedBitSet,
     linked: FixedBitSet,
     notified: Vec<ContainerId>,
     oracle: Option<Oracle>,
-    /// For how long no task may be done, and from when that counts.
-    patience: Nanos,
-    progressed_at: Nanos,
+    patience: Patience,
     /// When something last happened, and when the mission ended.
     changed_at: Nanos,
     ended_at: Option<Nanos>,
@@ -66,12 +69,16 @@ struct Body {
     /// `None` if it only relays messages.
     robot: Option<Robot>,
     is_up: bool,
+    /// When it comes up for the last time.
+    last_restart: Nanos,
     status: Status,
     /// Counts its changes of course.
     course: u64,
     /// What it drives to, or stays at.
     goal: Option<Goal>,
     route: Vec<RequestId>,
+    /// The route that it set out on, which ends with `route`.
+    planned: Arc<[RequestId]>,
     /// The position in the log of the visit at which it stays.
     visit: usize,
     /// How many random waypoints it has reached.
@@ -113,13 +120,12 @@ impl MissionWorld {
         let body = |node| Body {
             robot: briefing.robot(node),
             is_up: false,
-            status: Status {
-                leg: Leg::standing(briefing.start(node)),
-                stay: None,
-            },
+            last_restart: last_restart(run, node),
+            status: Status::at(briefing.start(node)),
             course: 0,
             goal: None,
             route: Vec::new(),
+            planned: Arc::default(),
             visit: 0,
             waypoints: 0,
             seen: tasks.clone(),
@@ -139,13 +145,14 @@ impl MissionWorld {
             agenda: agenda.collect(),
             bodies: container.nodes().map(body).collect(),
             unfinished: tasks.len(),
+            discovered: FixedBitSet::with_capacity(tasks.len()),
+            is_recalled: false,
             tasks,
             fixed: briefing.fixed_links(),
             linked: briefing.fixed_links(),
             notified: Vec::new(),
             oracle: Oracle::of(run, control),
-            patience: patience(&briefing),
-            progressed_at: last_opportunity(run, &briefing),
+            patience: Patience::new(run, &briefing),
             changed_at: 0,
             ended_at: None,
             log: MissionLog {
@@ -172,12 +179,28 @@ impl MissionWorld {
     pub fn finish(&mut self, last_event: Nanos) -> MissionLog {
         self.advance(last_event);
         self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
+        self.log.undone = self.undone();
         for node in self.briefing.instance.container.nodes() {
             self.interrupt(node);
             self.add_waypoint(node);
         }
         self.log.ended_at = self.now;
+        self.log.makespan = self.makespan();
         std::mem::take(&mut self.log)
+    }
+
+    fn makespan(&self) -> Option<Nanos> {
+        let mut makespan = self.log.done().map(|visit| visit.ended).max()?;
+        for (body, trajectory) in self.bodies.iter().zip(&self.log.trajectories) {
+            // The last leg of a robot with an end point is its way home, as far as it has got.
+            let mut legs = trajectory.iter().rev().tuple_windows();
+            if body.robot.is_some_and(|robot| robot.end.is_some())
+                && let Some((to, _)) = legs.find(|(to, from)| to.place != from.place)
+            {
+                makespan = makespan.max(to.at);
+            }
+        }
+        Some(makespan)
     }
 
     fn body(&mut self, node: ContainerId) -> &mut Body {
@@ -249,11 +272,14 @@ impl MissionWorld {
     fn switch_on(&mut self, node: ContainerId, has_memory: bool) {
         let body = self.body(node);
         body.is_up = true;
+        // It may have paused at the very moment at which it saw a task.
+        let mut untold = body.untold.take().unwrap_or_default();
+        untold.retain(|it| has_memory && matches!(it, Observation::Task(..)));
         if !has_memory {
             body.seen.fill(TaskState::Hidden);
         }
-        body.untold = None;
         self.notify(node).push(Observation::Started);
+        self.notify(node).extend(untold);
         for task in self.briefing.instance.request.ids() {
             let is_announced = self.briefing.mission.tasks == Discovery::Announced
                 && self.tasks[task.index()] != TaskState::Hidden;
@@ -278,18 +304,26 @@ impl World for MissionWorld {
         while self.ended_at.is_none() {
             // The oracle plans once all changes of a moment have happened.
             if self.next_change() != Some(self.now) {
-                if self.unfinished == 0 {
+                if self.unfinished > 0 {
+                    self.consult_oracle();
+                } else if !self.is_anybody_due_home() {
                     self.ended_at = Some(self.now);
                     return;
+                } else if !self.is_recalled {
+                    self.recall();
+                    continue;
                 }
-                self.consult_oracle();
             }
             let due = self.next_change().filter(|at| *at <= now);
-            let stalls_at = self.progressed_at.saturating_add(self.patience);
-            if due.unwrap_or(now) > stalls_at {
-                self.log.given_up = Some(GivenUp::Stalled);
-                self.ended_at = Some(stalls_at);
-                return;
+            let stalls_at = self.patience.ends_at();
+            if self.unfinished > 0 && due.unwrap_or(now) > stalls_at {
+                if self.is_search_promising() {
+                    self.patience.note_progress(due.unwrap_or(now));
+                } else {
+                    self.log.given_up = Some(GivenUp::Stalled);
+                    self.ended_at = Some(stalls_at);
+                    return;
+                }
             }
             if due.is_none() {
                 self.now = self.now.max(now);
@@ -316,13 +350,22 @@ impl World for MissionWorld {
     fn act(&mut self, node: ContainerId, action: &Signal) {
         let action: &Action = action.get().expect("only pilots act in a mission");
         self.log.transmissions += action.transmissions;
+        if let Some(delay) = action.longest_timer {
+            self.patience.note_wait(self.now, delay);
+        }
         if let Some(route) = &action.route
+            && self.unfinished > 0
             && !self.is_over()
         {
             // On live actors, a robot can have done a task since its last percept.
-            let seen = &self.bodies[node.index()].seen;
-            let open = route.iter().filter(|task| !seen[task.index()].is_closed());
-            self.set_route(node, open.copied().collect());
+            let body = &self.bodies[node.index()];
+            let mut route = route.clone();
+            route.retain(|task| !body.seen[task.index()].is_closed());
+            let host = self.briefing.instance.container.host(node);
+            self.briefing.trim(host, &body.status.served, &mut route);
+            let duration = self.time_for(node, &route);
+            self.patience.note_wait(self.now, duration);
+            self.set_route(node, route);
         }
     }
 
@@ -345,9 +388,12 @@ impl World for MissionWorld {
 
     fn take_percept(&mut self, node: ContainerId) -> Option<Signal> {
         let body = self.body(node);
+        if !body.is_up {
+            return None;
+        }
         let observations = body.untold.take()?;
         Some(Signal::new(Percept {
-            status: body.status,
+            status: body.status.clone(),
             observations,
         }))
     }
@@ -365,52 +411,11 @@ impl World for MissionWorld {
     }
 }
 
-/// For how long no task may be done before the mission is given up.
-fn patience(briefing: &Briefing) -> Nanos {
-    let mission = &briefing.mission;
-    if !mission.can_stall {
-        return Nanos::MAX;
-    }
-    let nodes = briefing.instance.container.nodes();
-    let robots = nodes.filter_map(|node| briefing.robot(node)).collect_vec();
-    let corners = mission
-        .area
-        .map(|(x, y)| [Place::flat(0.0, 0.0), Place::flat(x, y)]);
-    let places = chain!(
-        robots.iter().map(|robot| robot.place),
-        briefing.tasks.iter().map(|task| task.place),
-        corners.into_iter().flatten()
-    );
-    let extent = |axis: fn(Place) -> f64| {
-        let ends = places.clone().map(axis).minmax().into_option();
-        ends.map_or(0.0, |(min, max)| max - min)
-    };
-    let size = Place {
-        x: extent(|it| it.x),
-        y: extent(|it| it.y),
-        z: extent(|it| it.z),
-    };
-    let slowest = robots
-        .iter()
-        .map(|robot| robot.speed)
-        .fold(f64::INFINITY, f64::min);
-    let crossing = size.distance(Place::flat(0.0, 0.0)) / slowest * SECOND as f64;
-    // In a tiny area, claims still need their time to lapse.
-    (CROSSINGS * crossing.max(mission.beacon as f64)) as Nanos
-}
-
-/// The last moment at which a window opens, a shift begins or a fault happens. Until then, robots
-/// may have good reasons to do nothing.
-fn last_opportunity(run: &Run, briefing: &Briefing) -> Nanos {
-    let robots = briefing
-        .instance
-        .container
-        .nodes()
-        .filter_map(|node| briefing.robot(node));
-    let moments = chain!(
-        briefing.tasks.iter().map(|task| task.earliest),
-        robots.map(|robot| robot.earliest),
-        run.events().map(|events| events.last())
-    );
-    moments.max().unwrap_or(0)
+fn last_restart(run: &Run, node: ContainerId) -> Nanos {
+    let outages = run.events().map(|events| events.outages(node));
+    let restarts = outages.into_iter().flatten().map(|(_, until)| until);
+    restarts
+        .filter(|at| *at < FaultTimeline::END)
+        .max()
+        .unwrap_or(0)
 }

@@ -45,6 +45,8 @@ pub struct Outset {
     pub robot: Robot,
     /// Whether it does the first task before that.
     pub is_working: bool,
+    /// The tasks that have used up its resources by then, if it has any.
+    pub served: Vec<RequestId>,
     /// How it moves, if it has no route.
     pub leg: Leg,
     /// What its bids depend on.
@@ -87,7 +89,9 @@ impl Intent {
     /// Its size in a message, at eight bytes for a number.
     pub fn bytes(&self) -> usize {
         let claim = |claim: &Claim| ID_BYTES + 8 + claim.bid.map_or(0, |_| 16);
-        let outset = |it: &Outset| 8 * (12 + it.attributes.as_ref().entries().len());
+        let outset = |it: &Outset| {
+            8 * (12 + it.attributes.as_ref().entries().len()) + it.served.len() * ID_BYTES
+        };
         ID_BYTES
             + 16
             + self.claims.iter().map(claim).sum::<usize>()

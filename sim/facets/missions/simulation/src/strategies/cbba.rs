@@ -3,7 +3,8 @@
 //!
 //! A robot adds the task with the highest marginal gain on which it outbids all others, until its
 //! bundle is full. If it is outbid, it releases that task and all later ones. When a task appears
-//! or a rival's bid falls, it builds its whole bundle anew; when a task is done, it fills the gap.
+//! or a rival's bid falls, it builds its whole bundle anew; when a task of a full bundle is done, it
+//! fills the gap.
 //!
 //! The winning bids follow from the latest known bundle of each robot, which takes the place of the
 //! paper's table of rules and its time stamps.
@@ -30,6 +31,8 @@ pub struct Cbba {
     max_bundle: usize,
     /// Whether a bid is at most the previous one of the bundle.
     warps: bool,
+    /// Whether a `capacity` may be what fills a bundle.
+    has_slots: bool,
     beacon: Nanos,
 }
 
@@ -83,19 +86,34 @@ impl Bundle {
         self.route
             .retain(|task| self.picks.iter().any(|(own, _)| own == task));
     }
+
+    /// Gives an empty bundle a task that nobody bids on: a discount can make all gains round to
+    /// nothing.
+    fn or_leftover(mut self, robot: &Onboard, winners: &Winners) -> Self {
+        if !self.picks.is_empty() {
+            return self;
+        }
+        let free = robot
+            .open_tasks()
+            .filter(|task| outbids(robot, winners, *task, Score::NOTHING));
+        let visits = free.filter_map(|task| next_visit(robot, task));
+        if let Some(visit) = visits.min_by_key(|visit| visit.ends()) {
+            self.picks.push((visit.task.request, Score::NOTHING));
+            self.route.push(visit.task.request);
+        }
+        self
+    }
 }
 
 impl Cbba {
     pub fn new(plan: &Plan) -> Self {
         let mission = mission_of(plan).expect("the plan has a mission");
-        let default = if plan.instance.capacity.is_some() {
-            usize::MAX
-        } else {
-            BUNDLE
-        };
+        let has_slots = plan.instance.capacity.is_some();
+        let default = if has_slots { usize::MAX } else { BUNDLE };
         Self {
             max_bundle: mission.bundle.map_or(default, |bundle| bundle as usize),
             warps: parameter::boolean(&plan.bidding.parameters, "warping", true),
+            has_slots,
             beacon: mission.beacon,
         }
     }
@@ -144,18 +162,24 @@ impl Cbba {
             bundle.picks.push((task, insertion.bid.min(cap)));
             bundle.route.insert(insertion.position, task);
         }
-        if bundle.picks.is_empty() {
-            // A discount can make all gains round to nothing.
-            let free = robot
-                .open_tasks()
-                .filter(|task| outbids(robot, winners, *task, Score::NOTHING));
-            let visits = free.filter_map(|task| next_visit(robot, task));
-            if let Some(visit) = visits.min_by_key(|visit| visit.ends()) {
-                bundle.picks.push((visit.task.request, Score::NOTHING));
-                bundle.route.push(visit.task.request);
-            }
-        }
-        bundle
+        bundle.or_leftover(robot, winners)
+    }
+
+    /// Whether the tasks that have left a bundle make way for others.
+    ///
+    /// One that the robot has served as planned does not, unless the bundle was full. Bidding again
+    /// would only undo the warping of its earlier bids.
+    fn has_gap(&self, robot: &Onboard, before: &Bundle, kept: &Bundle) -> bool {
+        let was_full = self.has_slots || before.picks.len() >= self.max_bundle;
+        let is_served = |task: &RequestId| {
+            let place = robot.details(*task).map(|task| task.place);
+            place == Some(robot.position())
+        };
+        let mut gone = before
+            .route
+            .iter()
+            .filter(|task| kept.bid(**task).is_none());
+        gone.any(|task| was_full || !is_served(task))
     }
 }
 
@@ -174,6 +198,7 @@ impl Policy for Cbba {
         let mut kept = state.bundle.clone();
         kept.retain(|task, _| robot.is_open(task) && robot.working_on() != Some(task));
         let has_advanced = kept.picks.len() < state.bundle.picks.len();
+        let has_gap = self.has_gap(robot, &state.bundle, &kept);
         let mut stands = robot.schedule(&kept.route).is_ok();
         kept.retain(|task, bid| {
             stands &= outbids(robot, &winners, task, bid);
@@ -201,8 +226,10 @@ impl Policy for Cbba {
             if recent.is_none() && bundle.route == kept.route {
                 bundle = kept;
             }
-        } else if has_advanced || !stands {
+        } else if has_gap || !stands {
             bundle = self.extend(kept, robot, origin, &winners);
+        } else if has_advanced {
+            bundle = kept.or_leftover(robot, &winners);
         }
 
         let has_changed = bundle.picks != state.bundle.picks;

@@ -193,7 +193,7 @@ impl Exchange {
                 .values()
                 .filter(|claim| !state.errands.contains(&claim.task));
             // The planner may just have dropped the last errand, which must not give way to a worse one.
-            let errand = errand(robot, &[unclaimed, kept].concat(), claims);
+            let errand = errand(robot, board, &[unclaimed, kept].concat(), claims);
             robot.set_ahead(errand.as_slice());
             state.errands.extend(errand);
         }
@@ -349,6 +349,7 @@ impl Policy for Exchange {
 /// Rule 4: the task that an idle robot finishes first, of those that it can help with.
 fn errand<'a>(
     robot: &Onboard,
+    board: &Board,
     unclaimed: &[RequestId],
     claims: impl Iterator<Item = &'a Claim>,
 ) -> Option<RequestId> {
@@ -362,12 +363,27 @@ fn errand<'a>(
         .filter_map(|task| next_visit(robot, *task))
         .collect_vec();
     if is_urgent {
-        let earlier =
-            |claim: &Claim| next_visit(robot, claim.task).filter(|visit| visit.ends() < claim.ends);
+        let free = robot.when_free()?;
+        let earlier = |claim: &Claim| {
+            let visit = next_visit(robot, claim.task)?;
+            // A helper that gets home last would only prolong the mission.
+            let is_home_too_late = robot.objective() == RouteObjective::Makespan
+                && free.finish(&visit).ends >= end_of_plan(robot, board.of(claim.robot)?)?;
+            (visit.ends() < claim.ends && !is_home_too_late).then_some(visit)
+        };
         visits.extend(claims.filter_map(earlier));
     }
     let soonest = visits.iter().min_by_key(|visit| visit.ends())?;
     Some(soonest.task.request)
+}
+
+/// When another robot is done with its plan, and at its end point.
+fn end_of_plan(robot: &Onboard, intent: &Intent) -> Option<Nanos> {
+    let other = intent.outset.as_ref()?.robot;
+    let last = intent.claims.last()?;
+    let place = robot.details(last.task)?.place;
+    let way_home = other.end.map_or(0.0, |end| place.distance(end));
+    Some(last.ends.saturating_add(other.travel_time(way_home)))
 }
 
 fn publish(robot: &Onboard, board: &mut Board) {
@@ -378,9 +394,14 @@ fn publish(robot: &Onboard, board: &mut Board) {
 }
 
 fn outset(robot: &Onboard) -> Option<Outset> {
+    let mut served = Vec::new();
+    if !robot.briefing.instance.resources.is_empty() {
+        served = robot.status.served_when_free(robot.now());
+    }
     Some(Outset {
         robot: robot.when_free()?,
         is_working: robot.working_on().is_some(),
+        served,
         leg: robot.status.leg,
         attributes: robot.local().attributes.clone(),
         incoming: robot.local().incoming,
@@ -399,6 +420,7 @@ fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option
     let ahead = intent.tasks().skip(outset.is_working.into());
     let mut ahead = ahead.filter_map(|task| robot.details(task)).peekable();
     let mut state = outset.robot;
+    let mut served = outset.served.clone();
     let mut leg = Leg::standing(state.place);
     if intent.claims.is_empty() {
         let before = outset.leg.stopped(state.earliest).driven;
@@ -421,9 +443,11 @@ fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option
         }
         state = Robot {
             earliest: visit.ends(),
+            has_set_off: true,
             ..leg.robot_at(state, visit.arrives)
         };
         leg = Leg::standing(state.place);
+        served.push(visit.task.request);
         ahead.next();
     }
     Some(Party {
@@ -433,6 +457,7 @@ fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option
             incoming: outset.incoming,
         },
         robot: leg.robot_at(state, now),
+        served,
         route: ahead
             .map(|task| task.request)
             .filter(|task| robot.is_open(*task) && robot.working_on() != Some(*task))

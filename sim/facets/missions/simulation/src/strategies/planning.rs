@@ -12,6 +12,8 @@ use crate::{Briefing, Onboard};
 pub struct Party<'a> {
     pub host: Host<'a>,
     pub robot: Robot,
+    /// The tasks that have used up resources by then.
+    pub served: Vec<RequestId>,
     pub route: Vec<RequestId>,
 }
 
@@ -21,6 +23,7 @@ impl<'a> Party<'a> {
         Some(Self {
             host: robot.local().host(),
             robot: robot.when_free()?,
+            served: robot.status.served_when_free(robot.now()),
             route: robot.ahead().to_vec(),
         })
     }
@@ -30,20 +33,27 @@ impl<'a> Party<'a> {
     /// A discount can make the worth of a far task round to nothing, so that no planner takes it. A
     /// robot that would be idle does so nevertheless.
     pub fn soonest(&self, briefing: &Briefing, tasks: &[RequestId]) -> Option<RequestId> {
-        let bidder = briefing.bidder(self.host, self.robot, tasks);
+        let bidder = briefing.bidder(self.host, self.robot, &self.served, tasks);
+        let objective = briefing.instance.route_objective();
         let positions = (0..tasks.len()).filter(|position| bidder.holds([*position].into_iter()));
-        let visits = positions.filter_map(|position| alone(self.robot, bidder.tasks[position]?));
+        let visits =
+            positions.filter_map(|position| alone(objective, self.robot, bidder.tasks[position]?));
         visits
             .min_by_key(Visit::ends)
             .map(|visit| visit.task.request)
     }
 }
 
-/// The visit of a robot that goes straight to a task, if that is feasible and worth anything.
-pub fn alone(robot: Robot, task: Task) -> Option<Visit> {
+/// Whether doing a task adds anything. Credits count only under `reward`.
+pub fn is_worthwhile(objective: RouteObjective, task: &Task) -> bool {
+    objective != RouteObjective::Reward || task.credits > Credits::ZERO
+}
+
+/// The visit of a robot that goes straight to a task, if that is feasible and worthwhile.
+pub fn alone(objective: RouteObjective, robot: Robot, task: Task) -> Option<Visit> {
     let visit = robot.visit(None, task);
     let is_feasible = !visit.is_late() && robot.allows(robot.finish(&visit));
-    (is_feasible && task.credits > Credits::ZERO).then_some(visit)
+    (is_feasible && is_worthwhile(objective, &task)).then_some(visit)
 }
 
 /// The visit of a robot that goes straight to a task after its work, if it can do that.
@@ -51,7 +61,7 @@ pub fn next_visit(robot: &Onboard, task: RequestId) -> Option<Visit> {
     if !robot.holds([task]) || robot.working_on() == Some(task) {
         return None;
     }
-    alone(robot.when_free()?, robot.task(task)?)
+    alone(robot.objective(), robot.when_free()?, robot.task(task)?)
 }
 
 /// Improves the routes of some robots, which may also take `free` tasks. A task that does not fit
@@ -78,7 +88,7 @@ pub fn improve(
     let mut bidders = Vec::new();
     let mut routes = Vec::new();
     for party in &*parties {
-        let mut bidder = briefing.bidder(party.host, party.robot, &tasks);
+        let mut bidder = briefing.bidder(party.host, party.robot, &party.served, &tasks);
         let positions = party
             .route
             .iter()

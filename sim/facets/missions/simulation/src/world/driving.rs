@@ -1,5 +1,7 @@
 //! How robots follow their routes, and what they do without one.
 
+use std::sync::Arc;
+
 use huddle_model::random::{Purpose, draw, unit};
 use huddle_model::route::{Place, Robot};
 use huddle_model::time::SECOND;
@@ -27,13 +29,18 @@ pub enum Goal {
 
 impl MissionWorld {
     pub(super) fn set_route(&mut self, node: ContainerId, route: Vec<RequestId>) {
-        if self.body(node).route != route {
+        let body = &mut self.bodies[node.index()];
+        if body.route != route {
+            if !body.planned.ends_with(&route) {
+                body.planned = route.as_slice().into();
+            }
             self.log.routes.push(RouteChange {
                 at: self.now,
                 robot: node,
-                tasks: route.clone(),
+                planned: Arc::clone(&body.planned),
+                passed: body.planned.len() - route.len(),
             });
-            self.body(node).route = route;
+            body.route = route;
         }
         self.steer(node);
     }
@@ -80,7 +87,12 @@ impl MissionWorld {
             return Some(Goal::Task(*task));
         }
         let mission = &self.briefing.mission;
-        if let (Idle::Explore, Some((width, height))) = (mission.idle, mission.area) {
+        let rest = body.status.leg.robot_at(robot, self.now);
+        let way_home = self.way_home(node).map(Goal::Home);
+        if self.unfinished == 0 {
+            return way_home;
+        }
+        if let (Idle::Explore, Some(area)) = (mission.idle, mission.area) {
             let share = |axis| {
                 unit(draw(
                     self.seed,
@@ -89,22 +101,49 @@ impl MissionWorld {
                     2 * body.waypoints + axis,
                 ))
             };
-            let waypoint = Place {
-                x: share(0) * width,
-                y: share(1) * height,
-                z: robot.place.z,
-            };
+            let waypoint = area.point([share(0), share(1)], robot.place.z);
             // A robot with an end point must still get there.
-            let rest = body.status.leg.robot_at(robot, self.now);
             if robot.end.is_none() || can_pass(rest, waypoint) {
                 return Some(Goal::Waypoint(waypoint));
             }
         }
-        let has_set_off = body.status.leg.stopped(self.now).driven > 0.0;
-        match mission.idle {
-            Idle::Return => Some(Goal::Home(robot.end.unwrap_or(robot.place))),
-            Idle::Wait | Idle::Explore if has_set_off => robot.end.map(Goal::Home),
-            Idle::Wait | Idle::Explore => None,
+        if mission.idle == Idle::Return && robot.end.is_none() {
+            return Some(Goal::Home(robot.place));
+        }
+        way_home
+    }
+
+    /// The end point of a robot that has set off.
+    fn way_home(&self, node: ContainerId) -> Option<Place> {
+        let body = &self.bodies[node.index()];
+        let robot = body.robot?;
+        let end = robot.end?;
+        let has_set_off = body.status.when_free(robot, self.now).has_set_off;
+        has_set_off.then_some(end)
+    }
+
+    /// Whether a robot may yet get closer to its end point, once no task is left.
+    pub(super) fn is_anybody_due_home(&self) -> bool {
+        self.briefing.instance.container.nodes().any(|node| {
+            let body = &self.bodies[node.index()];
+            let leg = &body.status.leg;
+            let is_away = |end| leg.place(self.now) != end;
+            let can_drive = if body.is_up {
+                // One that stands after the recall is stranded.
+                !self.is_recalled || leg.is_moving()
+            } else {
+                let is_on_duty = |robot: Robot| !robot.is_off_duty(body.last_restart);
+                body.last_restart > self.now && body.robot.is_some_and(is_on_duty)
+            };
+            can_drive && self.way_home(node).is_some_and(is_away)
+        })
+    }
+
+    /// Sends the robots home, also those that do not know that no task is left.
+    pub(super) fn recall(&mut self) {
+        self.is_recalled = true;
+        for node in self.briefing.instance.container.nodes() {
+            self.set_route(node, Vec::new());
         }
     }
 
@@ -221,7 +260,7 @@ impl MissionWorld {
         }
         let starts = self.now.max(task.earliest);
         let ends = starts.saturating_add(task.duration);
-        self.progressed_at = self.progressed_at.max(ends);
+        self.patience.note_progress(ends);
         let body = self.body(node);
         body.status.stay = Some(Stay {
             task: id,
@@ -249,6 +288,11 @@ impl MissionWorld {
             return self.interrupt(node);
         }
         self.leave(node, VisitOutcome::Done);
+        let status = &mut self.bodies[node.index()].status;
+        status.has_done_a_task = true;
+        if !self.briefing.instance.resources.is_empty() {
+            status.served = status.served.iter().copied().chain([stay.task]).collect();
+        }
         self.set_state(stay.task, TaskState::Done);
         self.pass(node);
     }

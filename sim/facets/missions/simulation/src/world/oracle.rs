@@ -80,6 +80,7 @@ impl MissionWorld {
                 parties.push(Party {
                     host: instance.container.host(node),
                     robot: body.status.when_free(robot, self.now),
+                    served: body.status.served_when_free(self.now),
                     route: body.route.iter().copied().filter(is_left).collect(),
                 });
                 works.push(work);
@@ -102,8 +103,11 @@ impl MissionWorld {
             steps: search.steps.max(REFILL_STEPS),
             ..search
         };
-        let may_go_on = || !oracle.control.is_cancelled();
-        planning::improve(&briefing, &mut parties, &open, self.now, search, may_go_on);
+        // A task that is done frees a slot, but no resources. Without slots, it is no news.
+        if oracle.has_new_tasks || oracle.has_fault || instance.capacity.is_some() {
+            let may_go_on = || !oracle.control.is_cancelled();
+            planning::improve(&briefing, &mut parties, &open, self.now, search, may_go_on);
+        }
 
         oracle.left_out = open;
         oracle

@@ -48,7 +48,12 @@ impl MissionWorld {
     pub(super) fn show(&mut self, node: ContainerId, task: RequestId, state: TaskState) {
         let body = self.body(node);
         if body.is_up {
+            let is_new = body.seen[task.index()] == TaskState::Hidden;
             body.seen[task.index()] = state;
+            self.discovered.insert(task.index());
+            if is_new && state == TaskState::Open {
+                self.patience.note_progress(self.now);
+            }
             self.notify(node).push(Observation::Task(task, state));
         }
     }

@@ -1,0 +1,100 @@
+//! Why tasks are not done.
+
+use huddle_model::{ContainerId, RequestId};
+
+use super::MissionWorld;
+use crate::Idle;
+use crate::log::Obstacle;
+use crate::percept::TaskState;
+use crate::strategies::planning::{alone, is_worthwhile};
+
+impl MissionWorld {
+    /// The tasks that are not done by now, each with its obstacle.
+    pub(super) fn undone(&self) -> Vec<(RequestId, Obstacle)> {
+        let mut is_planned = vec![false; self.tasks.len()];
+        for task in self.bodies.iter().flat_map(|body| &body.route) {
+            is_planned[task.index()] = true;
+        }
+        let mut undone = Vec::new();
+        for task in self.briefing.instance.request.ids() {
+            let obstacle = match self.tasks[task.index()] {
+                TaskState::Done => continue,
+                TaskState::Hidden => Obstacle::NotAppeared,
+                TaskState::InWork(_) => Obstacle::Planned,
+                TaskState::Open | TaskState::Expired => {
+                    let nodes = self.briefing.instance.container.nodes();
+                    let obstacles = nodes.map(|node| self.obstacle(node, task));
+                    match obstacles.max().unwrap_or(Obstacle::NoBid) {
+                        Obstacle::NotTaken if is_planned[task.index()] => Obstacle::Planned,
+                        obstacle => obstacle,
+                    }
+                }
+            };
+            undone.push((task, obstacle));
+        }
+        undone
+    }
+
+    /// Whether a robot could still do an open task, if it knew of it.
+    pub(super) fn can_do(&self, node: ContainerId, task: RequestId) -> bool {
+        self.obstacle_from_the_start(node, task).is_none()
+            && self.present_obstacle(node, task).is_none()
+    }
+
+    fn obstacle(&self, node: ContainerId, task: RequestId) -> Obstacle {
+        self.obstacle_from_the_start(node, task)
+            .or_else(|| self.obstacle_to_discovery(node, task))
+            .or_else(|| self.present_obstacle(node, task))
+            .unwrap_or(Obstacle::NotTaken)
+    }
+
+    fn obstacle_from_the_start(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
+        let instance = &self.briefing.instance;
+        let task = self.briefing.task(instance.container.host(node), task);
+        let (Some(robot), Some(task)) = (self.bodies[node.index()].robot, task) else {
+            return Some(Obstacle::NoBid);
+        };
+        let objective = instance.route_objective();
+        if !is_worthwhile(objective, &task) {
+            return Some(Obstacle::Worthless);
+        }
+        let visit = alone(objective, robot, task);
+        visit.is_none().then_some(Obstacle::OutOfReach)
+    }
+
+    fn obstacle_to_discovery(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
+        if self.discovered.contains(task.index()) || self.oracle.is_some() {
+            return None;
+        }
+        let mission = &self.briefing.mission;
+        let height = self.briefing.start(node).z;
+        let place = self.briefing.tasks[task.index()].place;
+        match (mission.idle, mission.area) {
+            (Idle::Explore, Some(area)) if area.distance(height, place) >= mission.sensing => {
+                Some(Obstacle::OutsideArea)
+            }
+            _ => Some(Obstacle::Undiscovered),
+        }
+    }
+
+    /// For a robot that had no obstacle from the start.
+    fn present_obstacle(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
+        let instance = &self.briefing.instance;
+        let host = instance.container.host(node);
+        let body = &self.bodies[node.index()];
+        if self.tasks[task.index()] == TaskState::Expired {
+            return Some(Obstacle::Expired);
+        }
+        if !body.is_up {
+            return Some(Obstacle::Down);
+        }
+        let served = body.status.served_when_free(self.now);
+        if !self.briefing.holds(host, &served, &[task]) {
+            return Some(Obstacle::UsedUp);
+        }
+        let robot = body.status.when_free(body.robot?, self.now);
+        let task = self.briefing.task(host, task)?;
+        let visit = alone(instance.route_objective(), robot, task);
+        visit.is_none().then_some(Obstacle::NoLongerInReach)
+    }
+}
