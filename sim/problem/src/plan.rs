@@ -109,12 +109,10 @@ impl Plan {
         self.workload().map_or(&[], |workload| &workload.ids)
     }
 
-    /// Lets the run of a request take any time, unless somebody has chosen its time limit.
-    pub fn lift_default_time_limit(&mut self) {
+    /// Whether this is the run of a request whose time limit nobody has chosen.
+    pub fn has_default_time_limit(&self) -> bool {
         let default = self.faults.end().saturating_add(Limits::default().time);
-        if !self.run.is_time_given && self.run.until.time == default {
-            self.run.until.time = MAX_RUN_TIME;
-        }
+        self.work.has_views() && !self.run.is_time_given && self.run.until.time == default
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.

@@ -10,7 +10,9 @@ impl Default for Registry {
     fn default() -> Self {
         let mut registry = Self::empty();
         registry.register_fast(Coalition::spec(), requests::coalition);
+        registry.describe(&Coalition::spec().name, requests::Coalitions);
         registry.register(Cbba::spec(), requests::cbba);
+        registry.describe(&Cbba::spec().name, requests::Bundles);
         routes::register(&mut registry);
         registry.register(Classic::spec(), requests::classic);
         registry.register(ClassicSync::spec(), requests::classic_sync);

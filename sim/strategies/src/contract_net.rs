@@ -171,7 +171,7 @@ pub(crate) struct Auctions;
 impl Describe for Auctions {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
         let Some(workload) = plan.workload() else {
-            return Ok(());
+            return crate::size::bids_fit(plan);
         };
         routes_fit(plan, workload)?;
         if workload.when_full == WhenFull::Backfill {
@@ -181,6 +181,10 @@ impl Describe for Auctions {
             ));
         }
         Ok(())
+    }
+
+    fn always_ends(&self, _: &Plan) -> bool {
+        true
     }
 
     fn supports_check(&self, plan: &Plan, faults: FaultBudget) -> Result<(), Unsupported> {

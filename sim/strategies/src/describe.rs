@@ -33,6 +33,13 @@ pub trait Describe: Send + Sync {
         false
     }
 
+    /// Whether its nodes are sure to fall silent in every run of a plan with a request. Such a run
+    /// has no default time limit.
+    fn always_ends(&self, plan: &Plan) -> bool {
+        let _ = plan;
+        false
+    }
+
     /// Fills in the settings of a plan that depend on the protocol, before it is run.
     fn complete(&self, plan: &mut Plan) {
         let _ = plan;

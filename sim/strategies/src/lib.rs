@@ -14,7 +14,9 @@ pub mod prices;
 mod registry;
 pub mod requests;
 mod routes;
+mod size;
 mod support;
+mod time_limit;
 
 pub use describe::{Describe, RecordsPrices, unused};
 pub use extension::Extension;

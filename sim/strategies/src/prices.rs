@@ -5,12 +5,12 @@ use std::sync::Arc;
 use huddle_agent::strategy::Prices;
 use huddle_agent::strategy::prices::is_local;
 use huddle_problem::model::{Condition, Instance};
-use huddle_problem::plan::{Bidding, MILLISECOND, Nanos, Plan, Transport};
+use huddle_problem::plan::{Bidding, Plan};
 use huddle_problem::run::{Characteristics, Run};
 use huddle_runtime::Unsupported;
-use huddle_runtime::timing::{long_round_trip, slow_hop};
 
-use crate::{Describe, unused};
+use crate::time_limit::hop_time;
+use crate::{Describe, size, unused};
 
 /// The strategy `prices` for a problem.
 pub fn prices(instance: &Arc<Instance>, bidding: &Bidding) -> Prices {
@@ -30,6 +30,7 @@ pub(crate) struct Market;
 
 impl Describe for Market {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        size::tables_fit(plan)?;
         let later = plan.faults.requests().flat_map(|change| &change.conditions);
         let conditions = plan.instance.conditions.iter().chain(later);
         let mut compositions = conditions.filter_map(Condition::as_composition);
@@ -49,8 +50,10 @@ impl Describe for Market {
 
     fn complete(&self, plan: &mut Plan) {
         plan.bidding.hop_time = hop_time(plan);
-        // Every auction ends, but a large one can take many minutes.
-        plan.lift_default_time_limit();
+    }
+
+    fn always_ends(&self, _: &Plan) -> bool {
+        true
     }
 
     fn characteristics(&self, run: &Run) -> Characteristics {
@@ -59,16 +62,4 @@ impl Describe for Market {
             ..Characteristics::default()
         }
     }
-}
-
-/// A long time from a node's hearing of a price to its neighbour's.
-fn hop_time(plan: &Plan) -> Nanos {
-    let mut time = slow_hop(plan).saturating_add(plan.bidding.gossip_interval);
-    if plan.transport() == Transport::Reliable {
-        // Several times the mean number of retransmissions, whose pauses grow.
-        let loss = plan.network.impairment.worst_loss().min(0.9);
-        let retransmissions = 4.0 * loss / ((1.0 - loss) * (1.0 - loss));
-        time = time.saturating_add((retransmissions * long_round_trip(plan) as f64) as Nanos);
-    }
-    time.max(MILLISECOND)
 }

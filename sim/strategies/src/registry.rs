@@ -242,6 +242,12 @@ impl Registry {
             run.protocol = description.characteristics(&run);
             run.protocol.records_prices = description.records_prices();
         }
+        if plan.has_default_time_limit() {
+            let always_ends = self
+                .description(plan)
+                .is_some_and(|it| it.always_ends(plan));
+            run.plan.run.until.time = crate::time_limit::default(plan, always_ends);
+        }
         if plan.work.has_views()
             && matches!(plan.bidding.auction, Auction::Dutch { start: None, .. })
         {

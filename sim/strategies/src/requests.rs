@@ -10,18 +10,31 @@ use huddle_agent::contract_net::AskAll;
 use huddle_agent::strategy::classic::BiddingRules;
 use huddle_agent::strategy::coalition::Problem;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
-use huddle_problem::model::{Container, ContainerId, Credits, Instance};
-use huddle_problem::plan::{Bidding, Plan, Start};
+use huddle_problem::model::{Container, ContainerId, Credits, Instance, parameter};
+use huddle_problem::plan::{Bidding, Plan, Start, Transport};
 use huddle_problem::run::{Characteristics, Run};
 use huddle_runtime::Unsupported;
 use itertools::Itertools;
 
 use crate::support::requests;
-use crate::{Describe, unused};
+use crate::{Describe, size, unused};
 
 /// The strategy `coalition` for a problem.
 pub fn coalition(instance: &Arc<Instance>, bidding: &Bidding) -> Coalition {
     Coalition::new(numbered_bids(instance), bidding)
+}
+
+/// What `coalition` says about itself.
+pub(crate) struct Coalitions;
+
+impl Describe for Coalitions {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        size::bids_fit(plan)
+    }
+
+    fn always_ends(&self, _: &Plan) -> bool {
+        true
+    }
 }
 
 /// The strategy `contract_net` for one request. In each connected component, it arrives at the
@@ -70,6 +83,20 @@ pub fn cbba(instance: &Arc<Instance>, bidding: &Bidding) -> Cbba {
         container.link_offers(),
         DutchClock::new(bidding, possible.chain(lowest)),
     )
+}
+
+/// What `cbba` says about itself.
+pub(crate) struct Bundles;
+
+impl Describe for Bundles {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        size::tables_fit(plan)
+    }
+
+    fn always_ends(&self, plan: &Plan) -> bool {
+        let hears_all = plan.transport() == Transport::Reliable || plan.is_fault_free();
+        hears_all && parameter::boolean(&plan.bidding.parameters, "warping", true)
+    }
 }
 
 /// The strategy `classic` for a problem.
@@ -152,6 +179,10 @@ impl Describe for Routing {
             ))),
             None => Ok(()),
         }
+    }
+
+    fn always_ends(&self, _: &Plan) -> bool {
+        true
     }
 
     fn characteristics(&self, run: &Run) -> Characteristics {

@@ -7,7 +7,7 @@ use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::{Characteristics, Run};
 use huddle_runtime::{Unsupported, timing};
 
-use crate::{Describe, Registry, unused};
+use crate::{Describe, Registry, size, unused};
 
 /// Adds `exchange` and `ssi`.
 pub(crate) fn register(registry: &mut Registry) {
@@ -27,6 +27,9 @@ struct OnlyRoutes;
 
 impl Describe for OnlyRoutes {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        if plan.bidding.strategy == Ssi::NAME {
+            size::tables_of_edges_fit(plan)?;
+        }
         if plan.instance.routes.is_some() {
             return Ok(());
         }
@@ -34,6 +37,11 @@ impl Describe for OnlyRoutes {
             "`{}` plans the routes of robots, but the scenario has no `routes`; use `coalition`",
             plan.bidding.strategy
         )))
+    }
+
+    fn always_ends(&self, plan: &Plan) -> bool {
+        // Nobody tells a robot under the raw transport that it retransmits in vain.
+        plan.transport() == Transport::Reliable || plan.faults.is_empty()
     }
 
     fn complete(&self, plan: &mut Plan) {

@@ -425,7 +425,7 @@ fn writing_out_a_default_changes_nothing() {
 }
 
 /// Everything that decides how a plan runs. Whether a latency is given at all matters only to the
-/// live runtime, and whether a time limit is only to `prices`.
+/// live runtime, and whether a time limit is only when a run is resolved.
 fn settings(plan: &Plan) -> String {
     let mut plan = plan.clone();
     plan.source = "".into();

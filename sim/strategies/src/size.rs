@@ -1,0 +1,71 @@
+//! The largest requests that the built-in strategies take. At these sizes, their tables fit into 4 GB.
+
+use huddle_problem::model::RequestNode;
+use huddle_problem::plan::Plan;
+use huddle_problem::wording::count;
+use huddle_runtime::Unsupported;
+use itertools::Itertools;
+
+use crate::support::requests;
+
+const MAX_BIDS: u64 = 30_000_000;
+const MAX_NODES_WITH_TABLES: u64 = 500_000;
+const MAX_ENTRIES: u64 = 4_000_000;
+const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
+
+/// For a strategy with one table of all possible bids.
+pub(crate) fn bids_fit(plan: &Plan) -> Result<(), Unsupported> {
+    let container = &plan.instance.container;
+    if container.len() as u64 * request_nodes(plan) <= MAX_BIDS {
+        return Ok(());
+    }
+    let types = container
+        .nodes()
+        .filter_map(|node| container.attributes_of(node).kind());
+    let nodes_by_type = types.counts();
+    let bidders = |wanted: &RequestNode| {
+        let of_its_types = wanted.fits.iter().filter_map(|it| nodes_by_type.get(it));
+        let listed = wanted.only.as_ref().map_or(usize::MAX, |only| only.len());
+        listed.min(of_its_types.sum()) as u64
+    };
+    let bids = requests(plan).map(|request| request.nodes.iter().map(bidders).sum());
+    let what = "pairs of a request node and a container node of its type";
+    at_most(plan, MAX_BIDS, bids.max().unwrap_or(0), what)
+}
+
+/// For a strategy whose nodes each keep an entry for every request node.
+pub(crate) fn tables_fit(plan: &Plan) -> Result<(), Unsupported> {
+    let nodes = plan.instance.container.len() as u64;
+    at_most(plan, MAX_NODES_WITH_TABLES, nodes, "container nodes")?;
+    let what = "pairs of a container node and a request node";
+    at_most(plan, MAX_ENTRIES, nodes * request_nodes(plan), what)
+}
+
+/// For a strategy whose nodes keep such a table for each neighbour.
+pub(crate) fn tables_of_edges_fit(plan: &Plan) -> Result<(), Unsupported> {
+    let edges = plan.instance.container.directed_links() as u64 / 2;
+    let what = "pairs of an edge of the container and a request node";
+    at_most(
+        plan,
+        MAX_ENTRIES_OF_EDGES,
+        edges * request_nodes(plan),
+        what,
+    )
+}
+
+fn request_nodes(plan: &Plan) -> u64 {
+    let sizes = requests(plan).map(|request| request.len() as u64);
+    sizes.max().unwrap_or(0)
+}
+
+fn at_most(plan: &Plan, limit: u64, found: u64, what: &str) -> Result<(), Unsupported> {
+    if found <= limit {
+        return Ok(());
+    }
+    Err(Unsupported::by_strategy(format!(
+        "too many {what} for `{}`: {}, the limit is {}",
+        plan.bidding.strategy,
+        count(found),
+        count(limit)
+    )))
+}
