@@ -13,6 +13,7 @@ mod clients;
 mod coalition;
 mod coalition_traffic;
 mod control_plane;
+mod default_limits;
 mod disturbances;
 mod embedding;
 mod entries;

@@ -137,6 +137,9 @@ choice! {
     "attribute" = Name("an attribute").such_as(&["kind"]) => |at| Some(Overlay::Copy(at.name()?.into())),
 }
 
+/// The most nodes of a container whose nodes move.
+const MAX_MOVING_NODES: usize = 2_500;
+
 /// Builds the graph; `None` when it cannot be built. Edges and values that are invalid are skipped.
 ///
 /// Generators and distributions draw from the section's seed or else the run's.
@@ -170,6 +173,15 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
         }
     }
     let mut builder = builder?;
+    if nodes_move && builder.len() > MAX_MOVING_NODES {
+        return at.on_key().fail(
+            format!(
+                "too many robots for a mission: {}, the limit is {MAX_MOVING_NODES}",
+                builder.len()
+            ),
+            "any two robots may meet, so memory grows with the square of their number",
+        );
+    }
     let mut projection = None;
     if at.document().has("routes") {
         projection = super::routes::places::place_robots(at, &mut builder);
@@ -308,11 +320,7 @@ fn link_within_range(
     let too_many = || {
         at.fail(
             format!("too many edges: the limit is {max}"),
-            if nodes_move {
-                "any two nodes that move may meet, so use fewer"
-            } else {
-                "use a shorter range"
-            },
+            "use a shorter range",
         )
     };
     if has_more_pairs_than(&points, range, max) {

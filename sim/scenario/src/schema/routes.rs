@@ -19,6 +19,10 @@ use super::prelude::*;
 /// The strategy of a scenario with routes that names none.
 const DEFAULT_STRATEGY: &str = "exchange";
 
+/// The most pairs of a container node and a task. Every robot values every task, and keeps track of
+/// who holds it.
+const MAX_PAIRS: usize = 2_000_000;
+
 const LENGTH: Form = Form::Number(0.0, f64::MAX);
 
 words!(RouteObjective {
@@ -118,6 +122,16 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
         request,
         conditions,
     } = problem;
+    let robots = at.container().map_or(0, |container| container.len());
+    if robots * request.len() > MAX_PAIRS {
+        return at.refuse(
+            format!(
+                "too many pairs of a robot and a task: {robots} × {}, the limit is {MAX_PAIRS}",
+                request.len()
+            ),
+            "split the problem into regions",
+        );
+    }
     if let Some(edge) = request.edges.first() {
         let [from, to] = [edge.from, edge.to].map(|end| quoted(request.name(end)));
         let section = source.and_then(|document| document.get("request"));
