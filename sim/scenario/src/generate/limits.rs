@@ -13,10 +13,10 @@ pub struct Limits {
 }
 
 impl Limits {
-    /// The limits for scenarios of one's own.
+    /// The limits for scenarios of one's own, at which a small request takes less than 4 GB.
     pub const DEFAULT: Self = Self {
-        nodes: 20_000_000,
-        edges: 100_000_000,
+        nodes: 2_000_000,
+        edges: 4_000_000,
     };
 }
 

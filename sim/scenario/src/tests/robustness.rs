@@ -105,17 +105,17 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
     let generated = |graph: &str| with(&format!("container: {{generate: {{{graph}}}}}"));
     let beyond = reported_soon(&generated("topology: path, nodes: 20000001"));
     assert!(
-        beyond.contains("found the integer `20000001`, expected an integer from 0 to 20000000"),
+        beyond.contains("found the integer `20000001`, expected an integer from 0 to 2000000"),
         "{beyond}"
     );
     let too_many = reported_soon(&generated("topology: grid, rows: 5000, columns: 5000"));
     assert!(
-        too_many.contains("too many nodes: 25000000, the limit is 20000000"),
+        too_many.contains("too many nodes: 25000000, the limit is 2000000"),
         "{too_many}"
     );
     let too_dense = reported_soon(&generated("topology: complete, nodes: 20000"));
     assert!(
-        too_dense.contains("too many edges: about 199990000, the limit is 100000000"),
+        too_dense.contains("too many edges: about 199990000, the limit is 4000000"),
         "{too_dense}"
     );
     let text = with(
