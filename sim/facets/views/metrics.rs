@@ -76,11 +76,12 @@ const GROUPS: &[Group] = &[Group {
             "of the optimum",
             Share,
             More,
-            "welfare as a share of the proven optimum",
+            "welfare as a share of the proven optimum; for costs, the least cost as a share of the \
+             cost found",
         )
         .measures(Quality)
         .or_none(
-            "the outcome is invalid, no optimum above 0 is proven, or that stitches more request \
+            "the outcome is invalid, no optimum is proven, or that stitches more request \
                  nodes",
         )
         .with_gap("gap to the optimum"),

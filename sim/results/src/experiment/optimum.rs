@@ -65,7 +65,7 @@ impl OptimumSummary {
     /// millionths of a credit.
     ///
     /// Without a proof, the first is only known for an invalid stitching. The second is `null`
-    /// unless the optimum is proven and positive, and the stitching is valid and has as many
+    /// unless the optimum is proven, and the stitching is valid and has as many
     /// required and non-optional request nodes.
     pub(crate) fn judge(&self, request: &Request, summary: &mut Json) {
         let found = summary["welfare"].as_f64().unwrap_or_default();
@@ -79,7 +79,7 @@ impl OptimumSummary {
         let as_many = counts.required == self.required && counts.non_optional == self.stitched;
         let valid = summary["valid"].as_bool();
         let mut is_best = as_many && found == best;
-        let mut share = (as_many && best > 0.0).then(|| found / best);
+        let mut share = as_many.then(|| share_of_optimum(found, best));
         if let Some(best) = self.routes {
             let found = best.of_summary(summary);
             is_best = found.is_some_and(|found| !best.beats(&found));
@@ -117,6 +117,17 @@ impl OptimumSummary {
                 }
             }
         }
+    }
+}
+
+/// A welfare as a share of the optimum. If that is a cost, the least cost as a share of the one found.
+fn share_of_optimum(found: f64, best: f64) -> f64 {
+    if best > 0.0 {
+        found / best
+    } else if found < best {
+        best.abs() / found.abs()
+    } else {
+        1.0
     }
 }
 
