@@ -64,7 +64,7 @@ pub struct Cost {
     pub starts_s: f64,
     /// The distance that it adds.
     pub detour: f64,
-    /// Its own worth, less what later tasks lose by the delay, in credits.
+    /// Its own worth, less its reserve and what later tasks lose by the delay, in credits.
     pub gain: f64,
     /// When the robot is done with all its tasks, in seconds.
     pub ends_s: f64,
@@ -127,7 +127,8 @@ impl<'a> TaskExplainer<'a> {
         let holder = self.summary.request().stitching.get(name);
         let holder = holder.and_then(|holder| container.find(holder));
         let live = container.components().iter().flatten().copied();
-        let (robots, ruled_out) = rule_out(self.problem, None, live.sorted_unstable(), task);
+        let as_bid = Some(self.unstitched.as_bid());
+        let (robots, ruled_out) = rule_out(self.problem, as_bid, live.sorted_unstable(), task);
 
         let others = robots.into_iter().filter(|robot| Some(*robot) != holder);
         let tried = others.map(|it| (it, self.problem.best_addition(it, &self.tasks_of(it), task)));
@@ -179,20 +180,22 @@ impl<'a> TaskExplainer<'a> {
                 stop: position + 1,
                 starts_s: seconds(with.visits[position].starts),
                 detour: (with.length() - rest.length()).max(0.0),
-                gain: (with.worth() - rest.worth()).to_f64(),
+                gain: (self.problem.welfare_of_route(with) - self.problem.welfare_of_route(&rest))
+                    .to_f64(),
                 ends_s: seconds(with.finish().ends),
             },
         })
     }
 
     fn obstacle(&self, task: RequestId, reason: Infeasible) -> String {
+        let expiry = self.unstitched.expiry();
         match reason {
             Infeasible::Late(late) if late == task => {
-                "it would be too late for this task".to_owned()
+                format!("it would be too late for this task{expiry}")
             }
             Infeasible::Late(late) => {
                 format!(
-                    "it would be too late for this task, or for {}",
+                    "it would be too late for this task, or for {}{expiry}",
                     self.problem.request.name(late)
                 )
             }
@@ -223,7 +226,11 @@ impl<'a> TaskExplainer<'a> {
         let after = rest.sum::<Score>() + addition.bid;
 
         // Each route is rounded to millionths by itself.
-        let gain = after.credits - before.credits;
+        let gain = match holder {
+            Some(_) => after.credits - before.credits,
+            None if objective == RouteObjective::Reward => addition.gain,
+            None => addition.bid.credits,
+        };
         let detour = (after.distance as f64 - before.distance as f64) / 1e6;
         let (effect, order) = if objective != RouteObjective::Reward && holder.is_none() {
             ("one more task would be done".to_owned(), Ordering::Greater)

@@ -19,6 +19,7 @@
 
 mod auction;
 mod obstacle;
+mod reserve;
 mod shortfall;
 mod swap;
 #[cfg(test)]
@@ -45,6 +46,7 @@ use huddle_solver::{Budget, Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
 
+use self::reserve::Reserves;
 use crate::market::PriceTable;
 
 pub use auction::{Bid, Reassignment};
@@ -182,8 +184,9 @@ pub fn rule_out(
 ) -> (Vec<ContainerId>, Vec<RuledOut>) {
     let mut obstacles: BTreeMap<String, Vec<ContainerId>> = BTreeMap::new();
     let mut bidders = Vec::new();
+    let as_bid = as_bid.unwrap_or(&instance.tender);
     for node in nodes {
-        let of_bid = || obstacle::of_bid(as_bid?, instance.container.host(node), request);
+        let of_bid = || obstacle::of_bid(instance, as_bid, node, request);
         match obstacle::of(instance, node, request).or_else(of_bid) {
             Some(reason) => obstacles.entry(reason).or_default().push(node),
             None => bidders.push(node),
@@ -334,6 +337,7 @@ pub struct Explainer<'a> {
     instance: std::sync::Arc<Instance>,
     /// `None` if nodes bid their credits.
     as_bid: Option<Tender>,
+    reserves: Reserves,
     /// `None` if no edge needs a path.
     router: Option<Router>,
     stitching: Stitching,
@@ -438,6 +442,7 @@ impl<'a> Explainer<'a> {
         Ok(Self {
             recording,
             as_bid: obstacle::as_bid(&instance, plan.bidding.bid.as_ref()),
+            reserves: Reserves::of(&instance),
             router: Router::of(&instance),
             instance,
             stitching,
@@ -517,8 +522,13 @@ impl<'a> Explainer<'a> {
         }
         let holder = self.stitching.get(request);
         let shortfall = || {
+            let as_bid = self.as_bid.as_ref().unwrap_or(&instance.tender);
+            if let Some(why) = self.reserves.missed(instance, as_bid, request) {
+                return Shortfall::Reserve { why };
+            }
             let limits = self.limits(&self.for_conflicts);
-            let shortfall = Shortfall::of(instance, &self.stitching, request, limits);
+            let shortfall =
+                Shortfall::of(instance, &self.reserves, &self.stitching, request, limits);
             if shortfall == Shortfall::Unknown {
                 self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
             }
@@ -586,9 +596,7 @@ impl<'a> Explainer<'a> {
     }
 
     fn credits(&self, node: ContainerId, request: RequestId) -> Credits {
-        self.instance
-            .base_credits(node, request)
-            .unwrap_or(Credits::ZERO)
+        self.instance.value(node, request).unwrap_or(Credits::ZERO)
     }
 
     fn holder(&self, request: RequestId, node: ContainerId) -> Holder {

@@ -45,6 +45,8 @@ pub(super) fn add_details(rows: &mut Rows, run: &Shown, request: &RequestSummary
         let id = problem.request.find(name);
         let why = id.map(|id| reasons.why(id));
         let necessity = match id.map(|id| problem.request.nodes[id.index()].necessity) {
+            // The reason names it.
+            _ if id.is_some_and(|id| problem.request.reserve(id).is_some()) => "",
             Some(Necessity::Required) => " (required)",
             Some(Necessity::Optional) => " (optional)",
             _ => "",
@@ -249,7 +251,7 @@ fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummar
             .request
             .find(request)
             .zip(problem.container.find(node));
-        let credits = match stitch.map(|(request, node)| problem.base_credits(node, request)) {
+        let credits = match stitch.map(|(request, node)| problem.value(node, request)) {
             Some(Ok(credits)) if credits.micros() == 1_000_000 => "1 credit".to_owned(),
             Some(Ok(credits)) => format!("{credits} credits"),
             _ => styled(WRONG, "no bid"),

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_agent::strategy::QRouting;
-use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
+use huddle_problem::model::{ContainerId, Expression, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Holdings, RequestOutcome};
 use huddle_problem::plan::Plan;
 use huddle_problem::plan::faults::Fault;
@@ -20,7 +20,7 @@ pub(super) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) ->
     let links = outcome.problem.container.link_pairs();
     let holdings = &outcome.holdings;
     let stitching = &holdings.stitching;
-    let violations = violations(instance, holdings);
+    let violations = violations(instance, plan.bidding.bid.as_ref(), holdings);
     let is_needed = |request: &RequestId| {
         plan.bidding.strategy != QRouting::NAME
             || QRouting::needs(
@@ -115,8 +115,13 @@ pub fn by_name(instance: &Instance, stitching: &Stitching) -> IndexMap<String, S
         .collect()
 }
 
-/// The rules that holdings break, with the names of request nodes.
-pub fn violations(instance: &Instance, holdings: &Holdings) -> Vec<ViolationSummary> {
+/// The rules that holdings break, with the names of request nodes. `bid` is the formula by which
+/// nodes have bid, if not by their credits.
+pub fn violations(
+    instance: &Instance,
+    bid: Option<&Expression>,
+    holdings: &Holdings,
+) -> Vec<ViolationSummary> {
     let named = |Violation {
                      rule,
                      nodes,
@@ -128,7 +133,7 @@ pub fn violations(instance: &Instance, holdings: &Holdings) -> Vec<ViolationSumm
         message,
     };
     holdings
-        .violations(instance)
+        .violations_as_bid(instance, bid)
         .into_iter()
         .map(named)
         .collect()

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::{AttributesRef, ContainerId, Credits, RequestId, Stitching, Value};
+use crate::{AttributesRef, ContainerId, Credits, Request, RequestId, Stitching, Value};
 
 named! {
     /// The operator of an ordered comparison.
@@ -494,6 +494,33 @@ impl Condition {
         }
     }
 
+    /// Divides the nodes that are requested into the groups that some hard compositions tie
+    /// together, directly or through others. A node without such a tie is a group by itself. Groups
+    /// and their members are in the order of the request.
+    pub fn groups(
+        conditions: &[Self],
+        request: &Request,
+        ties: fn(&Composition) -> bool,
+    ) -> Vec<Vec<RequestId>> {
+        // Each request node points to an earlier one of its group, or to itself.
+        let mut parents: Vec<usize> = (0..request.len()).collect();
+        for condition in conditions.iter().filter_map(Self::as_composition) {
+            if condition.enforce == Enforce::Hard && ties(&condition.composition) {
+                for pair in condition.nodes.windows(2) {
+                    let one = root(&mut parents, pair[0].index());
+                    let other = root(&mut parents, pair[1].index());
+                    parents[one.max(other)] = one.min(other);
+                }
+            }
+        }
+        let mut groups = vec![Vec::new(); request.len()];
+        for id in request.requested() {
+            groups[root(&mut parents, id.index())].push(id);
+        }
+        groups.retain(|members| !members.is_empty());
+        groups
+    }
+
     /// The base credits for a request node, as a function of a container node and its score: that
     /// score, and the terms of the conditions on its attributes. The function fails with the
     /// position of the first condition that the node does not meet.
@@ -520,4 +547,13 @@ impl Condition {
             })
         }
     }
+}
+
+/// The first request node of a group. The way there is halved for the next time.
+fn root(parents: &mut [usize], mut node: usize) -> usize {
+    while parents[node] != node {
+        parents[node] = parents[parents[node]];
+        node = parents[node];
+    }
+    node
 }

@@ -49,6 +49,7 @@ pub mod parameter;
 mod path;
 pub mod random;
 mod request;
+mod reserve;
 mod resource;
 pub mod route;
 mod stitching;
@@ -75,6 +76,7 @@ pub use names::NodeNames;
 pub use objective::{Necessity, Objective};
 pub use path::{Path, Paths, link_loads};
 pub use request::{Request, RequestNode};
+pub use reserve::RESERVE_ATTRIBUTE;
 pub use resource::{
     Demand, Free, FreeCapacity, HeldUnits, Resource, UNLIMITED, WHOLE, free_share, no_demand,
 };

@@ -17,7 +17,7 @@ pub enum Necessity {
     /// It is stitched if it can be, whatever that does to the welfare.
     #[default]
     Normal,
-    /// It is stitched only if that raises the welfare.
+    /// It is stitched only if that raises the welfare. A request node with a reserve is of this kind.
     Optional,
 }
 
@@ -51,7 +51,7 @@ pub struct Objective {
     pub required: usize,
     /// The number of stitched request nodes that are not optional, the required ones included.
     pub non_optional: usize,
-    /// The sum of the bids, less what soft compositions cost.
+    /// The sum of the bids, less the reserves and what soft compositions cost.
     pub welfare: Credits,
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use crate::{ContainerId, Objective, Path, Paths, RequestId};
+use crate::{ContainerId, Objective, Path, Paths, Request, RequestId};
 
 /// The container node of each request node; `None` if it is unstitched.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
@@ -93,8 +93,8 @@ impl Stitching {
         self.paths.get(&edge)
     }
 
-    /// Replaces all paths. A stitching does not know the ends of edges, so nothing else changes
-    /// them.
+    /// Replaces all paths. A stitching does not know the ends of edges, so [`set`](Self::set)
+    /// leaves them alone.
     pub fn set_paths(&mut self, paths: Paths) {
         self.paths = paths;
     }
@@ -115,6 +115,17 @@ impl Stitching {
         if std::mem::replace(&mut self.holders[request.index()], node) != node {
             self.order.retain(|other| *other != request);
         }
+    }
+
+    /// Unstitches some nodes of a request, and removes the paths of their edges.
+    pub fn remove(&mut self, nodes: &[RequestId], request: &Request) {
+        for node in nodes {
+            self.set(*node, None);
+        }
+        self.paths.retain(|position, _| {
+            let edge = &request.edges[*position];
+            self.holders[edge.from.index()].is_some() && self.holders[edge.to.index()].is_some()
+        });
     }
 
     /// Number of stitched request nodes.

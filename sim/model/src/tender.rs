@@ -1,5 +1,7 @@
 //! The call for bids, and what one node bids in answer to it.
 
+use std::cell::LazyCell;
+
 use crate::route::Routes;
 use crate::{
     AttributeCondition, Capacity, Composition, CompositionCondition, Condition, Credits, Demand,
@@ -54,6 +56,8 @@ pub enum NoBid {
     NoCapacity,
     /// A promoted validator allows it no further stitches.
     ValidatorLimit,
+    /// Its credits are below the [reserve](crate::RequestNode::reserve).
+    BelowReserve,
 }
 
 impl Tender {
@@ -105,7 +109,7 @@ impl Tender {
     ///
     /// # Errors
     /// The first reason not to bid, in this order: type, `only`, attribute conditions, resources,
-    /// capacity, promoted validators, expression, range.
+    /// capacity, promoted validators, expression, range, reserve.
     pub fn base_credits(&self, node: Host, request: RequestId) -> Result<Credits, NoBid> {
         self.base_credits_for(request)(node)
     }
@@ -116,8 +120,30 @@ impl Tender {
         &self,
         request: RequestId,
     ) -> impl Fn(Host) -> Result<Credits, NoBid> + '_ {
-        let wanted = &self.request.nodes[request.index()];
+        let value = self.value_for(request);
+        let reserve = self.request.reserve(request);
+        let is_in_group = LazyCell::new(move || self.is_in_group(request));
+        move |node| {
+            let credits = value(node)?;
+            // In a group, the bids on the other request nodes may make up for it.
+            if reserve.is_some_and(|reserve| credits < reserve) && !*is_in_group {
+                return Err(NoBid::BelowReserve);
+            }
+            Ok(credits)
+        }
+    }
 
+    /// The [base credits](Self::base_credits), also if they are below the reserve. A node that bids
+    /// more than its credits can come to hold such a request node.
+    ///
+    /// # Errors
+    /// The first other reason not to bid.
+    pub fn value(&self, node: Host, request: RequestId) -> Result<Credits, NoBid> {
+        self.value_for(request)(node)
+    }
+
+    fn value_for(&self, request: RequestId) -> impl Fn(Host) -> Result<Credits, NoBid> + '_ {
+        let wanted = &self.request.nodes[request.index()];
         let base = Condition::base_credits(&self.conditions, request);
         move |node| {
             if !wanted.fits_type(node.attributes.kind()) {

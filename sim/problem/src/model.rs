@@ -48,6 +48,7 @@ mod instance;
 mod links;
 mod out_of_range;
 mod paths;
+mod reserves;
 mod routes;
 mod spread;
 

@@ -319,7 +319,12 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     let validators = at.optional("validate", validate::read).unwrap_or_default();
     let last = names.as_ref().map(|names| names.at_the_end(&faults));
     let conditions = event::in_force(&problem);
-    let request = problem.request;
+    let mut request = problem.request;
+    let work = request::reserves::Work {
+        routes: routes.as_ref(),
+        is_mission: plan.work.has_world,
+    };
+    request::reserves::prepare(&at, &mut request, &conditions, &mut faults, work);
     if let Some(formula) = &credits {
         unused::warn_about_base(&at, formula, &request, &conditions);
     }

@@ -39,7 +39,8 @@ pub fn solve_components(
     )
 }
 
-/// Those of some container nodes that bid on a request node, in the same order, with their credits.
+/// Those of some container nodes that bid on a request node, in the same order, each with the
+/// surplus of its bid.
 pub fn bids_on(
     instance: &Instance,
     nodes: &[ContainerId],
@@ -47,7 +48,7 @@ pub fn bids_on(
 ) -> Vec<(ContainerId, Credits)> {
     nodes
         .iter()
-        .filter_map(|node| Some((*node, instance.base_credits(*node, request).ok()?)))
+        .filter_map(|node| Some((*node, instance.surplus(*node, request).ok()?)))
         .collect()
 }
 
@@ -60,6 +61,8 @@ pub struct Bidders<'a> {
     /// lowest position.
     pub bids: Vec<Vec<(ContainerId, Credits)>>,
     compositions: Vec<&'a CompositionCondition>,
+    /// The sets of several request nodes whose bids must meet the sum of their reserves.
+    reserve_groups: Vec<Vec<RequestId>>,
     /// `None` if no edge needs a path.
     router: Option<&'a Router>,
 }
@@ -67,7 +70,8 @@ pub struct Bidders<'a> {
 /// The quality of a stitching; the smallest score is best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Score {
-    /// Number of broken compositions, overfull container nodes and edges without a path.
+    /// Number of broken compositions, overfull container nodes, groups below their reserves and
+    /// edges without a path.
     pub broken: usize,
     /// Its value.
     pub objective: Reverse<Objective>,
@@ -90,11 +94,14 @@ impl<'a> Bidders<'a> {
             .composition_conditions()
             .map(|(_, condition)| condition)
             .collect();
+        let mut reserve_groups = instance.reserve_groups();
+        reserve_groups.retain(|group| group.len() > 1);
         Self {
             instance,
             limited: instance.has_capacity_limits(),
             bids,
             compositions,
+            reserve_groups,
             router,
         }
     }
@@ -127,13 +134,39 @@ impl<'a> Bidders<'a> {
         self.instance.request.nodes[request.index()].necessity
     }
 
+    /// Whether a request node is worth stitching only for a bid with a surplus.
+    pub fn needs_gain(&self, request: RequestId) -> bool {
+        let mut groups = self.reserve_groups.iter();
+        self.necessity(request) == Necessity::Optional && !groups.any(|it| it.contains(&request))
+    }
+
+    /// The surplus of a node's bid on a request node, if it has one.
+    fn surplus(&self, request: RequestId, node: ContainerId) -> Option<Credits> {
+        let bid = self.bids[request.index()].iter().find(|bid| bid.0 == node);
+        bid.map(|(_, surplus)| *surplus)
+    }
+
+    /// The groups whose bids in a stitching miss the sum of their reserves.
+    fn below_reserve(&self, stitching: &Stitching) -> Vec<Vec<RequestId>> {
+        let surplus = |request: &RequestId| self.surplus(*request, stitching.get(*request)?);
+        let groups = self.reserve_groups.iter();
+        groups
+            .filter(|group| group.iter().filter_map(surplus).sum::<Credits>() < Credits::ZERO)
+            .cloned()
+            .collect()
+    }
+
     /// The number of request nodes that a complete stitching must have.
     pub fn non_optional(&self) -> usize {
         self.instance.request.non_optional().count()
     }
 
-    /// Unstitches optional request nodes, one at a time, as long as that improves the score.
+    /// Unstitches the groups that miss their reserves. Then the same for optional request nodes, one
+    /// at a time, as long as that improves the score.
     fn drop_unprofitable(&self, stitching: &mut Stitching) {
+        for group in self.below_reserve(stitching) {
+            stitching.remove(&group, &self.instance.request);
+        }
         loop {
             let before = stitching.stitched();
             for (request, node) in stitching.stitches().collect_vec() {
@@ -218,8 +251,8 @@ impl<'a> Bidders<'a> {
         }
     }
 
-    /// The request nodes of each broken composition, then those of each overfull container node,
-    /// then the ends of each edge without a path.
+    /// The request nodes of each broken composition, then those of each overfull container node
+    /// and of each group below its reserves, then the ends of each edge without a path.
     pub fn broken(&self, stitching: &Stitching) -> Vec<Vec<RequestId>> {
         let (_, blocked) = self.route(stitching);
         [self.misplaced(stitching), blocked].concat()
@@ -242,20 +275,20 @@ impl<'a> Bidders<'a> {
             .map(|condition| condition.nodes.clone())
             .chain(orphans)
             .chain(held.into_values())
+            .chain(self.below_reserve(stitching))
             .collect()
     }
 
     /// The score of a stitching of bids.
     pub fn score(&self, stitching: &Stitching) -> Score {
-        let bids = stitching.stitches().filter_map(|(request, node)| {
-            self.bids[request.index()].iter().find(|bid| bid.0 == node)
-        });
+        let stitches = stitching.stitches();
+        let bids = stitches.filter_map(|(request, node)| self.surplus(request, node));
         let costs = self
             .compositions
             .iter()
             .map(|condition| condition.cost(stitching, &self.instance.container));
         let (routing, blocked) = self.route(stitching);
-        let credits: Credits = bids.map(|(_, credits)| *credits).sum();
+        let credits: Credits = bids.sum();
         let welfare = credits - costs.sum() - routing.cost;
         Score {
             broken: self.misplaced(stitching).len() + blocked.len(),

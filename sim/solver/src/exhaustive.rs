@@ -237,7 +237,8 @@ impl<'a> BruteForce<'a> {
         if meter.is_cancelled() || self.is_unsure {
             return self.give_up();
         }
-        let (objective, _, stitching) = self.best.expect("stitching nothing is always valid");
+        let (_, _, stitching) = self.best.expect("stitching nothing is always valid");
+        let objective = self.instance.objective(&stitching);
         let status = Status::Optimal { lowest: true };
         SolvedComponent {
             stitching,

@@ -6,7 +6,7 @@
 //! even empty although a complete stitching exists. Edges must find paths, but what these cost plays
 //! no part in the choice of nodes.
 
-use huddle_problem::model::{Credits, Instance, Necessity, RequestId, Stitching};
+use huddle_problem::model::{Credits, Instance, RequestId, Stitching};
 use itertools::Itertools;
 use rand_chacha::ChaCha8Rng;
 
@@ -16,7 +16,7 @@ use super::solved::Solved;
 
 /// Takes request nodes in order, each with its highest bidder that fits. With a seed, both the
 /// order and the bidders are random. Required request nodes always come first, and optional ones
-/// last; these take only bids above 0.
+/// last; these take only bids with a surplus, unless they are judged as a group.
 ///
 /// A step is one request node; at a limit, the others are left out.
 pub fn solve(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
@@ -42,10 +42,10 @@ pub(super) fn grow(
         if !meter.step() {
             break;
         }
-        let is_optional = bidders.necessity(request) == Necessity::Optional;
+        let needs_gain = bidders.needs_gain(request);
         let bids = bidders.bids[request.index()]
             .iter()
-            .filter(|(_, credits)| !is_optional || *credits > Credits::ZERO);
+            .filter(|(_, credits)| !needs_gain || *credits > Credits::ZERO);
         let nodes = shuffled(bids.map(|(node, _)| *node), &mut source);
         let allows = bidders.allows(&stitching, request);
         // To try one bidder can take a search for every path.

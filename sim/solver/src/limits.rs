@@ -145,6 +145,14 @@ impl Meter {
         }
     }
 
+    /// The same meter without any limit but that the work is cancelled.
+    pub fn until_cancelled(&self) -> Self {
+        Self::new(Limits {
+            cancelled: self.cancelled.clone(),
+            ..Limits::NONE
+        })
+    }
+
     /// The time until the deadline; none is left once the work is cancelled. `None` if there is no
     /// limit.
     pub fn time_left(&self) -> Option<Duration> {

@@ -143,7 +143,7 @@ pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
     }
     end.holdings(&plan.instance)
         .iter()
-        .flat_map(|holdings| violations(&plan.instance, holdings))
+        .flat_map(|holdings| violations(&plan.instance, plan.bidding.bid.as_ref(), holdings))
         .map(|it| {
             format!(
                 "{} on {}: {}",

@@ -187,6 +187,7 @@ fn conflict(shortfall: &Shortfall) -> String {
         Shortfall::Optional => {
             format!("{stitched}, but it is optional, so that must raise the welfare")
         }
+        Shortfall::Reserve { why } => printable(why),
         Shortfall::Unknown => format!("whether {stitched} was not decided"),
         Shortfall::Conflict { demands, .. } if demands.is_empty() => {
             "no container node is there to hold it, or all credits for it are out of range"

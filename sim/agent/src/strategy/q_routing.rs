@@ -92,6 +92,7 @@ impl QRouting {
     /// A key that a node of this request has, and that a route cannot honour.
     pub fn unsupported_key(request: &Request) -> Option<&'static str> {
         request.nodes.iter().find_map(|node| match node.necessity {
+            _ if node.reserve().is_some() => Some("reserve"),
             Necessity::Required => Some("required"),
             Necessity::Optional => Some("optional"),
             Necessity::Normal if node.only.is_some() => Some("only"),

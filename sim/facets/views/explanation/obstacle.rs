@@ -10,7 +10,7 @@ type Requests = BTreeSet<RequestId>;
 /// The first reason why a node cannot take a request node and those that must be on the same node;
 /// `None` if it can. Reasons do not name the node, so that many nodes can share one.
 pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<String> {
-    if let Err(reason) = instance.base_credits(node, request) {
+    if let Err(reason) = instance.value(node, request) {
         return Some(describe(instance, node, request, &reason));
     }
     if let Some((attribute, key)) = missing_value(instance, node, request) {
@@ -18,8 +18,7 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
     }
     let together = together(instance, request);
     let unfit = together.iter().find(|other| {
-        instance.base_credits(node, **other).is_err()
-            || missing_value(instance, node, **other).is_some()
+        instance.value(node, **other).is_err() || missing_value(instance, node, **other).is_some()
     });
     if let Some(other) = unfit {
         let name = instance.request.name(*other);
@@ -40,10 +39,19 @@ pub fn as_bid(instance: &Instance, bid: Option<&Expression>) -> Option<Tender> {
     })
 }
 
-/// Why a node that could take a request node does not bid on it under such a tender.
-pub fn of_bid(as_bid: &Tender, node: Host, request: RequestId) -> Option<String> {
-    let is_missing = as_bid.base_credits(node, request) == Err(NoBid::MissingInExpression);
-    is_missing.then(|| "lacks a number that `bid` needs".to_owned())
+/// Why a node that could take a request node does not bid on it. `as_bid` is the tender on which it
+/// acts.
+pub fn of_bid(
+    instance: &Instance,
+    as_bid: &Tender,
+    node: ContainerId,
+    request: RequestId,
+) -> Option<String> {
+    let host = instance.container.host(node);
+    match as_bid.base_credits(host, request).err()? {
+        NoBid::MissingInExpression => Some("lacks a number that `bid` needs".to_owned()),
+        reason => Some(describe(instance, node, request, &reason)),
+    }
 }
 
 /// This request node, and those that `same` conditions put on the same container node.
@@ -125,6 +133,10 @@ fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: 
             format!("too little {}", instance.resources[*position].name)
         }
         NoBid::NoCapacity => "capacity 0".to_owned(),
+        NoBid::BelowReserve => {
+            let reserve = instance.request.total_reserve([request]);
+            format!("below the reserve of {reserve}")
+        }
         NoBid::ValidatorLimit => "no free slot under a promoted validator".to_owned(),
     }
 }

@@ -1,11 +1,14 @@
 //! Finds the demands that conflict when an unstitched request node is added to a stitching.
 
-use huddle_problem::model::{Composition, Instance, Necessity, RequestId, Stitching};
+use huddle_problem::model::{
+    Composition, Instance, Necessity, RESERVE_ATTRIBUTE, RequestId, Stitching,
+};
 use huddle_solver::Limits;
 use huddle_solver::conflict::{self, Feasibility};
 use serde::Serialize;
 
 use super::obstacle::tied;
+use super::reserve::Reserves;
 
 /// Why a request node is unstitched.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -26,14 +29,20 @@ pub enum Shortfall {
     Displaced,
     /// It could be stitched in addition to the others, but it is optional: the welfare decides.
     Optional,
+    /// Nothing but its reserve, or those of its group, keeps it out.
+    Reserve {
+        /// In a sentence.
+        why: String,
+    },
     /// A limit was reached before either was proven.
     Unknown,
 }
 
 impl Shortfall {
     /// Why a stitching leaves out this request node.
-    pub fn of(
+    pub(super) fn of(
         instance: &Instance,
+        reserves: &Reserves,
         stitching: &Stitching,
         request: RequestId,
         limits: Limits,
@@ -54,6 +63,8 @@ impl Shortfall {
             .filter(|other| **other != request && stitching.get(**other).is_none());
         let mut narrowed = instance.clone();
         for (id, node) in instance.request.ids().zip(&mut narrowed.request.nodes) {
+            // The question is what could be stitched at any price.
+            node.attributes.remove(RESERVE_ATTRIBUTE);
             if wanted.contains(&id) {
                 node.necessity = Necessity::Normal;
             } else if stitching.get(id).is_some() {
@@ -63,6 +74,13 @@ impl Shortfall {
             }
         }
         match conflict::find(&narrowed, limits) {
+            Feasibility::Feasible if let Some(reserve) = reserves.in_words(request) => {
+                let why = format!(
+                    "it could be stitched in addition to the others, but the bids must meet \
+                     {reserve}, and the welfare must not fall"
+                );
+                Self::Reserve { why }
+            }
             Feasibility::Feasible if necessity(request) == Necessity::Optional => Self::Optional,
             Feasibility::Feasible if yielding.is_empty() => Self::Possible,
             Feasibility::Feasible => Self::Displaced,

@@ -12,6 +12,7 @@ use huddle_problem::wording::{count, counted, list};
 use huddle_record::Summary;
 use itertools::Itertools;
 
+use super::reserve::Reserves;
 use super::{obstacle, rule_out};
 use crate::market::Payments;
 
@@ -26,6 +27,7 @@ pub struct Unstitched<'a> {
     problem: &'a Instance,
     /// `None` if nodes bid their credits.
     as_bid: Option<Tender>,
+    reserves: Reserves,
     /// The request nodes by their names.
     ids: BTreeMap<&'a str, RequestId>,
     /// The route of each robot that has one, by its name.
@@ -64,6 +66,7 @@ impl<'a> Unstitched<'a> {
         Self {
             problem,
             as_bid: obstacle::as_bid(problem, bid.as_ref()),
+            reserves: Reserves::of(problem),
             routes: routes.collect(),
             ids,
             cut_short,
@@ -77,6 +80,11 @@ impl<'a> Unstitched<'a> {
         names.iter().take(most).filter_map(why).collect()
     }
 
+    /// The tender on which nodes have acted.
+    pub fn as_bid(&self) -> &Tender {
+        self.as_bid.as_ref().unwrap_or(&self.problem.tender)
+    }
+
     /// How many container nodes could hold a request node, and what rules out the others.
     pub fn why(&self, request: RequestId) -> String {
         let problem = self.problem;
@@ -84,6 +92,9 @@ impl<'a> Unstitched<'a> {
         let live = components.iter().flatten().copied().collect_vec();
         if live.is_empty() {
             return "no container node is there to hold it".to_owned();
+        }
+        if let Some(why) = self.reserves.missed(problem, self.as_bid(), request) {
+            return why;
         }
         let nodes = |nodes: &[_]| counted(nodes.len() as u64, "container node");
         let (bidders, ruled_out) =
@@ -100,7 +111,8 @@ impl<'a> Unstitched<'a> {
         };
         let is_optional = problem.request.nodes[request.index()].necessity == Necessity::Optional;
         let counts_credits = problem.route_objective() == RouteObjective::Reward;
-        if is_optional && counts_credits && !bidders.iter().any(gains) {
+        let has_reserve = problem.request.reserve(request).is_some();
+        if is_optional && !has_reserve && counts_credits && !bidders.iter().any(gains) {
             return format!("{} could hold it, but not at a gain", nodes(&bidders));
         }
         let why = match (self.cut_short, self.limits_on(request).as_slice()) {
@@ -134,6 +146,7 @@ impl<'a> Unstitched<'a> {
         if edges.any(|(_, edge)| edge.from == request || edge.to == request) {
             limits.push("the demands and limits of its edges".to_owned());
         }
+        limits.extend(self.reserves.in_words(request));
         limits
     }
 
@@ -164,8 +177,21 @@ impl<'a> Unstitched<'a> {
                     .into_iter()
                     .map(|(insertion, robots)| format!("{} {}", count(robots), insertion.words()));
                 let obstacles = obstacles.join(", ");
-                format!("{able} could do it alone, but none added it to its route: {obstacles}")
+                let expiry = self.expiry();
+                format!(
+                    "{able} could do it alone, but none added it to its route: {obstacles}{expiry}"
+                )
             }
+        }
+    }
+
+    /// What to add where robots may be late for a reserve, and not for a window.
+    pub fn expiry(&self) -> &'static str {
+        let routes = self.problem.routes.as_ref();
+        if routes.is_some_and(|it| it.discount < 1.0) && self.problem.request.has_reserves() {
+            "; a task is also late once its discounted credits are below its reserve"
+        } else {
+            ""
         }
     }
 

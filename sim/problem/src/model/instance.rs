@@ -106,6 +106,45 @@ impl Instance {
         move |node| credits(self.container.host(node))
     }
 
+    /// What a request node is worth to a container node: see [`Tender::value`].
+    ///
+    /// # Errors
+    /// The first reason not to bid, apart from the reserve.
+    pub fn value(&self, node: ContainerId, request: RequestId) -> Result<Credits, NoBid> {
+        self.tender.value(self.container.host(node), request)
+    }
+
+    /// What a bid counts for when stitchings are compared: see [`Tender::surplus`].
+    ///
+    /// # Errors
+    /// The first reason not to bid.
+    pub fn surplus(&self, node: ContainerId, request: RequestId) -> Result<Credits, NoBid> {
+        self.tender.surplus(self.container.host(node), request)
+    }
+
+    /// What each request node that a node holds is worth there; `None` if it cannot take it. With
+    /// routes, they are visited in this order.
+    pub fn worths(
+        &self,
+        node: ContainerId,
+        held: &[RequestId],
+    ) -> BTreeMap<RequestId, Option<Credits>> {
+        let mut worths = BTreeMap::new();
+        if self.routes.is_none() {
+            for request in held {
+                worths.insert(*request, self.value(node, *request).ok());
+            }
+            return worths;
+        }
+
+        worths.extend(held.iter().map(|request| (*request, None)));
+        let route = self.schedule(node, held);
+        for visit in route.iter().flat_map(|route| &route.visits) {
+            worths.insert(visit.task.request, Some(Credits::rounded(visit.worth)));
+        }
+        worths
+    }
+
     /// The capacity of a container node: see [`Tender::capacity`].
     pub fn capacity(&self, node: ContainerId) -> FreeCapacity {
         self.tender.capacity(self.container.host(node))
@@ -143,16 +182,18 @@ impl Instance {
                     .any(|node| !self.holds(node, self.request.ids()))
     }
 
-    /// The sum of the base credits of all stitches, less what paths and breaches of soft
-    /// compositions cost. With routes, it is the sum of their discounted credits. Stitches without
-    /// a bid count 0.
+    /// The sum of the base credits of all stitches, less their reserves and what paths and breaches
+    /// of soft compositions cost. With routes, the discounted credits count. Stitches without a bid
+    /// count 0.
     pub fn welfare(&self, stitching: &Stitching) -> Credits {
         if self.routes.is_some() {
-            return self.worth_of_routes(stitching);
+            let routes = self.scheduled(stitching).into_iter();
+            return routes.map(|(_, route)| self.welfare_of_route(&route)).sum();
         }
-        let bids = stitching
-            .stitches()
-            .filter_map(|(request, node)| self.base_credits(node, request).ok());
+        let bids = stitching.stitches().filter_map(|(request, node)| {
+            let reserve = self.request.reserve(request).unwrap_or_default();
+            Some(self.value(node, request).ok()? - reserve)
+        });
         let costs = self
             .composition_conditions()
             .map(|(_, condition)| condition.cost(stitching, &self.container));
@@ -165,8 +206,17 @@ impl Instance {
     }
 
     /// The rules that a stitching breaks: stitches without a bid, then compositions, then hard
-    /// limits, then paths, then routes. Empty if it is valid.
+    /// limits, then paths, then routes, then reserves. Empty if it is valid.
     pub fn violations(&self, stitching: &Stitching) -> Vec<Violation> {
+        let held = stitching.routes();
+        let mut violations = self.violations_with(stitching, &held);
+        violations.extend(self.reserve_violations(&held));
+        violations
+    }
+
+    /// The same without [reserves](Self::reserve_violations). So it does not matter whether nodes
+    /// have bid their credits.
+    pub fn placement_violations(&self, stitching: &Stitching) -> Vec<Violation> {
         self.violations_with(stitching, &stitching.routes())
     }
 
@@ -285,7 +335,10 @@ impl Instance {
                 format!("the credits of {name} are out of range"),
             ),
             // All that a node holds is judged together.
-            NoBid::Insufficient(_) | NoBid::NoCapacity | NoBid::ValidatorLimit => return None,
+            NoBid::Insufficient(_)
+            | NoBid::NoCapacity
+            | NoBid::ValidatorLimit
+            | NoBid::BelowReserve => return None,
         };
         Some(Violation {
             condition,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_model::route::{Finish, Infeasible, Route, Score};
+use huddle_model::route::{Finish, Infeasible, Route, Score, Task};
 use huddle_model::time::{Nanos, SECOND};
 
 use super::{ContainerId, Credits, Instance, RequestId, Stitching, Violation};
@@ -14,7 +14,7 @@ pub struct Addition {
     pub position: usize,
     /// When it starts.
     pub starts: Nanos,
-    /// Its own worth, less what later tasks lose by the delay.
+    /// Its own worth, less its reserve and what later tasks lose by the delay.
     pub gain: Credits,
     /// The distance that it adds.
     pub detour: f64,
@@ -61,9 +61,12 @@ impl Instance {
             return Err(Infeasible::Capacity);
         }
         let worth = |route: &Route| route.visits.iter().map(|it| it.worth).sum::<f64>();
+        // Unlike the tasks of a schedule, these expire at their reserves.
+        let bid_on = |task: Task| self.tender.task(host, task.request).unwrap_or(task);
+        let on_route: Vec<_> = before.visits.iter().map(|it| bid_on(it.task)).collect();
         let mut best: Result<Addition, Infeasible> = Err(Infeasible::Late(task));
         for position in 0..=before.visits.len() {
-            let mut tasks: Vec<_> = before.visits.iter().map(|visit| visit.task).collect();
+            let mut tasks = on_route.clone();
             tasks.insert(position, added);
             let after = Route::new(before.robot, tasks);
             if let Err(reason) = after.check() {
@@ -78,12 +81,14 @@ impl Instance {
             let addition = Addition {
                 position,
                 starts: after.visits[position].starts,
-                gain,
+                gain: gain - self.request.total_reserve([task]),
                 detour: length,
                 ends,
-                bid: self
-                    .route_objective()
-                    .score_of(1, gain, Finish { length, ends }),
+                bid: self.route_objective().score_of(
+                    1,
+                    gain - self.request.threshold(&[task]),
+                    Finish { length, ends },
+                ),
             };
             if !best.is_ok_and(|best| best.bid >= addition.bid) {
                 best = Ok(addition);
@@ -107,14 +112,18 @@ impl Instance {
     /// The route of one node with its times, feasible or not; `None` if it is no robot.
     pub fn schedule(&self, node: ContainerId, requests: &[RequestId]) -> Option<Route> {
         let host = self.container.host(node);
-        let tasks = requests.iter().filter_map(|it| self.tender.task(host, *it));
+        let task = |request: &RequestId| {
+            let credits = self.value(node, *request).ok()?;
+            Task::read(*request, &self.request.nodes[request.index()], credits).ok()
+        };
+        let tasks = requests.iter().filter_map(task);
         Some(Route::new(self.tender.robot(host)?, tasks))
     }
 
-    /// What all routes are worth together.
-    pub(super) fn worth_of_routes(&self, stitching: &Stitching) -> Credits {
-        let routes = self.scheduled(stitching).into_iter();
-        routes.map(|(_, route)| route.worth()).sum()
+    /// What a route adds to the welfare: its worth, less the reserves of its tasks.
+    pub fn welfare_of_route(&self, route: &Route) -> Credits {
+        let tasks = route.visits.iter().map(|visit| visit.task.request);
+        route.worth() - self.request.total_reserve(tasks)
     }
 
     /// A violation for each task that starts too late, each route that is too long or ends after the shift, and each holder

@@ -9,12 +9,15 @@
 //! If all nodes agree, the union of their holdings is their common view, less what that gives to
 //! nodes that are down.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
 
 use crate::model::route::Route;
-use crate::model::{ContainerId, Credits, Instance, Paths, RequestId, Stitching, Violation};
+use crate::model::{
+    ContainerId, Credits, Expression, Instance, Paths, RequestId, Stitching, Violation,
+};
 use crate::wording::list;
 
 /// A violation names at most this many holders.
@@ -89,8 +92,8 @@ impl Holdings {
         held.filter_map(|(robot, tasks)| Some((*robot, problem.schedule(*robot, tasks)?)))
     }
 
-    /// The rules that these holdings break, first those against several holders. Empty if they are
-    /// valid.
+    /// The rules that these holdings break, first those against several holders. Reserves are
+    /// left to [`violations_as_bid`](Self::violations_as_bid).
     pub fn violations(&self, problem: &Instance) -> Vec<Violation> {
         let mut violations = Vec::new();
         for (request, holders) in &self.held_twice {
@@ -112,12 +115,30 @@ impl Holdings {
         violations
     }
 
+    /// The same with the reserves that are missed, if nodes bid by this formula or else their
+    /// credits. Empty if the holdings are valid.
+    pub fn violations_as_bid(
+        &self,
+        problem: &Instance,
+        bid: Option<&Expression>,
+    ) -> Vec<Violation> {
+        let mut violations = self.violations(problem);
+        if problem.request.has_reserves() {
+            let mut as_bid = Cow::Borrowed(problem);
+            if bid.is_some() {
+                as_bid.to_mut().bid = bid.cloned();
+            }
+            violations.extend(as_bid.reserve_violations(&self.by_node));
+        }
+        violations
+    }
+
     fn worth_of_routes(&self, problem: &Instance) -> Credits {
         let mut welfare = Credits::ZERO;
         for (robot, mut route) in self.routes(problem) {
             let visits = &mut route.visits;
             visits.retain(|visit| self.stitching.get(visit.task.request) == Some(robot));
-            welfare = welfare + route.worth();
+            welfare = welfare + problem.welfare_of_route(&route);
         }
         welfare
     }
@@ -141,7 +162,7 @@ fn most_valuable(problem: &Instance, by_node: &BTreeMap<ContainerId, Vec<Request
     let mut holders = vec![None; problem.request.len()];
     let mut best = vec![None; problem.request.len()];
     for (node, held) in by_node {
-        for (request, worth) in worths(problem, *node, held) {
+        for (request, worth) in problem.worths(*node, held) {
             // A holder without a bid counts only if there is no other.
             if holders[request.index()].is_none() || worth > best[request.index()] {
                 holders[request.index()] = Some(*node);
@@ -159,28 +180,6 @@ fn most_valuable(problem: &Instance, by_node: &BTreeMap<ContainerId, Vec<Request
     let mut stitching = Stitching::from(holders);
     stitching.set_order(order);
     stitching
-}
-
-/// What each request node that a node holds is worth there; `None` if it has no bid on it.
-fn worths(
-    problem: &Instance,
-    node: ContainerId,
-    held: &[RequestId],
-) -> BTreeMap<RequestId, Option<Credits>> {
-    let mut worths = BTreeMap::new();
-    if problem.routes.is_none() {
-        for request in held {
-            worths.insert(*request, problem.base_credits(node, *request).ok());
-        }
-        return worths;
-    }
-
-    worths.extend(held.iter().map(|request| (*request, None)));
-    let route = problem.schedule(node, held);
-    for visit in route.iter().flat_map(|route| &route.visits) {
-        worths.insert(visit.task.request, Some(Credits::rounded(visit.worth)));
-    }
-    worths
 }
 
 /// The paths that the holders of both ends of an edge name alike.

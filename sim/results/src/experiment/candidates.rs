@@ -97,7 +97,7 @@ impl CandidatesSummary {
              }| CandidateSummary {
                 stitching: by_name(instance, stitching),
                 welfare: welfare.to_f64(),
-                violations: violations(instance, &Holdings::agreed(instance, stitching)),
+                violations: violations(instance, None, &Holdings::agreed(instance, stitching)),
                 validators: validators(instance, stitching),
             },
         );

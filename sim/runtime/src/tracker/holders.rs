@@ -85,6 +85,6 @@ pub fn judge(problem: &Instance, view: &Stitching) -> Judgement {
     stitching.resize(problem.request.len());
     Judgement {
         welfare: problem.welfare(&stitching),
-        is_valid: problem.is_valid(&stitching),
+        is_valid: problem.placement_violations(&stitching).is_empty(),
     }
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use huddle_problem::model::route::TASK_ATTRIBUTES;
-use huddle_problem::model::{Expression, RequestNode, Tender, Variable};
+use huddle_problem::model::{Expression, RESERVE_ATTRIBUTE, RequestNode, Tender, Variable};
 use indexmap::IndexMap;
 
 use super::comparable::{AS_A_NUMBER, looks_like_number};
@@ -13,6 +13,12 @@ use super::prelude::*;
 /// Reads the formula for the credits of a request; diagnostics point into it.
 pub fn read_credits(at: &Cursor) -> Option<Expression> {
     let formula = at.formula()?;
+    if request_attributes(&formula).contains(&RESERVE_ATTRIBUTE) {
+        return at.fail(
+            "`credits` cannot read `request.reserve`, since the reserve would count twice",
+            "`bidding.bid` can read it; if the attribute is no reserve price, rename it",
+        );
+    }
     for name in formula.attributes() {
         check_in_credits(at, name);
     }
@@ -189,6 +195,9 @@ pub(super) fn misspelt<'n>(
 fn read_request_attributes<'a>(at: &Cursor<'a>) -> Vec<&'a str> {
     let resources = at.resources.unwrap_or_default();
     let mut names: Vec<&str> = resources.iter().map(|resource| &*resource.name).collect();
+    if at.document().has("request") {
+        names.push(RESERVE_ATTRIBUTE);
+    }
     if at.document().has("routes") {
         names.extend(TASK_ATTRIBUTES);
         names.push("appears");

@@ -3,6 +3,7 @@
 
 pub mod attributes;
 pub mod file;
+pub mod reserves;
 mod scores;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -108,6 +109,9 @@ pub const NODE: Reader<RequestNode> = reader! {
         /// whether it is stitched only if that raises the welfare; a stitching is complete without
         /// it
         "optional" = Boolean.or("false"),
+        /// the lowest bid that its owner accepts: 50 for a sale, -45 for a purchase of at most 45.
+        /// The node adds its credits less this to the welfare, and a stitching is complete without it
+        "reserve" = Number(-1e9, 1e9).such_as(&["50", "-45"]),
         "pos" = POS,
         "replicas" = REPLICAS,
         ..RequestNode::default()

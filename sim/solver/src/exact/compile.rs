@@ -134,7 +134,7 @@ fn columns_of(
     let columns = nodes.iter().filter_map(|&node| {
         let credits: Option<Credits> = members
             .iter()
-            .map(|member| instance.base_credits(node, *member).ok())
+            .map(|member| instance.surplus(node, *member).ok())
             .sum();
         let lacking = judged
             .iter()

@@ -78,7 +78,7 @@ impl Bidder {
                 };
                 (Some(task), ceiling)
             } else {
-                (None, Score::of(tender.base_credits(host, request).ok()?))
+                (None, Score::of(tender.surplus(host, request).ok()?))
             };
             let necessity = tender.request.nodes[request.index()].necessity;
             // An optional request node must add something; any other is better than none.

@@ -162,7 +162,7 @@ impl Protocol for Cbba {
         let request = &self.tender.request;
         let claims = request.ids().filter_map(|id| {
             let Claim { node, bid, .. } = message.of(id)?;
-            let credits = bid.credits;
+            let credits = bid.credits + request.threshold(&[id]);
             Some(format!(
                 "{}: {} {credits}",
                 request.name(id),
@@ -274,7 +274,7 @@ impl CbbaAgent {
         }
 
         let beliefs = self.with_own_claims(&self.heard);
-        self.note_changes(&beliefs, effects);
+        self.note_changes(strategy, &beliefs, effects);
         self.beliefs = beliefs.clone();
         self.hear(beliefs);
     }
@@ -303,7 +303,12 @@ impl CbbaAgent {
     }
 
     /// Reports how new beliefs differ from the present ones.
-    fn note_changes(&mut self, beliefs: &Beliefs, effects: &mut impl Effects<Beliefs>) {
+    fn note_changes(
+        &mut self,
+        strategy: &Cbba,
+        beliefs: &Beliefs,
+        effects: &mut impl Effects<Beliefs>,
+    ) {
         let node = self.bidder.node;
         let own_bid =
             |claim: &Option<Claim>| claim.filter(|it| it.node == node).map(|it| it.bid.credits);
@@ -311,14 +316,16 @@ impl CbbaAgent {
         let pairs = self.beliefs.claims().iter().zip(beliefs.claims());
         for (position, (before, after)) in pairs.enumerate() {
             let request = RequestId::at(position);
+            // Claims are ranked by their surplus, but the recording has whole bids.
+            let whole = |surplus| surplus + strategy.tender.request.threshold(&[request]);
             // The node's own bid shows in the recording only while it wins.
             if own_bid(before) != own_bid(after) {
                 self.version += 1;
                 let version = self.version;
                 effects.note(match own_bid(after) {
-                    Some(credits) => EventKind::Bid {
+                    Some(surplus) => EventKind::Bid {
                         request,
-                        credits,
+                        credits: whole(surplus),
                         version,
                     },
                     None => EventKind::BidWithdrawn { request, version },
@@ -328,7 +335,9 @@ impl CbbaAgent {
                 effects.note(EventKind::Assigned {
                     request,
                     holder: winner(after),
-                    credits: after.map(|claim| claim.bid.credits).unwrap_or_default(),
+                    credits: after
+                        .map(|claim| whole(claim.bid.credits))
+                        .unwrap_or_default(),
                 });
             }
         }

@@ -7,14 +7,15 @@
 //!
 //! The published rule has no capacities, and no required or optional request nodes. Here, a node that
 //! must choose among its bids keeps the more necessary one, and it bids on an optional request node
-//! only at a gain.
+//! only at a gain. No node knows the true sum of the bids on a group, so each meets the reserves by
+//! itself.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_model::{
-    Composition, CompositionCondition, ContainerId, Credits, Demand, FreeCapacity, Host, Necessity,
-    Objective, RequestId, Tender, Value,
+    Composition, CompositionCondition, Condition, ContainerId, Credits, Demand, FreeCapacity, Host,
+    Necessity, Objective, Request, RequestId, Tender, Value,
 };
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -51,13 +52,26 @@ pub fn outbids(credits: Credits, claim: Option<Claim>) -> bool {
 }
 
 /// The base credits of a node for all request nodes that it can take, but for optional ones that
-/// are worth nothing to it.
+/// are worth nothing to it, or less than their reserves.
 pub fn base_bids(tender: &Tender, node: Host) -> OwnBids {
     let requests = tender.request.ids();
-    requests
+    let mut bids: OwnBids = requests
         .filter_map(|request| Some((request, tender.base_credits(node, request).ok()?)))
-        .filter(|(request, credits)| *credits > Credits::ZERO || !can_stay_out(tender, *request))
-        .collect()
+        .filter(|(request, credits)| {
+            *credits > tender.request.threshold(&[*request]) || !can_stay_out(tender, *request)
+        })
+        .collect();
+    if tender.request.has_reserves() {
+        let is_same = |composition: &Composition| *composition == Composition::Same;
+        for members in Condition::groups(&tender.conditions, &tender.request, is_same) {
+            let sum: Credits = members.iter().filter_map(|it| bids.get(it)).copied().sum();
+            let has_reserves = tender.request.reserve(members[0]).is_some();
+            if has_reserves && sum <= tender.request.threshold(&members) {
+                bids.retain(|request, _| !members.contains(request));
+            }
+        }
+    }
+    bids
 }
 
 /// Whether a request node is optional, and no other one needs it to be stitched.
@@ -69,6 +83,12 @@ fn can_stay_out(tender: &Tender, request: RequestId) -> bool {
     };
     tender.request.nodes[request.index()].necessity == Necessity::Optional
         && !tender.composition_conditions().any(needs_it)
+}
+
+/// What a bid adds to a stitching.
+fn objective(request: &Request, id: RequestId, credits: Credits) -> Objective {
+    let wanted = &request.nodes[id.index()];
+    wanted.necessity.objective(credits - wanted.threshold())
 }
 
 /// What a node can take, whatever others bid.
@@ -229,9 +249,9 @@ impl DraftBids<'_> {
                 *credits = claim.credits.max(*credits);
             }
         }
-        let best_first = wanted.into_iter().sorted_by_key(|(id, credits)| {
-            Reverse(request.nodes[id.index()].necessity.objective(*credits))
-        });
+        let best_first = wanted
+            .into_iter()
+            .sorted_by_cached_key(|(id, credits)| Reverse(objective(request, *id, *credits)));
 
         let mut held = Vec::new();
         for (id, credits) in best_first {
@@ -250,8 +270,8 @@ impl DraftBids<'_> {
 
     /// What the node's bid on a request node would add to a stitching; `None` without a bid.
     fn value(&self, request: RequestId) -> Option<Objective> {
-        let necessity = self.rules.tender.request.nodes[request.index()].necessity;
-        Some(necessity.objective(*self.bids.get(&request)?))
+        let credits = *self.bids.get(&request)?;
+        Some(objective(&self.rules.tender.request, request, credits))
     }
 
     fn boost(&mut self, members: &[RequestId], boost: Boost) {

@@ -1,28 +1,58 @@
-//! Turns a retained set into a stitching, by the search of `huddle-search`.
+//! Turns bids into a stitching, by the search of `huddle-search`.
 
-use huddle_model::{Composition, Enforce, Necessity, Stitching};
+use huddle_model::{
+    Composition, ContainerId, Credits, Enforce, LinkOffer, Necessity, RequestId, Stitching,
+};
 use huddle_search::search;
 use itertools::Itertools;
 
-use super::problem::{BidId, Item, Problem};
+use super::problem::{BidId, Item, ItemId, Problem};
 use super::retain::Retained;
 use crate::strategy::Decision;
 
 /// The best stitching of a retained set, or the best one found within `budget` search steps.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
-    let tender = problem.tender();
-    let bid = |id: BidId| {
-        let bid = problem.bid(id);
-        huddle_search::Bid {
-            node: bid.node,
-            credits: bid.credits,
-            demands: problem.bidders.demands(bid.node, &problem.items[bid.item]),
-        }
-    };
-    let bids = (0..problem.items.len())
-        .map(|item| retained.bids_for(item).map(bid).collect_vec())
-        .collect_vec();
     let links = retained.links(problem).cloned().collect_vec();
+    decide_among(problem, |item| retained.bids_for(item), &links, budget)
+}
+
+impl Problem {
+    /// What a node would decide if it knew the offers of all links, and all bids of the nodes that
+    /// take part. It searches for at most `budget` steps.
+    pub fn decide_centrally(
+        &self,
+        takes_part: impl Fn(ContainerId) -> bool,
+        budget: u64,
+    ) -> Decision {
+        let bids_for = |item| {
+            let all = self.numbers_of_part(item).map(BidId);
+            all.filter(|id| takes_part(self.bid(*id).node))
+        };
+        let links = (0..self.links.len()).map(|number| self.links.offer(number).clone());
+        decide_among(self, bids_for, &links.collect_vec(), budget)
+    }
+}
+
+fn decide_among<I: Iterator<Item = BidId>>(
+    problem: &Problem,
+    bids_for: impl Fn(ItemId) -> I,
+    links: &[LinkOffer],
+    budget: u64,
+) -> Decision {
+    let tender = problem.tender();
+    let mut bids = Vec::with_capacity(problem.items.len());
+    for (position, item) in problem.items.iter().enumerate() {
+        let threshold = tender.request.threshold(&item.requests);
+        let own = bids_for(position).map(|id| {
+            let bid = problem.bid(id);
+            huddle_search::Bid {
+                node: bid.node,
+                credits: bid.credits - threshold,
+                demands: problem.bidders.demands(bid.node, item),
+            }
+        });
+        bids.push(own.collect_vec());
+    }
 
     let mut items = Vec::with_capacity(problem.items.len());
     for (item, own) in problem.items.iter().zip(&bids) {
@@ -53,7 +83,7 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
             hosts: &problem.bidders,
             capacity: &|node| problem.bidders.capacity(node),
             edges: &tender.request.edges,
-            links: &links,
+            links,
         },
         budget,
     );
@@ -64,6 +94,7 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         }
     }
     stitching.set_paths(solution.paths);
+    drop_groups_below_reserve(problem, &items, &mut stitching);
     if tender.orphans(&stitching).is_some() {
         stitching = Stitching::empty(tender.request.len());
     }
@@ -71,5 +102,34 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         stitching,
         gap: Some(solution.gap.unwrap_or_default()),
         steps: solution.steps,
+    }
+}
+
+/// A search that ends at its limit may have kept a group that lowers the welfare. If its bids miss
+/// its reserves, it must not stay.
+fn drop_groups_below_reserve(
+    problem: &Problem,
+    items: &[huddle_search::Item],
+    stitching: &mut Stitching,
+) {
+    let tender = problem.tender();
+    let groups = tender.reserve_groups();
+    if groups.is_empty() {
+        return;
+    }
+    // An item lies within one group, so its first request node can stand for it.
+    let mut surpluses = vec![Credits::ZERO; tender.request.len()];
+    for item in items {
+        let first = item.requests[0];
+        let holder = stitching.get(first);
+        if let Some(bid) = item.bids.iter().find(|bid| Some(bid.node) == holder) {
+            surpluses[first.index()] = bid.credits;
+        }
+    }
+    let surplus = |request: &RequestId| surpluses[request.index()];
+    for group in groups {
+        if group.iter().map(surplus).sum::<Credits>() < Credits::ZERO {
+            stitching.remove(&group, &tender.request);
+        }
     }
 }

@@ -149,7 +149,8 @@ impl Protocol for Prices {
         let request = &self.items.tender.request;
         let mut quotes = message.iter().map(|Quote { item, entry }| {
             let name = request.name(self.items.members(*item)[0]);
-            let price = credits(self.terms.without_offset(entry.price));
+            let reserve = request.total_reserve(self.items.members(*item).iter().copied());
+            let price = reserve + credits(self.terms.without_offset(entry.price));
             match entry.holder {
                 Some(holder) => format!("{name}: {} {price}", self.names.of(holder)),
                 None => format!("{name}: on offer {price}"),
@@ -246,7 +247,8 @@ impl PricesAgent {
         });
     }
 
-    /// Tells the recording of a change. The request nodes of a `same` group share its price.
+    /// Tells the recording of a change. The request nodes of a `same` group share its price,
+    /// each on top of its own reserve.
     ///
     /// What a price has above the value of its holder comes from an offset, and is no part of the
     /// bid. The price itself is recorded with it, since it tells which of two bids has won.
@@ -256,15 +258,20 @@ impl PricesAgent {
         let members = strategy.items.members(change.item);
         let price = strategy.terms.without_offset(price);
         let value = self.bidder.value(change.item);
+        // A surplus has a millionth more than the bid for each reserve, which is no part of a price.
+        let wanted = &strategy.items.tender.request;
+        let excess = wanted.total_reserve(members.iter().copied()) - wanted.threshold(members);
+        let value = value.map(|value| value - Price::from(excess.micros()));
         let bid = value.map_or(price, |value| value.min(price));
         for (position, &request) in members.iter().enumerate() {
             let share = |sum: Price| (sum + position as Price).div_euclid(members.len() as Price);
+            let reserve = wanted.reserve(request).unwrap_or_default();
             self.version += 1;
             let version = self.version;
             if is_held {
                 effects.note(EventKind::Bid {
                     request,
-                    credits: credits(share(bid)),
+                    credits: reserve + credits(share(bid)),
                     version,
                 });
             } else if change.was_held {
@@ -274,7 +281,7 @@ impl PricesAgent {
             if is_held || holder.is_none() {
                 effects.note(EventKind::Price {
                     request,
-                    price: credits(share(price)),
+                    price: reserve + credits(share(price)),
                     is_held,
                     version: strategy.terms.rank(&change.entry),
                 });

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use huddle_model::{
-    Composition, CompositionCondition, Credits, Enforce, Host, Necessity, RequestId, Tender,
+    Composition, CompositionCondition, Condition, Credits, Enforce, Host, Necessity, RequestId,
+    Tender,
 };
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +32,7 @@ fn limit_per_node(condition: &CompositionCondition) -> Option<u32> {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Candidate {
     pub item: usize,
-    /// In millionths of a credit.
+    /// In millionths of a credit. Like prices, it counts from the reserve, if there is one.
     pub value: i64,
 }
 
@@ -47,23 +48,8 @@ pub struct Items {
 impl Items {
     pub fn new(tender: Arc<Tender>) -> Self {
         let request = &tender.request;
-        // Each request node points to an earlier one of its group, or to itself.
-        let mut parents: Vec<usize> = (0..request.len()).collect();
-        for (_, condition) in tender.composition_conditions() {
-            if condition.composition == Composition::Same {
-                for pair in condition.nodes.windows(2) {
-                    let one = root(&mut parents, pair[0].index());
-                    let other = root(&mut parents, pair[1].index());
-                    parents[one.max(other)] = one.min(other);
-                }
-            }
-        }
-        let mut members = vec![Vec::new(); request.len()];
-        for id in request.requested() {
-            members[root(&mut parents, id.index())].push(id);
-        }
-        members.retain(|members| !members.is_empty());
-
+        let is_same = |composition: &Composition| *composition == Composition::Same;
+        let members = Condition::groups(&tender.conditions, request, is_same);
         let has_demands = request.nodes.iter().any(|node| !node.demand.is_zero());
         Self {
             are_alike: !has_demands && tender.composition_conditions().next().is_none(),
@@ -97,7 +83,7 @@ impl Items {
     pub fn candidates(&self, host: Host) -> Vec<Candidate> {
         let candidate = |item: usize| {
             let members = self.members[item].iter();
-            let bids = members.map(|request| self.tender.base_credits(host, *request).ok());
+            let bids = members.map(|request| self.tender.surplus(host, *request).ok());
             let value = bids.sum::<Option<Credits>>()?.micros();
             Some(Candidate { item, value })
         };
@@ -151,13 +137,4 @@ impl Items {
             units: has_units.then_some(capacity),
         }
     }
-}
-
-/// The first request node of a group. The way there is halved for the next time.
-fn root(parents: &mut [usize], mut node: usize) -> usize {
-    while parents[node] != node {
-        parents[node] = parents[parents[node]];
-        node = parents[node];
-    }
-    node
 }

@@ -1,12 +1,14 @@
 //! The attributes of request nodes: those written on a node, and those that `request.attributes`
 //! samples or lists for all of them.
 //!
-//! Some names have a meaning of their own, wherever the value comes from. `type`, `required` and
-//! `optional` are the keys of the same name, and an attribute that is named like a resource is the
-//! demand for it, unless `demand` gives one.
+//! Some names have a meaning of their own, wherever the value comes from. `type`, `required`,
+//! `optional` and `reserve` are the keys of the same name, and an attribute that is named like a
+//! resource is the demand for it, unless `demand` gives one.
 
 use huddle_problem::model::route::TASK_ATTRIBUTES;
-use huddle_problem::model::{Amount, ContainerBuilder, Necessity, RequestNode, TYPE_ATTRIBUTE};
+use huddle_problem::model::{
+    Amount, ContainerBuilder, Credits, Necessity, RESERVE_ATTRIBUTE, RequestNode, TYPE_ATTRIBUTE,
+};
 use huddle_problem::random::{Purpose, draw};
 
 use super::{MAX_VALUES, NODE, types_for};
@@ -32,6 +34,10 @@ pub fn read_written(at: &Cursor, node: &mut RequestNode) {
         } else if [REQUIRED, OPTIONAL].contains(&name) {
             if let Some(flag) = entry.boolean() {
                 set(&entry, node, name, flag.into());
+            }
+        } else if name == RESERVE_ATTRIBUTE {
+            if let Some(value) = entry.number().and_then(|_| entry.value()) {
+                set(&entry, node, name, value);
             }
         } else if is_declared && name != POSITION {
             // The node's reader has read it.
@@ -67,6 +73,7 @@ pub fn not_for_tasks(key: &str) -> Option<&'static str> {
         REQUIRED | OPTIONAL => {
             Some("a job starts all of its tasks or none; `priority` ranks whole jobs")
         }
+        RESERVE_ATTRIBUTE => Some("jobs have no payments; if it means something else, rename it"),
         "only" => Some("a kind of job selects nodes by their attributes, with `conditions`"),
         "scores" => Some("`credits` says what a job is worth to a node"),
         _ => None,
@@ -154,7 +161,7 @@ fn lay_all(overlays: &Cursor, nodes: &mut [RequestNode], seed: u64) {
 
     for overlay in overlays.each_entry() {
         let name = overlay.key();
-        let takes_values = [TYPE_ATTRIBUTE, REQUIRED, OPTIONAL].contains(&name);
+        let takes_values = [TYPE_ATTRIBUTE, REQUIRED, OPTIONAL, RESERVE_ATTRIBUTE].contains(&name);
         if !takes_values && NODE.form.key(name).is_some() {
             let hint = match name {
                 "demand" => "an attribute that is named like a resource is the demand for it",
@@ -188,6 +195,12 @@ fn set(at: &Cursor, node: &mut RequestNode, name: &str, value: Value) -> Option<
         }
         REQUIRED => set_necessity(at, node, Necessity::Required, &value)?,
         OPTIONAL => set_necessity(at, node, Necessity::Optional, &value)?,
+        RESERVE_ATTRIBUTE if value.number().and_then(Credits::from_f64).is_none() => {
+            let found = resources::described(&value);
+            let limit = Credits::LIMIT;
+            let message = format!("found {found} for `reserve`, expected credits within ±{limit}");
+            return at.fail(message, None);
+        }
         _ => {
             let value = duration::in_seconds(value);
             let mut all = at.resources.unwrap_or_default().iter();

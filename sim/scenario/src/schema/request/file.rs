@@ -13,7 +13,7 @@ use crate::tree::{self, Mark};
 /// The keys under which a list or a mapping must not be left out: it has a meaning there, or is a
 /// mistake that would change the result.
 pub const NESTED: &[&str] = &[
-    "demand", "scores", "only", "latency", "type", "earliest", "latest", "duration",
+    "demand", "scores", "only", "latency", "type", "earliest", "latest", "duration", "reserve",
 ];
 
 /// The key of a request edge that limits the latency of its path.
