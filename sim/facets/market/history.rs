@@ -65,6 +65,11 @@ impl History {
         }
     }
 
+    /// Whether these are the prices of such a strategy, which may open with a subsidy.
+    pub fn has_subsidies(&self) -> bool {
+        self.last_bids.is_some()
+    }
+
     /// The last price at which a node has said that it holds a request node.
     pub fn last_price(&self, node: ContainerId, request: RequestId) -> Option<Credits> {
         self.last_prices.get(&(node, request)).copied()

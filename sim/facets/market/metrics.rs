@@ -27,7 +27,7 @@ const GROUPS: &[Group] = &[
                 "revenue",
                 Credits,
                 Neither,
-                "the sum of all payments",
+                "the sum of all payments; the spending on a purchase is negative",
             )
             .or_none(NO_PAYMENTS),
             metric(

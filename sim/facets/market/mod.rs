@@ -2,15 +2,18 @@
 //!
 //! ```text
 //! events ──▶ history (prices, values) ──▶ prices.csv ──▶ chart, replay, explain
-//!                 │ last prices
-//!                 ▼
-//! outcome ──▶ payments (vcg) ──▶ summary, payments.csv ──▶ screen, chart
+//!                                 │ last prices
+//!                                 ▼
+//! outcome ──▶ holders ──▶ vcg, final prices ──▶ limits ──▶ payments ──▶ payments.csv, screen, chart
 //! ```
 //!
 //! Strategies act on `bidding.bid`, and are refused by `bidding.payment`, so [`huddle_scenario`] reads
 //! both keys.
 
+mod final_prices;
 mod history;
+mod holder;
+mod limits;
 mod metrics;
 mod page;
 mod payments;
@@ -35,6 +38,7 @@ use huddle_screen::table::Rows;
 use serde::{Deserialize, Serialize};
 
 use self::history::History;
+pub use self::limits::Limit;
 use self::payments::Bidders;
 pub use self::payments::{Account, Payments};
 pub use self::table::{PriceRow, PriceTable};
@@ -102,7 +106,7 @@ impl Results for Market {
             summary.warnings.extend(history.warning());
         }
         if payments::apply_to(plan) {
-            let payments = Payments::of(plan, outcome, &mut summary.warnings);
+            let payments = Payments::of(plan, outcome, summary);
             summary.sections.add(&payments);
         }
     }
@@ -137,7 +141,7 @@ impl Presentation for Market {
     fn result_rows(&self, run: &Shown, rows: &mut Rows) {
         if let Some(payments) = run.summary.sections.get::<Payments>() {
             rows.add("payments", screen::accounts(&payments));
-            rows.add("revenue", [screen::revenue(&payments)]);
+            rows.add(payments.name_of_total(), screen::total(&payments));
         }
     }
 

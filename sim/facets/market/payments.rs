@@ -3,21 +3,29 @@
 use std::io;
 use std::path::Path;
 
-use huddle_problem::model::{ContainerId, Credits, Expression, Instance, RequestId};
+use huddle_problem::model::{Credits, Expression, Instance, interruption};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Payment, Plan};
+use huddle_problem::wording::{count, list};
+use huddle_record::Summary;
 use huddle_record::table::Columns;
 use huddle_scenario::reading::Cursor;
 use indexmap::IndexMap;
+use itertools::{Itertools, izip};
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
-use super::vcg;
+use super::holder::{Charge, Holder};
+use super::limits::{self, Limit, Limited};
+use super::{final_prices, vcg};
 
 const FILE_NAME: &str = "payments.csv";
 
 /// Up to so many container nodes, the utility of each is a metric.
 const MAX_UTILITIES: usize = 1_000;
+
+/// A warning names at most this many holders.
+const MAX_NAMED: usize = 10;
 
 /// The container nodes whose utility is a metric. A plan has this section if its scenario says
 /// anything of bids or payments.
@@ -93,25 +101,25 @@ pub struct Account {
     pub payment: f64,
     /// The value less the payment.
     pub utility: f64,
+    /// Whether the payment is only an estimate, since an optimum for VCG was not proven.
+    #[serde(default)]
+    pub estimated: bool,
+    /// Why the payment is not what its rule says, if it is not.
+    #[serde(default)]
+    pub limit: Option<Limit>,
 }
 
-/// What one node holds, and has bid on that.
-pub struct Holder<'a> {
-    pub node: ContainerId,
-    pub requests: &'a [RequestId],
-    pub bid: Credits,
-}
-
-/// What each holder is charged.
-pub struct Charges {
-    pub amounts: Vec<Credits>,
-    /// By how much they may be too low together; `None` if that is not known.
-    pub gap: Option<Credits>,
+impl Account {
+    /// Whether the node has costs, and is paid for them.
+    pub fn is_purchase(&self) -> bool {
+        self.value < 0.0 && self.bid <= 0.0 && self.payment <= 0.0
+    }
 }
 
 impl Payments {
-    /// The payments for an outcome. If there are none, or they are uncertain, a warning says why.
-    pub(super) fn of(plan: &Plan, outcome: &Outcome, warnings: &mut Vec<String>) -> Self {
+    /// The payments for an outcome. If there are none, or they are uncertain or limited, a warning
+    /// in the summary says why.
+    pub(super) fn of(plan: &Plan, outcome: &Outcome, summary: &mut Summary) -> Self {
         let names = Bidders::of(plan).into_iter();
         let mut payments = Self {
             payment_rule: plan.bidding.payment.name().to_owned(),
@@ -123,60 +131,127 @@ impl Payments {
         };
         let request = outcome.request();
         let problem = &request.problem;
-        if !request.is_checked || !request.holdings.violations(problem).is_empty() {
+        let bid = plan.bidding.bid.as_ref();
+        if !request.is_checked || !request.holdings.violations_as_bid(problem, bid).is_empty() {
             return payments;
         }
 
-        let as_bid = problem.as_bid(plan.bidding.bid.as_ref());
-        let mut holders = Vec::new();
-        for (&node, requests) in &request.holdings.by_node {
-            let bid = worth(&as_bid, node, requests);
-            holders.push(Holder {
-                node,
-                requests,
-                bid,
-            });
-        }
-        let exact = |amounts| Charges {
-            amounts,
-            gap: Some(Credits::ZERO),
-        };
+        let as_bid = problem.as_bid(bid);
+        let holders = Holder::all(&as_bid, &request.holdings);
         let charges = match plan.bidding.payment {
-            Payment::None => Ok(exact(vec![Credits::ZERO; holders.len()])),
-            Payment::FirstPrice => Ok(exact(holders.iter().map(|it| it.bid).collect())),
+            Payment::None => {
+                payments.settle(problem, &holders, &Settlement::free(&holders));
+                return payments;
+            }
+            Payment::FirstPrice => Ok(holders.iter().map(|it| Charge::exact(it.bid)).collect()),
             Payment::Vcg => vcg::charges(&as_bid, outcome.stitching(), &holders),
-            Payment::Price => final_prices(outcome, &holders).map(exact),
+            Payment::Price => {
+                final_prices::charges(&as_bid, outcome.sections.get::<History>(), &holders)
+            }
         };
         match charges {
             Ok(charges) => {
-                warnings.extend(vcg::warning(charges.gap));
-                payments.settle(problem, &holders, &charges);
+                payments.settle(
+                    problem,
+                    &holders,
+                    &Settlement::of(&as_bid, &holders, &charges),
+                );
+                summary.warnings.extend(payments.warn_of_estimates());
+                summary.warnings.extend(payments.warn_of_limits());
             }
-            Err(why) => warnings.push(format!("There are no payments: {why}.")),
+            Err(why) => {
+                // A study must not keep a run that lacks its payments only by chance.
+                summary.partial |= interruption::is_requested();
+                summary
+                    .warnings
+                    .push(format!("There are no payments: {why}."));
+            }
         }
         payments
     }
 
-    fn settle(&mut self, problem: &Instance, holders: &[Holder], charges: &Charges) {
-        self.revenue = Some(charges.amounts.iter().copied().sum::<Credits>().to_f64());
-        self.revenue_gap = charges.gap.map(Credits::to_f64);
+    fn settle(&mut self, problem: &Instance, holders: &[Holder], settlement: &Settlement) {
+        self.revenue = Some(total(&settlement.payments).to_f64());
+        self.revenue_gap = settlement.gap.map(Credits::to_f64);
         for utility in self.utility.values_mut() {
             *utility = Some(0.0);
         }
-        for (holder, &payment) in holders.iter().zip(&charges.amounts) {
-            let value = worth(problem, holder.node, holder.requests);
+        for (holder, limited, estimated) in
+            izip!(holders, &settlement.payments, &settlement.estimated)
+        {
+            let value = holder.value(problem);
             let account = Account {
                 node: problem.container.name(holder.node).to_owned(),
                 value: value.to_f64(),
                 bid: holder.bid.to_f64(),
-                payment: payment.to_f64(),
-                utility: (value - payment).to_f64(),
+                payment: limited.payment.to_f64(),
+                utility: (value - limited.payment).to_f64(),
+                estimated: *estimated,
+                limit: limited.limit,
             };
             if let Some(utility) = self.utility.get_mut(&account.node) {
                 *utility = Some(account.utility);
             }
             self.payments.push(account);
         }
+    }
+
+    /// Whether the revenue is only an estimate.
+    pub fn is_estimated(&self) -> bool {
+        self.revenue.is_some() && self.revenue_gap != Some(0.0)
+    }
+
+    /// Whether holders are paid more than they pay.
+    pub fn is_spending(&self) -> bool {
+        self.revenue.is_some_and(|revenue| revenue < 0.0)
+    }
+
+    /// What people call the sum of all payments.
+    pub fn name_of_total(&self) -> &'static str {
+        if self.is_spending() {
+            "spending"
+        } else {
+            "revenue"
+        }
+    }
+
+    /// Says which payments are estimates, and how far they may be off.
+    fn warn_of_estimates(&self) -> Option<String> {
+        let estimated = self.payments.iter().filter(|it| it.estimated).collect_vec();
+        if estimated.is_empty() {
+            return None;
+        }
+        let how_far = match self.revenue_gap {
+            None => "they may be off by any amount".to_owned(),
+            Some(0.0) => "their sum is exact".to_owned(),
+            Some(gap) if self.is_spending() => {
+                format!("the spending may be up to {gap} credits too high")
+            }
+            Some(gap) => format!("together, they may be up to {gap} credits too low"),
+        };
+        let names = names(&estimated);
+        Some(format!(
+            "Not all optima behind the payments were proven, so there are only estimates for \
+             {names}: {how_far}."
+        ))
+    }
+
+    /// For each kind of limit, names the holders whose payments it has changed.
+    fn warn_of_limits(&self) -> Vec<String> {
+        let limited = self.payments.iter().filter_map(|it| Some((it.limit?, it)));
+        let by_limit = limited.into_group_map().into_iter();
+        let warning = |(limit, accounts): (Limit, Vec<&Account>)| {
+            format!(
+                "The payment is limited {} for {}, since {}. So lying may pay.",
+                limit.words(),
+                names(&accounts),
+                limit.cause()
+            )
+        };
+        by_limit
+            .sorted_by_key(|(limit, _)| *limit)
+            .map(warning)
+            .collect()
     }
 
     /// Writes `payments.csv`, if there are payments.
@@ -190,29 +265,69 @@ impl Payments {
         columns.number("bid", |account| account.bid);
         columns.number("payment", |account| account.payment);
         columns.number("utility", |account| account.utility);
+        columns.boolean("estimated", |account| account.estimated);
+        columns.text("limit", |account| account.limit.map_or("", Limit::name));
         columns.csv(folder.join(FILE_NAME))?.write(&self.payments)
     }
 }
 
-/// What these request nodes are worth to a node; with routes, in this order.
-fn worth(problem: &Instance, node: ContainerId, requests: &[RequestId]) -> Credits {
-    if problem.routes.is_some() {
-        let route = problem.schedule(node, requests);
-        return route.map_or(Credits::ZERO, |route| route.worth());
-    }
-    let credits = requests.iter().map(|it| problem.base_credits(node, *it));
-    credits.flatten().sum()
+/// What the holders pay in the end, in their order.
+struct Settlement {
+    payments: Vec<Limited>,
+    /// Whether each payment is only an estimate.
+    estimated: Vec<bool>,
+    /// By how much they may be too low together; `None` if that is not known.
+    gap: Option<Credits>,
 }
 
-fn final_prices(outcome: &Outcome, holders: &[Holder]) -> Result<Vec<Credits>, &'static str> {
-    let history = outcome.sections.get::<History>();
-    let of_holder = |holder: &Holder| {
-        let prices = holder
-            .requests
-            .iter()
-            .map(|it| history?.last_price(holder.node, *it));
-        prices.sum::<Option<Credits>>()
-    };
-    let amounts: Option<Vec<Credits>> = holders.iter().map(of_holder).collect();
-    amounts.ok_or("a node holds a request node for which it has recorded no price")
+impl Settlement {
+    /// Without a rule, no money changes hands, whatever the bids and the reserves are.
+    fn free(holders: &[Holder]) -> Self {
+        let nothing = Limited {
+            payment: Credits::ZERO,
+            limit: None,
+        };
+        Self {
+            payments: vec![nothing; holders.len()],
+            estimated: vec![false; holders.len()],
+            gap: Some(Credits::ZERO),
+        }
+    }
+
+    /// A payment is exact if it stays the same when all charges are as high as they can be.
+    fn of(as_bid: &Instance, holders: &[Holder], charges: &[Charge]) -> Self {
+        let raise = |(holder, charge): (&Holder, &Charge)| Charge {
+            amount: charge.at_most.unwrap_or(holder.bid),
+            ..*charge
+        };
+        let raised = holders.iter().zip(charges).map(raise).collect_vec();
+        let payments = limits::apply(as_bid, holders, charges);
+        let highest = limits::apply(as_bid, holders, &raised);
+
+        let mut estimated = Vec::with_capacity(holders.len());
+        for (charge, found, highest) in izip!(charges, &payments, &highest) {
+            estimated.push(charge.at_most.is_none() || found.payment != highest.payment);
+        }
+        let is_bounded = charges.iter().all(|charge| charge.at_most.is_some());
+        Self {
+            gap: is_bounded.then(|| total(&highest) - total(&payments)),
+            payments,
+            estimated,
+        }
+    }
+}
+
+fn total(payments: &[Limited]) -> Credits {
+    payments.iter().map(|limited| limited.payment).sum()
+}
+
+/// The holders of some accounts, in words; `payments.csv` has all of a long list.
+fn names(accounts: &[&Account]) -> String {
+    let named = accounts.iter().take(MAX_NAMED);
+    let mut names = named.map(|account| account.node.clone()).collect_vec();
+    if accounts.len() > MAX_NAMED {
+        let more = count((accounts.len() - MAX_NAMED) as u64);
+        names.push(format!("{more} more in `{FILE_NAME}`"));
+    }
+    list(&names)
 }

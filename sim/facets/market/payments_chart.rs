@@ -1,8 +1,11 @@
-//! The `payments` chart: three bars for each holder.
+//! The `payments` chart: three bars for each holder. A purchase is drawn with costs and spending as
+//! positive amounts.
 
+use huddle_problem::wording::list;
 use huddle_record::Recording;
 use itertools::Itertools;
 
+use super::screen::about;
 use super::{Account, Payments};
 use crate::axis::Axis;
 use crate::geometry::Area;
@@ -16,30 +19,53 @@ use crate::wording::{count, counted, credits};
 /// The most holders that get a row.
 const MAX_ROWS: usize = 40;
 
-/// One of the bars of a holder.
-struct Bar {
-    meaning: &'static str,
-    color: Color,
-    amount: fn(&Account) -> f64,
+const VALUE: Color = style::SKY;
+const BID: Color = style::BLUE;
+const PAYMENT: Color = style::VERMILLION;
+const ESTIMATE: Color = style::rgb(0xf2c19b);
+
+/// How the chart reads for one direction of the money.
+struct Side {
+    /// The factor from an amount to the length of its bar.
+    sign: f64,
+    total: &'static str,
+    value: &'static str,
+    payment: &'static str,
+    reading: &'static str,
 }
 
-const BARS: [Bar; 3] = [
-    Bar {
-        meaning: "true value",
-        color: style::SKY,
-        amount: |account| account.value,
-    },
-    Bar {
-        meaning: "bid",
-        color: style::BLUE,
-        amount: |account| account.bid,
-    },
-    Bar {
-        meaning: "payment",
-        color: style::VERMILLION,
-        amount: |account| account.payment,
-    },
-];
+const SALE: Side = Side {
+    sign: 1.0,
+    total: "Revenue",
+    value: "value",
+    payment: "payment",
+    reading: "The sums over what each node holds. Its utility is its true value less its payment.",
+};
+
+const PURCHASE: Side = Side {
+    sign: -1.0,
+    total: "Spending",
+    value: "cost",
+    payment: "is paid",
+    reading: "The sums over what each node holds. Its utility is what it is paid less its true cost.",
+};
+
+impl Side {
+    /// An amount as it is shown. The sum turns −0 into 0.
+    fn shown(&self, amount: f64) -> f64 {
+        self.sign * amount + 0.0
+    }
+
+    /// The length and the colour of each bar of a holder, from the top.
+    fn bars(&self, account: &Account) -> [(f64, Color); 3] {
+        let of_payment = if account.estimated { ESTIMATE } else { PAYMENT };
+        [
+            (self.shown(account.value), VALUE),
+            (self.shown(account.bid), BID),
+            (self.shown(account.payment), of_payment),
+        ]
+    }
+}
 
 /// The chart; `None` if nobody holds anything, or there are no payments.
 pub fn compose(recording: &Recording) -> Option<Scene> {
@@ -50,19 +76,25 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     if rows.is_empty() {
         return None;
     }
+    let value: f64 = all.iter().map(|account| account.value).sum();
+    let side = if value < 0.0 && payments.revenue? <= 0.0 {
+        PURCHASE
+    } else {
+        SALE
+    };
     let title = format!(
-        "Revenue under {}: {}, for a value of {}",
+        "{} under {}: {}{}, for a {} of {}",
+        side.total,
         payments.payment_rule,
-        credits(payments.revenue?),
-        credits(all.iter().map(|account| account.value).sum())
+        about(payments.is_estimated()),
+        credits(side.shown(payments.revenue?)),
+        side.value,
+        credits(side.shown(value))
     );
-    let reading =
-        "The sums over what each node holds. Its utility is its true value less its payment.";
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
+    let mut scene = heading::begin_run(summary, style::WIDTH, &title, side.reading);
 
-    let amounts = rows
-        .iter()
-        .flat_map(|account| BARS.map(|bar| (bar.amount)(account)));
+    let bars = rows.iter().flat_map(|account| side.bars(account));
+    let amounts = bars.map(|(amount, _)| amount);
     let axis = Axis::rounded(amounts.chain([0.0]), 8).titled("credits");
     // The first node is at the top.
     let names = rows.iter().rev().map(|account| account.node.clone());
@@ -73,27 +105,39 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     scene.height = plot.draw_axis_below(&mut scene);
     for (position, account) in rows.iter().rev().enumerate() {
         let mut top = plot.y(position as f64) - 1.5 * height;
-        for bar in &BARS {
-            let amount = (bar.amount)(account);
+        for (amount, color) in side.bars(account) {
             let left = plot.x(amount.min(0.0));
             // An amount of 0 is still a mark.
             let right = plot.x(amount.max(0.0)).max(left + 1.0);
-            scene.fill(Area::new(left, top, right, top + height - 1.0), bar.color);
+            scene.fill(Area::new(left, top, right, top + height - 1.0), color);
             top += height;
         }
     }
 
     let above = scene.row(4.0);
     let mut legend = Legend::below(&mut scene, above);
-    for bar in &BARS {
-        legend.add_color(bar.meaning, bar.color);
+    legend.add_color(&format!("true {}", side.value), VALUE);
+    legend.add_color("bid", BID);
+    if !rows.iter().all(|account| account.estimated) {
+        legend.add_color(side.payment, PAYMENT);
     }
-    let note = (all.len() > MAX_ROWS).then(|| {
-        format!(
-            "{} of {} are drawn.",
-            count(MAX_ROWS),
-            counted(all.len(), "holder")
-        )
-    });
-    Some(heading::end(scene, note))
+    if rows.iter().any(|account| account.estimated) {
+        legend.add_color(&format!("{}, estimated", side.payment), ESTIMATE);
+    }
+    Some(heading::end(scene, note(all)))
+}
+
+/// Says which payments are limited, and whether holders are left out.
+fn note(accounts: &[Account]) -> Option<String> {
+    let mut sentences = Vec::new();
+    let drawn = accounts.iter().take(MAX_ROWS);
+    let limited = drawn.filter_map(|it| Some((it.limit?.words(), it.node.clone())));
+    for (words, nodes) in limited.into_group_map().into_iter().sorted() {
+        sentences.push(format!("Limited {words}: {}.", list(&nodes)));
+    }
+    if accounts.len() > MAX_ROWS {
+        let holders = counted(accounts.len(), "holder");
+        sentences.push(format!("{} of {holders} are drawn.", count(MAX_ROWS)));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }

@@ -3,7 +3,7 @@
 
 use huddle_facets::{Facets, milliseconds};
 use huddle_problem::faults::{Step, partitions};
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{ContainerId, interruption};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::run::Run;
@@ -48,9 +48,12 @@ pub fn summarise_by(
         seed,
         ..planned(plan, run, outcome.ended_at)
     };
-    for facet in Facets::used_by(plan) {
-        facet.summarise(plan, outcome, &mut summary);
-    }
+    // A facet may search for long, as for the payments of VCG.
+    interruption::with_flag(Some(judge.cancel_flag()), || {
+        for facet in Facets::used_by(plan) {
+            facet.summarise(plan, outcome, &mut summary);
+        }
+    });
     let warnings = summary.warnings.iter().unique();
     summary.warnings = warnings.map(|it| without_folders(it, plan)).collect();
     summary.expectations = judge.judge(plan, outcome, &summary);

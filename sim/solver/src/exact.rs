@@ -63,6 +63,34 @@ pub fn any_optimum(instance: &Instance, limits: Limits) -> Solved {
     solve_components(instance, limits, false)
 }
 
+/// The values of the optima of a pure assignment.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Assignments {
+    /// With all container nodes.
+    pub with_all: Objective,
+    /// Without each of those that were asked about, in their order.
+    pub without: Vec<Objective>,
+}
+
+/// For a pure assignment, the value of the optimum without each of these container nodes in turn.
+/// That takes little longer than one optimum.
+///
+/// `None` for any other problem, for a container with several components, or at a limit.
+pub fn assignments_without(
+    instance: &Instance,
+    absent: &[ContainerId],
+    limits: Limits,
+) -> Option<Assignments> {
+    let [nodes] = instance.container.components() else {
+        return None;
+    };
+    let meter = Meter::new(limits);
+    if instance.routes.is_some() || !pay(&meter, set_up_work(instance)) {
+        return None;
+    }
+    Assignment::of(instance, nodes)?.optima_without(instance, absent, &meter)
+}
+
 /// Whether the limits allow even the set-up of a search.
 pub fn can_begin(instance: &Instance, limits: &Limits) -> bool {
     Meter::new(limits.clone()).can_afford(set_up_work(instance))

@@ -76,18 +76,67 @@ function addPriceCharts() {
   }
 }
 
+/**
+ * The sums over what one node holds. Runs of older releases lack the last two.
+ *
+ * @typedef {object} Account
+ * @property {string} node
+ * @property {number} value
+ * @property {number} bid
+ * @property {number} payment
+ * @property {number} utility
+ * @property {boolean} [estimated]
+ * @property {string | null} [limit]
+ */
+
+/** @type {Account[]} */
+const ACCOUNTS = SUMMARY.payments ?? [];
+
+/**
+ * The limits of payments, in words that follow "limited". A warning says why they apply.
+ *
+ * @type {Record<string, string>}
+ */
+const LIMITS = {
+  pivotal: "to the bid",
+  not_optimal: "to the bid",
+  price_above_bid: "to the bid",
+  reserve: "to the reserve",
+  group_reserve: "by the reserves of the group",
+};
+
+/**
+ * An amount, marked if it is only an estimate.
+ *
+ * @param {number} amount
+ * @param {boolean} [isEstimated]
+ */
+function amountText(amount, isEstimated) {
+  // The sum turns -0 into 0.
+  return (isEstimated ? "about " : "") + formatAmount(amount + 0);
+}
+
 function addPayments() {
-  /** @type {Record<string, any>[]} */
-  const accounts = SUMMARY.payments ?? [];
-  const amounts = ["value", "bid", "payment", "utility"];
-  const rows = accounts.map((account) => [
-    account.node,
-    ...amounts.map((key) => formatAmount(account[key])),
-  ]);
-  const headings = ["node", ...amounts.map((key) => `#${key}`)];
-  if (rows.length > 0) {
-    byId("tables")?.append(...resultTable("Payments", headings, rows));
+  if (ACCOUNTS.length === 0) {
+    return;
   }
+  // As in the chart, a purchase has its costs and its spending as positive amounts.
+  const value = ACCOUNTS.reduce((sum, account) => sum + account.value, 0);
+  const isPurchase = value < 0 && SUMMARY.revenue <= 0;
+  const sign = isPurchase ? -1 : 1;
+  const headings = isPurchase
+    ? ["node", "#cost", "#bid", "#is paid", "#utility"]
+    : ["node", "#value", "#bid", "#payment", "#utility"];
+  const rows = ACCOUNTS.map(({ node, limit, estimated, ...account }) => [
+    limit ? `${node} (limited ${LIMITS[limit]})` : node,
+    amountText(sign * account.value),
+    amountText(sign * account.bid),
+    amountText(sign * account.payment, estimated),
+    amountText(account.utility, estimated),
+  ]);
+  const total = amountText(sign * SUMMARY.revenue, SUMMARY.revenue_gap !== 0);
+  const title = `Payments: ${isPurchase ? "spending" : "revenue"} of ${total}`;
+  byId("tables")?.append(...resultTable(title, headings, rows));
 }
 
 /**
@@ -108,9 +157,10 @@ function inspectPrice(time) {
   return [element("h3", "Its price"), element("p", text)];
 }
 
-// The table of payments has the utilities, of which there may be hundreds.
+// The table of payments has the revenue, and the utilities, of which there may be hundreds.
 for (const metric of RUN.metrics) {
-  if (metric.key.startsWith("utility.")) {
+  const isRevenue = metric.key === "revenue" && ACCOUNTS.length > 0;
+  if (isRevenue || metric.key.startsWith("utility.")) {
     metric.is_in_table = true;
   }
 }

@@ -79,6 +79,11 @@ impl Judge {
         Self { cancelled, ..self }
     }
 
+    /// The flag that stops its searches.
+    pub(crate) fn cancel_flag(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.cancelled)
+    }
+
     /// Whether some verdicts for this plan may lack the optimum only because its search was
     /// cancelled.
     pub fn is_cut_short(&self, plan: &Plan) -> bool {

@@ -9,6 +9,8 @@
 //! The final prices describe all optima: each request node is on a host where its profit is
 //! highest, and each host with a price is full. Ties are broken among these.
 
+mod absence;
+
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -81,9 +83,10 @@ impl<'a> Assignment<'a> {
 
         let bids_on = |request: RequestId| {
             let credits = instance.base_credits_for(request);
+            let threshold = instance.request.threshold(&[request]);
             let hosts = nodes.iter().enumerate();
             hosts
-                .filter_map(|(host, node)| Some((host, credits(*node).ok()?)))
+                .filter_map(|(host, node)| Some((host, credits(*node).ok()? - threshold)))
                 .collect_vec()
         };
         let bids = instance.request.ids().map(bids_on).collect_vec();
@@ -144,8 +147,13 @@ impl<'a> Assignment<'a> {
                 self.lower(request, &ties, meter);
             }
         }
+        (self.stitching(), status)
+    }
+
+    /// Where the request nodes are now.
+    fn stitching(&self) -> Stitching {
         let holder = |taken: &Option<Offer>| self.nodes.get(taken.as_ref()?.host).copied();
-        (self.taken.iter().map(holder).collect_vec().into(), status)
+        self.taken.iter().map(holder).collect_vec().into()
     }
 
     /// What a request node is left with after paying the price of an offer.

@@ -1,0 +1,216 @@
+//! Keeps payments where both sides would accept them: no holder pays more than it bid, and no
+//! owner gets less than its reserve.
+//!
+//! Both limits are on a holder's *gain*, which is its bid less its payment. A gain is at least 0. It
+//! is paid out of what bids have above the reserves: first out of the request nodes that stand
+//! alone, and then out of the groups in which the holder has a part. If the holders of a group ask
+//! for more than it has, all their gains from it shrink by one factor.
+
+use huddle_problem::model::{Credits, Instance};
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
+
+use super::holder::{Charge, Holder};
+
+/// Why a payment is not what its rule says. A node may then gain by lying.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Limit {
+    /// The holder pays its bid. VCG asks more, since fewer request nodes would be stitched without
+    /// it.
+    Pivotal,
+    /// The holder pays its bid. VCG asks more, since the outcome is not the best for the bids.
+    NotOptimal,
+    /// The holder pays its bid, which is less than its prices.
+    PriceAboveBid,
+    /// The holder pays its reserves, which are more than the rule asks.
+    Reserve,
+    /// The gain of the holder has shrunk, so that a group meets the sum of its reserves.
+    GroupReserve,
+}
+
+impl Limit {
+    /// Its name in `summary.json` and `payments.csv`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Pivotal => "pivotal",
+            Self::NotOptimal => "not_optimal",
+            Self::PriceAboveBid => "price_above_bid",
+            Self::Reserve => "reserve",
+            Self::GroupReserve => "group_reserve",
+        }
+    }
+
+    /// In words that follow "limited".
+    pub fn words(self) -> &'static str {
+        match self {
+            Self::Pivotal | Self::NotOptimal | Self::PriceAboveBid => "to the bid",
+            Self::Reserve => "to the reserve",
+            Self::GroupReserve => "by the reserves of the group",
+        }
+    }
+
+    /// Why it applies, in words that follow "since".
+    pub fn cause(self) -> &'static str {
+        match self {
+            Self::Pivotal => {
+                "fewer request nodes would be stitched without the holder, which a `reserve` on \
+                 each prevents"
+            }
+            Self::NotOptimal => "the outcome is not the best for the bids",
+            Self::PriceAboveBid => "the price was higher",
+            Self::Reserve => "the rule asked for less",
+            Self::GroupReserve => "the payments together would have missed their sum",
+        }
+    }
+}
+
+/// A payment within the limits.
+#[derive(Clone, Copy)]
+pub struct Limited {
+    pub payment: Credits,
+    /// `None` if it is the amount that was charged.
+    pub limit: Option<Limit>,
+}
+
+/// The payments of holders that are charged this much. The credits of the problem are the bids.
+pub fn apply(as_bid: &Instance, holders: &[Holder], charges: &[Charge]) -> Vec<Limited> {
+    let mut payments = Vec::with_capacity(holders.len());
+    for (holder, charge) in holders.iter().zip(charges) {
+        payments.push(Limited {
+            payment: charge.amount.min(holder.bid),
+            limit: (charge.amount > holder.bid).then_some(charge.excess),
+        });
+    }
+
+    let mut groups = Groups::new(as_bid, holders);
+    for (position, (holder, limited)) in holders.iter().zip(&mut payments).enumerate() {
+        let Some(least) = groups.least_payment(as_bid, holder) else {
+            continue;
+        };
+        if limited.payment < least && !groups.claim(position, holder, least - limited.payment) {
+            *limited = Limited {
+                payment: least,
+                limit: Some(Limit::Reserve),
+            };
+        }
+    }
+    for group in &groups.all {
+        group.shrink_claims(&mut payments);
+    }
+    payments
+}
+
+/// The groups of several request nodes that are judged by the sum of their reserves.
+struct Groups {
+    all: Vec<Group>,
+    /// By request node, the position of its group.
+    of_request: Vec<Option<usize>>,
+}
+
+#[derive(Default)]
+struct Group {
+    /// What its bids have above its reserves.
+    surplus: Credits,
+    /// The positions of the holders that gain from it.
+    holders: Vec<usize>,
+    /// How much each of them would gain.
+    claims: Vec<Credits>,
+}
+
+impl Groups {
+    fn new(as_bid: &Instance, holders: &[Holder]) -> Self {
+        let mut all = Vec::new();
+        let mut of_request = vec![None; as_bid.request.len()];
+        for members in as_bid.reserve_groups().iter().filter(|it| it.len() > 1) {
+            for request in members {
+                of_request[request.index()] = Some(all.len());
+            }
+            all.push(Group::default());
+        }
+        for holder in holders {
+            for &request in holder.requests {
+                if let Some(position) = of_request[request.index()] {
+                    let surplus = holder.bid_on(request) - as_bid.request.total_reserve([request]);
+                    all[position].surplus = all[position].surplus + surplus;
+                }
+            }
+        }
+        for group in &mut all {
+            // Rounded bids may miss the sum by some millionths.
+            group.surplus = group.surplus.max(Credits::ZERO);
+        }
+        Self { all, of_request }
+    }
+
+    /// The least that a holder can pay without a gain from any group; `None` if there is no limit.
+    ///
+    /// A payment is one amount for all that a node holds. Beside request nodes with reserves, one
+    /// without counts as given away at worst, or else as bought at any price.
+    fn least_payment(&self, as_bid: &Instance, holder: &Holder) -> Option<Credits> {
+        let mut least = Credits::ZERO;
+        let mut has_reserves = false;
+        for &request in holder.requests {
+            let bid = holder.bid_on(request);
+            match as_bid.request.reserve(request) {
+                None if bid < Credits::ZERO => return None,
+                None => continue,
+                Some(_) if self.of_request[request.index()].is_some() => least = least + bid,
+                Some(reserve) => least = least + reserve,
+            }
+            has_reserves = true;
+        }
+        has_reserves.then_some(least.min(holder.bid))
+    }
+
+    /// Divides a gain among the groups of a holder, in proportion to their surpluses. Returns
+    /// whether it is in any group.
+    fn claim(&mut self, position: usize, holder: &Holder, gain: Credits) -> bool {
+        let own = holder
+            .requests
+            .iter()
+            .filter_map(|it| self.of_request[it.index()]);
+        let own = own.unique().collect_vec();
+        let surpluses = own.iter().map(|it| self.all[*it].surplus).collect_vec();
+        for (group, claim) in own.iter().zip(apportion(gain, &surpluses)) {
+            if claim > Credits::ZERO {
+                self.all[*group].holders.push(position);
+                self.all[*group].claims.push(claim);
+            }
+        }
+        !own.is_empty()
+    }
+}
+
+impl Group {
+    /// Raises the payments of its holders, if they claim more than its surplus.
+    fn shrink_claims(&self, payments: &mut [Limited]) {
+        if self.claims.iter().copied().sum::<Credits>() <= self.surplus {
+            return;
+        }
+        let granted = apportion(self.surplus, &self.claims);
+        for ((holder, claim), granted) in self.holders.iter().zip(&self.claims).zip(granted) {
+            payments[*holder] = Limited {
+                payment: payments[*holder].payment + (*claim - granted),
+                limit: Some(Limit::GroupReserve),
+            };
+        }
+    }
+}
+
+/// Divides an amount in proportion to weights of at least 0, so that no millionth is lost. If all
+/// weights are 0, the first part is the whole amount.
+fn apportion(amount: Credits, weights: &[Credits]) -> Vec<Credits> {
+    let total: i128 = weights.iter().map(|it| i128::from(it.micros())).sum();
+    let mut parts = Vec::with_capacity(weights.len());
+    let mut weight_so_far = 0;
+    let mut given = Credits::ZERO;
+    for weight in weights {
+        weight_so_far += i128::from(weight.micros());
+        let micros = (i128::from(amount.micros()) * weight_so_far).checked_div(total);
+        let due = micros.map_or(amount, |micros| Credits::from_micros(micros as i64));
+        parts.push(due - given);
+        given = due;
+    }
+    parts
+}
