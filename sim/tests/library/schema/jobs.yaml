@@ -15,6 +15,7 @@ workload:
   lifetime: {uniform: [1s, 2s]}
   arrivals: {interval: 10ms}
   until: {requested: {cpu: 200%}, jobs: 50, time: 10s}
+  warm_up: 10ms
   when_full: refuse
   seed: 3
 bidding: {strategy: {contract_net: {reach: 2, attempts: 3}}}
