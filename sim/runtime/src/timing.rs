@@ -49,9 +49,6 @@ const MAX_RETRANSMIT_TIMEOUT: Nanos = 24 * 3_600 * SECOND;
 /// A queue is long with so many messages for a link, or from each neighbour of a node.
 const LONG_QUEUE: u64 = 32;
 
-/// The most that `network.loss` can be. Fading can lose more.
-const MAX_LOSS: f64 = 0.99;
-
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
 
@@ -165,13 +162,12 @@ pub fn has_queues(plan: &Plan) -> bool {
     slow_hop(plan) - travel_time > travel_time / 10
 }
 
-/// Whether some messages may never get through: a link loses nearly all, or heartbeats take all the
-/// time of a node or a link.
-pub fn can_be_starved(plan: &Plan) -> bool {
+/// Whether heartbeats or retransmissions can take all the time of a node or a link. The default
+/// time-outs never let them.
+pub fn is_overloaded(plan: &Plan) -> bool {
+    let timing = timing(plan);
     let busy = processing(plan).max(sending(plan, HEADER_BYTES.into()));
-    let is_overloaded =
-        plan.transport() == Transport::Reliable && busy >= timing(plan).probe_interval;
-    is_overloaded || plan.network.impairment.worst_loss() > MAX_LOSS
+    plan.transport() == Transport::Reliable && busy > timing.probe_interval.min(timing.max_timeout)
 }
 
 /// For how long a node may be silent in a run of jobs under the reliable transport.

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use huddle_agent::strategy::Prices;
 use huddle_agent::strategy::prices::is_local;
 use huddle_problem::model::{Condition, Instance};
-use huddle_problem::plan::{Bidding, Plan};
+use huddle_problem::plan::{Bidding, MILLISECOND, Nanos, Plan, Transport};
 use huddle_problem::run::{Characteristics, Run};
 use huddle_runtime::Unsupported;
+use huddle_runtime::timing::{long_round_trip, slow_hop};
 
-use crate::time_limit::hop_time;
 use crate::{Describe, size, unused};
 
 /// The strategy `prices` for a problem.
@@ -62,4 +62,16 @@ impl Describe for Market {
             ..Characteristics::default()
         }
     }
+}
+
+/// A long time from a node's hearing of a price to its neighbour's.
+fn hop_time(plan: &Plan) -> Nanos {
+    let mut time = slow_hop(plan).saturating_add(plan.bidding.gossip_interval);
+    if plan.transport() == Transport::Reliable {
+        // Several times the mean number of retransmissions, whose pauses grow.
+        let loss = plan.network.impairment.worst_loss().min(0.9);
+        let retransmissions = 4.0 * loss / ((1.0 - loss) * (1.0 - loss));
+        time = time.saturating_add((retransmissions * long_round_trip(plan) as f64) as Nanos);
+    }
+    time.max(MILLISECOND)
 }
