@@ -263,8 +263,10 @@ impl CbbaAgent {
         self.bundle.truncate(kept);
         self.bidder.extend(&mut self.bundle, &self.heard);
         if let Some(clock) = strategy.clock {
-            // Bids fall along the bundle, so the clock reaches each before all that follow.
-            let reached = |pick: &Pick| clock.reaches(pick.bid.credits);
+            // Bids fall along the bundle, so the clock reaches each before all that follow. Only
+            // reserves can change that order; a pick then waits for those before it.
+            let threshold = |pick: &Pick| strategy.tender.request.threshold(&[pick.request]);
+            let reached = |pick: &Pick| clock.reaches(pick.bid.credits + threshold(pick));
             let is_early = |pick: &Pick| reached(pick) > self.clock.time(now);
             if let Some(first) = self.bundle.iter().skip(kept).position(is_early) {
                 self.clock
