@@ -9,12 +9,12 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use huddle_agent::strategy::Coalition;
+use huddle_agent::strategy::coalition::Problem;
 use huddle_problem::model::{
     ContainerId, Credits, Instance, Objective, Stitching, TYPE_ATTRIBUTE, interruption,
 };
 use huddle_solver::{Budget, Limits, exact};
-use huddle_strategies::requests::coalition;
+use huddle_strategies::requests::numbered_bids;
 use itertools::Itertools;
 
 use super::holder::{Charge, Holder};
@@ -176,7 +176,7 @@ fn rest_of_outcome(problem: &Instance, stitching: &Stitching, holder: &Holder) -
 struct Searches {
     problem: Arc<Instance>,
     /// The table of all bids, from which the strategies' search chooses.
-    bids: OnceCell<Coalition>,
+    bids: OnceCell<Problem>,
     /// For one optimum.
     work: u64,
 }
@@ -208,10 +208,7 @@ impl Searches {
 
     fn search(&self, absent: Option<ContainerId>, work: u64) -> Optimum {
         let problem = &self.problem;
-        let bids = self
-            .bids
-            .get_or_init(|| coalition(problem, &Default::default()))
-            .problem();
+        let bids = self.bids.get_or_init(|| numbered_bids(problem));
         let is_live = |node| problem.container.component_of(node).is_some();
         let decision = bids.decide_centrally(|node| Some(node) != absent && is_live(node), work);
         let found = problem.objective(&decision.stitching);

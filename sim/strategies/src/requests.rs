@@ -57,7 +57,7 @@ pub fn ask_all(instance: &Arc<Instance>, bidding: &Bidding) -> AskAll {
 }
 
 /// The table of all bids, by whose numbers messages are compressed.
-fn numbered_bids(instance: &Arc<Instance>) -> Problem {
+pub fn numbered_bids(instance: &Arc<Instance>) -> Problem {
     let container = &instance.container;
     Problem::new(
         Arc::new(instance.tender.clone()),
