@@ -40,6 +40,9 @@ class Node:
     def optional(self) -> tuple[str, ...]:
         """The names of the request nodes that should be stitched only if that raises the welfare."""
     @property
+    def reserves(self) -> dict[str, float]:
+        """The lowest bid that the owner accepts, for each request node that has a reserve."""
+    @property
     def capacity(self) -> int | None:
         """The most request nodes that this container node can take at once; `None` without a limit."""
     @property

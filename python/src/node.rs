@@ -261,6 +261,19 @@ impl Node {
         self.site()?.with_necessity(py, Necessity::Optional)
     }
 
+    /// The lowest bid that the owner accepts, for each request node that has a reserve.
+    #[getter]
+    fn reserves<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
+        let request = &self.site()?.tender.request;
+        let reserves = PyDict::new(py);
+        for id in request.requested() {
+            if let Some(reserve) = request.reserve(id) {
+                reserves.set_item(request.name(id), reserve.to_f64())?;
+            }
+        }
+        Ok(reserves)
+    }
+
     /// The most request nodes that this container node can take at once; `None` without a limit.
     #[getter]
     fn capacity(&self) -> PyResult<Option<u32>> {

@@ -41,6 +41,32 @@ def test_the_example_takes_costs_and_records_its_values():
     assert "prices" in run.charts
 
 
+LOTS = {"sold": {"type": "host", "reserve": 6}, "kept": {"type": "host", "reserve": 10}}
+
+
+def test_a_reserve_is_the_least_that_a_holder_pays():
+    run = huddle.Scenario(PAIR, LOTS, scores=[[9, 9], [4, 4]], bidding={"payment": "vcg"}).run()
+    assert run.stitching == {"sold": "A"}
+    assert (run.metrics["welfare"], run.metrics["revenue"]) == (3, 6)
+
+
+def test_a_class_sees_the_reserves_and_pays_them_even_if_its_prices_are_lower():
+    class Thrifty(huddle.Node):
+        def start(self):
+            assert self.reserves == {"sold": 6, "kept": 10}
+            for request in self.bids:
+                self.record(request, price=1)
+
+        def receive(self, sender, message):
+            pass
+
+        def holders(self):
+            return {"sold": "A"}
+
+    scenario = huddle.Scenario(PAIR, LOTS, scores=[[9, 9], [4, 4]], bidding={"payment": "price"})
+    assert scenario.run(strategy=Thrifty()).metrics["revenue"] == 6
+
+
 @pytest.mark.parametrize("values", [{"holder": 1}, {"price": float("nan")}, {"rank": float("inf")}])
 def test_a_value_that_the_table_cannot_hold_is_refused(values):
     class Careless(PriceAuction):
