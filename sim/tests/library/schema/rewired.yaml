@@ -4,6 +4,6 @@ name: rewired
 container:
   generate: {topology: watts_strogatz, nodes: 12, k: 4, rewire: 0.1}
   attributes: {type: {constant: a}}
-request: {nodes: {x: {type: t}}}
+request: {nodes: {x: {type: t, reserve: 0.5}}}
 mapping: {t: a}
 network: {latency: {normal: {mean: 5ms, deviation: 1ms, least: 1ms}}}
