@@ -14,6 +14,7 @@
 
 mod compile;
 mod edges;
+mod groups;
 
 use std::ops::Range;
 
@@ -142,6 +143,11 @@ impl Task {
         self.items.len() as u32
     }
 
+    /// Whether it adds to one of [`Level::COUNTS`].
+    pub fn counts_for(&self, level: Level) -> bool {
+        self.counts[level as usize] > 0
+    }
+
     /// Whether stitching it counts for nothing but its credits.
     pub fn is_optional(&self) -> bool {
         self.counts == [0, 0]
@@ -180,6 +186,15 @@ impl Component<'_> {
     pub fn score_of(&self, offer: OfferId) -> Score {
         let [required, non_optional] = self.task_of(offer).counts;
         Score([required, non_optional, self.offers[offer].credits].map(i128::from))
+    }
+
+    /// By task, how many copies these offers place.
+    pub fn copies_on(&self, offers: &[OfferId]) -> Vec<u32> {
+        let mut copies = vec![0; self.tasks.len()];
+        for offer in offers {
+            copies[self.offers[*offer].task] += 1;
+        }
+        copies
     }
 
     /// Whether all tasks are stitched together or not at all.

@@ -20,6 +20,7 @@
 //! | `relaxation` | Lagrangian prices on rows: an upper bound, and what each offer loses |
 //! | `construct` | a greedy solution, by regret at these prices |
 //! | `grow` | greedy solutions along the edges of the request |
+//! | `groups_first` | a solution in which all-or-none groups have the first choice |
 //! | `improve`, `neighbourhood` | moves and swaps; large neighbourhood search |
 //! | `squeeze` | a complete solution where capacity is tight, by way of overloaded ones |
 //! | `prove` | branch and bound |
@@ -36,6 +37,7 @@ mod budget;
 mod component;
 mod construct;
 mod decompose;
+mod groups_first;
 mod grow;
 mod improve;
 mod incumbent;

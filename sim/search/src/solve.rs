@@ -12,6 +12,7 @@ use crate::branch::{Branch, DeadEnd};
 use crate::budget::Budget;
 use crate::component::{Component, EdgeId, OfferId, Task};
 use crate::construct::construct;
+use crate::groups_first::groups_first;
 use crate::grow::grow;
 use crate::improve::{drop_idle_tasks, fill_up, improve};
 use crate::incumbent::Incumbent;
@@ -156,6 +157,11 @@ impl<'c> Solver<'c> {
         let mut bound = reachable;
         for level in Level::COUNTS {
             if self.incumbent.score[level] < reachable[level] {
+                budget.lend(budget.left() / 4, |budget| {
+                    self.start_with_groups(level, budget)
+                });
+            }
+            if self.incumbent.score[level] < reachable[level] {
                 let half = budget.left() / 2;
                 let found = budget.lend(half, |budget| self.maximise(level, budget));
                 bound[level] = found.min(reachable[level]);
@@ -180,7 +186,22 @@ impl<'c> Solver<'c> {
         let empty = Assignment::new(self.component);
         root.narrow(&empty, Goal::new(Level::Welfare, Score::default()), budget)
             .expect("without quotas, the empty solution will do");
-        if let Some(solution) = squeeze(self.component, &root, level, budget) {
+        let mut wanted = vec![0; self.component.tasks.len()];
+        for open in &root.open {
+            if self.component.tasks[open.task].counts_for(level) {
+                wanted[open.task] = open.copies;
+            }
+        }
+        self.component.complete_groups(&mut wanted);
+        if let Some(solution) = squeeze(self.component, &wanted, budget) {
+            self.insist_on(&solution, budget);
+        }
+    }
+
+    /// Offers a solution in which groups have had the first choice.
+    fn start_with_groups(&mut self, level: Level, budget: &mut Budget) {
+        if let Some(solution) = groups_first(self.component, &self.incumbent.offers, level, budget)
+        {
             self.insist_on(&solution, budget);
         }
     }
@@ -287,7 +308,8 @@ impl<'c> Solver<'c> {
         if stage.goal.level == Level::Welfare
             && solution.score().counts() < self.incumbent.score.counts()
             && let Some(squeezed) = budget.grant(self.share(budget, 2), |budget| {
-                squeeze_into(solution, &self.incumbent.offers, budget)
+                let wanted = self.component.copies_on(&self.incumbent.offers);
+                squeeze_into(solution, &wanted, budget)
             })
         {
             *solution = squeezed;

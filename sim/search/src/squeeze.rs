@@ -6,16 +6,20 @@
 //! rows. A row that stays overloaded gains weight, which leads out of local minima. See M. Yagiura,
 //! T. Ibaraki and F. Glover, "An ejection chain approach for the generalized assignment problem",
 //! INFORMS Journal on Computing 16(2), 2004.
+//!
+//! The rules that hold a group in one domain are kept at all times: see `groups`.
+
+mod groups;
 
 use huddle_model::random::combine;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
+use self::groups::Groups;
 use crate::assignment::Assignment;
-use crate::branch::Branch;
 use crate::budget::Budget;
 use crate::component::{Component, HostId, OfferId, RowId, TaskId};
-use crate::score::Level;
 
 /// The steps that it takes to try a move and to undo it.
 const TRIAL_STEPS: usize = 3;
@@ -31,6 +35,12 @@ const MAX_WEIGHT: f64 = 1e4;
 const GROWTH: f64 = 1.2;
 const DECAY: f64 = 0.9;
 
+/// Weights that decay quickly keep copies on good hosts, but soon forget which rows are hard to
+/// relieve, and the overload then circles among these. So they decay slowly after this many rounds
+/// for each copy.
+const QUICK_ROUNDS: u64 = 10;
+const SLOW_DECAY: f64 = 0.99;
+
 /// What it costs to go from the highest credits to the lowest, where these count. It is low, so
 /// that they decide only between changes that do about as much for the overload.
 const CREDIT_WEIGHT: f64 = 0.1;
@@ -38,51 +48,35 @@ const CREDIT_WEIGHT: f64 = 0.1;
 /// The most copies with which one tries to swap at a time.
 const MAX_PARTNERS: usize = 512;
 
-/// Places all copies of a narrowed root branch that count for this `level`. Returns `None` if the
-/// budget ends first, or if what fits the rows violates a rule that rows do not express.
+/// Places the `wanted` number of copies of each task; groups must be wanted whole or not at all.
+/// Returns `None` if the budget ends first, or if what fits the rows violates a rule that rows do not
+/// express.
 pub fn squeeze<'c>(
     component: &'c Component<'c>,
-    root: &Branch,
-    level: Level,
+    wanted: &[u32],
     budget: &mut Budget,
 ) -> Option<Assignment<'c>> {
     let mut search = Overloaded::new(component, budget);
-    for open in &root.open {
-        if component.tasks[open.task].counts[level as usize] > 0 {
-            for _ in 0..open.copies {
-                search.add_copy(open.task, budget)?;
-            }
-        }
-    }
+    search.add_missing(wanted, budget)?;
     search.resolve(budget)
 }
 
-/// Places the same copies as the offers of a `model`, but as far as possible on the offers of a
-/// `draft`, which has better hosts and lacks some copies. Returns `None` as [`squeeze`] does.
+/// The same, but as far as possible on the offers of a valid `draft`, which has good hosts and lacks
+/// some copies.
 pub fn squeeze_into<'c>(
     draft: &Assignment<'c>,
-    model: &[OfferId],
+    wanted: &[u32],
     budget: &mut Budget,
 ) -> Option<Assignment<'c>> {
     let component = draft.component;
     let mut search = Overloaded::new(component, budget);
     search.cost_of_credit = CREDIT_WEIGHT / credit_range(component);
-    let mut missing = vec![0; component.tasks.len()];
-    for offer in model {
-        missing[component.offers[*offer].task] += 1;
-    }
     for offer in draft.offers() {
-        let missing = &mut missing[component.offers[offer].task];
-        if *missing > 0 {
-            *missing -= 1;
+        if search.missing(component.offers[offer].task, wanted) > 0 {
             search.put(offer);
         }
     }
-    for (task, copies) in missing.into_iter().enumerate() {
-        for _ in 0..copies {
-            search.add_copy(task, budget)?;
-        }
-    }
+    search.add_missing(wanted, budget)?;
     search.resolve(budget)
 }
 
@@ -99,16 +93,21 @@ struct Overloaded<'c> {
     offer_at: FxHashMap<(TaskId, HostId), OfferId>,
     /// By copy.
     offers: Vec<OfferId>,
+    /// By task.
+    copies_of: Vec<SmallVec<usize, 1>>,
+    groups: Groups,
     /// By row, the load less the limit.
     excess: Vec<f64>,
     /// By row, what overload costs, where load as such costs 1.
     weights: Vec<f64>,
     /// What it costs to give up a millionth of a credit.
     cost_of_credit: f64,
+    /// The number of copies that were relieved so far, which seeds the random choices.
+    round: u64,
 }
 
-/// Copies with their new offers: one for a move, and two for a swap.
-type Change = ((usize, OfferId), Option<(usize, OfferId)>);
+/// Copies with their new offers: one for a move, two for a swap, or those of a whole group.
+type Change = SmallVec<(usize, OfferId), 2>;
 
 impl<'c> Overloaded<'c> {
     fn new(component: &'c Component<'c>, budget: &mut Budget) -> Self {
@@ -118,21 +117,23 @@ impl<'c> Overloaded<'c> {
             component,
             offer_at: offers.map(|(id, it)| ((it.task, it.host), id)).collect(),
             offers: Vec::new(),
+            copies_of: vec![SmallVec::new(); component.tasks.len()],
+            groups: Groups::new(component),
             excess: component.rows.iter().map(|row| -row.limit as f64).collect(),
             weights: vec![MIN_WEIGHT; component.rows.len()],
             cost_of_credit: 0.0,
+            round: 0,
         }
     }
 
     /// Moves and swaps copies until all fit.
     fn resolve(mut self, budget: &mut Budget) -> Option<Assignment<'c>> {
-        let mut round = 0;
-        while let Some(copy) = self.pick_culprit(round, budget) {
+        while let Some(copy) = self.pick_culprit(budget) {
             if budget.is_exhausted() {
                 return None;
             }
             self.relieve(copy, budget);
-            round += 1;
+            self.round += 1;
         }
 
         let mut assignment = Assignment::new(self.component);
@@ -145,26 +146,50 @@ impl<'c> Overloaded<'c> {
         assignment.is_valid().then_some(assignment)
     }
 
-    /// Places a copy where it costs least, unless the budget is exhausted.
-    fn add_copy(&mut self, task: TaskId, budget: &mut Budget) -> Option<()> {
-        if budget.is_exhausted() {
-            return None;
+    /// How many of the wanted copies of a task are not placed.
+    fn missing(&self, task: TaskId, wanted: &[u32]) -> usize {
+        wanted[task] as usize - self.copies_of[task].len()
+    }
+
+    /// Places each missing copy where it costs least, unless the budget is exhausted. Groups go
+    /// first, since they have less choice.
+    fn add_missing(&mut self, wanted: &[u32], budget: &mut Budget) -> Option<()> {
+        for group in 0..self.groups.tasks.len() {
+            if self.missing(self.groups.tasks[group][0], wanted) > 0 {
+                self.add_group(group, budget)?;
+            }
         }
+        for task in 0..wanted.len() {
+            for _ in 0..self.missing(task, wanted) {
+                if budget.is_exhausted() {
+                    return None;
+                }
+                let offer = self.cheapest_offer(task, budget)?;
+                self.put(offer);
+            }
+        }
+        Some(())
+    }
+
+    /// Where one more copy of a task costs least, as far as its group allows.
+    fn cheapest_offer(&self, task: TaskId, budget: &mut Budget) -> Option<OfferId> {
         let offers = self.component.tasks[task].offers.clone();
         budget.spend(TRIAL_STEPS * offers.len());
-        let costs = offers.map(|offer| (offer, self.cost(offer)));
+        let allowed = offers.filter(|offer| self.groups.allow(self.component, *offer));
+        let costs = allowed.map(|offer| (offer, self.cost(offer)));
         let (offer, _) = costs.min_by(|left, right| left.1.total_cmp(&right.1))?;
-        self.put(offer);
-        Some(())
+        Some(offer)
     }
 
     fn put(&mut self, offer: OfferId) {
         self.count(offer, 1.0);
+        self.groups.enter(self.component, offer);
+        self.copies_of[self.component.offers[offer].task].push(self.offers.len());
         self.offers.push(offer);
     }
 
     /// A random copy that uses an overloaded row; `None` if all fit.
-    fn pick_culprit(&self, round: u64, budget: &mut Budget) -> Option<usize> {
+    fn pick_culprit(&self, budget: &mut Budget) -> Option<usize> {
         budget.spend(self.offers.len());
         let is_culprit = |copy: &usize| {
             let uses = self.component.uses(self.offers[*copy]);
@@ -172,30 +197,48 @@ impl<'c> Overloaded<'c> {
         };
         (0..self.offers.len())
             .filter(is_culprit)
-            .min_by_key(|copy| combine(round, *copy as u64))
+            .min_by_key(|copy| combine(self.round, *copy as u64))
     }
 
-    /// Makes the best move or swap of a copy, unless it does harm. If it does no good, the weights
-    /// adapt.
+    /// Makes the best change for a copy, unless it does harm. If it does no good, the weights adapt.
     fn relieve(&mut self, copy: usize, budget: &mut Budget) {
-        let best = self.best_change(copy, budget);
-        if let Some(((first, second), _)) = best.filter(|(_, cost)| *cost <= TOLERANCE) {
-            for (copy, offer) in second.into_iter().chain([first]) {
+        let helps =
+            |best: &Option<(Change, f64)>| matches!(best, Some((_, cost)) if *cost < -TOLERANCE);
+        let mut best = self.best_change(copy, budget);
+        if !helps(&best)
+            && let Some(group) = self.groups.group_of[self.component.offers[self.offers[copy]].task]
+        {
+            // Nothing is gained within the domain of its group, which may be too small.
+            let changes = best.into_iter().chain(self.best_relocation(group, budget));
+            best = changes.min_by(|left, right| left.1.total_cmp(&right.1));
+        }
+        let is_stuck = !helps(&best);
+        if let Some((change, cost)) = best
+            && cost <= TOLERANCE
+        {
+            for (copy, offer) in change {
                 self.count(self.offers[copy], -1.0);
                 self.count(offer, 1.0);
+                self.groups.enter(self.component, offer);
                 self.offers[copy] = offer;
             }
         }
-        if best.is_none_or(|(_, cost)| cost >= -TOLERANCE) {
-            budget.spend(self.weights.len());
-            for row in 0..self.weights.len() {
-                let factor = if self.is_overloaded(row) {
-                    GROWTH
-                } else {
-                    DECAY
-                };
-                self.weights[row] = (self.weights[row] * factor).clamp(MIN_WEIGHT, MAX_WEIGHT);
-            }
+        if is_stuck {
+            self.adapt_weights(budget);
+        }
+    }
+
+    fn adapt_weights(&mut self, budget: &mut Budget) {
+        budget.spend(self.weights.len());
+        let is_hard = self.round > QUICK_ROUNDS * self.offers.len() as u64;
+        let decay = if is_hard { SLOW_DECAY } else { DECAY };
+        for row in 0..self.weights.len() {
+            let factor = if self.is_overloaded(row) {
+                GROWTH
+            } else {
+                decay
+            };
+            self.weights[row] = (self.weights[row] * factor).clamp(MIN_WEIGHT, MAX_WEIGHT);
         }
     }
 
@@ -206,16 +249,16 @@ impl<'c> Overloaded<'c> {
         let stride = self.offers.len().div_ceil(MAX_PARTNERS);
         budget.spend(TRIAL_STEPS * (moves.len() + 2 * self.offers.len() / stride));
         let mut best: Option<(Change, f64)> = None;
-        let mut consider = |change: Change, cost: f64| {
-            if best.is_none_or(|(_, least)| cost < least) {
-                best = Some((change, cost));
+        let mut consider = |change: &[(usize, OfferId)], cost: f64| {
+            if best.as_ref().is_none_or(|(_, least)| cost < *least) {
+                best = Some((change.into(), cost));
             }
         };
 
         self.count(from, -1.0);
         let saved = self.cost(from);
-        for to in moves.filter(|to| *to != from) {
-            consider(((copy, to), None), self.cost(to) - saved);
+        for to in moves.filter(|to| *to != from && self.groups.allow(self.component, *to)) {
+            consider(&[(copy, to)], self.cost(to) - saved);
         }
         // Many swaps tie. If the first copies always won, the overload would circle among them.
         for other in (copy + 1..self.offers.len()).chain(0..copy).step_by(stride) {
@@ -229,7 +272,7 @@ impl<'c> Overloaded<'c> {
             cost += self.cost(other_to);
             self.count(to, -1.0);
             self.count(other_from, 1.0);
-            consider(((copy, to), Some((other, other_to))), cost);
+            consider(&[(copy, to), (other, other_to)], cost);
         }
         self.count(from, 1.0);
         best
@@ -242,9 +285,13 @@ impl<'c> Overloaded<'c> {
         if first.host == second.host || first.task == second.task {
             return None;
         }
+        let offer_at = |task: TaskId, host: HostId| {
+            let offer = *self.offer_at.get(&(task, host))?;
+            self.groups.allow(self.component, offer).then_some(offer)
+        };
         Some((
-            *self.offer_at.get(&(first.task, second.host))?,
-            *self.offer_at.get(&(second.task, first.host))?,
+            offer_at(first.task, second.host)?,
+            offer_at(second.task, first.host)?,
         ))
     }
 

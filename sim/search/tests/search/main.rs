@@ -5,5 +5,6 @@ mod brute_force;
 mod case;
 mod full_hosts;
 mod full_links;
+mod groups;
 mod latency;
 mod paths;
