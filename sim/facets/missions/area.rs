@@ -14,7 +14,7 @@ section! {
     struct Rectangle("mission.area") {
         /// the lowest and the highest `x`
         x: (f64, f64) = BOUNDS.required().such_as(&["[-700, 700]"]) => read_bounds,
-        /// the same for `y`
+        /// the lowest and the highest `y`
         y: (f64, f64) = BOUNDS.required().such_as(&["[0, 1000]"]) => read_bounds,
     }
 }
