@@ -56,6 +56,11 @@ impl PageData {
     pub fn last_until(&mut self, time: u64) {
         self.end = self.end.max(time);
     }
+
+    /// Shortens the replay by the time before it begins. The facet counts its times from then.
+    pub fn skip(&mut self, time: u64) {
+        self.end = self.end.saturating_sub(time);
+    }
 }
 
 /// Milliseconds as microseconds.

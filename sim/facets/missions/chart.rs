@@ -42,6 +42,14 @@ fn begin<'a>(recording: &'a Recording, reading: &str) -> Option<(&'a MissionReco
     ))
 }
 
+fn time_axis(mission: &MissionRecord) -> Axis {
+    let mut axis = Axis::time(mission.ended_ms);
+    if mission.start_ms > 0.0 {
+        axis.title = format!("time since the earliest shift, {}", axis.sign);
+    }
+    axis
+}
+
 fn draw_cross(scene: &mut Scene, at: Point, size: f64) {
     for slant in [size, -size] {
         scene.line(
@@ -117,7 +125,7 @@ fn progress(recording: &Recording) -> Option<Scene> {
             .iter()
             .map(|row| (row.time_ms, value(row) as f64));
         let counts = Axis::whole(samples.clone().map(|(_, count)| count).chain([0.0, 1.0]));
-        let plot = Plot::new(&mut scene, area, Axis::time(mission.ended_ms), counts);
+        let plot = Plot::new(&mut scene, area, time_axis(mission), counts);
         scene.line(plot.steps(samples, mission.ended_ms), 1.8, color);
         scene.height = plot.draw_axis_below(&mut scene);
     };
@@ -137,12 +145,7 @@ fn visits(recording: &Recording) -> Option<Scene> {
         .collect_vec();
     let row = scene.row(20.0 * robots.len() as f64);
     let area = Area::new(row.left + 100.0, row.top, row.right - 12.0, row.bottom);
-    let plot = Plot::new(
-        &mut scene,
-        area,
-        Axis::time(mission.ended_ms),
-        Axis::names(&names),
-    );
+    let plot = Plot::new(&mut scene, area, time_axis(mission), Axis::names(&names));
     scene.height = plot.draw_axis_below(&mut scene);
     let at = |robot: usize, time: f64| plot.at(time, (robots.len() - 1 - robot) as f64);
     // A task that takes no time is still a mark.

@@ -21,7 +21,7 @@ use huddle_missions::log::MissionLog;
 pub use huddle_missions::*;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Plan, RecordLevel};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan, RecordLevel};
 use huddle_problem::run::Run;
 use huddle_problem::wording::counted;
 use huddle_record::file::{if_present, write_file, write_json};
@@ -31,7 +31,7 @@ use huddle_strategies::Extension;
 
 use self::invariants::Deliveries;
 use self::record::{MissionRecord, MissionSummary};
-use crate::page::{Module, PageData, modules};
+use crate::page::{Module, PageData, micros, modules};
 use crate::routes::map::robot_color;
 use crate::{Facet, FacetObserver, Facets, Files, Outline, Presentation, Results, Shown, style};
 
@@ -98,8 +98,9 @@ impl Results for Missions {
         let record = results::record(&briefing, log, &outcome.run);
         tables::write(files.folder, &briefing, log, &record.progress)?;
         write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
+        let animation = animation::svg(&record.since_start());
         write_file(&files.folder.join(animation::FILE_NAME), |file| {
-            file.write_all(animation::svg(&record).as_bytes())
+            file.write_all(animation.as_bytes())
         })
     }
 
@@ -108,7 +109,10 @@ impl Results for Missions {
         if let Some(record) =
             if_present(&folder.join(MissionRecord::FILE_NAME), MissionRecord::read)?
         {
-            recording.sections.insert(record);
+            if let Some(deliveries) = &mut recording.deliveries {
+                deliveries.start_at((record.start_ms as Nanos).saturating_mul(MILLISECOND));
+            }
+            recording.sections.insert(record.since_start());
         }
         Ok(())
     }
@@ -146,7 +150,9 @@ impl Presentation for Missions {
 
     fn page_data(&self, recording: &Recording, data: &mut PageData) {
         let colors = (0..recording.summary.nodes).map(|robot| style::css(robot_color(robot)));
-        data.insert("mission", &recording.sections.get::<MissionRecord>());
+        let mission = recording.sections.get::<MissionRecord>();
+        data.skip(mission.map_or(0, |mission| micros(mission.start_ms)));
+        data.insert("mission", &mission);
         data.insert("robot_colors", &colors.collect::<Vec<_>>());
     }
 

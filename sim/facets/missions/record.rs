@@ -27,7 +27,8 @@ pub struct MissionSummary {
     pub duplicate_visits: u64,
     /// Visits of tasks that had expired.
     pub late_visits: u64,
-    /// When the last task was done, and the robots were at their end points; `None` if no task was done.
+    /// From the earliest shift until the last task was done, and the robots were at their end
+    /// points; `None` if no task was done.
     pub makespan_ms: Option<f64>,
     /// How far all robots have driven until then, or else in all.
     pub distance: f64,
@@ -44,6 +45,9 @@ pub struct MissionSummary {
 /// `mission.json`: what the charts and the replay show.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MissionRecord {
+    /// When the earliest shift begins.
+    #[serde(default)]
+    pub start_ms: f64,
     /// When the mission ended.
     pub ended_ms: f64,
     /// Robots within this distance are linked.
@@ -135,6 +139,32 @@ impl MissionRecord {
             path: path.to_owned(),
             reason: FileError::UnlistedNode("a visit, a route or a link"),
         })
+    }
+
+    /// The same with all other times counted from the earliest shift, as the axes of pictures do. What
+    /// happened before it is at 0.
+    pub(super) fn since_start(mut self) -> Self {
+        let start_ms = self.start_ms;
+        let mut times = vec![&mut self.ended_ms];
+        for robot in &mut self.robots {
+            times.extend(robot.trajectory.iter_mut().map(|[time, ..]| time));
+            times.extend(robot.routes.iter_mut().map(|(time, _)| time));
+            for (from, to) in &mut robot.outages {
+                times.extend(chain([from], to));
+            }
+        }
+        for task in &mut self.tasks {
+            times.extend(chain([&mut task.appears_ms], &mut task.closed_ms));
+        }
+        for visit in &mut self.visits {
+            let ends = [&mut visit.arrived_ms, &mut visit.ended_ms];
+            times.extend(chain(ends, &mut visit.started_ms));
+        }
+        times.extend(self.progress.iter_mut().map(|row| &mut row.time_ms));
+        for time in times {
+            *time = (*time - start_ms).max(0.0);
+        }
+        self
     }
 
     /// Whether it lists every robot and task that it names.

@@ -39,7 +39,11 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
             .saturating_sub(briefing.tasks[visit.task.index()].earliest);
         Some(credits.to_f64() * briefing.robot(visit.robot)?.discount_after(delay))
     };
-    let wait = |visit: &Visit| milliseconds(visit.ended - briefing.appearances[visit.task.index()]);
+    let start = instance.start_of_routes();
+    let wait = |visit: &Visit| {
+        let since = briefing.appearances[visit.task.index()].max(start);
+        milliseconds(visit.ended - since)
+    };
     let waits = log.done().map(wait).sorted_by(f64::total_cmp).collect_vec();
     let quantiles = percentile(&waits, 50).zip(percentile(&waits, 99));
     let undone = log.undone.iter().map(|(task, obstacle)| {
@@ -53,7 +57,7 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         undone: undone.collect(),
         duplicate_visits: count(VisitOutcome::Duplicate),
         late_visits: count(VisitOutcome::Late),
-        makespan_ms: log.makespan.map(milliseconds),
+        makespan_ms: log.makespan.map(|ends| milliseconds(ends - start)),
         distance: distances.iter().sum(),
         longest_distance: distances.iter().copied().fold(0.0, f64::max),
         // An empty sum would be −0.
@@ -114,6 +118,7 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         }
     }
     MissionRecord {
+        start_ms: milliseconds(briefing.instance.start_of_routes()),
         ended_ms: milliseconds(log.ended_at),
         range: briefing.mission.range,
         sensing: briefing.mission.sensing,

@@ -24,7 +24,8 @@ const GROUPS: &[Group] = &[Group {
             Less,
             "the length of all routes together, in the unit of `x` and `y`; a task that is held \
                  twice is driven to twice",
-        ).measures(Effort),
+        )
+        .measures(Effort),
         metric(
             "longest_distance",
             "longest route",
@@ -37,8 +38,10 @@ const GROUPS: &[Group] = &[Group {
             "makespan",
             Milliseconds,
             Less,
-            "milliseconds from the start of the routes until the last robot has done its tasks, and \
+            "milliseconds from the earliest shift until the last robot has done its tasks, and \
              is at its end point",
-        ).measures(Effort).or_none("a mission has done no task"),
+        )
+        .measures(Effort)
+        .or_none("a mission has done no task"),
     ],
 }];

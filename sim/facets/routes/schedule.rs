@@ -5,7 +5,7 @@ use huddle_record::{Recording, TripSummary, VisitSummary};
 use itertools::Itertools;
 
 use super::map::{robot_color, title};
-use super::screen::done_s;
+use super::screen::{done_s, start_s};
 use crate::axis::Axis;
 use crate::geometry::{Area, greatest, point};
 use crate::legend::Legend;
@@ -38,7 +38,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let visits = || rows.iter().flat_map(|(_, visits)| *visits);
     let end_s = greatest(rows.iter().map(|(robot, _)| done_s(request, robot)));
     // A window that stays open for long would squeeze all else.
-    let closings = visits().filter_map(|visit| visit.latest_s);
+    let start_s = start_s(request);
+    let closings = visits().filter_map(|visit| Some(visit.latest_s? - start_s));
     let closes_s = greatest(closings.filter(|latest_s| *latest_s <= 1.5 * end_s));
     let mut time = Axis::time(end_s.max(closes_s) * 1e3);
     time.title = format!("time since the robots set off, {}", time.sign);
@@ -53,6 +54,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     for (number, (name, visits)) in rows.iter().enumerate() {
         let row = Row {
             plot: &plot,
+            start_s,
             y: plot.y((rows.len() - 1 - number) as f64),
             half_height: if has_names { 7.0 } else { 4.5 },
             color: robot_color(robots.get(name.as_str()).copied().unwrap_or(number)),
@@ -80,6 +82,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
 /// The row of one robot.
 struct Row<'a> {
     plot: &'a Plot,
+    /// The time at the left end of the axis.
+    start_s: f64,
     y: f64,
     half_height: f64,
     color: Color,
@@ -87,7 +91,8 @@ struct Row<'a> {
 
 impl Row<'_> {
     fn x(&self, seconds: f64) -> f64 {
-        self.plot.x(seconds * 1e3)
+        // A window may open before the first shift.
+        self.plot.x((seconds - self.start_s).max(0.0) * 1e3)
     }
 
     fn draw(&self, scene: &mut Scene, visits: &[VisitSummary], trip: Option<&TripSummary>) {

@@ -28,14 +28,20 @@ pub fn routes(request: &RequestSummary) -> Vec<String> {
     }))
 }
 
-/// When a robot is done. Runs of 0.1.0 have only the times of tasks.
+/// When the earliest shift begins, on the clock of the scenario.
+pub fn start_s(request: &RequestSummary) -> f64 {
+    request.travel.map_or(0.0, |travel| travel.start_s)
+}
+
+/// When a robot is done, counted from the earliest shift. Runs of 0.1.0 have only the times of tasks.
 pub fn done_s(request: &RequestSummary, robot: &str) -> f64 {
     let last = request
         .schedules
         .get(robot)
         .and_then(|visits| visits.last());
     let trip = request.trips.get(robot).map(|trip| trip.ends_s);
-    trip.or(last.map(|visit| visit.ends_s)).unwrap_or(0.0)
+    let ends_s = trip.or(last.map(|visit| visit.ends_s));
+    ends_s.map_or(0.0, |ends_s| ends_s - start_s(request))
 }
 
 pub fn travel(travel: Travel) -> String {

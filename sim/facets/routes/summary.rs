@@ -59,10 +59,13 @@ pub(super) fn seconds(time: Nanos) -> f64 {
 
 /// How far and for how long the robots travel; `None` if the problem has no routes.
 pub fn travel(instance: &Instance, holdings: &Holdings) -> Option<Travel> {
-    instance.routes.as_ref()?;
-    let mut travel = Travel::default();
+    let start = instance.routes.as_ref()?.start;
+    let mut travel = Travel {
+        start_s: seconds(start),
+        ..Travel::default()
+    };
     for (_, route) in holdings.routes(instance) {
-        let ends = route.finish().ends;
+        let ends = route.finish().ends.saturating_sub(start);
         travel.distance += route.length();
         travel.longest_distance = travel.longest_distance.max(route.length());
         travel.makespan_ms = travel.makespan_ms.max(milliseconds(ends));

@@ -75,6 +75,9 @@ pub struct Routes {
     pub max_length: Option<MaxLength>,
     /// Whether robots without an end point of their own return to their start.
     pub returns: bool,
+    /// When routes begin: with the earliest shift. The makespan counts from then, and a robot
+    /// without a shift sets off then.
+    pub start: Nanos,
 }
 
 impl Default for Routes {
@@ -84,6 +87,7 @@ impl Default for Routes {
             discount: 1.0,
             max_length: None,
             returns: false,
+            start: 0,
         }
     }
 }
@@ -409,6 +413,11 @@ impl Tender {
     pub fn route_objective(&self) -> RouteObjective {
         let routes = self.routes.as_ref();
         routes.map_or(RouteObjective::Reward, |routes| routes.objective)
+    }
+
+    /// [When its routes begin](Routes::start); 0 if it has none.
+    pub fn start_of_routes(&self) -> Nanos {
+        self.routes.as_ref().map_or(0, |routes| routes.start)
     }
 
     /// A container node as a robot; `None` if the problem has no routes, or the node has no place or

@@ -480,11 +480,18 @@ pub struct Travel {
     pub distance: f64,
     /// The length of the longest route.
     pub longest_distance: f64,
-    /// When the last task ends, in milliseconds since the robots set off.
+    /// When the last robot is done, in milliseconds since `start_s`.
     pub makespan_ms: f64,
+    /// When the earliest shift begins, in seconds on the clock of the scenario; absent if that is 0.
+    #[serde(default, skip_serializing_if = "is_origin")]
+    pub start_s: f64,
 }
 
-/// A route as a whole. Times are in seconds since the robots set off.
+fn is_origin(seconds: &f64) -> bool {
+    *seconds == 0.0
+}
+
+/// A route as a whole. Times are in seconds, on the clock of the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TripSummary {
     /// When the robot's shift begins.
@@ -497,7 +504,7 @@ pub struct TripSummary {
     pub end: Option<[f64; 2]>,
 }
 
-/// A task on a route. Times are in seconds since the robots set off.
+/// A task on a route. Times are in seconds, on the clock of the scenario.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VisitSummary {
     /// The request node.

@@ -12,7 +12,12 @@ import {
 } from "huddle/charts.js";
 import { showExpectations } from "huddle/expectations.js";
 import { foldedTable } from "huddle/folded.js";
-import { counted, formatDuration, formatNumber } from "huddle/format.js";
+import {
+  counted,
+  formatClock,
+  formatDuration,
+  formatNumber,
+} from "huddle/format.js";
 import {
   definitionList,
   linkedCell,
@@ -85,6 +90,16 @@ function numbers(time) {
 }
 
 /**
+ * When a robot arrives, on the clock of the scenario.
+ *
+ * @param {Visit} visit
+ */
+const arrivalText = ({ arrived_ms: arrived }) =>
+  MISSION.start_ms > 0
+    ? formatClock((MISSION.start_ms + arrived) / 1e3)
+    : formatDuration(micros(arrived), AXIS.end, 4);
+
+/**
  * The visits that are over by a time, the last one first.
  *
  * @param {number} time
@@ -102,10 +117,7 @@ function visitTable(time, isShown) {
     ["arrived", "robot", "task", "outcome"],
     visits.reverse(),
     (/** @type {Visit} */ visit) => [
-      momentCell(
-        formatDuration(micros(visit.arrived_ms), AXIS.end, 4),
-        micros(visit.arrived_ms),
-      ),
+      momentCell(arrivalText(visit), micros(visit.arrived_ms)),
       linkedCell(MISSION.robots[visit.robot].name, () =>
         select({ node: visit.robot }),
       ),

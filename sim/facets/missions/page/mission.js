@@ -30,6 +30,7 @@ import { RUN } from "huddle/run.js";
  * @typedef {{time_ms: number, open: number, held_twice: number, done: number}} Progress
  *
  * @typedef {object} Mission
+ * @property {number} start_ms The earliest shift, from which all times count.
  * @property {number | null} range
  * @property {number} sensing
  * @property {number[][]} fixed_links
@@ -45,6 +46,7 @@ import { RUN } from "huddle/run.js";
  * @type {Mission}
  */
 export const MISSION = RUN.mission ?? {
+  start_ms: 0,
   range: null,
   sensing: 0,
   fixed_links: [],

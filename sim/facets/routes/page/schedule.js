@@ -1,6 +1,6 @@
 // When robots do their tasks: the route of one robot in the inspector, and the
-// schedule of all as a chart. These times count from when the robots set off,
-// not from the start of the auction.
+// schedule of all as a chart. The chart counts from the earliest shift, not
+// from the start of the auction; tables keep the clock of the scenario.
 
 import { COLORS, element } from "huddle/basics.js";
 import {
@@ -14,7 +14,7 @@ import {
 } from "huddle/charts.js";
 import { GRAPH, REQUESTS, namedIndex, placeOf } from "huddle/data.js";
 import { foldedTable, resultTable } from "huddle/folded.js";
-import { formatAmount, formatDuration } from "huddle/format.js";
+import { formatAmount, formatClock, formatDuration } from "huddle/format.js";
 import { linkedCell, select } from "huddle/frame.js";
 import { entryOf, isOutcomeAt } from "huddle/outcome.js";
 import { routeAt } from "huddle/routes.js";
@@ -51,16 +51,34 @@ const schedules = () => Object.entries(SUMMARY.schedules ?? {});
  */
 const tripOf = (robot) => entryOf(SUMMARY.trips ?? {}, robot);
 
+/**
+ * When the earliest shift begins.
+ *
+ * @type {number}
+ */
+const START = SUMMARY.start_s ?? 0;
+
+/**
+ * A time on the axis of the chart, in microseconds.
+ *
+ * @param {number} seconds
+ */
+const onAxis = (seconds) => (seconds - START) * 1e6;
+
 /** @param {number} seconds */
-const timeText = (seconds) =>
-  seconds === 0 ? "0 s" : formatDuration(seconds * 1e6);
+function timeText(seconds) {
+  if (START > 0) {
+    return formatClock(seconds);
+  }
+  return seconds === 0 ? "0 s" : formatDuration(seconds * 1e6);
+}
 
 /** @param {Visit} visit */
 function windowText({ earliest_s: earliest, latest_s: latest }) {
   if (latest !== null) {
     return `${timeText(earliest)} to ${timeText(latest)}`;
   }
-  return earliest > 0 ? `from ${timeText(earliest)}` : "any time";
+  return earliest > START ? `from ${timeText(earliest)}` : "any time";
 }
 
 /** @param {Visit} visit */
@@ -99,8 +117,9 @@ export function inspectRoute(place, time) {
   const headings = ["#stop", "task", ...times];
   const isWhole = tasks.length === visits.length;
   const trip = isWhole ? tripOf(GRAPH.places[place].name) : undefined;
+  const clock = START > 0 ? "" : " Times count from when the robots set off.";
   const note = isTimed
-    ? `It travels ${formatAmount(trip?.length ?? visits[tasks.length - 1].travelled)}. Times count from when the robots set off.`
+    ? `It travels ${formatAmount(trip?.length ?? visits[tasks.length - 1].travelled)}.${clock}`
     : "Only the routes of the outcome have recorded times.";
   return [
     heading,
@@ -179,7 +198,7 @@ function drawTravel(plot, robot, visits, y, color) {
       ...toEnd,
     ]) {
       draw(plot.inner, "path", {
-        d: `M${plot.x(from * 1e6)} ${y}H${plot.x(to * 1e6)}`,
+        d: `M${plot.x(onAxis(from))} ${y}H${plot.x(onAxis(to))}`,
         stroke: color,
         "stroke-width": 2,
         "stroke-dasharray": dash,
@@ -198,7 +217,7 @@ export function addScheduleChart() {
   const ends = shown.map(
     ([robot, visits]) => tripOf(robot)?.ends_s ?? visits.at(-1)?.ends_s ?? 0,
   );
-  const end = Math.max(1e-3, ...ends) * 1e6;
+  const end = Math.max(1e3, ...ends.map(onAxis));
   const paint = (/** @type {any} */ plot) => {
     const label = (/** @type {number} */ time) =>
       time === 0 ? "0" : formatDuration(time, end);
@@ -210,8 +229,8 @@ export function addScheduleChart() {
       const y = plot.top + row * ROW_HEIGHT + 20.5;
       drawTravel(plot, robot, visits, y, color);
       const spans = visits.map(({ task, starts_s: starts, ends_s: ends }) => ({
-        from: starts * 1e6,
-        to: Math.max(ends * 1e6, starts * 1e6 + shortest),
+        from: onAxis(starts),
+        to: Math.max(onAxis(ends), onAxis(starts) + shortest),
         name: task,
         color,
       }));

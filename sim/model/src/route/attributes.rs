@@ -53,7 +53,7 @@ impl Robot {
         };
         let max_length = match &routes.max_length {
             Some(MaxLength::Uniform(length)) => Some(*length),
-            Some(MaxLength::Attribute(name)) if node.has(name) => {
+            Some(MaxLength::Attribute(name)) if node.is_limited(name) => {
                 Some(node.number(name, "a number from 0", |length| length >= 0.0)?)
             }
             _ => None,
@@ -62,8 +62,8 @@ impl Robot {
             place,
             end,
             has_set_off: false,
-            earliest: node.time("earliest")?.unwrap_or(0),
-            latest: node.time("latest")?,
+            earliest: node.time("earliest")?.unwrap_or(routes.start),
+            latest: node.deadline()?,
             speed: node.number("speed", "a number above 0", |speed| speed > 0.0)?,
             max_length,
             decay: -libm::log(routes.discount),
@@ -86,7 +86,7 @@ impl Task {
             request,
             place: node.place(["x", "y", "z"], 0.0)?,
             earliest: node.time("earliest")?.unwrap_or(0),
-            latest: node.time("latest")?,
+            latest: node.deadline()?,
             duration: node.time("duration")?.unwrap_or(0),
             credits,
         })
@@ -99,6 +99,18 @@ struct Reader<F>(F);
 impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
     fn has(&self, name: &str) -> bool {
         self.0(name).is_some()
+    }
+
+    /// Whether the attribute sets a limit: it is there, and is not `unlimited`.
+    fn is_limited(&self, name: &str) -> bool {
+        self.0(name).is_some_and(|value| !value.is_unlimited())
+    }
+
+    fn deadline(&self) -> Result<Option<Nanos>, AttributeError> {
+        if !self.is_limited("latest") {
+            return Ok(None);
+        }
+        self.time("latest")
     }
 
     /// The place with the coordinates of these names. Without the last one, it is at `height`.
@@ -120,8 +132,11 @@ impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
             return Ok(None);
         }
         let fits = |seconds| (0.0..=MAX_SECONDS).contains(&seconds);
-        let seconds = self.number(name, "a duration from 0 to 100 years, such as `30s`", fits)?;
-        Ok(Some(nanos(seconds)))
+        let expected = match name {
+            "duration" => "a duration from 0 to 100 years, such as `30s` or `00:15:00`",
+            _ => "a duration from 0 to 100 years, such as `30s`, `08:00` or `2027-01-08T08:00`",
+        };
+        Ok(Some(nanos(self.number(name, expected, fits)?)))
     }
 
     /// The value of an attribute as a finite number that `fits`.

@@ -65,6 +65,9 @@ pub struct Search {
     /// latest. That also rewards shortening a route that is not the longest, which helps if these
     /// robots are only a part of the fleet.
     pub norm: Option<u8>,
+    /// From when the ends of routes count, so that the origin of the clock does not change the
+    /// search.
+    pub start: Nanos,
 }
 
 impl Search {
@@ -75,6 +78,7 @@ impl Search {
             steps,
             seed,
             norm: None,
+            start: 0,
         }
     }
 }
@@ -132,15 +136,23 @@ pub fn improve(
     (score(&plan, search) > given).then(|| plan.routes())
 }
 
+/// The score of each route, with its end counted from the start.
+fn scores(plan: &Plan, search: Search) -> impl Iterator<Item = Score> {
+    plan.scores().map(move |score| Score {
+        makespan: score.makespan.saturating_sub(search.start),
+        ..score
+    })
+}
+
 /// What the search maximises.
 fn score(plan: &Plan, search: Search) -> Score {
-    let mut score: Score = plan.scores().sum();
+    let mut score: Score = scores(plan, search).sum();
     if let Some(norm) = search.norm
         && score.makespan > 0
     {
         let latest = score.makespan as f64;
         let power = |it: Score| repeat_n(it.makespan as f64 / latest, norm.into()).product::<f64>();
-        let sum: f64 = plan.scores().map(power).sum();
+        let sum: f64 = scores(plan, search).map(power).sum();
         score.makespan = (latest * libm::pow(sum, 1.0 / f64::from(norm))) as Nanos;
     }
     score
@@ -164,7 +176,7 @@ impl Energy {
             RouteObjective::Reward | RouteObjective::Distance => score.distance as f64,
             RouteObjective::Makespan => {
                 // The latest end alone would not guide the other routes.
-                let all: f64 = plan.scores().map(|it| it.makespan as f64).sum();
+                let all: f64 = scores(plan, search).map(|it| it.makespan as f64).sum();
                 score.makespan as f64 + 0.1 * all / plan.robots() as f64
             }
         };

@@ -103,3 +103,22 @@ export const formatMetric = ({ value, unit, is_open: isOpen }) =>
 export function counted(number, one) {
   return `${formatNumber(number)} ${one}${number === 1 ? "" : "s"}`;
 }
+
+/** Larger times count from 1970, in seconds. */
+const CALENDAR = 1e8;
+
+/**
+ * A time on the clock of a scenario with shifts: `08:30:00`, or with its date
+ * in UTC.
+ *
+ * @param {number} seconds
+ */
+export function formatClock(seconds) {
+  const whole = Math.round(seconds);
+  const moment = new Date(whole * 1e3).toISOString();
+  if (seconds > CALENDAR) {
+    return moment.slice(0, 19).replace("T", " ");
+  }
+  const hours = String(Math.floor(whole / 3600)).padStart(2, "0");
+  return hours + moment.slice(13, 19);
+}

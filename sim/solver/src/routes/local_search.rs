@@ -26,11 +26,15 @@ pub fn parameters() -> Vec<ParameterSpec> {
 /// The search that these settings ask for, if so many tasks need a place.
 pub fn search(settings: &Parameters, instance: &Instance, tasks: usize, seed: u64) -> Search {
     let effort = parameter::whole(settings, "effort", EFFORT);
-    Search::new(
+    let search = Search::new(
         instance.route_objective(),
         effort * tasks.min(MAX_COUNTED_TASKS) as u64,
         draw(seed, Purpose::Solving, 0, 0),
-    )
+    );
+    Search {
+        start: instance.start_of_routes(),
+        ..search
+    }
 }
 
 /// Solves each connected component. A step is one change that is tried.

@@ -147,6 +147,7 @@ impl Situation<'_> {
         let steps = stage.steps(strategy, tasks.len(), held, partners);
         let search = Search {
             norm: stage.norm,
+            start: strategy.tender.start_of_routes(),
             ..Search::new(objective, steps, self.fingerprint())
         };
         let may_go_on = || !interruption::is_requested();

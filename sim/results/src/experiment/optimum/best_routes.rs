@@ -35,7 +35,11 @@ impl BestRoutes {
             makespan_ms: 0.0,
         };
         for (_, route) in problem.scheduled(stitching) {
-            let ends_ms = route.finish().ends as f64 / MILLISECOND as f64;
+            let ends = route
+                .finish()
+                .ends
+                .saturating_sub(problem.start_of_routes());
+            let ends_ms = ends as f64 / MILLISECOND as f64;
             totals.distance += route.length();
             totals.makespan_ms = totals.makespan_ms.max(ends_ms);
         }

@@ -132,6 +132,7 @@ impl Exchange {
         };
         let search = Search {
             norm: Some(norm),
+            start: robot.briefing.instance.start_of_routes(),
             ..Search::new(robot.objective(), steps, self.random(robot))
         };
         planning::improve(&robot.briefing, parties, free, robot.now(), search, || true);

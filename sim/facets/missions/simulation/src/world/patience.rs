@@ -25,6 +25,8 @@ pub struct Patience {
     /// The longest route that a robot has planned, or timer that it has set. Others may wait as long.
     longest_wait: Nanos,
     progressed_at: Nanos,
+    /// When the earliest shift begins.
+    start: Nanos,
 }
 
 impl Patience {
@@ -33,6 +35,7 @@ impl Patience {
             period: period(run, briefing),
             longest_wait: 0,
             progressed_at: last_opportunity(run, briefing),
+            start: briefing.instance.start_of_routes(),
         }
     }
 
@@ -51,6 +54,8 @@ impl Patience {
     /// cannot keep a mission going.
     pub fn note_wait(&mut self, now: Nanos, wait: Nanos) {
         if now <= self.progressed_at.saturating_add(self.period) {
+            // Under dates, the time before the first shift is decades.
+            let wait = wait.saturating_sub(self.start.saturating_sub(now));
             self.longest_wait = self.longest_wait.max(wait);
         }
     }
