@@ -15,7 +15,7 @@ use huddle_sim::facets::jobs::results::repeats;
 use huddle_sim::facets::missions::Missions;
 use huddle_sim::facets::routes::explanation::TaskExplainer;
 use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
-use huddle_sim::plan::{Plan, RuntimeKind};
+use huddle_sim::plan::{Plan, RuntimeKind, SECOND};
 use huddle_sim::record::{FormatVersion, Measured, Summary};
 use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
@@ -230,11 +230,12 @@ pub fn explain(
     } else {
         named
     };
+    let start_s = explainer.problem().start_of_routes() as f64 / SECOND as f64;
     let begun = Instant::now();
     let mut has_warned = false;
     for (done, request) in (1..).zip(&requests) {
         let text = match &tasks {
-            Some(tasks) => routes::text(&tasks.explain(*request, *rivals), *format),
+            Some(tasks) => routes::text(&tasks.explain(*request, *rivals), start_s, *format),
             None => write(&explainer.explain(*request)),
         };
         console.show(*format, &text)?;

@@ -11,6 +11,7 @@ use itertools::Itertools;
 
 use super::generate::Limits;
 use super::pattern::Patterns;
+use super::schema::node_table::NodeTable;
 use super::source::streams;
 use super::tree::{self, Mark, Node};
 
@@ -40,6 +41,8 @@ pub struct Context<'t> {
     warnings: RefCell<Vec<String>>,
     /// The files that the scenario names.
     pub files: RefCell<Vec<PathBuf>>,
+    /// The tables of nodes that were read, by their section: `container` or `request`.
+    pub(crate) tables: RefCell<HashMap<String, NodeTable>>,
     compared: Cell<usize>,
     defaults: RefCell<HashMap<&'static str, Rc<Node>>>,
     /// How much a container may generate.

@@ -16,7 +16,6 @@
 //! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a
 //! `Draft`.
 
-pub mod cells;
 mod csv_edges;
 mod csv_nodes;
 mod dot;
@@ -30,11 +29,13 @@ pub(super) mod matrix;
 mod node_link;
 pub(super) mod position;
 pub mod scanner;
-mod untyped;
+pub mod table;
+pub(super) mod untyped;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use huddle_problem::diagnostic::Diagnostic;
+use huddle_problem::diagnostic::{Diagnostic, TextPosition};
 use huddle_problem::model::{ContainerBuilder, ContainerId};
 
 use super::source;
@@ -57,6 +58,8 @@ pub struct Imported {
     pub nested_of_edges: Vec<(usize, String, Node)>,
     /// What node-link JSON has under `graph`: the attributes of the graph as a whole.
     pub graph: Option<Node>,
+    /// For a table of nodes, where the row of each begins; else empty.
+    pub rows: Vec<TextPosition>,
     /// One sentence for each thing that was left out, or is probably not meant.
     pub warnings: Vec<String>,
 }
@@ -66,10 +69,14 @@ pub struct Imported {
 pub struct Options {
     /// Whether edges are directed where the file does not specify it.
     pub directed: bool,
-    /// The keys of node-link JSON. GML takes only `id`, and other formats ignore them.
+    /// The keys of node-link JSON. GML and tables take only `id`, and other formats ignore them.
     pub keys: Keys,
     /// The keys under which a node or an edge of node-link JSON may have a list or an object.
     pub nested: &'static [&'static str],
+    /// Whether the nodes are those of a request. In a table of them, `vehicle_id` is not the name.
+    pub is_request: bool,
+    /// The attributes that the scenario reads by name. Such columns stay as they are written.
+    pub mentioned: BTreeSet<String>,
 }
 
 /// A format of graph files.
@@ -167,21 +174,27 @@ pub fn parse(
 ) -> Result<Imported, Vec<Diagnostic>> {
     let mut draft = Draft::new(options.directed, MAX_VALUES);
     draft.nested_keys = options.nested;
-    if let Err(error) = fill(&mut draft, text, format, &options.keys) {
+    if let Err(error) = fill(&mut draft, text, format, options) {
         draft.report(error);
     }
     draft
-        .finish()
+        .finish(text)
         .map_err(|errors| ParseError::locate(errors, path, text))
 }
 
-fn fill(draft: &mut Draft, text: &str, format: Format, keys: &Keys) -> Result<(), ParseError> {
+fn fill(
+    draft: &mut Draft,
+    text: &str,
+    format: Format,
+    options: &Options,
+) -> Result<(), ParseError> {
+    let keys = &options.keys;
     match format {
         Format::NodeLinkJson => node_link::read(text, keys, draft),
         Format::GraphMl => graphml::read(text, draft),
         Format::Gml => gml::read(text, keys.id.as_deref(), draft),
         Format::Dot => dot::read(text, draft),
-        Format::Csv => csv_edges::read(text, draft),
+        Format::Csv => csv_edges::read(text, options, draft),
         Format::EdgeList => edge_list::read(text, draft),
     }
 }

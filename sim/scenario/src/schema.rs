@@ -23,7 +23,9 @@ pub mod formula;
 mod latency;
 mod links;
 pub mod lookup;
+mod mentions;
 pub(crate) mod network;
+pub(crate) mod node_table;
 mod out_of_range;
 mod pairs;
 pub mod prelude;
@@ -218,9 +220,10 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         mapping: mapping.as_ref(),
         ..at.among(built.as_ref())
     };
-    let resources = at
-        .get("resources")
-        .map_or(Some(Vec::new()), |at| resources::read(&at));
+    let resources = match at.get("resources") {
+        Some(section) => resources::read(&section),
+        None => routes::fleet::implied_resources(&at),
+    };
     let at = Cursor {
         resources: resources.as_deref(),
         ..at
@@ -307,7 +310,7 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
     {
         events.on_key().refuse(message, "use `coalition`");
     }
-    let capacity = at.optional("capacity", Readable::read);
+    let mut capacity = at.optional("capacity", Readable::read);
     let routes = at.optional("routes", |at| {
         routes::read(at, bidding.as_mut(), &mut problem, &mut faults)
     });
@@ -337,7 +340,9 @@ fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
         credits.iter().chain(bidding.iter().flat_map(|it| &it.bid)),
     );
     let container = Container::default();
-    let resources = at.resources.unwrap_or_default().to_vec();
+    let mut resources = at.resources.unwrap_or_default().to_vec();
+    let limits = routes::fleet::apply(&at, &request, &mut resources, &mut capacity);
+    node_table::check_columns(&at, &limits);
     let instance = Arc::new(Instance {
         container,
         tender: Tender {

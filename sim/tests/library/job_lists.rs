@@ -748,7 +748,7 @@ fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
         );
     }
     for (row, advice) in [
-        ("2;1;2,5", "decimal point"),
+        ("2;1;1,000.5", "decimal point"),
         ("16G|1|5", "/ 1048576"),
         ("2|1|-2400", "in UTC"),
     ] {
@@ -826,15 +826,15 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     for (table, mistake) in [
         (
             "n,name\n1,\"a\n1,b\n1,c\n",
-            "line 2 of the table: unclosed quote",
+            "line 2 of the table: unterminated string",
         ),
         (
             "n,name\n1,\"a\n1,\"b\"\n1,c\n",
-            "line 2 of the table: unclosed quote",
+            "line 2 of the table: unterminated string",
         ),
         (
             "n,name\n1,\"a\n1,5\" disk\n1,c\n",
-            "line 2 of the table: unclosed quote",
+            "line 2 of the table: unterminated string",
         ),
         (
             "n,\"name\n1,a\n1,\"b\"\n1,c\n",
@@ -1055,7 +1055,7 @@ fn a_default_replaces_missing_cells_but_not_those_that_cannot_be_read() {
     for cell in ["", "nan", "N/A", "Unknown"] {
         assert_eq!(seconds_of("or(t, 7)", cell), Ok(7), "{cell}");
     }
-    for cell in ["1,5", "gpu:2", "4000Mn"] {
+    for cell in ["1,5,0", "gpu:2", "4000Mn"] {
         assert!(
             seconds_of("or(t, 7)", cell).is_err_and(|error| error.contains(cell)),
             "{cell}"

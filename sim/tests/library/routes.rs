@@ -5,6 +5,7 @@
 
 mod exchange;
 mod scenarios;
+mod tables;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -102,6 +102,31 @@ fn what_stands_above_the_header_of_a_table_changes_nothing() {
 }
 
 #[test]
+fn what_one_kind_of_table_accepts_all_accept() {
+    let links = |table| {
+        let plan = graph("links.csv", table, "").unwrap();
+        format!("{:?}", plan.instance.container.edges())
+    };
+    assert_eq!(
+        links(";from;to;km\n0;a;b;2,5\n"),
+        links("from,to,km\na,b,2.5\n")
+    );
+    assert_eq!(arrivals("at", "JOB;AT\na;0,5\nb;2,5\n"), Ok(vec![0, 2]));
+    assert_eq!(arrivals("at", "at\n08:00:00\n9h\n"), Ok(vec![0, 3_600]));
+    let clean = entities("", "time,x,y\n0,0,0\n60,2.5,0\n");
+    assert_eq!(
+        entities("", "time;x;y;\n08:00:00;0;0\n08:01:00;2,5;0;\n"),
+        clean
+    );
+    assert_refused(trace("", "time,x,y\n08:00,0,0\n"), "hours and minutes, or");
+    assert_refused(
+        trace("", "entity,time,x,y\na,1,0,0\nTotal,1,0,0\n"),
+        "the sum of",
+    );
+    assert_refused(graph("a.csv", "name,cpu\na,1\nTotal,1\n", ""), "the sum of");
+}
+
+#[test]
 fn serial_dates_are_not_taken_for_seconds() {
     let table = "at,end\n45413.25,45413.5\n45414.5,45415\n";
     assert_refused(arrivals("at", table), "serial dates");

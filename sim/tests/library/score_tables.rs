@@ -45,6 +45,14 @@ fn a_table_gives_the_same_bids_however_it_was_saved() {
         b"node, x, y\rA, 10, 7.5\rB, -4, forbidden\r",
         b",x,y\n,10,7.5\n,-4,-inf\n",
         &utf_16,
+        b"Offers of May,,\n,,\nnode,x,y\nA,10,7.5\nB,-4,\n",
+        b"Offers, by site, draft\n\nnode;x;y\nA;10;7,5\nB;-4;\n",
+        b"Offers, by site, draft\n\nnode,x,y\nA,10,7.5\nB,-4,\n",
+        b"x,y\n10.0,7.5\n-4.0,\n",
+        b",x,y\n0,10,7.5\n1,-4,\n",
+        b"bidder,item,value\nA,x,10\nB,x,-4\nA,y,7.5\n",
+        b"Price;Lot;Note;Buyer\n10;x;;A\n7,5;y;late;A\n-4;x;;B\n",
+        b",tender,firm,offer\n0,x,A,10\n1,y,A,7.5\n2,x,B,-4\n",
     ] {
         let text = String::from_utf8_lossy(table);
         assert_eq!(bids(PAIR, "", table), "x: 10 -4, y: 7.5 -", "{text}");
@@ -63,14 +71,69 @@ fn listed_request_nodes_take_their_columns_and_keep_their_own_scores() {
 #[test]
 fn rows_stand_for_generated_nodes_in_order() {
     let path = "{generate: {topology: path, nodes: 2}, attributes: {type: {constant: host}}}";
-    assert_eq!(bids(path, "", b",0,1\nAnn,1,2\nBo,3,4\n"), "0: 1 3, 1: 2 4");
+    for table in [
+        ",0,1\nAnn,1,2\nBo,3,4\n",
+        "0,1\n1,2\n3,4\n",
+        "Bidder ID,0,1\n71,1,2\n72,3,4\n",
+        "bidder,item,value\n2,0,3\n1,0,1\n1,1,2\n2,1,4\n",
+    ] {
+        assert_eq!(
+            bids(path, "", table.as_bytes()),
+            "0: 1 3, 1: 2 4",
+            "{table}"
+        );
+    }
+}
+
+#[test]
+fn a_key_decides_between_two_readings() {
+    for (layout, table) in [
+        ("header: false", "1,2\n3,4\n"),
+        (
+            "header: false",
+            "# scores\n1.0e+00 2.0e+00\n3.0e+00 4.0e+00\n",
+        ),
+        ("header: false", "B,3,4\nA,1,2\n"),
+        ("transposed: true", "lot,B,A\n0,3,1\n1,4,2\n"),
+        ("bids: [p, q, r]", "r,q,p\n1,0,A\n2,1,A\n3,0,B\n4,1,B\n"),
+    ] {
+        let found = bids(PAIR, &format!("layout: {{{layout}}}"), table.as_bytes());
+        assert_eq!(found, "0: 1 3, 1: 2 4", "{table}");
+    }
+    let table = b"fig,yew\n8,2\n5,3\n";
+    let both = "fig: 8 5, yew: 2 3";
+    assert_eq!(bids(PAIR, "layout: {row_names: false}", table), both);
+    let declared = "nodes: {fig: {type: task}, yew: {type: task}}";
+    assert_eq!(bids(PAIR, declared, table), both);
+    let numbered = "{nodes: {5: {type: host}, 8: {type: host}}, edges: [[5, 8]]}";
+    assert_eq!(bids(numbered, "", table), "yew: 3 2");
+}
+
+#[test]
+fn an_infinite_cost_forbids_a_pair() {
+    let costs = format!("{PAIR}\ncredits: -base");
+    assert_eq!(bids(&costs, "", b"0,1\n2,inf\nInf,3\n"), "0: -2 -, 1: - -3");
 }
 
 #[test]
 fn a_mistake_in_a_table_is_named_with_its_place() {
     let listed = "nodes: {x: {type: task}}";
     for (request, table, place, message) in [
-        ("", "1,2\n3,4\n", ":1:1", "no header"),
+        ("", "1,2\n3,4\n", ":1:1", "{header: false}"),
+        ("", "A,1\nB,4\n", ":1:1", "{header: false}"),
+        ("", "fig,yew\n8,2\n5,3\n", ":1:1", "{row_names: false}"),
+        ("", "fig,yew\n8.5,2\n5.o,3\n", ":1:1", "{row_names: false}"),
+        ("", "node,x,Total\nA,1,1\n", ":1:8", "sum of the others"),
+        ("", "node,x\nA,1\nSum,1\n", ":3:1", "sum of the others"),
+        ("", ",x,All\nA,1,1\nAll,1,1\n", ":1:4", "sum of the others"),
+        (
+            "",
+            "i,j,cost\n0,0,1\n0,1,2\n",
+            ":1:1",
+            "{bids: [i, j, cost]}",
+        ),
+        ("", "who,what,n\nA,x,1\nA,x,2\n", ":3:1", "duplicate score"),
+        ("", "node;x;y\nA;0.5;1,200\n", ":2:7", "thousands"),
         ("", "node,x\n", ":1:1", "no row"),
         ("", "node,x,x\nA,1,2\n", ":1:8", "duplicate column `x`"),
         ("", "node,x\nA,1\nA,2\n", ":3:1", "duplicate row `A`"),
@@ -83,7 +146,7 @@ fn a_mistake_in_a_table_is_named_with_its_place() {
         ("", "node,x,y\nA,1\n", ":2:1", "the row has 2 cells"),
         ("", "node,x\nA,1,5\n", ":2:1", "the row has 3 cells"),
         ("", "node,x\nA,ten\n", ":2:3", "found `ten`"),
-        ("", "node,x\nA,inf\n", ":2:3", "found `inf`"),
+        ("", "node,x\nA,inf\n", ":2:3", "`credits: -base`"),
         ("", "node;x\nA;1.200\n", ":2:3", "thousands"),
         ("", ",x\n,1\n", ":2:1", "1 row for 2 container nodes"),
         (listed, "node,z\nA,1\n", ":1:6", "unknown request node `z`"),

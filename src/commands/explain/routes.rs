@@ -1,6 +1,7 @@
 //! The screen that explains a task: who does it, and what it would have cost each other robot.
 
 use huddle_sim::facets::routes::explanation::{Cost, Rival, TaskExplanation};
+use huddle_sim::scenario::schema::calendar::clock_text;
 use itertools::Itertools;
 
 use super::screen::ruled_out;
@@ -9,8 +10,8 @@ use crate::options::Format;
 use crate::table::{aligned, heads};
 use crate::wording::{counted, decimal, milliseconds};
 
-/// The explanation of one task.
-pub fn text(explanation: &TaskExplanation, format: Format) -> String {
+/// The explanation of one task, on routes that begin at `start_s`.
+pub fn text(explanation: &TaskExplanation, start_s: f64, format: Format) -> String {
     if format == Format::Json {
         return json_line(explanation);
     }
@@ -18,7 +19,7 @@ pub fn text(explanation: &TaskExplanation, format: Format) -> String {
     let mut text = match &explanation.holder {
         Some(holder) => {
             let robot = styled_name(GOOD, &holder.node);
-            let [stop, starts, detour, gain, _] = cells(holder.cost);
+            let [stop, starts, detour, gain, _] = cells(holder.cost, start_s);
             format!(
                 "\n{task} is done by {robot}: stop {stop}, at {starts}; it adds {detour} to the \
                  distance, and {gain} to the welfare\n"
@@ -43,7 +44,7 @@ pub fn text(explanation: &TaskExplanation, format: Format) -> String {
             "done after",
             "why not",
         ])];
-        table.extend(explanation.rivals.iter().map(row));
+        table.extend(explanation.rivals.iter().map(|rival| row(rival, start_s)));
         text += &aligned(&table, table[0].len());
     }
     if explanation.rivals_more > 0 {
@@ -53,20 +54,25 @@ pub fn text(explanation: &TaskExplanation, format: Format) -> String {
     text
 }
 
-fn row(rival: &Rival) -> Vec<String> {
+fn row(rival: &Rival, start_s: f64) -> Vec<String> {
     let cost = rival
         .cost
-        .map_or_else(|| ["–"; 5].map(str::to_owned), cells);
+        .map_or_else(|| ["–"; 5].map(str::to_owned), |cost| cells(cost, start_s));
     let cells = [printable(&rival.node)].into_iter().chain(cost);
     cells.chain([printable(&rival.why)]).collect()
 }
 
-fn cells(cost: Cost) -> [String; 5] {
+fn cells(cost: Cost, start_s: f64) -> [String; 5] {
+    let starts = if start_s > 0.0 {
+        clock_text(cost.starts_s)
+    } else {
+        milliseconds(cost.starts_s * 1e3)
+    };
     [
         cost.stop.to_string(),
-        milliseconds(cost.starts_s * 1e3),
+        starts,
         decimal(cost.detour, 3),
         decimal(cost.gain, 6),
-        milliseconds(cost.ends_s * 1e3),
+        milliseconds((cost.ends_s - start_s) * 1e3),
     ]
 }

@@ -3,7 +3,7 @@
 use huddle_mobility::mobility::Point;
 use huddle_problem::model::ContainerId;
 
-use huddle_scenario::projection::{Projection, corners};
+use huddle_scenario::projection::{MAX_STRETCH, Projection, corners};
 use huddle_scenario::schema::prelude::*;
 
 /// How the attributes of nodes become positions on a plane.
@@ -94,8 +94,12 @@ impl Plane {
                 .iter()
                 .map(|degrees| plane.project((*degrees)?))
                 .collect();
-            if let Some(warning) = projection.warning_about(places[0]) {
-                at.context.warn(warning);
+            if projection.stretched_pair(&places).is_some() {
+                at.context.warn(format!(
+                    "the nodes span too large an area for a flat map projection: some distances \
+                     are wrong by more than {}%",
+                    MAX_STRETCH * 100.0
+                ));
             }
         } else {
             let hint =

@@ -16,12 +16,12 @@ use indexmap::{IndexMap, IndexSet};
 use regex::Regex;
 
 use super::{NamedTrajectory, Plane};
-use huddle_scenario::import::cells::{CsvTable, check_closed, has_values};
 use huddle_scenario::import::scanner::ParseError;
+use huddle_scenario::import::table::{CsvTable, check_closed};
 use huddle_scenario::schema::calendar::{
-    CALENDAR, lacks_date, may_be_serial_date, moment, seconds_since, serial_dates,
+    self, CALENDAR, check_short_time, lacks_date, may_be_serial_date, seconds_since, serial_dates,
 };
-use huddle_scenario::schema::duration::{UNITS, nanos_of};
+use huddle_scenario::schema::duration::{UNITS, seconds_of};
 use huddle_scenario::schema::prelude::*;
 use huddle_scenario::{source, spelling};
 
@@ -62,7 +62,7 @@ section! {
 
 /// Reads a unit of time as its seconds.
 fn read_unit(at: &Cursor) -> Option<f64> {
-    Some(nanos_of(at.word()?)? / SECOND as f64)
+    seconds_of(at.word()?)
 }
 
 /// The largest file that is read, in bytes.
@@ -276,11 +276,12 @@ fn check_serial_dates(table: &CsvTable, column: usize) -> Result<(), ParseError>
         let cells = table.rows().filter_map(|row| row.into_iter().nth(column));
         cells.filter(|cell| !cell.text.is_empty())
     };
-    if !cells().all(|cell| may_be_serial_date(&cell.text)) {
+    if !cells().all(|cell| may_be_serial_date(&table.with_decimal_point(&cell.text))) {
         return Ok(());
     }
     let has_fraction = |text: &str| text.parse().is_ok_and(|time: f64| time.fract() != 0.0);
-    let Some(cell) = cells().find(|cell| has_fraction(&cell.text)) else {
+    let Some(cell) = cells().find(|cell| has_fraction(&table.with_decimal_point(&cell.text)))
+    else {
         return Ok(());
     };
     let message = serial_dates(&table.header[column].text, &cell.text);
@@ -327,7 +328,7 @@ impl TraceBuilder<'_> {
             .parse()
             .ok()
             .map(|number: f64| number * self.unit)
-            .or_else(|| moment(text))
+            .or_else(|| calendar::seconds(text))
             .filter(|time| (least..=most).contains(time));
         time.ok_or(Expected::Time(least, most))
     }
@@ -374,28 +375,7 @@ impl TraceBuilder<'_> {
         let table = CsvTable::new(text, &wanted.map(String::as_str));
         check_closed(&table.header)?;
         let header = table.header.iter().map(|cell| &*cell.text).collect_vec();
-        let find = |name: &String| {
-            let mut found = header.iter().positions(|known| known == name).collect_vec();
-            if found.is_empty() {
-                found.extend(table.column(name));
-            }
-            let (message, hint) = match found[..] {
-                [column] => return Ok(column),
-                [] => (
-                    "no column".to_owned(),
-                    format!("it has {}", header.iter().map(|it| quoted(it)).join(", ")),
-                ),
-                _ => (
-                    format!("{} columns named", found.len()),
-                    "give the columns distinct names".to_owned(),
-                ),
-            };
-            Err(ParseError::new(
-                table.start(),
-                format!("the table has {message} {}", quoted(name)),
-            )
-            .with_hint(hint))
-        };
+        let find = |name: &String| table.required_column(name);
         let time = find(&columns.time)?;
         let has_entities = columns.entity != "entity" || table.column("entity").is_some();
         let entity = has_entities.then(|| find(&columns.entity)).transpose()?;
@@ -413,23 +393,16 @@ impl TraceBuilder<'_> {
         }
         // The other columns that may have names. Each has its different names, and the position
         // among them for each point.
-        let others = (0..header.len())
+        let others = (0..table.width())
             .filter(|column| !has_entities && ![time, one, other].contains(column));
         let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> = others
             .map(|column| (column, IndexSet::new(), Vec::new()))
             .collect();
-        for row in table.rows().filter(|cells| has_values(cells)) {
-            check_closed(&row)?;
-            if row.len() != header.len() {
-                let cells = counted(row.len() as u64, "cell");
-                let columns = header.len();
-                return Err(ParseError::new(
-                    row[0].at,
-                    format!("the row has {cells}, but there are {columns} columns"),
-                ));
-            }
+        for row in table.records() {
+            let row = row?;
+            check_short_time(&row[time])?;
             let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, Expected>| {
-                parse(&row[column].text).map_err(|expected| {
+                parse(&table.with_decimal_point(&row[column].text)).map_err(|expected| {
                     let [cell, name] = [&row[column].text, header[column]].map(quoted);
                     ParseError::new(
                         row[column].at,

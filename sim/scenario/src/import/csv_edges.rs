@@ -15,34 +15,42 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::diagnostic::quoted;
-use rustc_hash::FxHashSet;
+use itertools::Itertools;
 
-use super::cells::{Cell, CsvTable, check_closed, has_values};
 use super::draft::direction;
-use super::{Draft, ParseError, csv_nodes, untyped};
+use super::table::{Cell, CsvTable, check_closed, has_values, words};
+use super::{Draft, Options, ParseError, csv_nodes, untyped};
 
 /// The names of the columns in which edges start and end.
 pub(super) const END_COLUMNS: [[&str; 2]; 3] =
     [["source", "target"], ["from", "to"], ["src", "dst"]];
 
 const HINT: &str = "expected a header such as `source,target` or `from;to`, or for nodes `name,x,y`; \
-                    for lines such as `a b`, use the format `edge_list`";
+                    `keys: {id: COLUMN}` names another column of nodes; for lines such as `a b`, use \
+                    the format `edge_list`";
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
+pub(super) fn read(text: &str, options: &Options, draft: &mut Draft) -> Result<(), ParseError> {
     let table = CsvTable::new(text, END_COLUMNS.as_flattened());
     let mut pairs = END_COLUMNS
         .into_iter()
         .filter_map(|[from, to]| Some([table.column(from)?, table.column(to)?]));
-    let Some(ends) = pairs.next() else {
+    let ends = pairs.next();
+    if ends.is_none() || options.keys.id.is_some() {
         // With one end and no places, it is a table of edges whose other end is misspelt.
-        let mut ends = END_COLUMNS.as_flattened().iter();
-        let has_an_end = ends.any(|end| table.column(end).is_some());
-        if let Some(nodes) = csv_nodes::table(text)
-            && (!has_an_end || csv_nodes::has_places(&nodes))
+        let is_end = |cell: &Cell| {
+            let name = words::identified_by(&cell.text).unwrap_or(&cell.text);
+            let mut ends = END_COLUMNS.as_flattened().iter();
+            ends.any(|end| end.eq_ignore_ascii_case(name))
+        };
+        let may_be_edges = options.keys.id.is_none() && table.header.iter().any(is_end);
+        if let Some(nodes) = csv_nodes::table(text, options)
+            && (!may_be_edges || csv_nodes::has_places(&nodes))
         {
-            return csv_nodes::read(&nodes, draft);
+            return csv_nodes::read(&nodes, options, draft);
         }
+    }
+    let Some(ends) = ends else {
         let start = table.start();
         let line = quoted(text[start..].lines().next().unwrap_or_default().trim());
         let message = format!("the header, {line}, has no columns `source` and `target`");
@@ -57,62 +65,23 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
         ));
     }
-    for_each_row(&table, &ends, draft, |number, cells, draft| {
-        add_edge(number, cells, header, ends, draft)
-    })
-}
-
-/// Checks the columns of a table, and reads each row that has a cell for each of them, with its
-/// number. The columns of `names` hold no numbers.
-pub(super) fn for_each_row(
-    table: &CsvTable,
-    names: &[usize],
-    draft: &mut Draft,
-    mut read: impl FnMut(usize, &[Cell], &mut Draft) -> Result<(), ParseError>,
-) -> Result<(), ParseError> {
-    // A spreadsheet also writes columns that were once in use.
-    let width = table.header.len();
-    let unnamed = table
-        .header
-        .iter()
-        .rev()
-        .take_while(|name| name.text.is_empty());
-    let header = &table.header[..width - unnamed.count()];
-    let attributes: Vec<usize> = (0..width).filter(|it| !names.contains(it)).collect();
-    table.check_decimal_mark(&attributes)?;
-    let mut seen = FxHashSet::default();
-    for (column, Cell { at, text: name, .. }) in (1..).zip(header) {
-        if name.is_empty() {
-            let hint = "give it a name, or leave it out (pandas: to_csv(..., index=False))";
-            draft.report(
-                ParseError::new(*at, format!("column {column} has no name")).with_hint(hint),
-            );
-        } else if !seen.insert(name) {
-            draft.refuse(*at, "", format!("duplicate column {}", quoted(name)));
-        }
+    let attributes = (0..table.width()).filter(|column| !ends.contains(column));
+    table.check_decimal_mark(&attributes.collect_vec())?;
+    for error in table.misnamed_columns() {
+        draft.report(error);
     }
-    for (number, cells) in (1..)
-        .zip(table.rows())
-        .filter(|(_, cells)| has_values(cells))
-    {
-        let is_padded = cells.len() == width
-            && cells[header.len()..]
-                .iter()
-                .all(|cell| cell.text.is_empty());
-        let found = cells.len();
-        let columns = header.len();
-        if is_padded || found == columns {
-            read(number, &cells[..columns], draft)?;
-        } else {
-            let values = if found == 1 { "value" } else { "values" };
-            let message = format!("the row has {found} {values}, but there are {columns} columns");
-            draft.refuse(
-                cells[columns.min(found - 1)].at,
-                &format!("row[{number}]"),
-                message,
-            );
+    // The first cell names a node, which may well be called `sum`. A total would lack an end.
+    for (row, cells) in (1..).zip(table.rows()) {
+        if !has_values(&cells) {
+            continue;
         }
-        check_closed(&cells)?;
+        match table.check_cells(&cells) {
+            Ok(()) => add_edge(row, &cells, &table, ends, draft)?,
+            Err(error) => draft.report(ParseError {
+                field: format!("row[{row}]"),
+                ..error
+            }),
+        }
     }
     Ok(())
 }
@@ -122,14 +91,14 @@ pub(super) fn for_each_row(
 fn add_edge(
     row: usize,
     cells: &[Cell],
-    header: &[Cell],
+    table: &CsvTable,
     ends: [usize; 2],
     draft: &mut Draft,
 ) -> Result<(), ParseError> {
     let mut attributes = BTreeMap::new();
-    for (column, (Cell { at, text, .. }, Cell { text: name, .. })) in
-        cells.iter().zip(header).enumerate()
-    {
+    for column in usize::from(table.has_index())..table.width() {
+        let Cell { at, text, .. } = &cells[column];
+        let name = &table.header[column].text;
         if ends.contains(&column) && text.is_empty() {
             draft.refuse(
                 *at,
@@ -137,7 +106,7 @@ fn add_edge(
                 "the name of a node is missing",
             );
         } else if !ends.contains(&column)
-            && let Some(value) = untyped::value(text, draft)
+            && let Some(value) = untyped::value(&table.with_decimal_point(text), draft)
         {
             if name.eq_ignore_ascii_case("directed") && direction(name, &value).is_none() {
                 let message = format!("found {}, expected true or false", quoted(text));

@@ -5,24 +5,25 @@
 //! pump,12,20,0,100
 //! ```
 //!
-//! The column `name` or `id` names the nodes; without it, they are numbered from 1. Every further
-//! column is an attribute, and an empty cell leaves it out. Columns that routes read may be written
-//! in any case. This form has no edges.
+//! One column may [name the nodes](ids); without it, they are numbered from 1. Every further column
+//! is an attribute, and an empty cell leaves it out. Columns with a meaning may be written in any
+//! case. This form has no edges.
+
+mod ids;
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::route::{ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
+use huddle_problem::model::{TYPE_ATTRIBUTE, Value};
 use itertools::Itertools;
 
-use super::cells::{Cell, CsvTable, check_closed};
-use super::csv_edges::for_each_row;
-use super::{Draft, ParseError, untyped};
+use super::table::{Cell, CsvTable, check_closed, words};
+use super::{Draft, Options, ParseError, untyped};
 
-/// The columns that name nodes.
-const NAMES: [&str; 2] = ["name", "id"];
+/// The column that lists the only container nodes that may take a request node.
+const ONLY: &str = "only";
 
-/// Further columns with a meaning.
-const KNOWN: [&str; 6] = [
-    "type",
+/// Columns of numbers, besides those that the model names.
+const NUMBERS: [&str; 5] = [
     "speed",
     "latitude",
     "longitude",
@@ -30,7 +31,19 @@ const KNOWN: [&str; 6] = [
     "end_longitude",
 ];
 
-/// Short names of some.
+/// Columns whose names a scenario may also use for purposes of its own.
+const OPTIONAL: [&str; 8] = [
+    "capacity",
+    "max_length",
+    "demand",
+    "appears",
+    "reserve",
+    "required",
+    "optional",
+    ONLY,
+];
+
+/// Short names of some columns.
 const ALIASES: [(&str, &str); 6] = [
     ("lat", "latitude"),
     ("lon", "longitude"),
@@ -40,97 +53,172 @@ const ALIASES: [(&str, &str); 6] = [
     ("end_lng", "end_longitude"),
 ];
 
-/// The table in a text, if it has a column of names or of places.
-pub(super) fn table(text: &str) -> Option<CsvTable<'_>> {
-    let wanted = [
-        "name",
-        "id",
-        "x",
-        "y",
-        "latitude",
-        "longitude",
-        "lat",
-        "lon",
-        "lng",
-    ];
-    let table = CsvTable::new(text, &wanted);
-    let has_any = wanted.iter().any(|name| table.column(name).is_some());
-    has_any.then_some(table)
+/// The table in a text, if it has a column of names or one with a meaning.
+pub(super) fn table<'t>(text: &'t str, options: &Options) -> Option<CsvTable<'t>> {
+    let id = options.keys.id.as_deref();
+    // A word such as `van` is not searched for, since rows have it as their type.
+    let is_known = |column: &str| {
+        meaning(column).is_some()
+            || ids::is_plain(column)
+            || words::identified_by(column).is_some()
+            || id.is_some_and(|id| id.eq_ignore_ascii_case(column))
+    };
+    let table = CsvTable::with_columns(text, is_known);
+    let mut columns = table.header.iter().map(|cell| &*cell.text);
+    let has_names = columns.clone().any(words::names_rows);
+    let has_places = columns.any(|it| {
+        matches!(
+            meaning(it),
+            Some("x" | "y" | "latitude" | "longitude" | "speed")
+        )
+    });
+    (id.is_some() || has_names || has_places).then_some(table)
 }
 
 /// Whether a table has a column of places.
 pub(super) fn has_places(table: &CsvTable) -> bool {
-    let mut names = ["x", "latitude", "lat"].into_iter();
-    names.any(|name| table.column(name).is_some())
+    let mut columns = table.header.iter();
+    columns.any(|cell| matches!(meaning(&cell.text), Some("x" | "latitude")))
 }
 
 /// Reads a table into a draft.
-pub(super) fn read(table: &CsvTable, draft: &mut Draft) -> Result<(), ParseError> {
+pub(super) fn read(
+    table: &CsvTable,
+    options: &Options,
+    draft: &mut Draft,
+) -> Result<(), ParseError> {
     check_closed(&table.header)?;
-    let names = NAMES.iter().find_map(|name| table.column(name));
-    let columns = table
-        .header
-        .iter()
-        .map(|cell| attribute(&cell.text))
-        .collect_vec();
-    if let Some(twice) = columns.iter().duplicates().find(|it| is_known(it)) {
+    for error in table.misnamed_columns() {
+        draft.report(error);
+    }
+    let mut rows = Vec::new();
+    for record in table.records() {
+        match record {
+            Ok(cells) => rows.push(cells),
+            Err(error) => draft.report(error),
+        }
+    }
+    let id = ids::column(table, &rows, options)?;
+
+    let header = &table.header[..table.width()];
+    let mut columns = Vec::new();
+    for (position, Cell { text, .. }) in header.iter().enumerate() {
+        let is_read = options.mentioned.contains(&**text);
+        let is_index = position == 0 && table.has_index();
+        if !is_index && (Some(position) != id || is_read && !ids::is_plain(text)) {
+            columns.push(Column::new(position, text, is_read));
+        }
+    }
+    let names = columns.iter().map(|column| column.attribute);
+    if let Some(twice) = names.duplicates().find(|name| meaning(name).is_some()) {
         let message = format!("two columns give the attribute {}", quoted(twice));
         return Err(ParseError::new(table.start(), message));
     }
+    let numbers = columns.iter().filter(|column| column.attribute != ONLY);
+    table.check_decimal_mark(&numbers.map(|column| column.position).collect_vec())?;
 
-    let mut nodes = Vec::new();
-    for_each_row(table, names.as_slice(), draft, |row, cells, draft| {
-        let name = names.map_or_else(|| row.to_string(), |it| cells[it].text.to_string());
-        let mut attributes = Vec::new();
-        for (column, Cell { at, text, .. }) in cells.iter().enumerate() {
-            let field = || format!("row[{row}].{}", columns[column]);
-            if Some(column) == names {
-                if name.is_empty() {
-                    draft.refuse(*at, &field(), "the name of a node is missing");
-                } else if draft.find(&name).is_some() {
-                    draft.refuse(*at, &field(), format!("duplicate node {}", quoted(&name)));
-                }
-            } else if columns[column] != "type"
-                && is_known(columns[column])
-                && has_decimal_comma(text)
-            {
-                let message = format!(
-                    "found {}, expected a number with a decimal point",
-                    quoted(text)
-                );
-                draft.refuse(*at, &field(), message);
-            } else if let Some(value) = untyped::value(text, draft) {
-                attributes.push((columns[column].to_owned(), value));
+    // All nodes must be there before the first attribute.
+    let mut nodes = Vec::with_capacity(rows.len());
+    for (row, cells) in (1_usize..).zip(&rows) {
+        let Some(id) = id else {
+            nodes.push(draft.node(&row.to_string()));
+            continue;
+        };
+        let Cell { at, text: name, .. } = &cells[id];
+        let field = || format!("row[{row}].{}", header[id].text);
+        if name.is_empty() {
+            draft.refuse(*at, &field(), "the name of a node is missing");
+        } else if draft.find(name).is_some() {
+            let message = format!("duplicate node {}", quoted(name));
+            let error = ParseError::new(*at, message)
+                .with_hint("if another column has the ids, name it: `keys: {id: COLUMN}`");
+            draft.report(ParseError {
+                field: field(),
+                ..error
+            });
+        }
+        nodes.push(draft.node(name));
+    }
+    for (node, cells) in nodes.into_iter().zip(&rows) {
+        draft.rows.push(cells[0].at);
+        let mut attributes = Vec::with_capacity(columns.len());
+        for column in &columns {
+            if let Some(value) = column.value(table, &cells[column.position], draft) {
+                attributes.push((column.attribute.to_owned(), value));
             }
         }
-        nodes.push((draft.node(&name), attributes));
-        Ok(())
-    })?;
-    // All nodes must be there before the first attribute.
-    for (node, attributes) in nodes {
         draft.attributes(node, attributes)?;
     }
     Ok(())
 }
 
-/// The attribute that a column gives.
-fn attribute(column: &str) -> &str {
-    let spellings = known().map(|name| (name, name)).chain(ALIASES);
-    let mut fitting = spellings.filter(|(spelling, _)| spelling.eq_ignore_ascii_case(column));
-    fitting.next().map_or(column, |(_, name)| name)
+/// A column that gives an attribute.
+struct Column<'t> {
+    position: usize,
+    attribute: &'t str,
+    /// Whether its meaning calls for a number or a time.
+    is_numeric: bool,
 }
 
-fn known() -> impl Iterator<Item = &'static str> {
-    KNOWN
+impl<'t> Column<'t> {
+    /// `is_read` says whether the scenario mentions the column as it is written.
+    fn new(position: usize, heading: &'t str, is_read: bool) -> Self {
+        let attribute = match meaning(heading) {
+            Some(name) if is_read && OPTIONAL.contains(&name) => heading,
+            Some(name) => name,
+            None => heading,
+        };
+        let is_known = meaning(attribute) == Some(attribute);
+        Self {
+            position,
+            attribute,
+            is_numeric: is_known && !is_read && ![TYPE_ATTRIBUTE, ONLY].contains(&attribute),
+        }
+    }
+
+    /// The value in a cell; `None` if it has none, or an error.
+    fn value(&self, table: &CsvTable, cell: &Cell, draft: &mut Draft) -> Option<Value> {
+        if self.attribute == ONLY {
+            // `1,2` are two names.
+            return (!words::is_missing(&cell.text)).then(|| draft.text(&cell.text));
+        }
+        let text = table.with_decimal_point(&cell.text);
+        let value = untyped::value(&text, draft)?;
+        if value.as_text().is_none() || self.attribute == TYPE_ATTRIBUTE {
+            return Some(value);
+        }
+        if untyped::is_infinite(&text) {
+            return draft.infinite("node", self.attribute, &text);
+        }
+        if !self.is_numeric {
+            return Some(value);
+        }
+        if words::is_missing(&text) {
+            return None;
+        }
+        if text.contains(',') && text.replace(',', ".").parse::<f64>().is_ok() {
+            let expected = "a number with a decimal point and without commas";
+            draft.report(ParseError {
+                field: format!("row[{}].{}", draft.rows.len(), self.attribute),
+                ..ParseError::unexpected(cell.at, &quoted(&text), expected)
+            });
+            return None;
+        }
+        // Here, `+5` and `007` are no codes.
+        Some(untyped::number(&text).unwrap_or(value))
+    }
+}
+
+/// The attribute with a meaning that a column stands for, such as `max_length` for `Max length`.
+fn meaning(column: &str) -> Option<&'static str> {
+    let column = column.replace([' ', '-'], "_");
+    let known = NUMBERS
         .into_iter()
+        .chain(OPTIONAL)
+        .chain([TYPE_ATTRIBUTE])
         .chain(ROBOT_ATTRIBUTES)
-        .chain(TASK_ATTRIBUTES)
-}
-
-fn is_known(attribute: &str) -> bool {
-    known().any(|name| name == attribute)
-}
-
-fn has_decimal_comma(text: &str) -> bool {
-    text.contains(',') && text.replace(',', ".").parse::<f64>().is_ok()
+        .chain(TASK_ATTRIBUTES);
+    let mut spellings = known.map(|name| (name, name)).chain(ALIASES);
+    let (_, name) = spellings.find(|(spelling, _)| spelling.eq_ignore_ascii_case(&column))?;
+    Some(name)
 }

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_problem::diagnostic::quoted;
+use huddle_problem::diagnostic::{TextPosition, quoted};
 use huddle_problem::model::{ContainerBuilder, ContainerId, Edge, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{self, POSITION};
+use super::scanner::locator;
 use super::{Imported, ParseError};
 use crate::tree::MAX_NAME;
 
@@ -39,6 +40,8 @@ pub(super) struct Draft {
     pub nested_of_edges: Vec<(usize, String, crate::tree::Node)>,
     /// The attributes of the graph as a whole.
     pub graph: Option<crate::tree::Node>,
+    /// For a table of nodes, the byte at which the row of each begins.
+    pub rows: Vec<usize>,
     builder: ContainerBuilder,
     nodes: FxHashMap<Box<str>, ContainerId>,
     /// Strings seen as values; many nodes hold the same ones.
@@ -211,12 +214,13 @@ impl Draft {
     }
 
     /// The graph; or the errors in the order of the file, those about the whole file last.
-    pub fn finish(self) -> Result<Imported, Vec<ParseError>> {
+    pub fn finish(self, text: &str) -> Result<Imported, Vec<ParseError>> {
         let Self {
             mut warnings,
             nested,
             nested_of_edges,
             graph,
+            rows,
             builder,
             nodes,
             mut errors,
@@ -265,12 +269,22 @@ impl Draft {
                 nested,
                 nested_of_edges,
                 graph,
+                rows: positions(text, rows),
                 warnings,
             })
         } else {
             Err(errors)
         }
     }
+}
+
+/// The lines and columns of some bytes of a text.
+fn positions(text: &str, bytes: Vec<usize>) -> Vec<TextPosition> {
+    if bytes.is_empty() {
+        // Finding the lines takes a pass over the text.
+        return Vec::new();
+    }
+    bytes.into_iter().map(locator(text)).collect()
 }
 
 /// Whether an attribute of an edge says that the edge is directed, as in `directed 1` (GML),

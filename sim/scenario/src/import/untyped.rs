@@ -21,7 +21,7 @@ pub(super) fn is_nan(word: &str) -> bool {
 }
 
 /// Whether a word spells infinity, as networkx does for an edge without a limit.
-pub(super) fn is_infinite(word: &str) -> bool {
+pub(crate) fn is_infinite(word: &str) -> bool {
     let word = word.strip_prefix(['+', '-']).unwrap_or(word);
     ["inf", "infinity"]
         .iter()

@@ -1,23 +1,33 @@
-//! Dates in tables of jobs and in traces, and when several such files begin in one run.
+//! Times as tables have them, and when several files with dates begin in one run.
 //!
 //! A log of Monday and one of Tuesday begin a day apart. A log of another year begins with the run.
 
-use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
+use std::ops::Range;
+
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime, Timelike};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
 
+use super::duration;
 use crate::context::Context;
+use crate::import::scanner::ParseError;
+use crate::import::table::Cell;
 
 /// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
 pub const CALENDAR: f64 = 1e8;
 
-/// Whether a cell may be a date from 1990 to 2050 as spreadsheets keep it: in days since 1900.
+/// The seconds of a day.
+pub const DAY: f64 = 86_400.0;
+
+/// The dates from 1990 to 2050 as spreadsheets keep them: in days since 1900.
+pub const SERIAL_DATES: Range<f64> = 32_874.0..55_154.0;
+
+/// Whether a cell may be one of the [`SERIAL_DATES`].
 pub fn may_be_serial_date(text: &str) -> bool {
-    text.parse()
-        .is_ok_and(|days: f64| (32_874.0..55_154.0).contains(&days))
+    text.parse().is_ok_and(|days| SERIAL_DATES.contains(&days))
 }
 
 /// The message about a column all of whose cells [may be serial dates](may_be_serial_date).
@@ -76,6 +86,86 @@ pub fn moment(text: &str) -> Option<f64> {
         .or_else(|| Some(date()?.and_time(NaiveTime::MIN)))
         .or_else(without_seconds)?;
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
+}
+
+/// The seconds of a [date](moment), or of a [length of time](elapsed).
+pub fn seconds(text: &str) -> Option<f64> {
+    moment(text).or_else(|| elapsed(text))
+}
+
+/// The seconds of a duration with a unit, such as `15min`, or as [a clock shows it](on_a_clock).
+pub fn elapsed(text: &str) -> Option<f64> {
+    on_a_clock(text).or_else(|| Some(duration::parse(text).ok()? as f64 / SECOND as f64))
+}
+
+/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes,
+/// seconds. As in Slurm, `2:30` is minutes and seconds, but `1-2:30` is days, hours and minutes.
+fn on_a_clock(text: &str) -> Option<f64> {
+    let in_words = text.split_once(" day").map(|(days, rest)| {
+        match rest.trim_start_matches(['s', ',', ' ']) {
+            "" => (days, "00:00"),
+            clock => (days, clock),
+        }
+    });
+    let (days, clock) = in_words
+        .or_else(|| text.split_once('-'))
+        .unwrap_or(("0", text));
+    let parts: Vec<f64> = clock
+        .split(':')
+        .map(|part| part.parse().ok().filter(|_| !part.starts_with('-')))
+        .collect::<Option<_>>()?;
+    let unit = if parts.len() == 2 && clock != text {
+        60.0
+    } else {
+        1.0
+    };
+    let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
+    (2..=3)
+        .contains(&parts.len())
+        .then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
+}
+
+/// The seconds since midnight at a time such as `08:30`, `25:00` or `8:30 PM`.
+pub fn time_of_day(text: &str) -> Option<f64> {
+    if is_short_time(text) {
+        return Some(on_a_clock(text)? * 60.0);
+    }
+    let mut formats = ["%I:%M %p", "%I:%M:%S %p"].into_iter();
+    let time = formats.find_map(|format| NaiveTime::parse_from_str(text, format).ok())?;
+    Some(f64::from(time.num_seconds_from_midnight()))
+}
+
+/// A time on the clock of a scenario with shifts: `08:30:00`, or with its date in UTC.
+pub fn clock_text(seconds: f64) -> String {
+    let whole = seconds.round() as i64;
+    match DateTime::from_timestamp(whole, 0) {
+        Some(date) if seconds > CALENDAR => date.naive_utc().to_string(),
+        _ => format!(
+            "{:02}:{:02}:{:02}",
+            whole / 3_600,
+            whole / 60 % 60,
+            whole % 60
+        ),
+    }
+}
+
+/// Whether a time has two numbers, such as `08:30`.
+pub fn is_short_time(text: &str) -> bool {
+    text.split_once(':')
+        .is_some_and(|(one, other)| one.parse::<u32>().is_ok() && other.parse::<u32>().is_ok())
+}
+
+/// Refuses such a time in a column that need not have times of day.
+pub fn check_short_time(cell: &Cell) -> Result<(), ParseError> {
+    if !is_short_time(&cell.text) {
+        return Ok(());
+    }
+    let message = format!(
+        "the time {} may be hours and minutes, or minutes and seconds as in Slurm",
+        quoted(&cell.text)
+    );
+    let hint = "write hours, minutes and seconds, such as `08:30:00` or `00:08:30`";
+    Err(ParseError::new(cell.at, message).with_hint(hint))
 }
 
 /// A file with dates, as it was read.

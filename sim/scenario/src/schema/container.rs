@@ -8,6 +8,8 @@ use huddle_problem::model::route::Place;
 use huddle_problem::model::{ContainerBuilder, Edge};
 
 use super::lookup::{BuiltContainer, VALUES};
+use super::mentions;
+use super::node_table::NodeTable;
 use super::prelude::*;
 use super::topology::{self, Generate};
 use crate::attributes::{self, Overlay};
@@ -30,7 +32,8 @@ section! {
         format: Option<Format> = Word(Format::NAMES) => read_format,
         /// whether edges are directed if the file does not specify it
         directed: bool = Boolean.or("false"),
-        /// the keys of node-link JSON, if the file does not use those of networkx
+        /// the keys of node-link JSON, if the file does not use those of networkx; for a table, its
+        /// column of ids
         keys: Keys = Keys::FORM.such_as(&["{nodes: entity, edges: link, source: s, target: d}"]),
         /// a generated graph
         "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
@@ -65,7 +68,8 @@ section! {
         nodes = Text.or("nodes"),
         /// the list of edges; by default `links` or `edges`
         edges = Text,
-        /// the name of a node, by default `id`; also for GML, such as `label`
+        /// the name of a node, by default `id`; also for GML, such as `label`, and for the
+        /// column of a table
         id = Text,
         /// the node at which an edge starts
         source = Text.or("source"),
@@ -184,6 +188,8 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
     }
     let mut projection = None;
     if at.document().has("routes") {
+        super::routes::clock::Clock::of(at).convert_shifts(&mut builder);
+        super::routes::fleet::fill_capacities(at, &mut builder);
         projection = super::routes::places::place_robots(at, &mut builder);
     }
     let given_edges = builder.edges().len();
@@ -236,7 +242,7 @@ fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder
             options: Options {
                 directed: source.directed,
                 keys: source.keys,
-                nested: &[],
+                ..Options::default()
             },
         };
         return file.import(at).map(|imported| imported.builder);
@@ -299,6 +305,15 @@ fn link_within_range(
         let coordinate = |name| Container::attribute(builder, node, name)?.number();
         let Some((x, y)) = coordinate("x").zip(coordinate("y")) else {
             let name = quoted(builder.name(node));
+            let axis = if coordinate("x").is_none() { "x" } else { "y" };
+            if let Some(value) = Container::attribute(builder, node, axis)
+                && let Some(table) = at.context.tables.borrow().get("container")
+            {
+                let found = super::resources::described(value);
+                let message = format!("found {found}, expected a number");
+                at.report(table.diagnostic(builder.name(node), axis, &message)?);
+                return None;
+            }
             return at.fail(
                 format!("a range needs the position of every node, but {name} has none"),
                 "give it the numbers `x` and `y`",
@@ -390,15 +405,27 @@ impl GraphFile {
             let has_only_id = keys.each_entry().all(|entry| entry.key() == "id");
             match format {
                 None | Some(Format::NodeLinkJson) => {}
-                Some(Format::Gml) if has_only_id => {}
+                Some(Format::Gml | Format::Csv) if has_only_id => {}
                 Some(_) => keys.on_key().refuse(
-                    "`keys` applies only to the format `node_link`, and `keys.id` also to `gml`",
+                    "`keys` applies only to the format `node_link`, and `keys.id` also to `gml` and \
+                     `csv`",
                     None,
                 ),
             }
         }
-        match import::read(&at.context.file(path), format, &self.options) {
-            Ok(imported) => {
+        let mut options = self.options.clone();
+        if format == Some(Format::Csv) {
+            options.mentioned = mentions::of(at.document().node);
+        }
+        let file = at.context.file(path);
+        match import::read(&file, format, &options) {
+            Ok(mut imported) => {
+                if !imported.rows.is_empty() {
+                    let rows = std::mem::take(&mut imported.rows);
+                    let table = NodeTable::new(file, &imported.builder, rows);
+                    let mut tables = at.context.tables.borrow_mut();
+                    tables.insert(at.key().to_owned(), table);
+                }
                 for warning in &imported.warnings {
                     at.context.warn(format!("{path}: {warning}"));
                 }

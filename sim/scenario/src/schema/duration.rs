@@ -18,6 +18,11 @@ pub fn nanos_of(unit: &str) -> Option<f64> {
     )
 }
 
+/// The length of a unit in seconds.
+pub fn seconds_of(unit: &str) -> Option<f64> {
+    Some(nanos_of(unit)? / SECOND as f64)
+}
+
 /// What [`parse`] takes, as a regular expression; it also takes some durations that are too small
 /// or too large.
 pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|ms|s|min|h|d)\s*$";

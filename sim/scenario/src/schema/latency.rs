@@ -11,7 +11,7 @@ use huddle_problem::random::sample_distribution;
 use super::distribution::{LEAST, RANDOM};
 use super::duration::{self, DurationError};
 use super::prelude::*;
-use super::workload::is_missing;
+use crate::import::table::words::is_missing;
 
 /// The mean radius of the earth in kilometres (IUGG: (2a + b) / 3 of the GRS 80 ellipsoid).
 const EARTH_RADIUS_KM: f64 = 6_371.008_8;

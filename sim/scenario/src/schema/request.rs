@@ -22,6 +22,7 @@ use super::lookup::{NODE_LIST, VALUES, read_listed};
 use super::prelude::*;
 use crate::attributes::Overlay;
 use crate::context::FieldLocation;
+use crate::import::matrix::Layout;
 use crate::import::{Format, Keys};
 
 /// The container types that fit each request type, which is found by its text.
@@ -49,12 +50,15 @@ pub const REQUEST: Form = declare! {
         "file" = Text.such_as(&["graphs/tasks.json"]),
         /// the file format; by default inferred from the extension
         "format" = Word(Format::NAMES),
-        /// the keys of node-link JSON, if the file does not use those of networkx
+        /// the keys of node-link JSON, if the file does not use those of networkx; for a table, its
+        /// column of ids
         "keys" = Keys::FORM.such_as(&["{id: name}"]),
-        /// a CSV table of scores, relative to the scenario; a row for each container node, a column
-        /// for each request node, and an empty cell for a forbidden pair. Without `nodes` or
-        /// `file`, its columns are the request nodes
+        /// a CSV table of scores, relative to the scenario: a row for each container node and a
+        /// column for each request node, or a row for each bid. Without `nodes` or `file`, it also
+        /// gives the request nodes
         "scores" = Text.such_as(&["values.csv"]),
+        /// how that table is laid out, where it does not show that itself
+        "layout" = Layout::FORM.such_as(&["{header: false}"]),
         /// node attributes, sampled or listed; each replica gets its own value
         "attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{x: {uniform: [0, 100]}, cpu: {uniform_int: [1, 4]}}"]),
@@ -69,6 +73,7 @@ pub const REQUEST: Form = declare! {
     With("edges", &["nodes"]);
     With("format", &["file"]);
     With("keys", &["file"]);
+    With("layout", &["scores"]);
     With("seed", &["attributes"]);
 };
 
@@ -98,11 +103,13 @@ pub const NODE: Reader<RequestNode> = reader! {
         /// `forbidden` rules a node out
         scores = Map(&by("container nodes", Any(&[Number(-1e9, 1e9), Word(&[FORBIDDEN])]), 0)).such_as(&["{A: 5, B: 2.5}"]) => read_scores,
         /// its demand for each of the `resources`: a number, a formula, or a table by container
-        /// node; a node that is missing from the table cannot take it
+        /// node; a node that is missing from the table cannot take it. A plain number is the demand
+        /// for the only resource
         demand = DemandSpec::FORM
             .such_as(&["{cpu: 2, gpu: 0.5}", "{hours: request.work / speed}", "{hours: {A: 8, B: 15}}"])
             => DemandSpec::read,
-        /// the only container nodes that may take it, if their type fits
+        /// the only container nodes that may take it, if their type fits; a text such as `A|B` lists
+        /// several
         only = Any(&[ContainerId::FORM, NODE_LIST]).such_as(&["[A, B]"]) => read_only,
         /// whether it is never left out in favour of request nodes that are not required
         "required" = Boolean.or("false"),
@@ -528,7 +535,35 @@ fn rule_out_forbidden(at: &Cursor, node: &mut RequestNode) -> Option<usize> {
 }
 
 fn read_only(at: &Cursor) -> Option<Arc<BTreeSet<ContainerId>>> {
-    Some(Arc::new(read_listed(at)?.into_iter().collect()))
+    let (Some(text), Some(nodes)) = (at.node.text(), at.nodes) else {
+        return Some(Arc::new(read_listed(at)?.into_iter().collect()));
+    };
+    // pandas writes a column of whole numbers with `.0` once it has a gap.
+    let find = |name: &str| {
+        nodes
+            .find(name)
+            .or_else(|| nodes.find(name.strip_suffix(".0")?))
+    };
+    if let Some(node) = find(text) {
+        return Some(Arc::new([node].into()));
+    }
+    // A cell of a table has no list, but may have what Python prints for one.
+    let listed = text.trim_matches(['[', ']']);
+    let separators: &[char] = if listed.contains(['|', ';', ',']) {
+        &['|', ';', ',']
+    } else {
+        &[' ']
+    };
+    let names = listed.split(separators);
+    let names = names.map(|name| name.trim().trim_matches(['\'', '"']));
+    let names = names.filter(|name| !name.is_empty()).collect_vec();
+    if names.iter().all(|name| find(name).is_none()) {
+        return at.node_named(text).map(|node| Arc::new([node].into()));
+    }
+    let found = names
+        .iter()
+        .filter_map(|name| find(name).or_else(|| at.node_named(name)));
+    Some(Arc::new(found.collect()))
 }
 
 /// A request type, and the container types that fit it.

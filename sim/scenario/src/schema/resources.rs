@@ -42,7 +42,7 @@ readable! {
         _ => at.mismatch(),
     },
     Demand: Form::Map(&by("resources", AMOUNT, 1)) => read_demand,
-    DemandSpec: Form::Map(&by("resources", AMOUNT_BY_NODE, 1)) => read_demand_spec,
+    DemandSpec: Form::Any(&[Form::Map(&by("resources", AMOUNT_BY_NODE, 1)), AMOUNT]) => read_demand_spec,
 }
 
 const AMOUNT: Form = Form::Number(0.0, MAX_DEMAND);
@@ -287,6 +287,10 @@ fn read_demand(at: &Cursor) -> Option<Demand> {
 fn read_demand_spec(at: &Cursor) -> Option<DemandSpec> {
     let resources = at.resources?;
     let mut spec = DemandSpec::default();
+    if at.node.content.number().is_some() {
+        spec.set(0, plain_demand(at, at.number()?)?);
+        return Some(spec);
+    }
     for entry in at.entries()? {
         if let Some(position) = find_resource(&entry)
             && let Some(amount) = read_amount(&entry, &resources[position])
@@ -295,6 +299,31 @@ fn read_demand_spec(at: &Cursor) -> Option<DemandSpec> {
         }
     }
     Some(spec)
+}
+
+/// A demand that names no resource, which is that for the only one.
+pub fn plain_demand(at: &Cursor, number: f64) -> Option<Amount> {
+    let resources = at.resources?;
+    let (found, hint) = match resources {
+        [resource] => return in_millionths(at, number, resource).map(Amount::Fixed),
+        [] => (
+            "there is no resource",
+            "declare the attribute of container nodes that it uses up, as in `resources: \
+             {payload: {}}`"
+                .to_owned(),
+        ),
+        [first, ..] => (
+            "there are several resources",
+            format!(
+                "name one, as in `demand: {{{0}: 2}}`, or call the column `{0}`",
+                first.name
+            ),
+        ),
+    };
+    at.fail(
+        format!("the `demand` is a plain number, but {found}"),
+        Some(hint),
+    )
 }
 
 fn read_amount(at: &Cursor, resource: &Resource) -> Option<Amount> {

@@ -1,6 +1,8 @@
 //! The section `routes`: container nodes are robots, and request nodes are tasks at places.
 
+pub mod clock;
 mod events;
+pub mod fleet;
 mod horizon;
 pub mod places;
 
@@ -10,11 +12,13 @@ use std::sync::Arc;
 use huddle_problem::model::route::{
     AttributeError, MaxLength, Robot, RouteObjective, Routes, Task,
 };
-use huddle_problem::model::{Condition, Credits, Necessity};
+use huddle_problem::model::{Condition, Credits, Necessity, Request};
 use huddle_problem::plan::Bidding;
 use huddle_problem::plan::faults::{Fault, Faults, RequestChange};
 
+use super::duration::UNITS;
 use super::prelude::*;
+use clock::Clock;
 
 /// The strategy of a scenario with routes that names none.
 const DEFAULT_STRATEGY: &str = "exchange";
@@ -36,18 +40,24 @@ section! {
     /// lines at its `speed`, in their unit per second. It may have a shift (`earliest`, `latest`) and
     /// an end point (`end_x`, `end_y`, `end_z`). Request nodes have a place, and may have a time window
     /// for their start (`earliest`, `latest`) and a `duration`. All of them are optional. Places may
-    /// also be given by `latitude` and `longitude`.
+    /// also be given by `latitude` and `longitude`, and times as `08:00` or as dates. Routes begin with
+    /// the earliest shift.
     Routes("routes") {
         /// `reward`: the highest welfare; `distance`: the most tasks, on the shortest routes;
         /// `makespan`: the most tasks, with the earliest end of the last robot. Ties go to the shorter
         /// routes
         objective = RouteObjective::FORM.or("reward"),
-        /// a task is worth its credits × discount ^ (seconds from `earliest`, or 0, to its start)
+        /// a task is worth its credits × discount ^ (seconds until its start, from its `earliest` or
+        /// else from the earliest shift)
         discount = Number(0.0, 1.0).or("1").such_as(&["0.95"]) => read_discount,
-        /// the maximum length of a route, with the journey to its end point; unlimited by default
+        /// the maximum length of a route, with the journey to its end point; by default the column
+        /// `max_length` of a table of robots, or else unlimited
         max_length = MaxLength::FORM.such_as(&["2000", "{attribute: battery}"]),
         /// whether robots without an end point return to their start
         "return" = Boolean.or("false"),
+        /// the unit of plain numbers under `earliest`, `latest`, `duration` and `appears`, by default
+        /// `s`; `speed` is always per second
+        "time_unit" = Word(&UNITS),
         ..Routes::default()
     }
 }
@@ -92,27 +102,59 @@ pub fn read(
         }
         check_strategy(&at_key, bidding);
     }
-    let routes = Routes {
+    at.optional("time_unit", Cursor::word);
+    let mut routes = Routes {
         returns: at
             .get("return")
             .and_then(|at| at.boolean())
             .unwrap_or(false),
         ..Routes::read(at)?
     };
+    routes.max_length = routes.max_length.or_else(|| fleet::max_length(at));
     let errors = at.context.count();
-    prepare(&at_key, Some(&at.document()), &routes, problem);
+    let document = at.document();
+    if convert_times(&at_key, Some(&document), &mut problem.request).is_some()
+        && let Some(start) = Clock::of(at).start(&at_key, &problem.request.nodes)
+    {
+        routes.start = (start * SECOND as f64).round() as Nanos;
+        prepare(&at_key, Some(&document), &routes, problem);
+    }
     for event in &mut faults.events {
         // Later requests would repeat the mistakes of earlier ones.
         if let Fault::Request(change) = &mut event.fault
             && at.context.count() == errors
         {
-            prepare(&at_key, None, &routes, Arc::make_mut(change));
+            let change = Arc::make_mut(change);
+            if convert_times(&at_key, None, &mut change.request).is_some() {
+                prepare(&at_key, None, &routes, change);
+            }
         }
     }
     if at.context.count() == errors {
         events::check(&at.document(), &problem.request, faults);
     }
     Some(routes)
+}
+
+/// Turns the times of all tasks into seconds. `source` is as for [`prepare`].
+fn convert_times(at: &Cursor, source: Option<&Cursor>, request: &mut Request) -> Option<()> {
+    let clock = Clock::of(at);
+    for task in &mut request.nodes {
+        if let Err(error) = clock.convert_task(task) {
+            refuse_task(at, source, &task.name, &error);
+            return None;
+        }
+    }
+    Some(())
+}
+
+fn refuse_task(at: &Cursor, source: Option<&Cursor>, task: &str, error: &AttributeError) {
+    let message = format!(
+        "the request node {} is a task, so its {error}",
+        quoted(task)
+    );
+    let section = source.and_then(|document| document.get("request"));
+    refuse_attribute(at, section, task, &error.name, &message);
 }
 
 /// Checks that a request can be done on routes, and makes all its nodes optional. `source` is the
@@ -168,27 +210,25 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     // Many nodes often have the same mistake, so only the first is reported.
     let mut tasks = Vec::new();
     for id in request.requested().collect_vec() {
-        let name = quoted(request.name(id));
         let node = &mut request.nodes[id.index()];
+        clock::open_at(routes.start as f64 / SECOND as f64, node);
         let placed = places::place_task(at, node);
-        let (attribute, message) = match placed.and_then(|()| Task::read(id, node, Credits::ZERO)) {
-            Err(error) => {
-                let message = format!("the request node {name} is a task, so its {error}");
-                (error.name, message)
-            }
+        match placed.and_then(|()| Task::read(id, node, Credits::ZERO)) {
+            Err(error) => refuse_task(at, source, &node.name, &error),
             Ok(task) if task.latest.is_some_and(|latest| latest < task.earliest) => {
+                let name = quoted(&node.name);
                 let message = format!("the `latest` of {name} is before its `earliest`");
-                ("latest".to_owned(), message)
+                let section = source.and_then(|document| document.get("request"));
+                refuse_attribute(at, section, &node.name, "latest", &message);
             }
             Ok(task) => {
                 tasks.push(task);
                 continue;
             }
-        };
-        let section = source.and_then(|document| document.get("request"));
-        refuse_attribute(at, section, request.name(id), &attribute, &message);
+        }
         break;
     }
+    places::check_map(at, request);
     // A node that fits no task only relays messages.
     let robot_error = at.container().and_then(|container| {
         container.nodes().find_map(|node| {
@@ -216,7 +256,8 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
 }
 
 /// Points at an attribute of a node of `section`, or at the node if the attribute is not written
-/// there. Nodes that are generated, imported or added by events are reported at `at`.
+/// there. A node of a table is reported in its row; any other that is generated, imported or added
+/// by an event, at `at`.
 fn refuse_attribute(
     at: &Cursor,
     section: Option<Cursor>,
@@ -224,6 +265,12 @@ fn refuse_attribute(
     attribute: &str,
     message: &str,
 ) {
+    let tables = at.context.tables.borrow();
+    if let Some(table) = section.and_then(|section| tables.get(section.key()))
+        && let Some(diagnostic) = table.diagnostic(node, attribute, message)
+    {
+        return at.report(diagnostic);
+    }
     let nodes = section.as_ref().and_then(|section| section.get("nodes"));
     let node = nodes.as_ref().and_then(|nodes| nodes.get(node));
     let value = node.as_ref().and_then(|node| node.get(attribute));

@@ -6,8 +6,6 @@ pub mod kind;
 mod random_graphs;
 mod table;
 
-pub(super) use table::is_missing;
-
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -89,7 +89,7 @@ fn robots_and_tasks_come_from_tables_as_spreadsheets_save_them() {
     let summary = summary(FROM_TABLES, &[("robots.csv", robots), ("tasks.csv", tasks)]).unwrap();
     assert_eq!(summary["stitching"], json!({"1": "van", "2": "van"}));
     assert_eq!(summary["distance"], 120.0);
-    assert_eq!(summary["makespan_ms"], (60.0 + 60.0 + 5.0) * 1e3);
+    assert_eq!(summary["makespan_ms"], (60.0 + 5.0) * 1e3);
 }
 
 #[test]
@@ -112,10 +112,10 @@ fn mistakes_in_a_table_are_named() {
             "row[2].name: duplicate node `a`",
         ),
         (
-            "name;lat;lon\na;52,5;13\n",
+            "name,lat,lon\na,\"52,5\",13\n",
             "expected a number with a decimal point",
         ),
-        ("name,lat,lon\na,52\n", "the row has 2 values"),
+        ("name,lat,lon\na,52\n", "the row has 2 cells"),
         (
             "name,lat,latitude,lon\na,52,52,13\n",
             "two columns give the attribute `latitude`",

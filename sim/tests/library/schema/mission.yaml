@@ -5,7 +5,7 @@ container: {nodes: {a: {type: a, x: 0, y: 0, speed: 1}}, range: 10}
 request: {nodes: {visit: {type: t, x: 3, y: 4}}}
 mapping: {t: a}
 routes: {objective: makespan}
-mission: {beacon: 2s, bundle: 3}
+mission: {beacon: 2s, bundle: 3, area: {x: [0, 9], y: [0, 9]}}
 bidding: {strategy: cbba}
 network: {fading: {range: 100, path_loss: 3}}
 expect:

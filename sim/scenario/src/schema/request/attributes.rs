@@ -18,6 +18,7 @@ use crate::schema::{container, duration, resources};
 
 const REQUIRED: &str = "required";
 const OPTIONAL: &str = "optional";
+const DEMAND: &str = "demand";
 
 /// Reads the attributes that are written on a node, and whether it is required or optional.
 pub fn read_written(at: &Cursor, node: &mut RequestNode) {
@@ -161,10 +162,16 @@ fn lay_all(overlays: &Cursor, nodes: &mut [RequestNode], seed: u64) {
 
     for overlay in overlays.each_entry() {
         let name = overlay.key();
-        let takes_values = [TYPE_ATTRIBUTE, REQUIRED, OPTIONAL, RESERVE_ATTRIBUTE].contains(&name);
+        let takes_values = [
+            TYPE_ATTRIBUTE,
+            REQUIRED,
+            OPTIONAL,
+            RESERVE_ATTRIBUTE,
+            DEMAND,
+        ]
+        .contains(&name);
         if !takes_values && NODE.form.key(name).is_some() {
             let hint = match name {
-                "demand" => "an attribute that is named like a resource is the demand for it",
                 POSITION => "give `x` and `y`",
                 _ => "write it on the nodes",
             };
@@ -201,10 +208,27 @@ fn set(at: &Cursor, node: &mut RequestNode, name: &str, value: Value) -> Option<
             let message = format!("found {found} for `reserve`, expected credits within ±{limit}");
             return at.fail(message, None);
         }
+        DEMAND => {
+            let Some(number) = value.number() else {
+                let found = resources::described(&value);
+                return at.fail(
+                    format!("found {found} for `demand`, expected a number"),
+                    None,
+                );
+            };
+            node.demand.set(0, resources::plain_demand(at, number)?);
+        }
         _ => {
-            let value = duration::in_seconds(value);
             let mut all = at.resources.unwrap_or_default().iter();
-            if let Some(resource) = all.find(|resource| *resource.name == *name)
+            let resource = all.find(|resource| *resource.name == *name);
+            // Routes convert times themselves, and must tell `30s` from a number in their unit.
+            let is_text_of_task = value.as_text().is_some() && at.document().has("routes");
+            let value = if is_text_of_task && resource.is_none() {
+                value
+            } else {
+                duration::in_seconds(value)
+            };
+            if let Some(resource) = resource
                 && let Err(why) = resource.demand(value.number().unwrap_or(f64::NAN))
             {
                 let found = resources::described(&value);

@@ -30,6 +30,8 @@ pub fn read(at: &Cursor) -> Option<Node> {
             nested: NESTED,
             // As in a scenario, an edge leads from its first end to its second.
             directed: true,
+            is_request: true,
+            ..Default::default()
         },
     };
     let imported = source.import(at)?;
@@ -136,7 +138,7 @@ fn give_types(at: &Cursor, file: &Cursor, graph: &mut ContainerBuilder) -> Optio
 }
 
 /// Makes diagnostics on any part of a node point at one place.
-pub(super) fn locate(node: &mut Node, mark: Mark) {
+pub fn locate(node: &mut Node, mark: Mark) {
     node.mark = mark;
     match &mut node.content {
         Content::List(items) => {

@@ -1,11 +1,10 @@
-//! Turns degrees into `x` and `y` in metres, and the shifts of robots into seconds, as the model reads
-//! them.
+//! Turns degrees into `x` and `y` in metres, as the model reads them.
 
 use huddle_problem::model::route::AttributeError;
-use huddle_problem::model::{ContainerBuilder, RequestNode};
+use huddle_problem::model::{ContainerBuilder, Request, RequestNode};
 
-use crate::projection::Projection;
-use crate::schema::duration;
+use crate::projection::{MAX_STRETCH, Projection};
+use crate::schema::BuiltContainer;
 use crate::schema::prelude::*;
 
 /// The names of degrees: those of a node's place, and of a robot's end point.
@@ -17,14 +16,6 @@ const METRES: [[&str; 2]; 2] = [["x", "y"], ["end_x", "end_y"]];
 /// Prepares the nodes of the container at `at` for routes. Returns the projection if they have
 /// degrees and no `x`.
 pub fn place_robots(at: &Cursor, robots: &mut ContainerBuilder) -> Option<Projection> {
-    for name in ["earliest", "latest"] {
-        let times = robots
-            .values(name)
-            .map(|(node, it)| (node, duration::in_seconds(it.clone())));
-        for (node, seconds) in times.collect_vec() {
-            robots.attribute(node, name, seconds);
-        }
-    }
     let has = |name| robots.values(name).next().is_some();
     if has("x") || !has("latitude") {
         let lacks_end_x = |(node, _)| Container::attribute(robots, node, "end_x").is_none();
@@ -58,7 +49,7 @@ pub fn place_robots(at: &Cursor, robots: &mut ContainerBuilder) -> Option<Projec
     }
     let projection = Projection::around(&places.iter().map(|(.., it)| *it).collect_vec());
     for (node, axes, degrees) in places {
-        for (axis, metres) in axes.into_iter().zip(project(at, projection, degrees)) {
+        for (axis, metres) in axes.into_iter().zip(projection.project(degrees)) {
             robots.attribute(node, axis, Value::Float(metres));
         }
     }
@@ -77,18 +68,60 @@ pub fn place_task(at: &Cursor, task: &mut RequestNode) -> Result<(), AttributeEr
         return Ok(());
     };
     let degrees = degrees(DEGREES[0], DEGREES[0].map(|name| task.attribute(name)))?;
-    for (axis, metres) in METRES[0].into_iter().zip(project(at, projection, degrees)) {
+    for (axis, metres) in METRES[0].into_iter().zip(projection.project(degrees)) {
         task.attributes
             .insert(axis.to_owned(), Value::Float(metres));
     }
     Ok(())
 }
 
-fn project(at: &Cursor, projection: Projection, degrees: [f64; 2]) -> [f64; 2] {
-    if let Some(warning) = projection.warning_about(degrees) {
-        at.context.warn(warning);
+/// Refuses places that are too far apart for the map of the robots.
+pub fn check_map(at: &Cursor, request: &Request) {
+    let Some(BuiltContainer {
+        container: robots,
+        projection: Some(projection),
+        ..
+    }) = at.built
+    else {
+        return;
+    };
+    let mut owners = Vec::new();
+    let mut places = Vec::new();
+    let mut add = |owner, names, values| {
+        if let Ok(place) = degrees(names, values) {
+            owners.push(owner);
+            places.push(place);
+        }
+    };
+    for node in robots.nodes() {
+        for names in DEGREES {
+            add(
+                robots.name(node),
+                names,
+                names.map(|name| robots.attribute(node, name)),
+            );
+        }
     }
-    projection.project(degrees)
+    for task in &request.nodes {
+        add(
+            &task.name,
+            DEGREES[0],
+            DEGREES[0].map(|name| task.attribute(name)),
+        );
+    }
+    let Some(pair) = projection.stretched_pair(&places) else {
+        return;
+    };
+    let [one, other] = pair.map(|place| quoted(owners[place]));
+    at.refuse(
+        format!(
+            "the places span too large an area for a flat map: between {one} and {other}, it may \
+             be wrong by more than {}%",
+            MAX_STRETCH * 100.0
+        ),
+        "places within 1,500 km of the middle of the robots always fit; split the problem into \
+         regions, or give `x` and `y` on a map of your own",
+    );
 }
 
 /// The values of a latitude and a longitude with these names.

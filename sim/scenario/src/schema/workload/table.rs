@@ -13,13 +13,13 @@ use encoding_rs::UTF_8;
 use huddle_problem::model::{
     Composition, CompositionCondition, Condition, Enforce, Expression, RequestId,
 };
-use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE, no_demand};
 
 use super::kind::{self, MAX_WEIGHT, MAX_WORTH, TooManyTasks};
-use crate::import::cells::{Cell, CsvTable, check_closed, has_values};
 use crate::import::scanner::{ParseError, locator};
-use crate::schema::calendar::{CALENDAR, in_micros, lacks_date, moment, seconds_since};
+use crate::import::table::words::{UNKNOWN, is_missing};
+use crate::import::table::{Cell, CsvTable, check_closed, has_values};
+use crate::schema::calendar::{self, CALENDAR, in_micros, lacks_date, moment, seconds_since};
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::find_resource;
@@ -124,9 +124,17 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
         );
     };
     let wanted = named_columns(columns.node);
-    let cells = CsvTable::new(&text, &wanted.iter().map(String::as_str).collect_vec());
+    let mut cells = CsvTable::new(&text, &wanted.iter().map(String::as_str).collect_vec());
     if check_closed(&cells.header).is_err() {
         return at.fail("unclosed quote in the header of the table", None);
+    }
+    // Formulas may spell a column in another case, unless they also use its own spelling.
+    for name in &wanted {
+        if let Ok(column) = cells.required_column(name)
+            && !wanted.iter().any(|it| *it == cells.header[column].text)
+        {
+            cells.header[column].text = name.clone().into();
+        }
     }
     let names = cells
         .header
@@ -156,12 +164,13 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
         .collect();
     Table {
         at,
+        cells: &cells,
         names: &names,
         resources: at.resources?,
         columns,
         labels,
     }
-    .read(&text, &cells)
+    .read(&text)
 }
 
 /// The names that the formulas and restrictions under `columns` may refer to.
@@ -363,6 +372,7 @@ fn finish(
 /// A CSV table of jobs.
 struct Table<'a> {
     at: Cursor<'a>,
+    cells: &'a CsvTable<'a>,
     names: &'a [String],
     resources: &'a [Resource],
     columns: Columns,
@@ -391,7 +401,8 @@ enum RowError {
 type KindKey = (Demand, Vec<String>, Option<u64>, usize);
 
 impl Table<'_> {
-    fn read(&self, text: &str, cells: &CsvTable) -> Option<JobList> {
+    fn read(&self, text: &str) -> Option<JobList> {
+        let cells = self.cells;
         let is_weighted = self.columns.weight.is_some();
         let has_times = self.columns.arrival.is_some();
         let mut list = JobList {
@@ -404,10 +415,8 @@ impl Table<'_> {
         let mut wrong = Vec::new();
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
-        let column = self
-            .names
-            .iter()
-            .position(|name| name.to_lowercase().starts_with("jobid"));
+        let is_id = |name: &String| name.to_lowercase().starts_with("jobid");
+        let column = self.names.iter().position(is_id);
         let ids = column.iter().flat_map(|&column| {
             cells
                 .rows()
@@ -422,15 +431,13 @@ impl Table<'_> {
         });
         let ids: HashSet<String> = ids.collect();
         let place = locator(text);
-        let named = self
-            .names
-            .iter()
-            .rposition(|name| !name.is_empty())
-            .map_or(0, |last| last + 1);
         let is_of_slurm = is_of_slurm(cells);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
-        for row in cells.rows() {
+        for mut row in cells.rows() {
+            if ends_with_name && check_closed(&row).is_ok() {
+                row.truncate(self.names.len());
+            }
             let line = place(row[0].at).line;
             // Slurm lists the steps of a job below it, as `123.batch`.
             let id = column
@@ -441,21 +448,9 @@ impl Table<'_> {
                     .extend((!is_of_slurm).then(|| ("that Slurm would call steps", id.to_owned())));
                 continue;
             }
-            let is_long = !ends_with_name
-                && row
-                    .iter()
-                    .skip(self.names.len())
-                    .any(|cell| !cell.text.is_empty());
-            let job = if check_closed(&row).is_err() {
-                Err(RowError::Invalid("unclosed quote".to_owned()))
-            } else if is_long || row.len() < named {
-                Err(RowError::Invalid(format!(
-                    "the row has {}, but there are {} columns",
-                    counted(row.len() as u64, "cell"),
-                    self.names.len()
-                )))
-            } else {
-                self.job(&row, &mut list, &mut known)
+            let job = match cells.check_cells(&row) {
+                Ok(()) => self.job(&row, &mut list, &mut known),
+                Err(error) => Err(RowError::Invalid(error.message)),
             };
             let name = || {
                 if id.is_empty() {
@@ -694,7 +689,12 @@ impl Table<'_> {
         let names = formula.attributes();
         let numbers = names
             .iter()
-            .map(|name| (name, cell_number(cell(name))))
+            .map(|name| {
+                (
+                    name,
+                    cell_number(&self.cells.with_decimal_point(cell(name))),
+                )
+            })
             .collect_vec();
         let without = || {
             numbers
@@ -757,21 +757,6 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, RowError> {
     in_nanos(seconds * SECOND as f64).ok_or_else(|| RowError::Invalid(why()))
 }
 
-/// What Slurm writes for times that are not known yet, and for limits that do not exist.
-const UNKNOWN: [&str; 5] = [
-    "Unknown",
-    "None",
-    "None assigned",
-    "UNLIMITED",
-    "Partition_Limit",
-];
-
-/// Whether a cell says that it has no value, in the words of Slurm, pandas, R or a database.
-pub fn is_missing(text: &str) -> bool {
-    UNKNOWN.contains(&text)
-        || ["", "nan", "nat", "na", "n/a", "<na>", "null"].contains(&&*text.to_lowercase())
-}
-
 /// The most wrong rows that are reported.
 const MAX_REPORTED: usize = 20;
 
@@ -782,40 +767,12 @@ fn cell_number(text: &str) -> Option<f64> {
         .ok()
         .filter(|number: &f64| !number.is_nan())
         .or_else(|| cell_size(text))
-        .or_else(|| moment(text))
-        .or_else(|| parse_elapsed(text))
+        .or_else(|| calendar::seconds(text))
 }
 
 fn cell_size(text: &str) -> Option<f64> {
     let power = "KMGTP".find(text.chars().next_back()?)? as i32 + 1;
     Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
-}
-
-/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes,
-/// seconds. As in Slurm, `2:30` is minutes and seconds, but `1-2:30` is days, hours and minutes.
-fn parse_elapsed(text: &str) -> Option<f64> {
-    let in_words = text.split_once(" day").map(|(days, rest)| {
-        match rest.trim_start_matches(['s', ',', ' ']) {
-            "" => (days, "00:00"),
-            clock => (days, clock),
-        }
-    });
-    let (days, clock) = in_words
-        .or_else(|| text.split_once('-'))
-        .unwrap_or(("0", text));
-    let parts: Vec<f64> = clock
-        .split(':')
-        .map(|part| part.parse().ok().filter(|_| !part.starts_with('-')))
-        .collect::<Option<_>>()?;
-    let unit = if parts.len() == 2 && clock != text {
-        60.0
-    } else {
-        1.0
-    };
-    let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
-    (2..=3)
-        .contains(&parts.len())
-        .then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
 /// The position of a column, or a diagnostic.

@@ -5,10 +5,11 @@ use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Expression;
 use itertools::Itertools;
 
-use super::{Columns, cell_size, is_missing, is_of_slurm};
-use crate::import::cells::{Cell, CsvTable, has_values};
+use super::{Columns, cell_size, is_of_slurm};
 use crate::import::scanner::ParseError;
-use crate::schema::calendar::{may_be_serial_date, serial_dates};
+use crate::import::table::words::is_missing;
+use crate::import::table::{Cell, CsvTable};
+use crate::schema::calendar::{check_short_time, may_be_serial_date, serial_dates};
 
 /// Refuses the first such cell among those that the formulas read.
 pub(super) fn check(table: &CsvTable, columns: &Columns) -> Result<(), ParseError> {
@@ -31,21 +32,19 @@ pub(super) fn check(table: &CsvTable, columns: &Columns) -> Result<(), ParseErro
         check_serial_dates(table, lifetime)?;
     }
 
-    let mut last = std::collections::VecDeque::new();
     let read = times
         .iter()
         .map(|it| (*it, positions(table, it)))
         .collect_vec();
-    for row in table.rows().filter(|row| has_values(row)) {
+    for row in table.rows() {
         for (formula, positions) in &read {
             for cell in positions.iter().filter_map(|column| row.get(*column)) {
                 check_time(table, formula, cell)?;
             }
         }
-        last.truncate(MAX_SUMMARY_ROWS - 1);
-        last.push_front(row);
+        table.check_no_total(&row)?;
     }
-    last.iter().try_for_each(|row| check_no_total(row))
+    Ok(())
 }
 
 /// The positions of the columns that a formula reads.
@@ -71,7 +70,7 @@ fn check_serial_dates(table: &CsvTable, formula: &Expression) -> Result<(), Pars
             let Some(cell) = row.get(column).filter(|cell| !is_missing(&cell.text)) else {
                 continue;
             };
-            if !may_be_serial_date(&cell.text) {
+            if !may_be_serial_date(&table.with_decimal_point(&cell.text)) {
                 return Ok(());
             }
             first.get_or_insert_with(|| {
@@ -93,47 +92,17 @@ fn check_serial_dates(table: &CsvTable, formula: &Expression) -> Result<(), Pars
 
 /// Refuses a time whose unit is not clear.
 fn check_time(table: &CsvTable, formula: &Expression, cell: &Cell) -> Result<(), ParseError> {
-    let refuse = |readings: &str, hint: &str| {
-        let message = format!("the time {} may be {readings}", quoted(&cell.text));
-        Err(ParseError::new(cell.at, message).with_hint(hint))
-    };
-    if is_short_time(&cell.text) && !is_of_slurm(table) {
-        return refuse(
-            "hours and minutes, or minutes and seconds as in Slurm",
-            "write hours, minutes and seconds, such as `08:30:00` or `00:08:30`",
-        );
+    if !is_of_slurm(table) {
+        check_short_time(cell)?;
     }
     // A time may be worked out from a size, as for a transfer.
     if cell_size(&cell.text).is_some() && !converts_units(formula) {
-        return refuse(
-            "a duration, but is written as a size in bytes",
-            "write seconds, or 30 minutes as `00:30:00`",
+        let message = format!(
+            "the time {} may be a duration, but is written as a size in bytes",
+            quoted(&cell.text)
         );
+        let hint = "write seconds, or 30 minutes as `00:30:00`";
+        return Err(ParseError::new(cell.at, message).with_hint(hint));
     }
     Ok(())
-}
-
-/// Whether a time has two numbers, such as `08:30`.
-fn is_short_time(text: &str) -> bool {
-    text.split_once(':')
-        .is_some_and(|(one, other)| one.parse::<u32>().is_ok() && other.parse::<u32>().is_ok())
-}
-
-/// So many rows at the end of a table may sum it up: a total, a mean, and the extremes.
-const MAX_SUMMARY_ROWS: usize = 4;
-
-/// Refuses a last row in which a spreadsheet has added up the others.
-fn check_no_total(row: &[Cell]) -> Result<(), ParseError> {
-    let Some(cell) = row.iter().find(|cell| !cell.text.is_empty()) else {
-        return Ok(());
-    };
-    let word = cell.text.trim_end_matches(':').to_lowercase();
-    if !["total", "totals", "grand total", "sum", "average"].contains(&&*word) {
-        return Ok(());
-    }
-    let message = format!(
-        "the row {} near the end may be the sum of the others",
-        quoted(&cell.text)
-    );
-    Err(ParseError::new(cell.at, message).with_hint("remove it; if it is a job, rename or move it"))
 }

@@ -1,0 +1,195 @@
+//! Which cells of a table of scores are names. A table with two readings is refused, since a wrong
+//! guess would give a plausible result.
+
+use huddle_problem::diagnostic::quoted;
+use itertools::Itertools;
+
+use super::{Known, Layout, is_forbidden};
+use crate::import::scanner::ParseError;
+use crate::import::table::{Cell, CsvTable, has_values, words};
+
+/// The usual shape, for hints.
+pub const EXAMPLE: &str = "the first line names the request nodes, and each further one begins \
+                           with a container node: `node,x,y`, then `A,10,7`";
+
+/// Where a table has its names and its scores.
+#[derive(Clone, Copy)]
+pub enum Shape {
+    /// A score for each pair of a row and a column.
+    Matrix {
+        has_row_names: bool,
+        /// Whether the rows are request nodes.
+        is_transposed: bool,
+    },
+    /// A bid in each row, with its container node, its request node and its score in these columns.
+    List([usize; 3]),
+}
+
+impl Shape {
+    pub fn of(table: &CsvTable, layout: &Layout, known: Known) -> Result<Self, ParseError> {
+        if let Some(names) = &layout.bids {
+            let [bidder, lot, score] = names.each_ref().map(|name| table.required_column(name));
+            return Ok(Self::List([bidder?, lot?, score?]));
+        }
+        let (is_row, is_column) = if layout.transposed {
+            (known.is_lot, known.is_bidder)
+        } else {
+            (known.is_bidder, known.is_lot)
+        };
+        if layout.header.is_none() {
+            check_header(table, is_row)?;
+        }
+        if let Some(error) = table.misnamed_columns().into_iter().next() {
+            return Err(error);
+        }
+        if layout.row_names.is_none()
+            && !layout.transposed
+            && let Some(columns) = list_columns(table, known)?
+        {
+            return Ok(Self::List(columns));
+        }
+        let has_row_names = match layout.row_names {
+            Some(has_row_names) => has_row_names,
+            None => has_row_names(table, is_row, is_column)?,
+        };
+        if table.width() <= usize::from(has_row_names) {
+            let error = ParseError::new(table.start(), "the table has no column of scores");
+            return Err(error.with_hint(EXAMPLE));
+        }
+        if !has_row_names && table.has_index() {
+            return Err(ParseError::new(table.start(), "column 1 has no name"));
+        }
+        Ok(Self::Matrix {
+            has_row_names,
+            is_transposed: layout.transposed,
+        })
+    }
+}
+
+/// The cells of a column, in the rows that have values.
+fn cells<'t>(table: &CsvTable<'t>, column: usize) -> impl Iterator<Item = Cell<'t>> {
+    let rows = table.rows().filter(|row| has_values(row));
+    rows.filter_map(move |row| row.into_iter().nth(column))
+}
+
+fn is_score(table: &CsvTable, cell: &Cell) -> bool {
+    is_forbidden(&cell.text) || table.with_decimal_point(&cell.text).parse::<f64>().is_ok()
+}
+
+/// Whether the header is `0,1,2`, as pandas writes it for an array.
+fn is_numbered(table: &CsvTable) -> bool {
+    let mut names = table.header.iter().take(table.width()).enumerate();
+    !table.header.is_empty() && names.all(|(number, cell)| cell.text == number.to_string())
+}
+
+/// Refuses a first line that may be a row of scores.
+fn check_header(table: &CsvTable, is_row: &dyn Fn(&str) -> bool) -> Result<(), ParseError> {
+    let [first, others @ ..] = &table.header[..table.width().max(1)] else {
+        return Ok(());
+    };
+    if is_numbered(table) || !others.iter().all(|cell| is_score(table, cell)) {
+        return Ok(());
+    }
+    let may_be_row = if table.has_index() {
+        // Numbers that name columns are whole. An empty cell may also be a forbidden pair.
+        others.iter().any(|cell| cell.text.parse::<u64>().is_err())
+    } else {
+        is_score(table, first) || is_row(&first.text) && !words::names_rows(&first.text)
+    };
+    if !may_be_row {
+        return Ok(());
+    }
+    let message = "the first line may be a row of scores, or a header with numbers as names";
+    let hint = "under `request`, write `layout: {header: false}` for scores, or `layout: {header: \
+                true}` for names";
+    Err(ParseError::new(table.start(), message).with_hint(hint))
+}
+
+/// The columns of container nodes, request nodes and scores, if the table is a list of bids.
+fn list_columns(table: &CsvTable, known: Known) -> Result<Option<[usize; 3]>, ParseError> {
+    let names = table.header.iter().take(table.width());
+    let names = names.map(|cell| &*cell.text).collect_vec();
+    if names.iter().any(|name| (known.is_lot)(name)) {
+        return Ok(None);
+    }
+    let find = |is_role: fn(&str) -> bool| names.iter().position(|name| is_role(name));
+    if let Some(bidder) = find(words::names_bidders)
+        && let Some(lot) = find(words::names_lots)
+        && let Some(score) = find(words::names_scores)
+    {
+        return Ok(Some([bidder, lot, score]));
+    }
+
+    let first = usize::from(table.has_index());
+    let Some([one, other, score]) = names.get(first..) else {
+        return Ok(None);
+    };
+    let second = first + 1;
+    let has_names = |column| cells(table, column).all(|cell| !is_score(table, &cell));
+    let has_repeats = || !cells(table, first).map(|cell| cell.text).all_unique();
+    let is_list = has_names(second) && !has_names(second + 1)
+        || words::names_scores(score) && words::names_rows(other);
+    if !is_list {
+        // In a list, a bidder has several rows. In a matrix, two scores may be equal.
+        let is_whole = |cell: Cell| cell.text.parse::<u64>().is_ok();
+        if words::names_scores(score) && cells(table, second).all(is_whole) && has_repeats() {
+            let message = "the table may be a list with one bid in each row, or a matrix";
+            let hint = format!(
+                "under `request`, write `layout: {{bids: [{one}, {other}, {score}]}}` for a list, \
+                 or `layout: {{row_names: {}}}` for a matrix",
+                table.has_index()
+            );
+            return Err(ParseError::new(table.start(), message).with_hint(hint));
+        }
+        return Ok(None);
+    }
+    let has_bidders = |column| cells(table, column).all(|cell| (known.is_bidder)(&cell.text));
+    let is_swapped = match (has_bidders(first), has_bidders(second)) {
+        (false, true) => !words::names_bidders(one),
+        (true, false) => false,
+        _ => words::names_lots(one) || words::names_bidders(other) && !words::names_bidders(one),
+    };
+    if is_swapped {
+        Ok(Some([second, first, second + 1]))
+    } else {
+        Ok(Some([first, second, second + 1]))
+    }
+}
+
+/// Whether the first column of a matrix has names. The functions say which names rows and columns
+/// have in the scenario.
+fn has_row_names(
+    table: &CsvTable,
+    is_row: &dyn Fn(&str) -> bool,
+    is_column: &dyn Fn(&str) -> bool,
+) -> Result<bool, ParseError> {
+    let heading = table.header.first().map(|cell| &*cell.text);
+    let is_declared = heading.is_some_and(is_column);
+    if table.has_index() || !is_declared && heading.is_some_and(words::names_rows) {
+        return Ok(true);
+    }
+    let first = cells(table, 0).collect_vec();
+    let is_number = |cell: &Cell| is_score(table, cell) && !is_forbidden(&cell.text);
+    if !first.iter().any(is_number) {
+        let has_words = !first.iter().all(|cell| is_score(table, cell));
+        return Ok(has_words || heading.is_some() && !is_declared && !is_numbered(table));
+    }
+    if is_declared || is_numbered(table) && first.iter().all(|cell| is_score(table, cell)) {
+        return Ok(false);
+    }
+    let is_distinct = first.iter().map(|cell| &cell.text).all_unique();
+    if is_distinct && heading.is_some() && first.iter().all(|cell| is_row(&cell.text)) {
+        return Ok(true);
+    }
+    // As in pandas and NumPy, an array without a header has no names of rows either.
+    let are_whole = first.iter().all(|cell| cell.text.parse::<i64>().is_ok());
+    let may_be_names = heading.is_some() && is_distinct && are_whole;
+    if first.iter().all(|cell| is_score(table, cell)) && !may_be_names {
+        return Ok(false);
+    }
+    let name = heading.map_or(String::new(), |name| format!(", {},", quoted(name)));
+    let message = format!("the first column{name} may have scores, or the names of the rows");
+    let hint = "under `request`, write `layout: {row_names: false}` for scores, or `layout: \
+                {row_names: true}` for names";
+    Err(ParseError::new(table.start(), message).with_hint(hint))
+}

@@ -1,0 +1,81 @@
+//! Words that mean the same in every table.
+
+/// What Slurm writes for times that are not known yet, and for limits that do not exist.
+pub const UNKNOWN: [&str; 5] = [
+    "Unknown",
+    "None",
+    "None assigned",
+    "UNLIMITED",
+    "Partition_Limit",
+];
+
+/// What tables call container nodes.
+const BIDDERS: [&str; 21] = [
+    "bidder", "agent", "buyer", "seller", "supplier", "vendor", "worker", "employee", "person",
+    "student", "machine", "host", "server", "robot", "vehicle", "van", "truck", "bus", "drone",
+    "driver", "courier",
+];
+
+/// What tables call request nodes.
+const LOTS: [&str; 12] = [
+    "request", "item", "lot", "good", "object", "product", "project", "task", "job", "order",
+    "stop", "delivery",
+];
+
+fn is_among(text: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| text.eq_ignore_ascii_case(word))
+}
+
+/// Whether a cell says that it has no value, in the words of Slurm, pandas, R, a spreadsheet or a
+/// database.
+pub fn is_missing(text: &str) -> bool {
+    let words = ["", "nan", "nat", "na", "n/a", "#n/a", "<na>", "null"];
+    UNKNOWN.contains(&text) || is_among(text, &words)
+}
+
+/// Whether a row or a column with this label sums up the others.
+pub fn is_total(label: &str) -> bool {
+    let label = label.trim_end_matches(':');
+    let has_total = |(first, last)| is_among(first, &["total"]) || is_among(last, &["total"]);
+    is_among(label, &["total", "totals", "subtotal", "sum", "average"])
+        || label.split_once([' ', '_']).is_some_and(has_total)
+}
+
+/// What a column such as `order_id`, `Order ID` or `orderId` identifies; `None` for any other.
+pub fn identified_by(column: &str) -> Option<&str> {
+    let (stem, end) = column.split_at_checked(column.len().checked_sub(2)?)?;
+    let noun = stem.trim_end_matches(['_', ' ', '-', '.']);
+    let is_camel_case = end.starts_with('I') && stem.ends_with(char::is_lowercase);
+    let is_own_word = noun.len() < stem.len()
+        || is_camel_case
+        || is_among(noun, &BIDDERS)
+        || is_among(noun, &LOTS);
+    (end.eq_ignore_ascii_case("id") && is_own_word).then_some(noun)
+}
+
+/// Whether a column is called like one of container nodes, such as `bidder` or `van_id`.
+pub fn names_bidders(column: &str) -> bool {
+    is_among(identified_by(column).unwrap_or(column), &BIDDERS)
+}
+
+/// Whether a column is called like one of request nodes, such as `item` or `order_id`.
+pub fn names_lots(column: &str) -> bool {
+    is_among(identified_by(column).unwrap_or(column), &LOTS)
+}
+
+/// Whether a column is called like one of scores.
+pub fn names_scores(column: &str) -> bool {
+    let words = [
+        "value", "score", "bid", "cost", "price", "credits", "utility", "profit", "amount",
+        "weight", "data",
+    ];
+    is_among(column, &words)
+}
+
+/// Whether a column is called like one that names its rows.
+pub fn names_rows(column: &str) -> bool {
+    is_among(column, &["name", "id", "node", "index"])
+        || identified_by(column).is_some()
+        || names_bidders(column)
+        || names_lots(column)
+}
