@@ -93,8 +93,9 @@ class Scenario:
         such as `-base`, also `inf`), or `inf` in a table of demands.
         A scenario with a `workload` has no request.
         `scores` is a matrix with a row for each container node and a column for each request node: a data
-        frame with their names, or an array in their order. `nan` and `-inf` forbid a pair. Without a
-        `request`, the columns are the request nodes, and every container node can take them.
+        frame with their names, or an array in their order. `nan` and `-inf` forbid a pair, and so does an
+        entry that a sparse array of SciPy does not store. Without a `request`, the columns are the request
+        nodes, and every container node can take them.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
         takes its own type.
         `sections` are the other keys of a scenario, such as `network={"loss": 0.1}`: see
@@ -134,9 +135,10 @@ class Scenario:
         folder = Folder()
         if scores is not None:
             table = folder.path / "scores.csv"
-            columns = write_scores(table, scores, list(self._requests.values()), "credits" in sections)
+            requests = list(self._requests.values())
+            columns, layout = write_scores(table, scores, list(self._nodes), requests, "credits" in sections)
             self._requests = self._requests or {str(column): column for column in columns}
-            wanted = {**(wanted or {}), "scores": table}
+            wanted = {**(wanted or {}), "scores": table, "layout": layout}
         nodes = chain(self._nodes.values(), self._requests.values())
         self._names = {node: str(node) for node in nodes if not _is_plain(node)}
         rest: dict[str, Any] = {}

@@ -57,3 +57,13 @@ def test_a_data_frame_is_matched_by_its_names():
 def test_a_matrix_that_does_not_fit_is_refused(scores, error, message):
     with pytest.raises(error, match=message):
         huddle.Scenario(workers("A", "B"), {"x": {"type": "worker"}}, scores=scores)
+
+
+@pytest.mark.parametrize("container", [workers(2, 0, 1), {"generate": {"topology": "path", "nodes": 3}}])
+def test_a_sparse_array_gives_the_result_of_a_dense_one_with_its_gaps_forbidden(container):
+    sparse = pytest.importorskip("scipy.sparse")
+    stored = sparse.csr_array(([4.0, 0.0, 7.0, 1.0], ([2, 1, 1, 2], [0, 1, 3, 3])), shape=(3, 4))
+    dense = np.array([[np.nan] * 4, [np.nan, 0, np.nan, 7], [4, np.nan, np.nan, 1]])
+    runs = [huddle.Scenario(container, scores=scores).run() for scores in (stored, dense)]
+    assert runs[0].stitching == runs[1].stitching
+    assert runs[0].metrics["welfare"] == 11
