@@ -348,6 +348,112 @@ fn the_bids_decide_what_is_left_out_of_a_request_that_cannot_fit() {
     assert_eq!(welfare_of_knapsacks([6, 3], &requests), 100.0 + 38.0 + 55.0);
 }
 
+/// Request nodes with demands, for a few nodes whose `cpu` does not suffice for all.
+struct Shortage {
+    capacities: Vec<usize>,
+    demands: Vec<usize>,
+    /// By request node and container node.
+    values: Vec<Vec<i64>>,
+}
+
+impl Shortage {
+    fn new(dice: &mut Dice) -> Self {
+        let nodes = 2 + dice.below(3);
+        let requests = 6 + dice.below(4);
+        let mut row = |_| (0..nodes).map(|_| 1 + dice.below(100) as i64).collect();
+        Self {
+            values: (0..requests).map(&mut row).collect(),
+            capacities: (0..nodes).map(|_| 3 + dice.below(6)).collect(),
+            demands: (0..requests).map(|_| 1 + dice.below(5)).collect(),
+        }
+    }
+
+    /// The most request nodes from this one on that fit into what is free, and their best welfare.
+    fn optimum(&self, request: usize, free: &mut [usize]) -> (usize, i64) {
+        let Some(&demand) = self.demands.get(request) else {
+            return (0, 0);
+        };
+        let mut best = self.optimum(request + 1, free);
+        for node in 0..free.len() {
+            if free[node] >= demand {
+                free[node] -= demand;
+                let (count, welfare) = self.optimum(request + 1, free);
+                best = best.max((count + 1, welfare + self.values[request][node]));
+                free[node] += demand;
+            }
+        }
+        best
+    }
+
+    /// `spare` is the `cpu` of a further node, which bids on everything.
+    fn scenario(&self, spare: usize, sections: &str) -> String {
+        let mut text = format!(
+            "version: 1\nname: shortage\ncontainer:\n  nodes:\n    spare: {{type: host, cpu: {spare}}}\n"
+        );
+        for (node, cpu) in self.capacities.iter().enumerate() {
+            let _ = writeln!(text, "    n{node}: {{type: host, cpu: {cpu}}}");
+        }
+        let edges = (1..self.capacities.len()).map(|it| format!("[n{}, n{it}]", it - 1));
+        let _ = writeln!(
+            text,
+            "  edges: [[spare, n0], {}]\nrequest:\n  nodes:",
+            edges.format(", ")
+        );
+        for (request, (cpu, values)) in self.demands.iter().zip(&self.values).enumerate() {
+            let scores = values
+                .iter()
+                .enumerate()
+                .map(|(node, it)| format!("n{node}: {it}"));
+            let keys = format!(
+                "demand: {{cpu: {cpu}}}, scores: {{{}}}",
+                scores.format(", ")
+            );
+            let _ = writeln!(text, "    r{request}: {{type: task, {keys}}}");
+        }
+        text + "mapping: {task: host}\nresources: {cpu: {}}\n" + sections
+    }
+}
+
+/// The mean share of the optimum in problems that do not fit. One that lacks a request node counts
+/// as 0.
+fn mean_share_in_shortages(spare: usize, sections: &str) -> f64 {
+    let shares = (0..).filter_map(|seed| {
+        let shortage = Shortage::new(&mut Dice { seed, thrown: 0 });
+        let (count, welfare) = shortage.optimum(0, &mut shortage.capacities.clone());
+        if count == shortage.demands.len() {
+            return None;
+        }
+        let text = shortage.scenario(spare, sections);
+        let found = run(&plan_of_text("shortage", &text));
+        assert_eq!(found.verdict, "converged", "{text}");
+        assert!(found.request().is_valid(), "{text}");
+        let has_all = stitches(&found).len() == count;
+        Some(if has_all {
+            found.request().welfare / welfare as f64
+        } else {
+            0.0
+        })
+    });
+    let cases = from_environment("HUDDLE_CASES", 150) / 5;
+    shares.take(cases as usize).sum::<f64>() / cases as f64
+}
+
+#[test]
+fn knapsacks_that_do_not_fit_come_close_to_the_optimum() {
+    // All others must be woken by a node that can bid on nothing.
+    let sections = "bidding: {strategy: prices, start: spare}
+network: {latency: {uniform: [1ms, 20ms]}}";
+    let share = mean_share_in_shortages(0, sections);
+    assert!(share > 0.95, "{share}");
+}
+
+#[test]
+fn knapsacks_that_fit_only_until_a_crash_come_close_to_the_optimum() {
+    let sections = "bidding: {strategy: prices}\nevents: [{at: 20ms, crash: spare}]";
+    let share = mean_share_in_shortages(50, sections);
+    assert!(share > 0.95, "{share}");
+}
+
 #[test]
 fn a_bid_that_stands_for_never_is_not_taken_without_need() {
     let never = -1_000_000_000;

@@ -14,7 +14,8 @@
 //! - `terms` has the increment and the reserve prices.
 //! - `list` is a node's price list, and merges those of others into it.
 //! - `slots` is the rule for nodes that hold up to some number of request nodes \[1, 2\].
-//! - `bundles` is the rule for nodes with resources, or under `same` and `diff`; it uses `knapsack`.
+//! - `bundles` is the rule for nodes with resources, or under `same` and `diff`; it uses `knapsack`
+//!   and `version`.
 //! - `gossip` is the agent.
 //! - `inspect` describes states for `huddle check`.
 //!
@@ -31,6 +32,7 @@ mod knapsack;
 mod list;
 mod slots;
 mod terms;
+mod version;
 
 use std::sync::Arc;
 
@@ -70,7 +72,7 @@ impl Prices {
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
         let summary = "an auction in which nodes raise prices and send nothing else; it ends close \
-                       to the optimum";
+                       to the optimum, but has no bound with resources";
         let increment = ParameterSpec::new(
             "increment",
             ParameterKind::Number(1e-6, 1e9),

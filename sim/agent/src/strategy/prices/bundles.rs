@@ -12,17 +12,25 @@
 //!   settle, and then grows until nobody finds a change worth it.
 //! - After [`CONTESTED`] changes, an item can no longer be taken from its holder. After [`FINAL`], it
 //!   is not released either.
+//!
+//! If the items do not all fit, some are left out at any price. Nodes would then displace one item by
+//! the next, while prices sink by a whole offset and the steps outgrow the bids. So once an item that
+//! has had a holder is marked down far below all bids, a second round begins, *rationing*. If the
+//! demands exceed all capacity together, it is the only one.
+//!
+//! - All items are on offer anew, at their reserve prices. But nodes count only a small part of the
+//!   subsidy, so prices keep to the scale of the bids, and these decide what is left out.
+//! - That part may be too small to make up for a low bid. So when all is silent, a node counts the
+//!   whole subsidy, and takes the *leftovers* that are better than what it holds. Nobody can take
+//!   those from it.
 
 use serde::{Deserialize, Serialize};
 
 use super::items::Candidate;
 use super::knapsack::{Knapsack, Packing};
-use super::list::{Entry, Price, PriceList, Quote};
+use super::list::{Entry, Price, PriceList, Quote, Spread};
 use super::terms::Terms;
-
-/// The version of an entry counts its changes of hands in multiples of this, and the markdowns since
-/// the last one in the rest. No price can be marked down so often.
-const CHANGE: u32 = 1 << 16;
+use super::version::{Round, Version};
 
 /// So many changes of hands end the bidding on an item.
 const CONTESTED: u32 = 400;
@@ -54,7 +62,7 @@ impl Steps {
     }
 
     fn of(&self, entry: &Entry) -> Price {
-        self.0[changes(entry).min(CONTESTED - 1) as usize]
+        self.0[Version::of(entry).changes.min(CONTESTED - 1) as usize]
     }
 }
 
@@ -73,6 +81,34 @@ pub struct BundleBidder {
     is_content: bool,
     /// What was on offer when it began to wait.
     offers: Vec<Quote>,
+    #[serde(default)]
+    silence: Silence,
+}
+
+/// For how long the list has been as it is, while items are rationed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub enum Silence {
+    /// It has changed since the node last began to wait.
+    #[default]
+    Broken,
+    /// It has not, and the node is still waiting.
+    Awaited,
+    /// It has not changed in a whole wait, so what is on offer is left over.
+    Reached,
+    /// The node has considered these leftovers.
+    Heeded,
+}
+
+/// What a node would rather hold than what it does.
+struct Exchange {
+    /// By candidate, what it counts for.
+    gains: Vec<Price>,
+    best: Packing,
+    /// Positions among the candidates.
+    taken: Vec<usize>,
+    released: Vec<usize>,
+    /// The changes of hands that the items which are taken then have at least.
+    min_changes: u32,
 }
 
 impl BundleBidder {
@@ -80,92 +116,62 @@ impl BundleBidder {
     pub fn hear(&mut self, quote: &Quote, neighbour: usize, list: &mut PriceList) {
         if list.merge(quote, neighbour) {
             self.is_content = false;
+            self.silence = Silence::Broken;
         }
     }
 
     /// Exchanges what it holds for the best knapsack, if that is better.
     pub fn act(&mut self, own: &Bundles, list: &mut PriceList, terms: &Terms, steps: &Steps) {
-        if std::mem::replace(&mut self.is_content, true) {
-            return;
-        }
-        let mut gains = Vec::with_capacity(own.candidates.len());
-        let mut held = Packing::default();
-        for (position, candidate) in own.candidates.iter().enumerate() {
-            gains.push(gain(candidate, list, terms, steps));
-            if list.holds(candidate.item) {
-                held.items.push(position);
-                held.gain += gains[position];
-            }
-        }
-        let best = own.knapsack.pack(&gains, held.clone(), SEARCH_STEPS);
-        let mut released = held.items;
-        released.retain(|position| !best.items.contains(position));
-        let is_final =
-            |position: &usize| changes(&list.entries()[own.candidates[*position].item]) >= FINAL;
-        if released.iter().any(is_final) {
-            // The search was cut short.
-            return;
-        }
-
-        let mut taken = best.items.clone();
-        taken.retain(|position| !list.holds(own.candidates[*position].item));
-        for &position in &taken {
-            let Candidate { item, value } = own.candidates[position];
-            let entry = list.entries()[item];
-            let mut price = entry.price;
-            if entry.holder.is_some() {
-                price += steps.of(&entry);
-            }
-            if terms.jumps {
-                // Items may be wanted only together, so they share half of the margin.
-                let lead = margin(own, &mut gains, &best, position, SEARCH_STEPS / taken.len());
-                price += lead / (2 * taken.len() as Price);
-            }
-            let bid = Entry {
-                version: (changes(&entry) + 1) * CHANGE,
-                price: price.min(value.into()),
-                holder: Some(list.owner()),
-            };
-            list.publish(item, bid);
-        }
-        for position in released {
-            let item = own.candidates[position].item;
-            let entry = list.entries()[item];
-            let offer = Entry {
-                version: (changes(&entry) + 1) * CHANGE,
-                price: (entry.price - steps.of(&entry)).max(terms.reserves[item]),
-                holder: None,
-            };
-            list.publish(item, offer);
+        let exchange = if !self.is_content {
+            self.is_content = true;
+            join_rationing(list, terms);
+            Exchange::best(own, list, |it| gain(it, list, terms, steps))
+        } else if self.silence == Silence::Reached {
+            self.silence = Silence::Heeded;
+            let exchange = Exchange::best(own, list, |it| gain_among_leftovers(it, list, terms));
+            exchange.map(|exchange| Exchange {
+                min_changes: CONTESTED,
+                ..exchange
+            })
+        } else {
+            None
+        };
+        if let Some(exchange) = exchange {
+            self.silence = Silence::Broken;
+            exchange.publish(own, list, terms, steps);
         }
     }
 
     /// Whether it should wait to see if anybody takes what is on offer.
     pub fn starts_waiting(&mut self, list: &PriceList, terms: &Terms) -> bool {
+        let mut may_have_leftovers = false;
         for (item, &entry) in list.entries().iter().enumerate() {
-            if entry.holder.is_none() && entry.price > terms.reserves[item] {
+            if entry.holder.is_some() {
+                continue;
+            }
+            if entry.price > terms.reserves[item] {
                 self.offers.push(Quote { item, entry });
             }
+            may_have_leftovers |= Version::of(&entry).round == Round::Rationing;
+        }
+        if may_have_leftovers && self.offers.is_empty() && self.silence == Silence::Broken {
+            self.silence = Silence::Awaited;
+            return true;
         }
         !self.offers.is_empty()
     }
 
-    /// Marks down what nobody has taken while it waited, by half as much again each time. All nodes
-    /// arrive at the same entry, so it does not matter who is first.
+    /// Marks down what nobody has taken while it waited. All nodes arrive at the same entry, so it
+    /// does not matter who is first.
     pub fn has_waited(&mut self, list: &mut PriceList, terms: &Terms, steps: &Steps) {
+        if self.silence == Silence::Awaited {
+            self.silence = Silence::Reached;
+        }
         for Quote { item, entry } in std::mem::take(&mut self.offers) {
-            if list.entries()[item] != entry {
-                continue;
+            if list.entries()[item] == entry {
+                list.publish(item, marked_down(item, &entry, terms, steps));
+                self.is_content = false;
             }
-            let markdowns = 0..entry.version % CHANGE;
-            let cut = markdowns.fold(steps.of(&entry), |cut, _| cut + (cut + 1) / 2);
-            let offer = Entry {
-                version: entry.version + 1,
-                price: (entry.price - cut).max(terms.reserves[item]),
-                holder: None,
-            };
-            list.publish(item, offer);
-            self.is_content = false;
         }
     }
 
@@ -178,33 +184,160 @@ impl BundleBidder {
     pub fn offers(&self) -> &[Quote] {
         &self.offers
     }
+
+    pub fn silence(&self) -> Silence {
+        self.silence
+    }
 }
 
-fn changes(entry: &Entry) -> u32 {
-    entry.version / CHANGE
+impl Exchange {
+    /// The best knapsack if candidates count for so much; `None` if the node holds that already.
+    fn best(own: &Bundles, list: &PriceList, gain: impl Fn(&Candidate) -> Price) -> Option<Self> {
+        let gains: Vec<Price> = own.candidates.iter().map(gain).collect();
+        let mut held = Packing::default();
+        for (position, candidate) in own.candidates.iter().enumerate() {
+            if list.holds(candidate.item) {
+                held.items.push(position);
+                held.gain += gains[position];
+            }
+        }
+        let best = own.knapsack.pack(&gains, held.clone(), SEARCH_STEPS);
+        let mut released = held.items;
+        released.retain(|position| !best.items.contains(position));
+        if released
+            .iter()
+            .any(|position| gains[*position] == PRICELESS)
+        {
+            // The search was cut short.
+            return None;
+        }
+
+        let mut taken = best.items.clone();
+        taken.retain(|position| !list.holds(own.candidates[*position].item));
+        if taken.is_empty() && released.is_empty() {
+            return None;
+        }
+        Some(Self {
+            gains,
+            best,
+            taken,
+            released,
+            min_changes: 0,
+        })
+    }
+
+    /// Bids on what is taken, and offers what is released.
+    fn publish(mut self, own: &Bundles, list: &mut PriceList, terms: &Terms, steps: &Steps) {
+        for &position in &self.taken {
+            let candidate = &own.candidates[position];
+            let entry = list.entries()[candidate.item];
+            let mut price = entry.price;
+            if entry.holder.is_some() {
+                price += steps.of(&entry);
+            }
+            if terms.jumps {
+                // Items may be wanted only together, so they share half of the margin.
+                let search_steps = SEARCH_STEPS / self.taken.len();
+                let lead = margin(own, &mut self.gains, &self.best, position, search_steps);
+                price += lead / (2 * self.taken.len() as Price);
+            }
+            let mut version = Version::of(&entry).after_change();
+            version.changes = version.changes.max(self.min_changes);
+            let limit = highest_price(candidate, &entry, terms).max(entry.price);
+            let bid = Entry {
+                version: version.number(),
+                price: price.min(limit),
+                holder: Some(list.owner()),
+            };
+            list.publish(candidate.item, bid);
+        }
+        for position in self.released {
+            let item = own.candidates[position].item;
+            let entry = list.entries()[item];
+            let offer = Entry {
+                version: Version::of(&entry).after_change().number(),
+                price: (entry.price - steps.of(&entry)).max(terms.reserves[item]),
+                holder: None,
+            };
+            list.publish(item, offer);
+        }
+    }
+}
+
+/// An offer that nobody has taken, after its next markdown. Each cuts half as much again as the last.
+fn marked_down(item: usize, entry: &Entry, terms: &Terms, steps: &Steps) -> Entry {
+    let version = Version::of(entry);
+    let cut = (0..version.markdowns).fold(steps.of(entry), |cut, _| cut + (cut + 1) / 2);
+    let price = (entry.price - cut).max(terms.reserves[item]);
+    // What no node has ever taken has displaced nothing, and may have no bidder at all.
+    if version.round == Round::Placing && version.changes > 0 && terms.is_glut(item, price) {
+        return rationed(item, terms);
+    }
+    Entry {
+        version: version.after_markdown().number(),
+        price,
+        holder: None,
+    }
+}
+
+/// The entry of an item when rationing begins.
+fn rationed(item: usize, terms: &Terms) -> Entry {
+    Entry {
+        version: Version::RATIONING.number(),
+        price: terms.reserves[item],
+        holder: None,
+    }
+}
+
+/// Once any item is rationed, all are. In an overfull auction, they are from the start.
+fn join_rationing(list: &mut PriceList, terms: &Terms) {
+    let is_rationed = |entry: &Entry| Version::of(entry).round == Round::Rationing;
+    if !terms.is_overfull && !list.entries().iter().any(is_rationed) {
+        return;
+    }
+    for item in 0..list.entries().len() {
+        if is_rationed(&list.entries()[item]) {
+            continue;
+        }
+        // The entry may be the one by which the node is to wake its neighbours.
+        let is_due = matches!(list.spreads()[item], Spread::Due { .. });
+        list.derive(item, rationed(item, terms));
+        if is_due {
+            list.announce(item);
+        }
+    }
+}
+
+/// The price at which an item leaves the node no profit.
+fn highest_price(candidate: &Candidate, entry: &Entry, terms: &Terms) -> Price {
+    let value = Price::from(candidate.value);
+    match Version::of(entry).round {
+        Round::Placing => value,
+        Round::Rationing => value + terms.reserves[candidate.item] + terms.rations[candidate.item],
+    }
 }
 
 /// What an item counts for in the node's knapsack.
 fn gain(candidate: &Candidate, list: &PriceList, terms: &Terms, steps: &Steps) -> Price {
-    let Candidate { item, value } = *candidate;
-    let entry = &list.entries()[item];
-    let profit = Price::from(value) - entry.price;
-    let changes = changes(entry);
-    if entry.holder.is_none() {
-        profit
-    } else if !list.holds(item) {
-        if changes < CONTESTED {
-            profit - steps.of(entry)
-        } else {
-            0
-        }
-    } else if changes < CONTESTED {
-        profit + 2 * steps.of(entry)
-    } else if changes < FINAL {
-        // It only makes way for what is better at any price.
-        Price::from(value) - terms.reserves[item]
-    } else {
-        PRICELESS
+    let entry = &list.entries()[candidate.item];
+    let profit = highest_price(candidate, entry, terms) - entry.price;
+    let is_contested = Version::of(entry).changes >= CONTESTED;
+    match entry.holder {
+        None => profit,
+        // Its own only makes way for what is better at any price.
+        Some(_) if is_contested => gain_among_leftovers(candidate, list, terms),
+        Some(holder) if holder == list.owner() => profit + 2 * steps.of(entry),
+        Some(_) => profit - steps.of(entry),
+    }
+}
+
+/// What an item counts for with its whole subsidy and whatever its price, if no other node holds it.
+fn gain_among_leftovers(candidate: &Candidate, list: &PriceList, terms: &Terms) -> Price {
+    let entry = &list.entries()[candidate.item];
+    match entry.holder {
+        Some(holder) if holder != list.owner() => 0,
+        Some(_) if Version::of(entry).changes >= FINAL => PRICELESS,
+        _ => Price::from(candidate.value) - terms.reserves[candidate.item],
     }
 }
 

@@ -22,6 +22,7 @@ impl Inspect for Prices {
             Bidder::Slots(_, bidder) => state.words(bidder.words()),
             Bidder::Bundles(_, bidder) => {
                 state.word(bidder.is_content().into());
+                state.word(bidder.silence() as u64);
                 describe_quotes(bidder.offers().iter(), state);
             }
         }

@@ -17,6 +17,15 @@ const CREDIT: Price = Credits::ONE.micros() as Price;
 /// A bid that is so many spreads below the median stands for "never".
 const OUTLIER: Price = 16;
 
+/// Knapsacks begin to ration items when an offer has sunk by so many spreads. Where all items fit,
+/// prices hardly ever get there.
+const GLUT: Price = 80;
+
+/// The spreads of its subsidy that count for a rationed request node. With fewer, nodes leave out
+/// more than they must; with more, the steps of a price war drown the differences between bids.
+const RATION: Price = 4;
+const REQUIRED_RATION: Price = 4 * RATION;
+
 /// What an operator finds out about the bidders.
 pub struct Survey {
     /// All distinct bids in ascending order, in millionths of a credit.
@@ -126,6 +135,10 @@ pub struct Terms {
     pub reserves: Vec<Price>,
     /// By item, the first price.
     pub openings: Vec<Price>,
+    /// Whether the items cannot all fit into the knapsacks, which then ration them from the start.
+    pub is_overfull: bool,
+    /// By item, what counts of its subsidy while knapsacks ration items.
+    pub rations: Vec<Price>,
     /// How far bids are apart, to within a factor of two.
     pub spread: Price,
     /// More than twice the difference in welfare between any two stitchings. A subsidy of this size
@@ -151,7 +164,9 @@ impl Terms {
         };
         let count = items.tender.request.len() as Price;
         let range = highest.max(0) - lowest.min(0) + increment;
-        let offset = 2 * (count + 1) * 10 * power_of_ten_below(range);
+        // The price of a rationed item may rise by its whole ration, which must not look like an offset.
+        let headroom = if items.are_alike() { 1 } else { 100 };
+        let offset = 2 * (count + 1) * 10 * headroom * power_of_ten_below(range);
 
         // With slots, a price makes up for a chain of nodes that each give way to the next.
         let chain = if items.are_alike() { count } else { 1 };
@@ -176,12 +191,8 @@ impl Terms {
         let reserves: Vec<Price> = (0..items.len()).map(reserve).collect();
 
         let mut openings = reserves.clone();
-        if survey.is_overfull {
-            // Prices would sink by an offset, and the steps would outgrow the bids on the way.
-            for price in &mut openings {
-                *price = (-offset).max(*price);
-            }
-        } else if !items.are_alike() {
+        let mut rations = Vec::new();
+        if !items.are_alike() {
             // These prices can fall, so they begin where every ordinary bid has some profit. From
             // below an outlier, their steps would never bring them up to the other bids.
             let start = below(lowest_ordinary(&survey.bids, spread));
@@ -189,16 +200,24 @@ impl Terms {
             for price in &mut openings {
                 *price = if *price == 0 { 0 } else { opening };
             }
+            rations = self::rations(items, start, spread);
         }
         Self {
             increment: increment.max(1),
             jumps,
             reserves,
             openings,
+            is_overfull: survey.is_overfull,
+            rations,
             spread,
             offset,
             depth,
         }
+    }
+
+    /// Whether an offer at this price shows that the items do not all fit into the knapsacks.
+    pub fn is_glut(&self, item: usize, price: Price) -> bool {
+        price < self.openings[item] - GLUT * self.spread
     }
 
     /// A number above 0 that orders entries whose prices cannot be compared without their offsets.
@@ -213,6 +232,30 @@ impl Terms {
     pub fn without_offset(&self, price: Price) -> Price {
         (price + self.depth).rem_euclid(self.offset) - self.depth
     }
+}
+
+/// By item, the subsidy that makes it worth some spreads, if ordinary bids begin at `start`.
+fn rations(items: &Items, start: Price, spread: Price) -> Vec<Price> {
+    // What all bids have in common would act like more subsidy, so it is taken off. But optional
+    // items have no subsidy, and must not get ahead of the others.
+    let mut necessities = (0..items.len()).flat_map(|item| items.necessities(item));
+    let common = if necessities.contains(&Necessity::Optional) {
+        start.min(0)
+    } else {
+        start
+    };
+    // What is not taken off widens the gap between one large item and several small ones.
+    let spread = spread + (start - common) / 2;
+    let spreads = |necessity: Necessity| match necessity {
+        Necessity::Optional => 0,
+        Necessity::Normal => RATION,
+        Necessity::Required => REQUIRED_RATION,
+    };
+    let ration = |item: usize| match items.necessities(item).map(spreads).sum::<Price>() {
+        0 => 0,
+        spreads => spreads * spread - common,
+    };
+    (0..items.len()).map(ration).collect()
 }
 
 /// A price in credits. Like their sums, it saturates.
