@@ -191,8 +191,8 @@ fn contenders_help() -> String {
     format!(
         "The strategies and solvers to compare, separated by commas; can be given several \
          times.\n\nSettings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its \
-         parameters, auction, gossip_interval and start; a solver has its parameters. Values are \
-         YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
+         parameters, auction, gossip_interval, payment and start; a solver has its parameters. \
+         Values are YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
          those of {OF_REQUESTS} that can run the scenario, but classic only up to \
          {MAX_CLASSIC_PAIRS} pairs of a container node and a request node; for the jobs of a workload: \
          {OF_JOBS}; for a mission: {OF_MISSIONS}]\n\n{}",

@@ -644,6 +644,28 @@ fn a_parameter_that_varies_reaches_all_contenders_that_have_it() {
 }
 
 #[test]
+fn a_contender_brings_its_own_rule_of_payment() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {type: host}, B: {type: host}}, \
+                    edges: [[A, B]]}, request: {nodes: {x: {type: lot, scores: {A: 9, B: 4}}}}, \
+                    mapping: {lot: host}, bidding: {payment: first_price}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let sweep = "sweep it.yaml --no-charts --name it --seeds 1 --vary \
+                 contender=coalition,coalition:payment=vcg";
+    let ended = place.run(sweep);
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let revenues = column(&place, "revenue");
+    let revenues: Vec<f64> = revenues.iter().map(|it| it.parse().unwrap()).collect();
+    assert_eq!(revenues, [9.0, 4.0]);
+
+    for refused in [
+        "compare it.yaml --with coalition:payment=price",
+        "compare it.yaml --with coalition:payment=vcg --vary bidding.payment=none,vcg",
+    ] {
+        assert_eq!(place.run(refused).code, Some(2), "{refused}");
+    }
+}
+
+#[test]
 fn comparisons_with_other_settings_have_folders_of_their_own() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let options = [

@@ -2,7 +2,7 @@
 //! scenario's own keys.
 //!
 //! The keys of a strategy are its parameters and those of the section `bidding` (`auction`,
-//! `gossip_interval`, `start`; a parameter of the same name comes first); those of a strategy for
+//! `gossip_interval`, `payment`, `start`; a parameter of the same name comes first); those of a strategy for
 //! jobs and of a solver are its parameters alone. They are read by the code that reads scenarios,
 //! so that diagnostics look the same.
 
@@ -19,7 +19,7 @@ use super::schema::{FORM, bidding};
 use super::tree::{self, Content, Key, Mark, Node};
 
 /// Keys of `bidding` that settings may change.
-pub const BIDDING_KEYS: [&str; 3] = ["auction", "gossip_interval", "start"];
+pub const BIDDING_KEYS: [&str; 4] = ["auction", "gossip_interval", "payment", "start"];
 
 /// Where settings stand: diagnostics name them as the user wrote them.
 const MARK: Mark = Mark {
@@ -75,7 +75,7 @@ pub fn of_strategy(
     let read = at
         .optional("bidding", |at| bidding::read(at, has_jobs))
         .unwrap_or_default();
-    let [auction, interval, start] = BIDDING_KEYS.map(|key| {
+    let [auction, interval, payment, start] = BIDDING_KEYS.map(|key| {
         if at.get("bidding").is_some_and(|at| at.has(key)) {
             &read
         } else {
@@ -84,6 +84,7 @@ pub fn of_strategy(
     });
     let auction = auction.auction;
     let gossip_interval = interval.gossip_interval;
+    let payment = payment.payment;
     let start = start.start.clone();
     let parameters = bidding
         .parameters
@@ -96,6 +97,7 @@ pub fn of_strategy(
             parameters,
             auction,
             gossip_interval,
+            payment,
             start,
             ..bidding
         },

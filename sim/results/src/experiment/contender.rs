@@ -3,7 +3,7 @@
 use huddle_facets::Registry;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::parameter::{Parameters, StrategySpec, WorkKinds};
-use huddle_problem::plan::{Bidding, Plan};
+use huddle_problem::plan::{Bidding, Payment, Plan};
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
@@ -249,6 +249,10 @@ impl Contender {
                 has_jobs,
                 &plan.instance.container,
             )?;
+        }
+        if plan.work.has_world && bidding.payment != Payment::None {
+            let hint = Some("remove `payment`".to_owned());
+            return refuse("a mission has no payments".to_owned(), hint);
         }
         Ok((bidding, None))
     }
