@@ -34,6 +34,7 @@
 //!     latest: None,
 //!     duration: 0,
 //!     credits: Credits::ONE,
+//!     threshold: Credits::ZERO,
 //! };
 //!
 //! // The robot needs 2 s, and each halves the reward.
@@ -78,6 +79,13 @@ pub struct Routes {
     /// When routes begin: with the earliest shift. The makespan counts from then, and a robot
     /// without a shift sets off then.
     pub start: Nanos,
+}
+
+impl Routes {
+    /// See [`Robot::decay`].
+    fn decay(&self) -> f64 {
+        -libm::log(self.discount)
+    }
 }
 
 impl Default for Routes {
@@ -288,6 +296,20 @@ pub struct Task {
     pub duration: Nanos,
     /// What it is worth if it starts at `earliest`: the robot's base credits.
     pub credits: Credits,
+    /// What it must be worth to be a gain: see [`RequestNode::threshold`](crate::RequestNode::threshold).
+    pub threshold: Credits,
+}
+
+impl Task {
+    /// Closes the window before a discount at this rate takes the worth below the reserve.
+    fn expire_at(&mut self, reserve: Credits, decay: f64) {
+        if decay > 0.0 && reserve > Credits::ZERO {
+            let seconds = libm::log(self.credits.to_f64() / reserve.to_f64()) / decay;
+            let delay = (seconds * SECOND as f64) as Nanos;
+            let expires = self.earliest.saturating_add(delay);
+            self.latest = Some(self.latest.map_or(expires, |latest| latest.min(expires)));
+        }
+    }
 }
 
 /// A task on a route, with its times.
@@ -356,6 +378,11 @@ impl Route {
     /// The sum of the discounted credits of its tasks.
     pub fn worth(&self) -> Credits {
         Credits::rounded(self.visits.iter().map(|visit| visit.worth).sum())
+    }
+
+    /// Its worth less the thresholds of its tasks: what it counts for when routes are compared.
+    pub fn surplus(&self) -> Credits {
+        self.worth() - self.visits.iter().map(|visit| visit.task.threshold).sum()
     }
 
     /// Checks the time windows, the length and the shift.
@@ -427,14 +454,19 @@ impl Tender {
     }
 
     /// A request node as a task of a container node; `None` if the node does not bid on it, or it
-    /// has no place.
+    /// has no place. With a reserve, its window ends when its discounted credits fall below that.
     pub fn task(&self, node: Host, request: RequestId) -> Option<Task> {
         let credits = self.base_credits(node, request).ok()?;
-        Task::read(request, &self.request.nodes[request.index()], credits).ok()
+        let wanted = &self.request.nodes[request.index()];
+        let mut task = Task::read(request, wanted, credits).ok()?;
+        if let Some((reserve, routes)) = wanted.reserve().zip(self.routes.as_ref()) {
+            task.expire_at(reserve, routes.decay());
+        }
+        Some(task)
     }
 
     /// The route on which a container node visits these request nodes in this order, if it is
-    /// feasible. [`Route::worth`] is then what it adds to the welfare.
+    /// feasible. [`Route::worth`], less any reserves, is then what it adds to the welfare.
     ///
     /// # Errors
     /// The first reason why it is not, in the order of the variants of [`Infeasible`].

@@ -66,7 +66,7 @@ impl Robot {
             latest: node.deadline()?,
             speed: node.number("speed", "a number above 0", |speed| speed > 0.0)?,
             max_length,
-            decay: -libm::log(routes.discount),
+            decay: routes.decay(),
         })
     }
 }
@@ -81,6 +81,7 @@ impl Task {
         node: &RequestNode,
         credits: Credits,
     ) -> Result<Self, AttributeError> {
+        let threshold = node.threshold();
         let node = Reader(|name: &str| node.attribute(name));
         Ok(Self {
             request,
@@ -89,6 +90,7 @@ impl Task {
             latest: node.deadline()?,
             duration: node.time("duration")?.unwrap_or(0),
             credits,
+            threshold,
         })
     }
 }

@@ -128,7 +128,7 @@ impl GrowingRoute {
             delay = after.makespan.saturating_sub(before.makespan);
         } else if self.route.is_discounted() && position + 1 < route.visits.len() {
             // A wait can absorb the delay of another task, whose cost this one has already paid.
-            let worth = Credits::rounded(route.visits[position].worth);
+            let worth = Credits::rounded(route.visits[position].worth) - task.threshold;
             let rounding = Credits::from_micros(3);
             loss = worth - (after.credits - before.credits) + rounding;
         }

@@ -25,7 +25,7 @@ pub struct Insertion {
     /// The number of visits before it.
     pub position: usize,
     /// The robot's bid. Under `reward`, its credits are the marginal gain: the task's own worth,
-    /// less what later visits lose by the delay. Its distance is the detour.
+    /// less its threshold and what later visits lose by the delay. Its distance is the detour.
     pub bid: Score,
 }
 
@@ -242,7 +242,7 @@ impl OpenRoute {
         let max_length = robot.max_length.unwrap_or(f64::INFINITY);
         let spare = max_length * (1.0 + 1e-11) - self.finish.length;
         let only_detour_counts = match self.objective {
-            RouteObjective::Reward => task.credits <= floor.credits,
+            RouteObjective::Reward => task.credits - task.threshold <= floor.credits,
             RouteObjective::Distance => Credits::ONE <= floor.credits,
             RouteObjective::Makespan => false,
         };
@@ -295,7 +295,8 @@ impl OpenRoute {
             // The gain is worth / own − stretch × (1 − 1 / later), in millionths. Most positions are
             // ruled out without a division.
             let numerator = worth * later - stretch * (later - 1.0) * own;
-            if numerator < (floor.credits.micros() as f64 - 1.0) * own * later {
+            let needed = floor.credits + task.threshold;
+            if numerator < (needed.micros() as f64 - 1.0) * own * later {
                 return floor;
             }
             let worth = (worth / own).min(task.credits.micros() as f64);
@@ -313,6 +314,7 @@ impl OpenRoute {
             return floor;
         }
         let length = detour;
+        let gain = gain - task.threshold;
         floor.max(self.objective.score_of(1, gain, Finish { length, ends }))
     }
 
@@ -342,7 +344,8 @@ impl OpenRoute {
             length: detour,
             ends,
         };
-        Some(self.objective.score_of(1, Credits::rounded(gain), added))
+        let gain = Credits::rounded(gain) - task.threshold;
+        Some(self.objective.score_of(1, gain, added))
     }
 
     /// What the visits from a position on lose if the robot arrives there so much later.

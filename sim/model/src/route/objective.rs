@@ -33,7 +33,7 @@ named! {
 impl RouteObjective {
     /// The score of one route. That of several is the sum.
     pub fn score(self, route: &Route) -> Score {
-        self.score_of(route.visits.len(), route.worth(), route.finish())
+        self.score_of(route.visits.len(), route.surplus(), route.finish())
     }
 
     /// The score of so many tasks that are worth so much together.

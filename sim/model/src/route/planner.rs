@@ -25,6 +25,7 @@
 //!     latest: None,
 //!     duration: 0,
 //!     credits: Credits::ONE,
+//!     threshold: Credits::ZERO,
 //! };
 //! let tasks = [(0, 10.0), (1, 90.0)].map(task);
 //! let robot = |x| Bidder::unlimited(Robot::new(Place::flat(x, 0.0), 1.0), tasks);

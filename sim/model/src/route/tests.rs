@@ -16,6 +16,7 @@ fn task(request: u32, x: f64, earliest: u64, latest: u64, duration: u64) -> Task
         latest: Some(latest * SECOND),
         duration: duration * SECOND,
         credits: Credits::ONE.times(8),
+        threshold: Credits::ZERO,
     }
 }
 

@@ -71,7 +71,7 @@ fn solve_component(
     let (stitching, status) = match optimum(instance, nodes, &requests, meter) {
         Some(stitching) => (stitching, Status::Optimal { lowest: false }),
         None => {
-            let stitching = greedy::assign(instance, nodes, &mut Meter::new(Limits::NONE));
+            let stitching = greedy::assign(instance, nodes, &mut meter.until_cancelled());
             (stitching, Status::Bounded(bound))
         }
     };
@@ -86,14 +86,15 @@ fn solve_component(
 fn visit_alone(instance: &Instance, node: ContainerId, request: RequestId) -> Option<Visit> {
     let host = instance.container.host(node);
     let visit = instance.tender.route(host, &[request]).ok()?.visits[0];
-    let counts = instance.route_objective() != RouteObjective::Reward || visit.worth > 0.0;
+    let is_a_gain = visit.worth > visit.task.threshold.to_f64();
+    let counts = instance.route_objective() != RouteObjective::Reward || is_a_gain;
     counts.then_some(visit)
 }
 
-/// The most that a visit adds to the rounded worth of a route.
+/// The most that a visit adds to the rounded surplus of a route.
 fn worth_rounded_up(visit: &Visit) -> Credits {
     let above = Credits::rounded(visit.worth) + Credits::from_micros(1);
-    above.min(visit.task.credits)
+    above.min(visit.task.credits) - visit.task.threshold
 }
 
 /// The limits of the search for one robot.
@@ -200,6 +201,7 @@ struct Label {
     /// When the last one starts.
     starts: Nanos,
     travelled: f64,
+    /// Less the thresholds of its tasks.
     worth: f64,
 }
 
@@ -330,7 +332,7 @@ impl Bidder {
             tasks: [before, &[position]].concat(),
             starts: visit.starts,
             travelled: visit.travelled,
-            worth: route.map_or(0.0, |route| route.worth) + visit.worth,
+            worth: route.map_or(0.0, |route| route.worth) + visit.worth - task.threshold.to_f64(),
         })
     }
 

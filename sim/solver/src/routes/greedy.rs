@@ -103,7 +103,7 @@ impl RobotPlan {
                 tasks.insert(position, task);
                 let route = Route::new(self.robot, tasks);
                 route.check().ok()?;
-                let gain = Credits::rounded(worth(&route) - worth(&before));
+                let gain = Credits::rounded(worth(&route) - worth(&before)) - task.threshold;
                 let added = Finish {
                     length: route.length() - before.length(),
                     ..route.finish()

@@ -49,7 +49,7 @@ impl Claim {
     ) -> Self {
         let alone = Route::new(bidder.robot, bidder.tasks[task]);
         let (worth, cost) = match objective {
-            RouteObjective::Reward => (alone.worth().to_f64().max(0.0), alone.length()),
+            RouteObjective::Reward => (alone.surplus().to_f64().max(0.0), alone.length()),
             RouteObjective::Distance => (0.0, alone.length()),
             RouteObjective::Makespan => (0.0, alone.finish().ends as f64),
         };

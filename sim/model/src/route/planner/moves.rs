@@ -50,7 +50,7 @@ impl Moves {
                 sites.push(Site {
                     task,
                     place: best.place,
-                    credits: best.credits.to_f64(),
+                    credits: (best.credits - best.threshold).to_f64(),
                 });
             }
         }
