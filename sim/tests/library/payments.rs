@@ -1,5 +1,10 @@
 //! Payments, judged by auction theory and by brute force.
 
+mod auction;
+mod limits;
+mod reserves;
+mod routes;
+
 use std::fmt::Write;
 
 use huddle_sim::Registry;
@@ -47,6 +52,19 @@ fn payments(text: &str) -> Payments {
         .expect("there are payments")
 }
 
+fn is_limited(payments: &Payments) -> bool {
+    payments.payments.iter().any(|it| it.limit.is_some())
+}
+
+/// Asserts that the mean of some revenues is within three standard errors of what theory says.
+fn assert_mean(revenues: &[f64], expected: f64, what: &str) {
+    let count = revenues.len() as f64;
+    let mean = revenues.iter().sum::<f64>() / count;
+    let variance = revenues.iter().map(|it| (it - mean).powi(2)).sum::<f64>() / (count - 1.0);
+    let error = (variance / count).sqrt();
+    assert!((mean - expected).abs() < 3.0 * error, "{what}: {mean}");
+}
+
 fn random_values(dice: &mut Dice, nodes: usize, requests: usize, lowest: i64) -> Vec<Vec<i64>> {
     let mut row = |_| {
         (0..requests)
@@ -90,7 +108,12 @@ fn vcg_charges_what_the_others_lose_and_no_lie_pays() {
             let node = account.node[1..].parse().unwrap();
             let others = best(&values, None) as f64 - account.value;
             let expected = best(&values, Some(node)) as f64 - others;
-            assert_eq!(account.payment, expected, "{node} in {values:?}");
+            assert_eq!(
+                account.payment,
+                expected.min(account.bid),
+                "{node} in {values:?}"
+            );
+            assert_eq!(account.limit.is_some(), expected > account.bid);
         }
         for lie in [
             "credits / 2",
@@ -101,7 +124,7 @@ fn vcg_charges_what_the_others_lose_and_no_lie_pays() {
         ] {
             let lying = payments(&market(&values, lie, "payment: vcg"));
             assert!(
-                lying.utility["n0"] <= honest.utility["n0"],
+                lying.utility["n0"] <= honest.utility["n0"] || is_limited(&lying),
                 "{lie} in {values:?}"
             );
         }
@@ -133,14 +156,8 @@ bidding: {{strategy: prices, {bidding}}}"
                 payments(&text).revenue.unwrap()
             };
             let revenues = (0..200).map(revenue).collect_vec();
-            let mean = revenues.iter().sum::<f64>() / 200.0;
-            let variance = revenues.iter().map(|it| (it - mean).powi(2)).sum::<f64>() / 199.0;
             let expected = (bidders - 1.0) / (bidders + 1.0);
-            let error = (variance / 200.0).sqrt();
-            assert!(
-                (mean - expected).abs() < 3.0 * error,
-                "{nodes}, {bidding}: {mean}"
-            );
+            assert_mean(&revenues, expected, &format!("{nodes}, {bidding}"));
         }
     }
 }
