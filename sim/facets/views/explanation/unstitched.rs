@@ -173,23 +173,25 @@ impl<'a> Unstitched<'a> {
                 )
             }
             Some(_) => {
-                let mut obstacles = obstacles
-                    .into_iter()
-                    .map(|(insertion, robots)| format!("{} {}", count(robots), insertion.words()));
+                let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
+                    let expiry = if insertion == Insertion::Late {
+                        self.expiry()
+                    } else {
+                        ""
+                    };
+                    format!("{} {}{expiry}", count(robots), insertion.words())
+                });
                 let obstacles = obstacles.join(", ");
-                let expiry = self.expiry();
-                format!(
-                    "{able} could do it alone, but none added it to its route: {obstacles}{expiry}"
-                )
+                format!("{able} could do it alone, but none added it to its route: {obstacles}")
             }
         }
     }
 
-    /// What to add where robots may be late for a reserve, and not for a window.
+    /// What follows the words for being late, if a discount can take a bid below its reserve.
     pub fn expiry(&self) -> &'static str {
         let routes = self.problem.routes.as_ref();
         if routes.is_some_and(|it| it.discount < 1.0) && self.problem.request.has_reserves() {
-            "; a task is also late once its discounted credits are below its reserve"
+            " (by a window or a reserve)"
         } else {
             ""
         }
