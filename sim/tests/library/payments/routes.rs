@@ -147,3 +147,25 @@ fn no_task_is_done_for_less_than_its_reserve_and_exact_finds_the_best_routes() {
         }
     }
 }
+
+#[test]
+fn payments_without_a_proven_optimum_are_marked_as_estimates() {
+    // `exact` does not begin with more than 128 tasks.
+    let text = "version: 1
+name: many
+container:
+  generate: {topology: path, nodes: 3}
+  attributes: {type: {constant: robot}, x: {uniform: [0, 9]}, y: {constant: 0}, speed: {constant: 1}}
+request:
+  nodes: {task: {type: task, replicas: 130, y: 0}}
+  attributes: {x: {uniform: [0, 9]}}
+mapping: {task: robot}
+capacity: 4
+routes: {discount: 0.9}
+bidding: {strategy: ssi, payment: vcg}";
+    let summary = run(&plan_of_text("many", text));
+    let payments: Payments = summary.sections.get().unwrap();
+    assert!(payments.is_estimated());
+    assert!(payments.payments.iter().all(|account| account.estimated));
+    assert!(summary.warnings[0].contains("estimates for n0, n1 and n2"));
+}
