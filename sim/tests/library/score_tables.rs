@@ -45,6 +45,8 @@ fn a_table_gives_the_same_bids_however_it_was_saved() {
         b"node, x, y\rA, 10, 7.5\rB, -4, forbidden\r",
         b",x,y\n,10,7.5\n,-4,-inf\n",
         &utf_16,
+        b",,0\nA,x,10\nA,y,7.5\nB,x,-4\n",
+        b",,,\n,,x,y\n,A,10,7.5\n,B,-4,\n",
         b"Offers of May,,\n,,\nnode,x,y\nA,10,7.5\nB,-4,\n",
         b"Offers, by site, draft\n\nnode;x;y\nA;10;7,5\nB;-4;\n",
         b"Offers, by site, draft\n\nnode,x,y\nA,10,7.5\nB,-4,\n",
@@ -74,6 +76,7 @@ fn rows_stand_for_generated_nodes_in_order() {
     for table in [
         ",0,1\nAnn,1,2\nBo,3,4\n",
         "0,1\n1,2\n3,4\n",
+        "Saved:,today,\n,,\nFirm,0,1\nAnn,1,2\nBo,3,4\n",
         "Bidder ID,0,1\n71,1,2\n72,3,4\n",
         "bidder,item,value\n2,0,3\n1,0,1\n1,1,2\n2,1,4\n",
     ] {
@@ -101,6 +104,10 @@ fn a_key_decides_between_two_readings() {
         assert_eq!(found, "0: 1 3, 1: 2 4", "{table}");
     }
     let table = b"fig,yew\n8,2\n5,3\n";
+    let unnamed = b",x,y\n,forbidden,1\n,2,3\n";
+    for keys in ["", "layout: {row_names: true}"] {
+        assert_eq!(bids(PAIR, keys, unnamed), "x: - 2, y: 1 3");
+    }
     let both = "fig: 8 5, yew: 2 3";
     assert_eq!(bids(PAIR, "layout: {row_names: false}", table), both);
     let declared = "nodes: {fig: {type: task}, yew: {type: task}}";

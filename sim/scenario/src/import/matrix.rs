@@ -77,6 +77,8 @@ impl<'t, 'k> Matrix<'t, 'k> {
         }
         if layout.header == Some(false) {
             table = table.without_header();
+        } else if layout.row_names.is_none() {
+            table = table.without_margin();
         }
         let shape = Shape::of(&table, layout, known)?;
         Ok(Self {

@@ -41,6 +41,8 @@ pub struct CsvTable<'t> {
     body: usize,
     /// The number of columns, without those at the end that have no name.
     width: usize,
+    /// The number of empty columns to the left of the table.
+    margin: usize,
 }
 
 impl<'t> CsvTable<'t> {
@@ -73,6 +75,7 @@ impl<'t> CsvTable<'t> {
             separator,
             text,
             body: scanner.at,
+            margin: 0,
         }
     }
 
@@ -84,6 +87,27 @@ impl<'t> CsvTable<'t> {
             header: Vec::new(),
             ..self
         }
+    }
+
+    /// The same table without the empty columns to its left, as in a sheet that begins at B2. One
+    /// directly before numbers stays, since it may be an index without names.
+    pub fn without_margin(mut self) -> Self {
+        let is_empty = |cell: &Cell| cell.text.is_empty();
+        let indent = |row: &[Cell]| row.iter().take_while(|cell| is_empty(cell)).count();
+        let Some(first) = self.rows().find(|row| has_values(row)) else {
+            return self;
+        };
+        let margin = indent(&first).min(indent(&self.header));
+        if margin > 0
+            && margin < self.width
+            && is_word(&first[margin].text)
+            && self.rows().all(|row| row.iter().take(margin).all(is_empty))
+        {
+            self.header.drain(..margin);
+            self.width -= margin;
+            self.margin = margin;
+        }
+        self
     }
 
     /// The byte at which the header starts.
@@ -170,8 +194,12 @@ impl<'t> CsvTable<'t> {
                 && cells.len() == self.header.len()
                 && cells.iter().zip(&self.header).all(is_name)
         };
-        std::iter::from_fn(move || cells::row(&mut scanner, self.separator, self.width))
-            .filter(move |cells| !is_header(cells))
+        let next_row = move || {
+            let mut row = cells::row(&mut scanner, self.separator, self.width)?;
+            row.drain(..self.margin.min(row.len() - 1));
+            Some(row)
+        };
+        std::iter::from_fn(next_row).filter(move |cells| !is_header(cells))
     }
 
     /// The rows that have values, each with a cell for each column, or what is wrong with it.

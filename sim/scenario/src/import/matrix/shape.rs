@@ -36,6 +36,9 @@ impl Shape {
         } else {
             (known.is_bidder, known.is_lot)
         };
+        if layout.row_names.is_none() && !layout.transposed && is_stacked(table) {
+            return Ok(Self::List([0, 1, 2]));
+        }
         if layout.header.is_none() {
             check_header(table, is_row)?;
         }
@@ -80,6 +83,13 @@ fn is_score(table: &CsvTable, cell: &Cell) -> bool {
 fn is_numbered(table: &CsvTable) -> bool {
     let mut names = table.header.iter().take(table.width()).enumerate();
     !table.header.is_empty() && names.all(|(number, cell)| cell.text == number.to_string())
+}
+
+/// Whether the header is `,,0`, as pandas writes it for a stacked frame whose levels have no names.
+fn is_stacked(table: &CsvTable) -> bool {
+    let names = table.header.iter().map(|cell| &*cell.text).collect_vec();
+    matches!(names[..], ["", "", last] if last == "0" || words::names_scores(last))
+        && cells(table, 1).all(|cell| !cell.text.is_empty())
 }
 
 /// Refuses a first line that may be a row of scores.
@@ -166,6 +176,10 @@ fn has_row_names(
     let heading = table.header.first().map(|cell| &*cell.text);
     let is_declared = heading.is_some_and(is_column);
     if table.has_index() || !is_declared && heading.is_some_and(words::names_rows) {
+        return Ok(true);
+    }
+    // One word may be a mistyped score. Two settle it, without a pass over a large table.
+    if cells(table, 0).take(2).all(|cell| !is_score(table, &cell)) {
         return Ok(true);
     }
     let first = cells(table, 0).collect_vec();

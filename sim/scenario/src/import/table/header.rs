@@ -134,7 +134,8 @@ fn header_among(lines: &[CsvTable]) -> usize {
         let is_title = if is_single {
             width > 1 && !has_numbers(above)
         } else {
-            is_followed_by_gap(above, &lines[header]) && lines[header].has_index()
+            let has_words = above.header[1..].iter().any(|cell| is_word(&cell.text));
+            is_followed_by_gap(above, &lines[header]) && (has_words || lines[header].has_index())
         };
         if is_title {
             break;
