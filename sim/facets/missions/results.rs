@@ -77,7 +77,10 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
 fn reason(obstacle: Obstacle) -> &'static str {
     match obstacle {
         Obstacle::NotAppeared => "had not appeared when the run ended",
-        Obstacle::NoBid => "no robot bids, by its type, `only`, the conditions or its resources",
+        Obstacle::NoBid => {
+            "no robot bids: its type, `only`, a condition, its capacity or resources rule it out, \
+ or a formula needs an attribute that it lacks"
+        }
         Obstacle::Worthless => "no robot bids more than 0, so there is no reward to gain",
         Obstacle::OutOfReach => "out of reach from the start, by a window, a shift or `max_length`",
         Obstacle::OutsideArea => "never discovered, and out of sight from `mission.area`",

@@ -33,6 +33,36 @@ fn the_way_home_lasts_through_a_pause_and_ends_with_a_crash() {
         assert_eq!(found["verdict"], "completed");
         assert_eq!(found["makespan_ms"], makespan_ms);
         assert_eq!(found["distance"], distance);
+        let names_it = found["notices"].to_string().contains("`A` is not at");
+        assert_eq!(names_it, outage.is_empty());
+    }
+}
+
+#[test]
+fn robots_stop_exploring_when_only_impossible_tasks_are_left() {
+    let explore = "idle: explore, sensing: 40, area: {x: [0, 50], y: [-9, 9]}";
+    for strategy in STRATEGIES {
+        for (other, tasks) in [
+            ("x: 30, y: 1, only: [B]", "announced"),
+            ("x: 40, y: 0, gas: 1", "discovered"),
+            ("x: 0, y: 900", "discovered"),
+        ] {
+            let more = format!(
+                "mission: {{tasks: {tasks}, {explore}}}\nresources: {{gas: {{}}}}\n\
+                 bidding: {{strategy: {strategy}}}"
+            );
+            let tasks = format!("a: {{type: t, x: 30, y: 0, gas: 1}}, b: {{type: t, {other}}}");
+            let text = with_return(&tasks, &more)
+                .replace("A: {", "A: {gas: 1, ")
+                .replace("other, speed: 1", "other");
+            if strategy == "central" && other.contains("900") {
+                // The oracle needs no discovery.
+                continue;
+            }
+            let found = summary(&text);
+            assert_eq!(found["verdict"], "completed", "{text}");
+            assert_eq!(found["makespan_ms"], 60_000.0, "{text}");
+        }
     }
 }
 

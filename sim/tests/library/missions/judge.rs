@@ -227,9 +227,17 @@ impl Judge<'_> {
         let with = |outcome| self.visits.iter().filter(move |it| it.outcome == outcome);
         let done = with("done").count() as f64;
         let mut makespan = with("done").map(|it| it.ended).reduce(f64::max);
-        for leg in self.trajectories.iter().flat_map(|it| it.windows(2)) {
-            if self.case.returns && leg[0][1..] != leg[1][1..] {
-                makespan = makespan.map(|it| it.max(leg[1][0]));
+        for (robot, trajectory) in self.case.robots.iter().zip(&self.trajectories) {
+            for leg in trajectory
+                .windows(2)
+                .filter(|leg| leg[0][1..] != leg[1][1..])
+            {
+                let [from, to] = [leg[0], leg[1]].map(|it| [it[1], it[2]]);
+                let home = [robot.x, robot.y];
+                let detour = apart(from, to) + apart(to, home) - apart(from, home);
+                if self.case.returns && detour < 1e-9 {
+                    makespan = makespan.map(|it| it.max(leg[1][0]));
+                }
             }
         }
         assert_eq!(summary["makespan_ms"].is_null(), makespan.is_none());
@@ -245,15 +253,21 @@ impl Judge<'_> {
             .iter()
             .filter(|it| it.appears <= self.ended)
             .count() as f64;
+        let shifts = self
+            .case
+            .robots
+            .iter()
+            .map(|it| it.shift.unwrap_or_default());
+        let start = shifts.map(|(from, _)| from).fold(f64::INFINITY, f64::min);
         let waited: f64 = with("done")
-            .map(|it| it.ended - self.case.tasks[it.task].appears)
+            .map(|it| it.ended - self.case.tasks[it.task].appears.max(start))
             .sum();
         for (key, expected) in [
             ("/tasks_done", done),
             ("/tasks_missed", appeared - done),
             ("/duplicate_visits", with("duplicate").count() as f64),
             ("/late_visits", with("late").count() as f64),
-            ("/makespan_ms", makespan.unwrap_or(0.0) * 1e3),
+            ("/makespan_ms", makespan.map_or(0.0, |it| it - start) * 1e3),
             ("/distance", distances.clone().sum()),
             ("/longest_distance", distances.fold(0.0, f64::max)),
             ("/task_wait_ms/mean", waited * 1e3 / done.max(1.0)),

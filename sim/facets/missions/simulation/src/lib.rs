@@ -31,7 +31,8 @@ mod world;
 use std::sync::Arc;
 
 use huddle_check::{CheckResult, Settings};
-use huddle_model::wording::count;
+use huddle_model::ContainerId;
+use huddle_model::wording::{count, counted};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::{Outcome, Verdict};
@@ -105,6 +106,7 @@ impl Extension for MissionExtension {
             outcome.verdict = Verdict::Exhausted;
             outcome.warnings.push(warning(cause, plan));
         }
+        outcome.warnings.extend(warn_of_absence(&log.away, plan));
         outcome.sections.insert(log);
         Ok(outcome)
     }
@@ -125,6 +127,20 @@ fn cannot_be_checked() -> Unsupported {
          where robots are and whom they hear; try `huddle run --seeds`, or remove `mission` to check \
          how routes are planned",
     )
+}
+
+fn warn_of_absence(away: &[ContainerId], plan: &Plan) -> Option<String> {
+    let first = quoted(plan.instance.container.name(*away.first()?));
+    let who = match away.len() - 1 {
+        0 => format!("The robot {first} is not at its end point"),
+        more => {
+            let others = counted(more as u64, "other robot");
+            format!("{first} and {others} are not at their end points")
+        }
+    };
+    Some(format!(
+        "{who}, so the makespan and the distances lack the rest of the way home."
+    ))
 }
 
 fn warning(cause: GivenUp, plan: &Plan) -> String {

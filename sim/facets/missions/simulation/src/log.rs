@@ -12,11 +12,13 @@ use serde::{Deserialize, Serialize};
 pub struct MissionLog {
     /// When the mission ended.
     pub ended_at: Nanos,
-    /// When the last task was done, or a robot with an end point last moved, whichever is later;
+    /// When the last task was done, or a robot last drove towards its end point, whichever is later;
     /// `None` if no task was done.
     pub makespan: Option<Nanos>,
     /// The tasks that are not done, in the order of the request.
     pub undone: Vec<(RequestId, Obstacle)>,
+    /// The robots that have set off, and are not at their end points.
+    pub away: Vec<ContainerId>,
     /// Why it was given up, if it was.
     pub given_up: Option<GivenUp>,
     /// By node: a waypoint at the start, at every change of motion, and at the end.

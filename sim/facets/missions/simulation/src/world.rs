@@ -7,10 +7,12 @@
 //! - `driving`: routes, visits, and what idle robots do.
 //! - `sensing`: which tasks a robot sees, and which robots it hears.
 //! - `oracle`: the strategy `central`.
+//! - `homecoming`: when the work is over, and the way home.
 //! - `patience`: when a mission is given up.
 //! - `obstacles`: why tasks are not done.
 
 mod driving;
+mod homecoming;
 mod obstacles;
 mod oracle;
 mod patience;
@@ -30,9 +32,9 @@ use huddle_problem::run::Run;
 use huddle_protocol::Signal;
 use huddle_runtime::Control;
 use huddle_runtime::world::World;
-use itertools::Itertools;
 
 use self::driving::Goal;
+use self::homecoming::Phase;
 use self::oracle::Oracle;
 use self::patience::Patience;
 use crate::log::{GivenUp, MissionLog, Waypoint};
@@ -50,8 +52,9 @@ pub struct MissionWorld {
     unfinished: usize,
     /// The tasks that any robot has learned of.
     discovered: FixedBitSet,
-    /// Whether the robots have been sent home, since no task is left.
-    is_recalled: bool,
+    phase: Phase,
+    /// When a robot last drove towards its end point.
+    homeward_until: Nanos,
     /// The directed links that exist everywhere, and those that exist at present.
     fixed: FixedBitSet,
     linked: FixedBitSet,
@@ -76,6 +79,8 @@ struct Body {
     course: u64,
     /// What it drives to, or stays at.
     goal: Option<Goal>,
+    /// Whether its leg leads to its end point.
+    is_homeward: bool,
     route: Vec<RequestId>,
     /// The route that it set out on, which ends with `route`.
     planned: Arc<[RequestId]>,
@@ -124,6 +129,7 @@ impl MissionWorld {
             status: Status::at(briefing.start(node)),
             course: 0,
             goal: None,
+            is_homeward: false,
             route: Vec::new(),
             planned: Arc::default(),
             visit: 0,
@@ -146,7 +152,8 @@ impl MissionWorld {
             bodies: container.nodes().map(body).collect(),
             unfinished: tasks.len(),
             discovered: FixedBitSet::with_capacity(tasks.len()),
-            is_recalled: false,
+            phase: Phase::Working,
+            homeward_until: 0,
             tasks,
             fixed: briefing.fixed_links(),
             linked: briefing.fixed_links(),
@@ -180,27 +187,16 @@ impl MissionWorld {
         self.advance(last_event);
         self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
         self.log.undone = self.undone();
+        let nodes = self.briefing.instance.container.nodes();
+        self.log.away = nodes.filter(|node| self.is_away(*node)).collect();
         for node in self.briefing.instance.container.nodes() {
             self.interrupt(node);
             self.add_waypoint(node);
         }
         self.log.ended_at = self.now;
-        self.log.makespan = self.makespan();
+        let last_done = self.log.done().map(|visit| visit.ended).max();
+        self.log.makespan = last_done.map(|at| at.max(self.homeward_until));
         std::mem::take(&mut self.log)
-    }
-
-    fn makespan(&self) -> Option<Nanos> {
-        let mut makespan = self.log.done().map(|visit| visit.ended).max()?;
-        for (body, trajectory) in self.bodies.iter().zip(&self.log.trajectories) {
-            // The last leg of a robot with an end point is its way home, as far as it has got.
-            let mut legs = trajectory.iter().rev().tuple_windows();
-            if body.robot.is_some_and(|robot| robot.end.is_some())
-                && let Some((to, _)) = legs.find(|(to, from)| to.place != from.place)
-            {
-                makespan = makespan.max(to.at);
-            }
-        }
-        Some(makespan)
     }
 
     fn body(&mut self, node: ContainerId) -> &mut Body {
@@ -260,6 +256,7 @@ impl MissionWorld {
         self.tasks[task.index()] = state;
         if state.is_closed() {
             self.unfinished -= 1;
+            self.doubt_the_rest();
         }
         if let Some(oracle) = &mut self.oracle {
             oracle.note_task(state);
@@ -295,6 +292,7 @@ impl MissionWorld {
     fn switch_off(&mut self, node: ContainerId) {
         self.tell_neighbours(node, Observation::NeighbourDown);
         self.body(node).is_up = false;
+        self.doubt_the_rest();
         self.set_route(node, Vec::new());
     }
 }
@@ -304,19 +302,19 @@ impl World for MissionWorld {
         while self.ended_at.is_none() {
             // The oracle plans once all changes of a moment have happened.
             if self.next_change() != Some(self.now) {
-                if self.unfinished > 0 {
+                if !self.is_work_over() {
                     self.consult_oracle();
                 } else if !self.is_anybody_due_home() {
                     self.ended_at = Some(self.now);
                     return;
-                } else if !self.is_recalled {
+                } else if self.phase != Phase::Recalled {
                     self.recall();
                     continue;
                 }
             }
             let due = self.next_change().filter(|at| *at <= now);
             let stalls_at = self.patience.ends_at();
-            if self.unfinished > 0 && due.unwrap_or(now) > stalls_at {
+            if self.phase != Phase::Recalled && due.unwrap_or(now) > stalls_at {
                 if self.is_search_promising() {
                     self.patience.note_progress(due.unwrap_or(now));
                 } else {
@@ -354,7 +352,7 @@ impl World for MissionWorld {
             self.patience.note_wait(self.now, delay);
         }
         if let Some(route) = &action.route
-            && self.unfinished > 0
+            && self.phase != Phase::Recalled
             && !self.is_over()
         {
             // On live actors, a robot can have done a task since its last percept.

@@ -7,6 +7,7 @@ use huddle_model::route::{Place, Robot};
 use huddle_model::time::SECOND;
 use huddle_model::{ContainerId, RequestId};
 
+use super::homecoming::Phase;
 use super::{Change, MissionWorld};
 use crate::Idle;
 use crate::leg::Leg;
@@ -41,6 +42,7 @@ impl MissionWorld {
                 passed: body.planned.len() - route.len(),
             });
             body.route = route;
+            self.doubt_the_rest();
         }
         self.steer(node);
     }
@@ -60,7 +62,11 @@ impl MissionWorld {
             Some(Goal::Task(task)) => {
                 self.drive(node, robot, self.briefing.tasks[task.index()].place);
             }
-            Some(Goal::Waypoint(place) | Goal::Home(place)) => self.drive(node, robot, place),
+            Some(Goal::Waypoint(place)) => self.drive(node, robot, place),
+            Some(Goal::Home(place)) => {
+                self.drive(node, robot, place);
+                self.body(node).is_homeward = robot.end.is_some();
+            }
             Some(Goal::Shift) => {
                 let course = self.halt(node);
                 self.schedule(
@@ -89,7 +95,7 @@ impl MissionWorld {
         let mission = &self.briefing.mission;
         let rest = body.status.leg.robot_at(robot, self.now);
         let way_home = self.way_home(node).map(Goal::Home);
-        if self.unfinished == 0 {
+        if self.phase == Phase::Recalled {
             return way_home;
         }
         if let (Idle::Explore, Some(area)) = (mission.idle, mission.area) {
@@ -111,40 +117,6 @@ impl MissionWorld {
             return Some(Goal::Home(robot.place));
         }
         way_home
-    }
-
-    /// The end point of a robot that has set off.
-    fn way_home(&self, node: ContainerId) -> Option<Place> {
-        let body = &self.bodies[node.index()];
-        let robot = body.robot?;
-        let end = robot.end?;
-        let has_set_off = body.status.when_free(robot, self.now).has_set_off;
-        has_set_off.then_some(end)
-    }
-
-    /// Whether a robot may yet get closer to its end point, once no task is left.
-    pub(super) fn is_anybody_due_home(&self) -> bool {
-        self.briefing.instance.container.nodes().any(|node| {
-            let body = &self.bodies[node.index()];
-            let leg = &body.status.leg;
-            let is_away = |end| leg.place(self.now) != end;
-            let can_drive = if body.is_up {
-                // One that stands after the recall is stranded.
-                !self.is_recalled || leg.is_moving()
-            } else {
-                let is_on_duty = |robot: Robot| !robot.is_off_duty(body.last_restart);
-                body.last_restart > self.now && body.robot.is_some_and(is_on_duty)
-            };
-            can_drive && self.way_home(node).is_some_and(is_away)
-        })
-    }
-
-    /// Sends the robots home, also those that do not know that no task is left.
-    pub(super) fn recall(&mut self) {
-        self.is_recalled = true;
-        for node in self.briefing.instance.container.nodes() {
-            self.set_route(node, Vec::new());
-        }
     }
 
     /// Sets off for a place, and gets as far as the robot's range and shift allow.
@@ -191,6 +163,7 @@ impl MissionWorld {
         }
         let body = self.body(node);
         body.status.leg = leg;
+        body.is_homeward = false;
         body.course += 1;
         self.notify(node);
         self.watch_links(node);
@@ -201,7 +174,11 @@ impl MissionWorld {
     }
 
     pub(super) fn add_waypoint(&mut self, node: ContainerId) {
-        let place = self.bodies[node.index()].status.leg.place(self.now);
+        let body = &self.bodies[node.index()];
+        let place = body.status.leg.place(self.now);
+        if body.is_homeward && place != body.status.leg.from {
+            self.homeward_until = self.now;
+        }
         let trajectory = &mut self.log.trajectories[node.index()];
         // A leg of less than a nanosecond still counts towards the distance.
         let is_new = |last: &Waypoint| last.at < self.now || last.place != place;
@@ -217,6 +194,9 @@ impl MissionWorld {
     pub(super) fn go_on(&mut self, node: ContainerId) {
         if let Some(stay) = self.body(node).status.stay {
             return self.end_stay(node, stay);
+        }
+        if !self.is_in_area(node, self.bodies[node.index()].status.leg.from) {
+            self.doubt_the_rest();
         }
         self.halt(node);
         let place = self.body(node).status.leg.to;

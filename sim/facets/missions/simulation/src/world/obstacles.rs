@@ -1,5 +1,6 @@
 //! Why tasks are not done.
 
+use huddle_model::route::Place;
 use huddle_model::{ContainerId, RequestId};
 
 use super::MissionWorld;
@@ -39,6 +40,35 @@ impl MissionWorld {
     pub(super) fn can_do(&self, node: ContainerId, task: RequestId) -> bool {
         self.obstacle_from_the_start(node, task).is_none()
             && self.present_obstacle(node, task).is_none()
+    }
+
+    /// Whether a task may yet be done, if no robot has a route.
+    pub(super) fn is_possible(&self, task: RequestId) -> bool {
+        if self.tasks[task.index()].is_closed() {
+            return false;
+        }
+        self.briefing.instance.container.nodes().any(|node| {
+            let body = &self.bodies[node.index()];
+            let is_gone = !body.is_up && body.last_restart <= self.now;
+            if is_gone || self.obstacle_from_the_start(node, task).is_some() {
+                return false;
+            }
+            // On its way into the area, a robot may see what lies outside.
+            let is_hidden = self.obstacle_to_discovery(node, task) == Some(Obstacle::OutsideArea)
+                && self.tasks[task.index()] == TaskState::Open
+                && self.is_in_area(node, body.status.leg.place(self.now));
+            !is_hidden
+                && matches!(
+                    self.present_obstacle(node, task),
+                    None | Some(Obstacle::Down)
+                )
+        })
+    }
+
+    /// Whether a robot can pass a place while it explores.
+    pub(super) fn is_in_area(&self, node: ContainerId, place: Place) -> bool {
+        let area = self.briefing.mission.area;
+        area.is_some_and(|area| area.distance(self.briefing.start(node).z, place) == 0.0)
     }
 
     fn obstacle(&self, node: ContainerId, task: RequestId) -> Obstacle {
