@@ -177,9 +177,9 @@ section! {
 section! {
     /// Limits that stop a run.
     Limits("run.until") {
-        /// simulated time; in the live runtime wall-clock time. The default counts from the last
-        /// of the `events`, and applies to requests; jobs, missions and the strategy `prices` run
-        /// until they are done
+        /// simulated time; in the live runtime wall-clock time. Without it, a run that is sure to
+        /// end has no limit. Any other request gets 60 s after the last of the `events`, or more if it is
+        /// large or its network is slow
         time = Duration.or("60s"),
         /// the maximum number of delivered messages, apart from heartbeats; a run also ends if as
         /// many are lost or still on their way
@@ -266,6 +266,7 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
     if let Some(workload) = plan.workload() {
         out_of_range::check_jobs(&scenario, workload, &plan.instance.container);
     } else {
+        pairs::check_number(&scenario, &plan)?;
         Arc::make_mut(&mut plan.instance).find_places();
         out_of_range::check_request(&scenario, &plan.instance, &plan.faults);
         out_of_range::check_bids(&scenario, &plan);

@@ -171,7 +171,7 @@ pub(crate) struct Auctions;
 impl Describe for Auctions {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
         let Some(workload) = plan.workload() else {
-            return crate::size::bids_fit(plan);
+            return Ok(());
         };
         routes_fit(plan, workload)?;
         if workload.when_full == WhenFull::Backfill {

@@ -28,10 +28,6 @@ pub fn coalition(instance: &Arc<Instance>, bidding: &Bidding) -> Coalition {
 pub(crate) struct Coalitions;
 
 impl Describe for Coalitions {
-    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
-        size::bids_fit(plan)
-    }
-
     fn always_ends(&self, _: &Plan) -> bool {
         true
     }

@@ -1,37 +1,14 @@
-//! The largest requests that the built-in strategies take. At these sizes, their tables fit into 4 GB.
+//! The largest requests for strategies whose nodes keep tables. At these sizes, they fit into 4 GB.
 
-use huddle_problem::model::RequestNode;
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::count;
 use huddle_runtime::Unsupported;
-use itertools::Itertools;
 
 use crate::support::requests;
 
-const MAX_BIDS: u64 = 30_000_000;
 const MAX_NODES_WITH_TABLES: u64 = 500_000;
 const MAX_ENTRIES: u64 = 4_000_000;
 const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
-
-/// For a strategy with one table of all possible bids.
-pub(crate) fn bids_fit(plan: &Plan) -> Result<(), Unsupported> {
-    let container = &plan.instance.container;
-    if container.len() as u64 * request_nodes(plan) <= MAX_BIDS {
-        return Ok(());
-    }
-    let types = container
-        .nodes()
-        .filter_map(|node| container.attributes_of(node).kind());
-    let nodes_by_type = types.counts();
-    let bidders = |wanted: &RequestNode| {
-        let of_its_types = wanted.fits.iter().filter_map(|it| nodes_by_type.get(it));
-        let listed = wanted.only.as_ref().map_or(usize::MAX, |only| only.len());
-        listed.min(of_its_types.sum()) as u64
-    };
-    let bids = requests(plan).map(|request| request.nodes.iter().map(bidders).sum());
-    let what = "pairs of a request node and a container node of its type";
-    at_most(plan, MAX_BIDS, bids.max().unwrap_or(0), what)
-}
 
 /// For a strategy whose nodes each keep an entry for every request node.
 pub(crate) fn tables_fit(plan: &Plan) -> Result<(), Unsupported> {

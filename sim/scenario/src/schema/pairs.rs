@@ -1,13 +1,52 @@
 //! Checks the bids on pairs of a container node and a request node, where a valid scenario probably
 //! does not say what was meant.
 
-use huddle_problem::model::{Amount, Credits, Instance, MAX_DEMAND, NoBid, RequestId, WHOLE};
+use huddle_problem::model::{
+    Amount, Credits, Instance, MAX_DEMAND, NoBid, Request, RequestId, WHOLE,
+};
+use huddle_problem::plan::Plan;
 
 use super::prelude::*;
 
 /// The most bids that are computed for a warning; of larger problems only the first container
 /// nodes are checked.
 const MAX_BIDS: usize = 20_000_000;
+
+/// The most pairs whose types fit. Strategies and solvers keep a table of the bids on them.
+const MAX_PAIRS: usize = 30_000_000;
+
+/// Refuses a request with too many possible bids, before any is computed. `at` is the scenario.
+pub fn check_number(at: &Cursor, plan: &Plan) -> Option<()> {
+    let container = &plan.instance.container;
+    let types = container
+        .nodes()
+        .filter_map(|node| container.attributes_of(node).kind());
+    let nodes_by_type = types.counts();
+    let count_pairs = |request: &Request| {
+        let mut pairs = 0;
+        for wanted in &request.nodes {
+            let of_its_types = wanted.fits.iter().filter_map(|it| nodes_by_type.get(it));
+            let listed = wanted.only.as_ref().map_or(usize::MAX, |only| only.len());
+            pairs += listed.min(of_its_types.sum());
+        }
+        pairs
+    };
+    let later = plan.faults.requests().map(|change| &change.request);
+    let pairs = later
+        .chain([&plan.instance.request])
+        .map(count_pairs)
+        .max()?;
+    if pairs > MAX_PAIRS {
+        return at.get("request").unwrap_or(*at).on_key().fail(
+            format!(
+                "too many pairs of a request node and a container node that may take it: \
+                 {pairs}, the limit is {MAX_PAIRS}"
+            ),
+            "narrow them down with `mapping` or `only`, or place them as the jobs of a `workload`",
+        );
+    }
+    Some(())
+}
 
 /// Reports each kind of mistake once, for the first pair that shows it. `at` is the scenario.
 pub fn check(at: &Cursor, instance: &Instance) {
