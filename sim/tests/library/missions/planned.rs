@@ -61,6 +61,22 @@ fn such_a_mission_has_the_makespan_and_the_distances_of_the_plan() {
     }
 }
 
+#[test]
+fn a_later_shift_changes_no_plan_that_is_made_on_the_way() {
+    for seed in [2, 5, 8, 11] {
+        let with_shift = |begins: u32| {
+            let text = instant(seed, "central", "mission: {}")
+                .replace("speed: 2,", &format!("speed: 2, earliest: {begins},"))
+                .replace(
+                    "duration: 3",
+                    &format!("duration: 3, appears: {}", begins + 10),
+                );
+            summary(&text)["makespan_ms"].as_f64().unwrap()
+        };
+        assert!((with_shift(0) - with_shift(30_000)).abs() < 1e-3, "{seed}");
+    }
+}
+
 fn two_robots(strategy: &str, keys: &str) -> String {
     format!(
         "version: 1\nname: two\nmapping: {{t: r}}\nmission: {{}}\n\

@@ -132,7 +132,6 @@ impl Exchange {
         };
         let search = Search {
             norm: Some(norm),
-            start: robot.briefing.instance.start_of_routes(),
             ..Search::new(robot.objective(), steps, self.random(robot))
         };
         planning::improve(&robot.briefing, parties, free, robot.now(), search, || true);

@@ -77,6 +77,9 @@ pub fn improve(
     if parties.is_empty() {
         return;
     }
+    // The times of the bidders count from here, so the planner must not subtract the start again.
+    let origin = now.max(briefing.instance.start_of_routes());
+    let search = Search { start: 0, ..search };
     let held = parties.iter().flat_map(|party| &party.route);
     let tasks = held
         .chain(free)
@@ -98,7 +101,7 @@ pub fn improve(
             is_held[*position] = true;
         }
         if search.objective == RouteObjective::Makespan {
-            count_from(now, &mut bidder);
+            count_from(origin, &mut bidder);
         }
         bidders.push(bidder);
         routes.push(route);
