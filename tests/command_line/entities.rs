@@ -353,12 +353,12 @@ fn a_map_that_is_too_large_to_be_flat_gets_a_warning() {
     let warnings = |north: f64| {
         let text = format!(
             "{{version: 1, name: it, container: {{nodes: {{a: {{latitude: 52, longitude: 13}}, b: \
-             {{latitude: {north}, longitude: 13}}}}}},
+             {{latitude: {north}, longitude: 13}}, c: {{latitude: 52, longitude: {north}}}}}}},
             entities: {{car: {{way: [[0s, 0, 0], [1s, 1, 0]]}}}}, clusters: {{leaders: all}}}}"
         );
         summary(&text, "")["notices"].to_string()
     };
-    assert!(warnings(60.0).contains("flat") && !warnings(52.5).contains("flat"));
+    assert!(warnings(-30.0).contains("flat") && !warnings(40.0).contains("flat"));
 }
 
 #[test]

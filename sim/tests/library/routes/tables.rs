@@ -166,6 +166,15 @@ fn times_give_the_same_routes_on_any_clock() {
 }
 
 #[test]
+fn a_fruitless_search_is_given_up_as_soon_under_dates_as_without() {
+    let robots = "name,x,y,speed,earliest\nvan,0,0,1,2031-03-04 06:00\n";
+    let mission = "mission: {tasks: discovered, sensing: 1, idle: explore, area: [9, 9]}";
+    let found = summary(robots, "x,y\n0,0\n50,0\n", &format!("{ROUTES}\n{mission}"));
+    assert_eq!(found["tasks_done"], 1);
+    assert!(found["distance"].as_f64().unwrap() < 1e4);
+}
+
+#[test]
 fn without_a_shift_routes_with_dates_begin_at_midnight() {
     let found = summary(VAN, "x,y,earliest\n5,0,2031-03-04 06:00\n", ROUTES);
     assert_eq!(found["makespan_ms"], 6.0 * 3_600e3);

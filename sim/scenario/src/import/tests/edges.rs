@@ -259,7 +259,7 @@ fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
         )),
         ["a", "b", "c"]
     );
-    assert!(reported("source;target;\na;b;7\n", Format::Csv).contains("the row has 3 values"));
+    assert!(reported("source;target;\na;b;7\n", Format::Csv).contains("the row has 3 cells"));
 }
 
 #[test]
