@@ -92,6 +92,10 @@ pub struct Solution {
     pub steps: u64,
 }
 
+/// The budget guards against problems that take exponential time. A pure assignment does not, so its
+/// flow may take this many steps.
+const FLOW_STEPS: u64 = 25 * DEFAULT_BUDGET;
+
 /// Finds the best choice of at most one bid per item, with paths for the edges: the most required
 /// request nodes, then the most that are not optional, then the highest welfare.
 ///
@@ -114,13 +118,19 @@ pub fn search(problem: &Problem, budget: u64) -> Solution {
 
     let parts = decompose::decompose(problem, &network, &ends);
     let mut steps = set_up_steps(problem, &parts);
+    // Whoever lowers the budget wants a quick answer.
+    let flow_steps = if budget < DEFAULT_BUDGET {
+        0
+    } else {
+        FLOW_STEPS
+    };
     for (position, part) in parts.iter().enumerate() {
         // Small parts come first, and leave to the large ones what they do not need.
         let parts_left = (parts.len() - position) as u64;
         let mut share = Budget::new(budget.saturating_sub(steps) / parts_left)
             .interruptible(budget > DEFAULT_BUDGET);
         let component = Component::compile(problem, &network, part, &ends);
-        let solved = solve::solve(&component, &mut share);
+        let solved = solve::solve(&component, &mut share, flow_steps);
 
         component.write_nodes(&solved.offers, &mut nodes);
         for (edge, route) in solved.routes {

@@ -59,7 +59,8 @@ pub struct Solved {
     pub bound: Score,
 }
 
-pub fn solve(component: &Component, budget: &mut Budget) -> Solved {
+/// A flow that is sure to be the optimum may take `flow_steps`, whatever is left of the budget.
+pub fn solve(component: &Component, budget: &mut Budget, flow_steps: u64) -> Solved {
     let mut solver = Solver {
         component,
         copies: component
@@ -73,8 +74,11 @@ pub fn solve(component: &Component, budget: &mut Budget) -> Solved {
 
     let is_settled = solver.incumbent.score == bound;
     if !is_settled {
-        let half = budget.left() / 2;
-        let flow = budget.lend(half, |budget| transportation::solve(component, budget));
+        let mut steps = budget.left() / 2;
+        if flow_steps > steps && transportation::is_exact(component) {
+            steps = flow_steps;
+        }
+        let flow = budget.grant(steps, |budget| transportation::solve(component, budget));
         if let Some(flow) = &flow {
             let least = flow.score();
             solver.incumbent.adopt_if_at_least(least, flow, budget);

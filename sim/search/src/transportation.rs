@@ -15,6 +15,21 @@ use crate::assignment::Assignment;
 use crate::budget::Budget;
 use crate::component::{Component, NO_LIMIT, OfferId};
 
+/// Whether the flow is sure to be a solution, since it relaxes nothing.
+pub fn is_exact(component: &Component) -> bool {
+    let uses_one_row = |offer: OfferId| {
+        let rows = component
+            .uses(offer)
+            .iter()
+            .map(|it| &component.rows[it.row]);
+        rows.filter(|row| row.limit != NO_LIMIT).count() <= 1
+    };
+    component.edges.is_empty()
+        && component.rules.is_empty()
+        && component.rows.iter().all(|row| row.scale == 1)
+        && (0..component.offers.len()).all(uses_one_row)
+}
+
 /// An optimal solution, if the flow is one.
 pub fn solve<'c>(component: &'c Component<'c>, budget: &mut Budget) -> Option<Assignment<'c>> {
     let has_costly_edge = component.edges.iter().any(|edge| edge.least_cost > 0);

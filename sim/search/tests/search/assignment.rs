@@ -9,10 +9,10 @@ use huddle_model::{Composition, interruption};
 use crate::case::{Case, Dice, Task, capacity, credits};
 
 #[test]
-fn a_linear_assignment_of_200_tasks_finds_the_planted_optimum() {
+fn a_linear_assignment_of_600_tasks_finds_the_planted_optimum() {
     // No pair is worth more than the potentials of its task and its node, and the planted pairs are
     // worth just that. By duality, they are optimal.
-    let size = 200;
+    let size = 600;
     let dice = &mut Dice(7);
     let of_nodes: Vec<i64> = (0..size).map(|_| dice.below(100_000) as i64).collect();
     let mut case = Case {
