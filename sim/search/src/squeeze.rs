@@ -173,7 +173,7 @@ impl<'c> Overloaded<'c> {
 
     /// Where one more copy of a task costs least, as far as its group allows.
     fn cheapest_offer(&self, task: TaskId, budget: &mut Budget) -> Option<OfferId> {
-        let offers = self.component.tasks[task].offers.clone();
+        let offers = self.groups.offers_in_cell(self.component, task);
         budget.spend(TRIAL_STEPS * offers.len());
         let allowed = offers.filter(|offer| self.groups.allow(self.component, *offer));
         let costs = allowed.map(|offer| (offer, self.cost(offer)));

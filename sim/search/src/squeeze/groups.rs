@@ -4,6 +4,8 @@
 //! *gathered* anew: its first copy takes some offer, and each other one the cheapest that agrees with
 //! those before it. Whatever is in the way there stays, and is driven out by the overload.
 
+use std::ops::Range;
+
 use huddle_model::random::combine;
 use itertools::Itertools;
 
@@ -11,8 +13,8 @@ use super::{Change, Overloaded, TRIAL_STEPS};
 use crate::budget::Budget;
 use crate::component::{Component, OfferId, RowId, RuleId, TaskId};
 
-/// The most offers of its first copy from which a group is gathered at a time.
-const MAX_STARTS: usize = 6;
+/// The most domains in which a group is tried out at a time.
+const MAX_STARTS: usize = 24;
 
 /// The groups that are confined to a domain, and where they are.
 pub struct Groups {
@@ -66,6 +68,18 @@ impl Groups {
                 Some(domain) => domain == row,
                 None => self.is_open_to_all[row],
             })
+    }
+
+    /// The offers of a task in the cell that its block has taken; all of them if there is none.
+    pub fn offers_in_cell(&self, component: &Component, task: TaskId) -> Range<OfferId> {
+        let task = &component.tasks[task];
+        let Some(cell) = task.block.and_then(|rule| self.domains[rule]) else {
+            return task.offers.clone();
+        };
+        let offers = &component.offers[task.offers.clone()];
+        let start = task.offers.start + offers.partition_point(|it| it.cell < cell);
+        let end = task.offers.start + offers.partition_point(|it| it.cell <= cell);
+        start..end
     }
 
     /// Notes that the group of an offer is in its domains.
@@ -129,14 +143,15 @@ impl Overloaded<'_> {
         Some((copies.into_iter().zip(offers).collect(), cost - saved))
     }
 
-    /// Gathers a group that is not placed from a few random starts, and returns the cheapest result.
+    /// Gathers a group that is not placed in some random domains, and returns the cheapest result.
     fn best_gathering(&mut self, group: usize, budget: &mut Budget) -> Option<Gathering> {
         let component = self.component;
         let offers = component.tasks[self.groups.tasks[group][0]].offers.clone();
         budget.spend(TRIAL_STEPS * offers.len());
         let starts = offers
             .filter(|offer| self.groups.allow(component, *offer))
-            .sorted_by_cached_key(|offer| combine(self.round, *offer as u64));
+            .sorted_by_cached_key(|offer| combine(self.round, *offer as u64))
+            .unique_by(|offer| component.offers[*offer].cell);
 
         let mut gatherings = Vec::new();
         for start in starts {
