@@ -19,11 +19,14 @@ class Check:
         #: `converges`, `disagreement`, `several_outcomes`, `endless`, `fails`, or `undecided` if there are
         #: too many states.
         self.finding: str = printed["finding"]
-        #: Whether every order of messages was explored, and all end with the same outcome, which is valid,
-        #: not empty without need, and meets `expect`.
+        #: Whether every order of messages was explored, and all end with the same stitching, which is
+        #: valid, not empty without need, and meets `expect`. Prices may differ: see `payments`.
         self.proven: bool = printed["proven"]
         #: The hard conditions that an outcome breaks.
         self.violations: list[str] = printed["violations"]
+        #: Under the payment rule `price`, the `lowest` and the `highest` of the `revenue` and of what each
+        #: of the `holders` pays, or why they were `not_checked`. Otherwise `None`.
+        self.payments: dict[str, Any] | None = printed["payments"]
         #: The counterexample: what happens, step by step. There are two if their outcomes differ.
         self.steps: list[list[str]] = [schedule["steps"] for schedule in printed["schedules"]]
         #: The same as texts that `Scenario.run` replays.
@@ -38,6 +41,10 @@ class Check:
         lines = [f"<Check {self.finding}, {self.details['states']:,} states>"]
         if self.details["objection"]:
             lines.append(self.details["objection"])
+        if self.payments and "revenue" in self.payments:
+            lines.append("revenue from {lowest:g} to {highest:g}".format(**self.payments["revenue"]))
+        elif self.payments:
+            lines.append(f"payments not checked: {self.payments['not_checked']}")
         for steps in self.steps:
             lines += [f"{number}. {step}" for number, step in enumerate(steps, 1)]
         lines += [f"not valid: {violation}" for violation in self.violations]

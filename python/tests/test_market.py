@@ -67,6 +67,28 @@ def test_a_class_sees_the_reserves_and_pays_them_even_if_its_prices_are_lower():
     assert scenario.run(strategy=Thrifty()).metrics["revenue"] == 6
 
 
+def test_a_check_finds_the_range_of_prices_that_leave_no_trace_in_a_state():
+    class Forgetful(huddle.Node):
+        """A holds the lot, at the bid that it has heard last."""
+
+        def start(self):
+            if self.name != "A":
+                self.send("A", self.bids["lot"])
+
+        def receive(self, sender, message):
+            self.record("lot", price=message)
+
+        def holders(self):
+            return {"lot": "A"}
+
+    star = {"nodes": {name: {"type": "host"} for name in "ABC"}, "edges": [["A", "B"], ["A", "C"]]}
+    lot = {"lot": {"type": "host"}}
+    scenario = huddle.Scenario(star, lot, scores=[[9], [4], [6]], bidding={"payment": "price"})
+    found = huddle.check(Forgetful(), scenario)
+    assert found.proven
+    assert found.payments["revenue"] == {"lowest": 4, "highest": 6}
+
+
 @pytest.mark.parametrize("values", [{"holder": 1}, {"price": float("nan")}, {"rank": float("inf")}])
 def test_a_value_that_the_table_cannot_hold_is_refused(values):
     class Careless(PriceAuction):

@@ -2,6 +2,7 @@
 //! schedules.
 
 mod outcome;
+mod payments;
 mod screen;
 
 use std::fs;
@@ -28,6 +29,7 @@ use crate::wording::{count, milliseconds, only_if};
 use crate::{files, interrupt, shell};
 
 use outcome::Judgement;
+use payments::Payments;
 use screen::Screen;
 
 pub const HELP: &str = "\
@@ -61,6 +63,11 @@ What may happen when:
   bidding.start={uniform: [0ms, 1s]}.
   With --losses, a lost message is retransmitted at any later time. With
   --crashes, every set of surviving nodes must have a single outcome.
+
+Payments:
+  Under bidding.payment: price, the check reports the least and the most that
+  each holder pays, and the range of the revenue, over all runs in which no
+  node is gone. Payments that differ do not fail it.
 
 Jobs:
   For a workload under contract_net, the check proves three invariants: no node
@@ -246,6 +253,7 @@ pub fn check(
         }
         let screen = Screen {
             judgement: &judgement,
+            payments: &Payments::of(plan, result),
             file,
             options,
             plan,

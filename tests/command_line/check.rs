@@ -560,9 +560,55 @@ expect: {stitching: {x: B}}";
     );
 
     // Not even the lifted limit lets a message arrive.
-    let unknown = check("--set network.latency=40000000s");
+    let unknown = check("--set run.until.time=1ms --set network.latency=40000000s");
     assert!(
         unknown.code == Some(1) && unknown.output.contains("cannot tell"),
         "{unknown:?}"
     );
+}
+
+/// Two lots under `prices`. Their prices depend on who bids first, but their holders do not.
+const LOTS: &str = "\
+version: 1
+name: lots
+container:
+  nodes: {A: {type: host}, B: {type: host}, C: {type: host}}
+  edges: [[A, B], [B, C]]
+request:
+  nodes:
+    x: {type: lot, scores: {A: 10, B: 8, C: 3}}
+    y: {type: lot, scores: {A: 4, B: 7, C: 5}}
+mapping: {lot: host}
+capacity: 1
+network: {latency: {uniform: [1ms, 50ms]}}
+bidding: {strategy: prices, payment: price, start: {uniform: [0ms, 100ms]}}
+";
+
+#[test]
+fn the_range_of_the_revenue_is_that_of_simulated_runs() {
+    let place = Place::with(&[("lots.yaml", LOTS)]);
+    let ended = place.run("check lots.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    assert!(!ended.output.contains("same outcome"), "{ended:?}");
+
+    let runs = place.run("run lots.yaml --seeds 100 --no-charts --record summary --format json");
+    let revenues = runs.json_lines();
+    let revenues = revenues.iter().filter_map(|it| it["revenue"].as_f64());
+    let lowest = revenues.clone().reduce(f64::min).unwrap();
+    let highest = revenues.reduce(f64::max).unwrap();
+    assert!(lowest < highest);
+
+    let json = &place.run("check --format json lots.yaml").json_lines()[0];
+    let range = &json["payments"]["revenue"];
+    assert_eq!(range["lowest"], lowest, "{json}");
+    // The dearest end needs an order of messages that is rare in a simulation.
+    assert!(range["highest"].as_f64().unwrap() >= highest, "{json}");
+}
+
+#[test]
+fn payments_that_follow_from_the_stitching_have_no_range() {
+    let place = Place::with(&[("lots.yaml", LOTS)]);
+    let ended = place.run("check lots.yaml --set bidding.payment=vcg");
+    assert!(ended.output.contains("same outcome"), "{ended:?}");
+    assert!(!ended.output.contains("revenue"), "{ended:?}");
 }

@@ -9,7 +9,7 @@
 use std::rc::Rc;
 
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Payment, Plan};
 use huddle_protocol::{
     AnyStrategy, AnyValue, Description, Input, Inspect, Outbox, Protocol, Timer,
 };
@@ -19,6 +19,7 @@ use super::LinkOrder;
 use super::faults::{FaultBudget, Faults};
 use super::interner::{Interned, Interner};
 use super::local::InFlight;
+use super::prices::LastPrices;
 use huddle_runtime::schedule::Step;
 
 /// This bit tells the [name](Agents::name) of a message from its number on a link.
@@ -38,6 +39,11 @@ impl<'a> Rules<'a> {
         &self.plan.instance.container
     }
 
+    /// Whether holders pay the prices that they record, so that these belong to an outcome.
+    pub fn are_prices_paid(&self) -> bool {
+        self.plan.bidding.payment == Payment::Price
+    }
+
     pub fn budget(&self) -> FaultBudget {
         self.faults
             .as_ref()
@@ -46,8 +52,16 @@ impl<'a> Rules<'a> {
     }
 }
 
-/// An agent, with its description if the strategy has one.
-pub type AgentRef = Rc<Interned<AnyValue, Option<Description>>>;
+/// An agent, and what a check knows about it.
+pub type AgentRef = Rc<Interned<AnyValue, AgentSummary>>;
+
+/// What tells an agent from others.
+pub struct AgentSummary {
+    /// Of its state and its prices; `None` if the strategy cannot describe it.
+    pub description: Option<Description>,
+    /// Empty unless they [are paid](Rules::are_prices_paid).
+    pub prices: LastPrices,
+}
 
 /// A message on one directed link.
 pub type MessageRef = Rc<Interned<AnyValue>>;
@@ -82,7 +96,7 @@ pub struct Agents<'a> {
     /// order only.
     pub reduced: bool,
     memoises: bool,
-    agents: Interner<u128, AnyValue, Option<Description>>,
+    agents: Interner<u128, AnyValue, AgentSummary>,
     messages: Interner<u128, AnyValue>,
     /// By the number of the message, and the arrival.
     pub in_flight: Interner<(u64, Step), InFlight>,
@@ -127,7 +141,8 @@ impl<'a> Agents<'a> {
     pub fn fresh(&mut self, node: ContainerId, incarnation: u16) -> AgentRef {
         if !self.fresh.contains_key(&(node, incarnation)) {
             let local = self.rules.plan.network.local(self.rules.container(), node);
-            let agent = self.agent(node, self.rules.strategy.agent(&local, incarnation));
+            let agent = self.rules.strategy.agent(&local, incarnation);
+            let agent = self.agent(node, agent, LastPrices::default());
             self.fresh.insert((node, incarnation), agent);
         }
         Rc::clone(&self.fresh[&(node, incarnation)])
@@ -135,9 +150,12 @@ impl<'a> Agents<'a> {
 
     /// Agents are shared only if they are equal with all counters. Otherwise a node would speak
     /// with the numbers of another run.
-    fn agent(&mut self, node: ContainerId, agent: AnyValue) -> AgentRef {
+    fn agent(&mut self, node: ContainerId, agent: AnyValue, prices: LastPrices) -> AgentRef {
         let mut state = Description::default();
         state.word(node.0.into());
+        if self.rules.are_prices_paid() {
+            prices.describe(&mut state);
+        }
         let state = self
             .rules
             .strategy
@@ -147,7 +165,11 @@ impl<'a> Agents<'a> {
             .as_ref()
             .filter(|_| self.memoises)
             .map(Description::exact);
-        let agent = self.agents.intern(key, agent, |_| state);
+        let summary = AgentSummary {
+            description: state,
+            prices,
+        };
+        let agent = self.agents.intern(key, agent, |_| summary);
         if self.memoises && self.memos.len() == agent.id as usize {
             self.memos.push(Memo::default());
         }
@@ -213,15 +235,19 @@ impl<'a> Agents<'a> {
             return Rc::clone(reaction);
         }
         let input = input.map(|message| message.value.clone());
+        let mut prices = agent.summary.prices.clone();
         let mut agent = agent.value.clone();
         let mut outbox = Outbox::default();
         self.rules.strategy.step(&mut agent, input, 0, &mut outbox);
+        if self.rules.are_prices_paid() {
+            prices.update(node, &outbox.notes);
+        }
         if self.memoises {
             // A graph records nothing.
             outbox.notes = Vec::new();
         }
         let outbox = outbox.map(|to, message| self.message(node, to, message));
-        let reaction = Rc::new((self.agent(node, agent), outbox));
+        let reaction = Rc::new((self.agent(node, agent, prices), outbox));
         if let Some(memo) = self.memos.get_mut(id) {
             memo.reactions.insert(key, Rc::clone(&reaction));
         }
@@ -249,12 +275,12 @@ impl<'a> Agents<'a> {
         let effect = if self.reduced && strategy.is_spent(&agent.value, neighbour, message) {
             let mut after = agent.value.clone();
             strategy.absorb(&mut after, neighbour, message);
-            Effect::Absorbed(self.agent(node, after))
+            Effect::Absorbed(self.agent(node, after, agent.summary.prices.clone()))
         } else {
             let mut effect = Description::default();
             effect.word(in_flight.channel());
             // Without a description of the agent, its states are never compared.
-            if agent.summary.is_some() {
+            if agent.summary.description.is_some() {
                 strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
             }
             Effect::Pending(if self.memoises {

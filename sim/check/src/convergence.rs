@@ -74,6 +74,7 @@ pub fn check(
     let mut model = Convergence::new(&rules, settings.reduced);
     let mut result = search(&mut model, settings, control);
     result.budget_exhausted = model.endings.budget_exhausted;
+    result.priced_outcomes = model.endings.priced_outcomes();
     result.warnings.extend(strategy.warnings());
     result
 }
@@ -196,7 +197,7 @@ impl<'a> Convergence<'a> {
         if nodes.iter().any(|node| node.quiescences.is_empty()) {
             return;
         }
-        if self.rules.strategy.outcome_may_vary() {
+        if self.rules.strategy.outcome_may_vary() || self.rules.are_prices_paid() {
             // Each combination is an outcome that must be judged.
             let choices = nodes.iter().map(|node| node.quiescences.iter());
             for quiescences in choices.multi_cartesian_product() {
@@ -224,6 +225,10 @@ impl<'a> Convergence<'a> {
             let local = self.pool.quiescent_node(quiescence);
             views.push(self.endings.view(self.rules.strategy, local));
             steps.extend(self.pool.prefix_steps(quiescence.prefix));
+        }
+        if self.rules.are_prices_paid() {
+            let locals = nodes.iter().map(|it| self.pool.quiescent_node(it));
+            self.endings.record_prices(&views, locals);
         }
         self.endings.record(Ending {
             views,
@@ -606,6 +611,9 @@ impl Model for Convergence<'_> {
             }
             Sampled::Quiescent => {
                 let views = self.views(&run);
+                if self.rules.are_prices_paid() {
+                    self.endings.record_prices(&views, run.locals.iter());
+                }
                 let steps = run.steps.split_off(self.initial.events as usize);
                 self.endings.record(Ending {
                     views,

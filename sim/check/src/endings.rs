@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use huddle_problem::model::{Components, Container, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, Inspect, Strategy};
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
 use super::graph::StateId;
 use super::local::LocalState;
+use super::prices::{HeldPrice, PricedOutcome};
 use super::{Conclusion, FinalViews};
 use huddle_runtime::schedule::Step;
 
@@ -39,6 +40,8 @@ pub struct Endings {
     of_fingerprint: FxHashMap<u64, usize>,
     /// In the order in which they were found.
     pub found: IndexMap<Views, Ending>,
+    /// The lists of prices with which each end was found, if no node is gone there.
+    price_lists: IndexMap<Views, IndexSet<Vec<HeldPrice>>>,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,
 }
@@ -74,6 +77,36 @@ impl Endings {
         if known.is_none_or(|known| ending.cost < known.cost) {
             self.found.insert(ending.views.clone(), ending);
         }
+    }
+
+    /// Records the prices at which these nodes, with these views, hold their request nodes at an end.
+    pub fn record_prices<'l>(
+        &mut self,
+        views: &Views,
+        nodes: impl Iterator<Item = &'l LocalState>,
+    ) {
+        let mut prices = Vec::new();
+        for (local, view) in nodes.zip(views) {
+            let Some(view) = view else { return };
+            for (request, holder) in self.stitchings[*view].stitches() {
+                if holder == local.node {
+                    prices.extend(local.agent.summary.prices.get(request));
+                }
+            }
+        }
+        self.price_lists
+            .entry(views.clone())
+            .or_default()
+            .insert(prices);
+    }
+
+    /// The ends whose prices were recorded.
+    pub fn priced_outcomes(&self) -> Vec<PricedOutcome> {
+        let outcome = |(views, lists): (&Views, &IndexSet<Vec<HeldPrice>>)| PricedOutcome {
+            views: self.end(views),
+            price_lists: lists.iter().cloned().collect(),
+        };
+        self.price_lists.iter().map(outcome).collect()
     }
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that

@@ -10,6 +10,7 @@
 //!   ├─ pool                  interned local states, and the partial-order reduction
 //!   ├─ local, agents         one node and what is pending there; memoised steps of agents
 //!   ├─ endings               runs that end (safety)
+//!   ├─ prices                what holders pay in these
 //!   ├─ cycle, fairness       runs that do not (liveness)
 //!   └─ run, sampling         single runs: counterexamples and random schedules
 //! jobs             does a protocol for jobs keep its invariants?
@@ -35,6 +36,7 @@ mod jobs;
 mod key;
 mod local;
 mod pool;
+mod prices;
 mod replay;
 mod run;
 mod sampling;
@@ -55,6 +57,7 @@ use huddle_runtime::Control;
 use huddle_runtime::schedule::Replay;
 
 pub use faults::FaultBudget;
+pub use prices::{HeldPrice, PricedOutcome};
 
 pub(crate) use agents::Rules;
 pub(crate) use convergence::check;
@@ -274,6 +277,8 @@ pub struct CheckResult {
     pub outcomes: Vec<FinalViews>,
     /// Whether each node knows only its own part, so that only what it holds counts in these.
     pub has_parts: bool,
+    /// Under the payment rule `price`, all ends that were found in which no node is gone.
+    pub priced_outcomes: Vec<PricedOutcome>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
     /// A counterexample for jobs, step by step, and then the invariant that it violates. For an

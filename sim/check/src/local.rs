@@ -448,7 +448,7 @@ impl LocalState {
         }
         state.word(u64::MAX);
         if !self.is_gone(rules) {
-            state.part(self.agent.summary.as_ref()?);
+            state.part(self.agent.summary.description.as_ref()?);
         }
         for Queued { in_flight, effect } in inbox.clone() {
             state.part(effect);

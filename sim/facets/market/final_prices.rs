@@ -3,11 +3,45 @@
 //! So that as many request nodes as possible are taken, a strategy may open below every bid. Where
 //! too few nodes compete, nobody bids that subsidy away. So each price has a floor.
 
-use huddle_problem::model::{Composition, Condition, Credits, Instance, RequestId};
+use std::collections::BTreeMap;
+
+use huddle_problem::event::{Event, Observer};
+use huddle_problem::model::{Composition, Condition, ContainerId, Credits, Instance, RequestId};
+use huddle_problem::outcome::Holdings;
+use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
 use super::history::History;
 use super::holder::{Charge, Holder};
+use super::limits;
+
+/// What each holder pays if a run of a plan ends with these holdings, after these events.
+///
+/// # Errors
+/// Why there are no payments.
+pub fn pay_final_prices(
+    plan: &Plan,
+    holdings: &Holdings,
+    events: impl Iterator<Item = Event>,
+) -> Result<BTreeMap<ContainerId, Credits>, &'static str> {
+    let bid = plan.bidding.bid.as_ref();
+    if !holdings.violations_as_bid(&plan.instance, bid).is_empty() {
+        return Err("what the nodes hold is not valid");
+    }
+    let mut history = History::new(plan);
+    for event in events {
+        history.observe(&event).expect("a history writes no file");
+    }
+    let as_bid = plan.instance.as_bid(bid);
+    let holders = Holder::all(&as_bid, holdings);
+    let charges = charges(&as_bid, Some(&history), &holders)?;
+    let payments = holders
+        .iter()
+        .zip(limits::apply(&as_bid, &holders, &charges));
+    Ok(payments
+        .map(|(holder, it)| (holder.node, it.payment))
+        .collect())
+}
 
 /// The charges of the holders. The credits of the problem are the bids.
 ///

@@ -7,10 +7,11 @@
 use std::collections::{BTreeMap, HashSet};
 use std::io;
 
+use huddle_agent::strategy::Prices;
 use huddle_problem::event::{Event, EventKind, Observer, ValueName};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::count;
 
 use crate::FacetObserver;
@@ -56,16 +57,16 @@ pub struct History {
 }
 
 impl History {
-    /// For a strategy whose nodes announce a bid before each price at which they hold a request
-    /// node, and pay no more than that.
-    pub fn limited_by_bids() -> Self {
+    /// An empty history of a run of this plan. Under `prices`, nodes announce a bid before each
+    /// price at which they hold a request node, and pay no more than that.
+    pub fn new(plan: &Plan) -> Self {
         Self {
-            last_bids: Some(BTreeMap::new()),
+            last_bids: (plan.bidding.strategy == Prices::NAME).then(BTreeMap::new),
             ..Self::default()
         }
     }
 
-    /// Whether these are the prices of such a strategy, which may open with a subsidy.
+    /// Whether these are the prices of `prices`, which may open with a subsidy.
     pub fn has_subsidies(&self) -> bool {
         self.last_bids.is_some()
     }

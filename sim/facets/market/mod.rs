@@ -26,7 +26,6 @@ mod vcg;
 use std::io;
 use std::path::Path;
 
-use huddle_agent::strategy::Prices;
 use huddle_chart::Chart;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
@@ -37,6 +36,7 @@ use huddle_scenario::reading::Cursor;
 use huddle_screen::table::Rows;
 use serde::{Deserialize, Serialize};
 
+pub use self::final_prices::pay_final_prices;
 use self::history::History;
 pub use self::limits::Limit;
 use self::payments::Bidders;
@@ -93,10 +93,7 @@ impl Results for Market {
         if !run.protocol.records_prices {
             return None;
         }
-        if run.plan.bidding.strategy == Prices::NAME {
-            return Some(Box::new(History::limited_by_bids()));
-        }
-        Some(Box::new(History::default()))
+        Some(Box::new(History::new(&run.plan)))
     }
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {

@@ -15,6 +15,7 @@ use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use super::outcome::{Judgement, broken_conditions, is_invalid_by_split};
+use super::payments::Payments;
 use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled};
 use crate::wording::{bytes, count, counted, decimal};
 use crate::{expectation, shell};
@@ -38,6 +39,8 @@ pub struct Screen<'a> {
     pub saved: &'a [PathBuf],
     /// What is wrong with the outcome, if nodes always agree on one.
     pub judgement: &'a Judgement,
+    /// What holders pay in that outcome.
+    pub payments: &'a Payments,
 }
 
 impl Screen<'_> {
@@ -105,6 +108,7 @@ impl Screen<'_> {
             "local_states": explored.local_states,
             "searched": random_search,
             "outcomes": outcomes,
+            "payments": self.payments.json(plan),
             "violations": violations,
             "schedules": schedules,
             "story": result.trace,
@@ -141,14 +145,29 @@ impl Screen<'_> {
         self.plan.warnings.iter().chain(&self.result.warnings)
     }
 
+    /// Whether nodes may crash for good.
+    fn may_lose_nodes(&self) -> bool {
+        self.settings.faults.crashes > 0 && !self.settings.faults.restarts
+    }
+
     fn verdict(&self) -> String {
         if let Some(objection) = self.judgement.objection() {
             return styled(WRONG, format!("failed: {objection}"));
         }
         let result = self.result;
         let faults = self.settings.faults;
+        let may_lose_nodes = self.may_lose_nodes();
         let what = match result.conclusion {
-            Conclusion::Converges if faults.crashes > 0 && !faults.restarts => {
+            Conclusion::Converges if self.payments.are_paid() && may_lose_nodes => {
+                "every run ends, with one stitching for each set of surviving nodes"
+            }
+            Conclusion::Converges if self.payments.vary() => {
+                "every run ends, with the same stitching, but payments differ"
+            }
+            Conclusion::Converges if matches!(self.payments, Payments::Unchecked(_)) => {
+                "every run ends, with the same stitching"
+            }
+            Conclusion::Converges if may_lose_nodes => {
                 "every run ends, with one outcome for each set of surviving nodes"
             }
             Conclusion::Converges => "every run ends, with the same outcome",
@@ -371,6 +390,9 @@ impl fmt::Display for Screen<'_> {
             if is_invalid_by_split(self.plan, end) {
                 row("split", "what the components hold is not valid together")?;
             }
+        }
+        for (label, text) in self.payments.rows(self.plan, self.may_lose_nodes()) {
+            row(label, &text)?;
         }
         for unmet in &self.judgement.unmet {
             row(

@@ -60,7 +60,8 @@ pub struct Quiescence {
 #[derive(Default)]
 pub struct Enabled {
     pub macro_steps: Vec<MacroStep>,
-    /// The shortest for each view that the node can end with; empty if it must send first.
+    /// The shortest for each view and list of prices that the node can end with; empty if it must
+    /// send first.
     pub quiescences: Vec<Quiescence>,
     /// Macro steps that exceed the budget after so many faults are left out.
     spent: FaultCount,
@@ -188,7 +189,10 @@ impl Pool<'_> {
             let local = &self.bare_nodes[state.bare as usize].local;
             if state.inbox.is_empty()
                 && local.is_quiescent(rules)
-                && seen_views.insert(rules.strategy.fingerprint(&local.agent.value))
+                && seen_views.insert((
+                    rules.strategy.fingerprint(&local.agent.value),
+                    local.agent.summary.prices.clone(),
+                ))
             {
                 quiescences.push(Quiescence {
                     prefix,
