@@ -312,7 +312,7 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
     let holdings = huddle_problem::outcome::Holdings::agreed(instance, &stitching);
     recording.summary.request_mut().held_twice = Some(0);
     recording.summary.request_mut().held_elsewhere.clear();
-    recording.summary.request_mut().violations = violations(instance, &holdings);
+    recording.summary.request_mut().violations = violations(instance, None, &holdings);
     recording.summary.request_mut().valid =
         Some(recording.summary.request_mut().violations.is_empty());
     stitching
