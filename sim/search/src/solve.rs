@@ -158,6 +158,10 @@ impl<'c> Solver<'c> {
 
     /// Maximises one level after the other. `reachable` bounds the counts. Returns the bounds.
     fn maximise_levels(&mut self, reachable: Score, budget: &mut Budget) -> Score {
+        // The tree gets one part of the budget, and squeezing all but one of the rest. It finds
+        // domains for groups far sooner than the tree does.
+        let confined = self.component.groups_by(|it| self.component.confines(it));
+        let parts = if confined.is_empty() { 2 } else { 6 };
         let mut bound = reachable;
         for level in Level::COUNTS {
             if self.incumbent.score[level] < reachable[level] {
@@ -166,12 +170,13 @@ impl<'c> Solver<'c> {
                 });
             }
             if self.incumbent.score[level] < reachable[level] {
-                let half = budget.left() / 2;
-                let found = budget.lend(half, |budget| self.maximise(level, budget));
+                let steps = budget.left() / parts;
+                let found = budget.lend(steps, |budget| self.maximise(level, budget));
                 bound[level] = found.min(reachable[level]);
             }
             if self.incumbent.score[level] < bound[level] && bound[level] == reachable[level] {
-                budget.lend(budget.left() / 2, |budget| self.complete(level, budget));
+                let steps = budget.left() / parts * (parts - 1);
+                budget.lend(steps, |budget| self.complete(level, budget));
             }
         }
         let has_optional = self.component.tasks.iter().any(|task| task.is_optional());
