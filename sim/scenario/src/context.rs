@@ -12,6 +12,7 @@ use itertools::Itertools;
 use super::generate::Limits;
 use super::pattern::Patterns;
 use super::schema::node_table::NodeTable;
+use super::schema::routes::clock::Notations;
 use super::source::streams;
 use super::tree::{self, Mark, Node};
 
@@ -43,6 +44,8 @@ pub struct Context<'t> {
     pub files: RefCell<Vec<PathBuf>>,
     /// The tables of nodes that were read, by their section: `container` or `request`.
     pub(crate) tables: RefCell<HashMap<String, NodeTable>>,
+    /// How the times of robots and tasks were written, before they became seconds.
+    pub(crate) notations: RefCell<Notations>,
     compared: Cell<usize>,
     defaults: RefCell<HashMap<&'static str, Rc<Node>>>,
     /// How much a container may generate.

@@ -43,6 +43,7 @@ use super::tree::Node;
 use draft::{Draft, MAX_VALUES};
 pub use node_link::Keys;
 use scanner::ParseError;
+pub use table::totals::Totals;
 
 /// The largest graph file that is read, in bytes.
 pub const MAX_FILE_BYTES: u64 = 256 << 20;
@@ -77,6 +78,10 @@ pub struct Options {
     pub is_request: bool,
     /// The attributes that the scenario reads by name. Such columns stay as they are written.
     pub mentioned: BTreeSet<String>,
+    /// Whether the nodes are robots or tasks, whose columns may have the names of routing tools.
+    pub has_routes: bool,
+    /// What becomes of totals in a table of nodes; `None` refuses them.
+    pub totals: Option<Totals>,
 }
 
 /// A format of graph files.

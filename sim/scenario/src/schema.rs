@@ -32,7 +32,7 @@ pub mod prelude;
 pub(super) mod reader;
 mod request;
 pub mod resources;
-mod routes;
+pub(crate) mod routes;
 mod section;
 pub mod topology;
 mod types;

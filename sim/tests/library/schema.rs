@@ -74,6 +74,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "matrix",
         "transposed",
         "list-of-bids",
+        "totals",
         "mission",
         "plain-mission",
         "jobs-at-places",

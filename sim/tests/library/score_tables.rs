@@ -54,6 +54,13 @@ fn a_table_gives_the_same_bids_however_it_was_saved() {
         b",x,y\n0,10,7.5\n1,-4,\n",
         b"bidder,item,value\nA,x,10\nB,x,-4\nA,y,7.5\n",
         b"Price;Lot;Note;Buyer\n10;x;;A\n7,5;y;late;A\n-4;x;;B\n",
+        b",firm,x,y\n0,B,-4,\n1,A,10,7.5\n",
+        b"firm,firm_id,x,y\nA,31,10,7.5\nB,32,-4,\n",
+        b"id,firm,x,y\n31,A,10,7.5\n32,B,-4,\n",
+        b"x,y,Firm ID\n-4.0,,B\n10.0,7.5,A\n",
+        b"\"x\" \"y\"\n\"A\" 10 7.5\n\"B\" -4 NA\n",
+        b"\"x\"\t\"y\"\n\"A\"\t10\t7.5\n\"B\"\t-4\tNA\n",
+        b"x y\nA 10 7.5\nB -4 NA\n",
         b",tender,firm,offer\n0,x,A,10\n1,y,A,7.5\n2,x,B,-4\n",
     ] {
         let text = String::from_utf8_lossy(table);
@@ -117,6 +124,33 @@ fn a_key_decides_between_two_readings() {
 }
 
 #[test]
+fn totals_are_refused_in_any_language_until_a_key_decides() {
+    for table in [
+        "firm,x,y,Yhteensä\nA,1,2,3\nB,4,7,11\n",
+        "firm,x,y\nA,1,2\nB,4,7\nRazem,5,9\n",
+        "firm,x,y,All\nA,1,2,1.5\nB,4,7,5.5\nAll,2.5,4.5,3.5\n",
+        "firm,x,Total,y\nA,1,9,2\nSubtotal,,,\nB,4,9,7\n",
+        "bidder,item,value\nA,x,1\nA,y,2\nB,x,4\nB,y,7\nTotal,,14\n",
+    ] {
+        let found = bids(PAIR, "", table.as_bytes());
+        assert!(found.contains("`totals: skip`"), "{table}: {found}");
+        let found = bids(PAIR, "totals: skip", table.as_bytes());
+        assert_eq!(found, "x: 1 4, y: 2 7", "{table}");
+    }
+    let transposed = b"lot,A,B\nx,1,4\ny,2,7\nRazem,3,11\n";
+    let keys = "totals: skip, layout: {transposed: true}";
+    assert_eq!(bids(PAIR, keys, transposed), "x: 1 4, y: 2 7");
+
+    let chance = b"firm,ash,elm,oak\nA,1,2,3\nB,2,4,6\n";
+    assert_eq!(
+        bids(PAIR, "totals: keep", chance),
+        "ash: 1 2, elm: 2 4, oak: 3 6"
+    );
+    let lettered = b"firm,a,b,c\nA,1,2,3\nB,2,4,6\n";
+    assert_eq!(bids(PAIR, "", lettered), "a: 1 2, b: 2 4, c: 3 6");
+}
+
+#[test]
 fn an_infinite_cost_forbids_a_pair() {
     let costs = format!("{PAIR}\ncredits: -base");
     assert_eq!(bids(&costs, "", b"0,1\n2,inf\nInf,3\n"), "0: -2 -, 1: - -3");
@@ -139,6 +173,26 @@ fn a_mistake_in_a_table_is_named_with_its_place() {
             ":1:1",
             "{bids: [i, j, cost]}",
         ),
+        (
+            "",
+            "firm,site,bid\nA,1,8\nB,2,9\n",
+            ":1:1",
+            "{bids: [firm, site, bid]}",
+        ),
+        (
+            "",
+            "firm,site,bid_eur\nA,1,8\nB,2,9\n",
+            ":1:1",
+            "{row_names: true}",
+        ),
+        ("", "site,A,B\nx,1,2\ny,3,5\n", ":1:1", "{transposed: true}"),
+        (
+            "",
+            "bidder,item,rate,value\nA,x,1,2\n",
+            ":1:1",
+            "`rate` or in `value`",
+        ),
+        ("", ",x,y\n0,$7,1\n1,$8,2\n", ":2:3", "found `$7`"),
         ("", "who,what,n\nA,x,1\nA,x,2\n", ":3:1", "duplicate score"),
         ("", "node;x;y\nA;0.5;1,200\n", ":2:7", "thousands"),
         ("", "node,x\n", ":1:1", "no row"),

@@ -16,7 +16,8 @@ use huddle_problem::model::route::{ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
 use huddle_problem::model::{TYPE_ATTRIBUTE, Value};
 use itertools::Itertools;
 
-use super::table::{Cell, CsvTable, check_closed, words};
+use super::table::totals::{self, Totals};
+use super::table::{Cell, CsvTable, MAX_SUMMARY_ROWS, check_closed, has_values, words};
 use super::{Draft, Options, ParseError, untyped};
 
 /// The column that lists the only container nodes that may take a request node.
@@ -51,6 +52,24 @@ const ALIASES: [(&str, &str); 6] = [
     ("end_lat", "end_latitude"),
     ("end_lon", "end_longitude"),
     ("end_lng", "end_longitude"),
+];
+
+/// What routing tools call the columns of robots and tasks. Such a name counts only if the scenario
+/// does not read it, and no other column has that meaning.
+const SYNONYMS: [(&str, &[&str]); 7] = [
+    ("x", &["start_x", "xcoord"]),
+    ("y", &["start_y", "ycoord"]),
+    ("latitude", &["start_lat", "start_latitude"]),
+    ("longitude", &["start_lon", "start_lng", "start_longitude"]),
+    (
+        "earliest",
+        &["shift_start", "tw_start", "time_window_start", "ready_time"],
+    ),
+    (
+        "latest",
+        &["shift_end", "tw_end", "time_window_end", "due_time"],
+    ),
+    ("duration", &["service_time", "service_duration"]),
 ];
 
 /// The table in a text, if it has a column of names or one with a meaning.
@@ -91,13 +110,12 @@ pub(super) fn read(
     for error in table.misnamed_columns() {
         draft.report(error);
     }
-    let mut rows = Vec::new();
-    for record in table.records() {
-        match record {
-            Ok(cells) => rows.push(cells),
-            Err(error) => draft.report(error),
-        }
-    }
+    let mut rows = table.rows().filter(|row| has_values(row)).collect_vec();
+    remove_totals(table, &mut rows, options.totals)?;
+    rows.retain(|row| {
+        let checked = table.check_cells(row);
+        checked.map_err(|error| draft.report(error)).is_ok()
+    });
     let id = ids::column(table, &rows, options)?;
 
     let header = &table.header[..table.width()];
@@ -108,6 +126,9 @@ pub(super) fn read(
         if !is_index && (Some(position) != id || is_read && !ids::is_plain(text)) {
             columns.push(Column::new(position, text, is_read));
         }
+    }
+    if options.has_routes {
+        apply_synonyms(&mut columns, options);
     }
     let names = columns.iter().map(|column| column.attribute);
     if let Some(twice) = names.duplicates().find(|name| meaning(name).is_some()) {
@@ -150,6 +171,60 @@ pub(super) fn read(
         draft.attributes(node, attributes)?;
     }
     Ok(())
+}
+
+/// Takes out the rows at the end of a table that sum up the others, or refuses them.
+fn remove_totals(
+    table: &CsvTable,
+    rows: &mut Vec<Vec<Cell>>,
+    choice: Option<Totals>,
+) -> Result<(), ParseError> {
+    // pandas numbers a total like any other row.
+    let label_of = |row: &[Cell]| {
+        let is_number = |cell: &Cell| table.has_index() && table.number(cell).is_some();
+        let first = usize::from(row.first().is_some_and(is_number));
+        (first..row.len()).find(|column| !row[*column].text.is_empty())
+    };
+    for row in rows.split_off(rows.len().saturating_sub(MAX_SUMMARY_ROWS)) {
+        if let Some(label) = label_of(&row)
+            && words::is_total(&row[label].text)
+            && totals::is_skipped(choice, "row", &row[label])?
+        {
+            continue;
+        }
+        rows.push(row);
+    }
+
+    if let Some(last) = rows.last()
+        && let Some(label) = label_of(last)
+    {
+        let series = |column: usize| {
+            let numbers = rows.iter().map(|row| table.number(row.get(column)?));
+            numbers.collect()
+        };
+        let numeric = (label + 1..last.len()).filter(|it| table.number(&last[*it]).is_some());
+        if totals::has_sums(&last[label].text, numeric.map(series))
+            && totals::is_skipped(choice, "row", &last[label])?
+        {
+            rows.pop();
+        }
+    }
+    Ok(())
+}
+
+/// Gives their meaning to the columns with [`SYNONYMS`].
+fn apply_synonyms(columns: &mut [Column], options: &Options) {
+    for (attribute, synonyms) in SYNONYMS {
+        let is_synonym = |heading: &str| {
+            let spelling = heading.replace([' ', '-'], "_").to_ascii_lowercase();
+            synonyms.contains(&&*spelling) && !options.mentioned.contains(heading)
+        };
+        if columns.iter().all(|column| column.attribute != attribute)
+            && let Some(column) = columns.iter_mut().find(|it| is_synonym(it.attribute))
+        {
+            *column = Column::new(column.position, attribute, false);
+        }
+    }
 }
 
 /// A column that gives an attribute.

@@ -15,11 +15,11 @@ mod shape;
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Credits;
 use indexmap::IndexMap;
-use itertools::Itertools;
 
 use super::scanner::ParseError;
-use super::table::{self, Cell, CsvTable, check_closed, has_values, words};
-use shape::Shape;
+use super::table::totals::{self, Series, Totals};
+use super::table::{Cell, CsvTable, check_closed, has_values, words};
+use shape::{Grid, Shape};
 
 /// What a scenario says about the layout of its table. `None` leaves it to the table.
 #[derive(Clone, Debug, Default)]
@@ -29,7 +29,7 @@ pub struct Layout {
     /// Whether the first column names the rows.
     pub row_names: Option<bool>,
     /// Whether the rows of a matrix are request nodes.
-    pub transposed: bool,
+    pub transposed: Option<bool>,
     /// The columns of a list: of container nodes, of request nodes, and of scores.
     pub bids: Option<[String; 3]>,
 }
@@ -43,6 +43,8 @@ pub(crate) struct Known<'a> {
     pub is_lot: &'a dyn Fn(&str) -> bool,
     /// Whether a formula may turn scores into costs, of which an infinite one forbids a pair.
     pub has_formula: bool,
+    /// What becomes of totals; `None` refuses them.
+    pub totals: Option<Totals>,
     /// The most scores that are read.
     pub max_scores: usize,
 }
@@ -90,23 +92,19 @@ impl<'t, 'k> Matrix<'t, 'k> {
 
     /// The names of the request nodes. The rows are read only if they have these.
     pub fn lots(&self) -> Result<Vec<Cell<'t>>, ParseError> {
-        match self.shape {
-            Shape::Matrix {
-                has_row_names,
-                is_transposed: false,
-            } => self.columns(has_row_names, self.known.is_lot),
+        match &self.shape {
+            Shape::Matrix(grid) if !grid.is_transposed => {
+                Ok(self.headings(&self.columns(grid, self.known.is_lot)?))
+            }
             _ => Ok(self.read()?.lots),
         }
     }
 
     /// Reads all rows.
     pub fn read(&self) -> Result<Scores<'t>, ParseError> {
-        let scores = match self.shape {
-            Shape::Matrix {
-                has_row_names,
-                is_transposed,
-            } => self.read_matrix(has_row_names, is_transposed)?,
-            Shape::List(columns) => self.read_list(columns)?,
+        let scores = match &self.shape {
+            Shape::Matrix(grid) => self.read_matrix(grid)?,
+            Shape::List(columns) => self.read_list(*columns)?,
         };
         if scores.bidders.is_empty() || scores.lots.is_empty() {
             let message = "there is no row below the header";
@@ -115,67 +113,123 @@ impl<'t, 'k> Matrix<'t, 'k> {
         Ok(scores)
     }
 
-    /// The names of the columns of a matrix that have scores.
+    /// The positions of the columns of a matrix that have scores, without totals.
     fn columns(
         &self,
-        has_row_names: bool,
+        grid: &Grid,
         is_declared: &dyn Fn(&str) -> bool,
-    ) -> Result<Vec<Cell<'t>>, ParseError> {
-        let positions = usize::from(has_row_names)..self.table.width();
-        if self.table.header.is_empty() {
-            return Ok(positions.map(|_| Cell::implied(0, String::new())).collect());
+    ) -> Result<Vec<usize>, ParseError> {
+        let header = &self.table.header;
+        if header.is_empty() {
+            return Ok(grid.scores.clone());
         }
-        let names = &self.table.header[positions];
-        for name in names {
-            check_no_total("column", name, is_declared)?;
+        let mut columns = Vec::new();
+        for column in &grid.scores {
+            let label = &header[*column];
+            let is_total = || words::is_total(&label.text);
+            if !self.skips("column", label, is_declared, is_total)? {
+                columns.push(*column);
+            }
         }
-        Ok(names.to_vec())
+        if let Some(last) = columns.last() {
+            let label = &header[*last];
+            let series = |row: Vec<Cell>| {
+                let numbers = columns.iter().map(|it| self.table.number(row.get(*it)?));
+                numbers.collect()
+            };
+            let is_total = || {
+                totals::has_sums(&label.text, self.table.rows().map(series))
+                    || self.has_margins(grid)
+            };
+            if self.skips("column", label, is_declared, is_total)? {
+                columns.pop();
+            }
+        }
+        Ok(columns)
     }
 
-    fn read_matrix(
+    /// Whether the last row and the last column are the margins of a pivot table of pandas, which
+    /// may be means.
+    fn has_margins(&self, grid: &Grid) -> bool {
+        let is_margin = |cell: Option<&Cell>| cell.is_some_and(|cell| cell.text == "All");
+        let last_row = || self.table.rows().filter(|row| has_values(row)).last();
+        is_margin(grid.scores.last().and_then(|it| self.table.header.get(*it)))
+            && last_row().is_some_and(|row| is_margin(grid.names.and_then(|it| row.get(it))))
+    }
+
+    /// Whether a `row` or a `column` is left out as a total. None is that names a node of the
+    /// scenario.
+    fn skips(
         &self,
-        has_row_names: bool,
-        is_transposed: bool,
-    ) -> Result<Scores<'t>, ParseError> {
+        what: &str,
+        label: &Cell,
+        is_declared: &dyn Fn(&str) -> bool,
+        is_total: impl FnOnce() -> bool,
+    ) -> Result<bool, ParseError> {
+        if !is_total() || is_declared(&label.text) {
+            return Ok(false);
+        }
+        totals::is_skipped(self.known.totals, what, label)
+    }
+
+    /// The names of some columns, which are empty in a table without a header.
+    fn headings(&self, columns: &[usize]) -> Vec<Cell<'t>> {
+        let names = columns.iter().map(|it| self.table.header.get(*it).cloned());
+        let unnamed = || Cell::implied(0, String::new());
+        names.map(|name| name.unwrap_or_else(unnamed)).collect()
+    }
+
+    fn read_matrix(&self, grid: &Grid) -> Result<Scores<'t>, ParseError> {
+        let is_transposed = grid.is_transposed;
         let (is_row, is_column) = if is_transposed {
             (self.known.is_lot, self.known.is_bidder)
         } else {
             (self.known.is_bidder, self.known.is_lot)
         };
-        let columns = self.columns(has_row_names, is_column)?;
-        let positions = usize::from(has_row_names)..self.table.width();
-        self.table
-            .check_decimal_mark(&positions.clone().collect_vec())?;
+        let positions = self.columns(grid, is_column)?;
+        let columns = self.headings(&positions);
+        self.table.check_decimal_mark(&positions)?;
 
         let mut rows = Vec::new();
         let mut bids = vec![Vec::new(); if is_transposed { 0 } else { columns.len() }];
+        let mut series = vec![Series::default(); columns.len()];
         for cells in self.table.rows().filter(|cells| has_values(cells)) {
             self.table.check_cells(&cells)?;
             let row = rows.len();
             self.check_count((row + 1) * columns.len(), &cells[0])?;
-            if has_row_names {
-                check_no_total("row", &cells[0], is_row)?;
-                rows.push(cells[0].clone());
-            } else {
-                rows.push(Cell::implied(cells[0].at, String::new()));
+            let name = match grid.names {
+                Some(column) => cells[column].clone(),
+                None => Cell::implied(cells[0].at, String::new()),
+            };
+            if self.skips("row", &name, is_row, || words::is_total(&name.text))? {
+                continue;
             }
+            rows.push(name);
             if is_transposed {
                 bids.push(Vec::new());
             }
-            for (column, cell) in cells[positions.clone()].iter().enumerate() {
-                match self.score(cell)? {
+            for (column, position) in positions.iter().enumerate() {
+                let score = self.score(&cells[*position])?;
+                series[column].push(score);
+                match score {
                     Some(score) if is_transposed => bids[row].push((column, score)),
                     Some(score) => bids[column].push((row, score)),
                     None => {}
                 }
             }
         }
-        // These are the margins of a pivot table of pandas.
-        if let (Some(row), Some(column)) = (rows.last(), columns.last())
-            && row.text == "All"
-            && column.text == "All"
+        let is_total = |name: &Cell| totals::has_sums(&name.text, series) || self.has_margins(grid);
+        if let Some(last) = rows.last()
+            && self.skips("row", last, is_row, || is_total(last))?
         {
-            return Err(table::total("column", column));
+            rows.pop();
+            if is_transposed {
+                bids.pop();
+            } else {
+                for column in &mut bids {
+                    column.pop_if(|(row, _)| *row == rows.len());
+                }
+            }
         }
         let (bidders, lots) = if is_transposed {
             (columns, rows)
@@ -198,8 +252,14 @@ impl<'t, 'k> Matrix<'t, 'k> {
         for cells in self.table.rows().filter(|cells| has_values(cells)) {
             self.table.check_cells(&cells)?;
             self.check_count(pairs.len() + 1, &cells[0])?;
-            check_no_total("row", &cells[bidder], self.known.is_bidder)?;
-            check_no_total("row", &cells[lot], self.known.is_lot)?;
+            let is_skipped = |name: &Cell, is_declared: &dyn Fn(&str) -> bool| {
+                self.skips("row", name, is_declared, || words::is_total(&name.text))
+            };
+            if is_skipped(&cells[bidder], self.known.is_bidder)?
+                || is_skipped(&cells[lot], self.known.is_lot)?
+            {
+                continue;
+            }
             let from = position_of(&cells[bidder], &mut bidders)?;
             let on = position_of(&cells[lot], &mut lots)?;
             if !pairs.insert((from, on)) {
@@ -255,18 +315,6 @@ impl<'t, 'k> Matrix<'t, 'k> {
 
 fn is_forbidden(text: &str) -> bool {
     words::is_missing(text) || text.eq_ignore_ascii_case("forbidden")
-}
-
-/// Refuses the label of a total, unless the scenario has a node of that name.
-fn check_no_total(
-    what: &str,
-    label: &Cell,
-    is_declared: &dyn Fn(&str) -> bool,
-) -> Result<(), ParseError> {
-    if words::is_total(&label.text) && !is_declared(&label.text) {
-        return Err(table::total(what, label));
-    }
-    Ok(())
 }
 
 /// The position of a name among those of a list so far, to which it is added if it is new.

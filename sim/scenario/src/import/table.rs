@@ -8,6 +8,7 @@
 
 mod cells;
 mod header;
+pub mod totals;
 pub mod words;
 
 use std::borrow::Cow;
@@ -28,7 +29,7 @@ static THOUSANDS: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// This many rows at the end of a table may sum it up: a total, a mean, and the extremes.
-const MAX_SUMMARY_ROWS: usize = 4;
+pub(super) const MAX_SUMMARY_ROWS: usize = 4;
 
 /// A table whose header has been found.
 pub struct CsvTable<'t> {
@@ -55,12 +56,34 @@ impl<'t> CsvTable<'t> {
 
     /// The same for any columns that are known. If no line has one, the shape of the table decides.
     pub fn with_columns(text: &'t str, is_known: impl Fn(&str) -> bool) -> Self {
-        header::by_columns(text, is_known).unwrap_or_else(|| Self::by_shape(text))
+        let table = header::by_columns(text, is_known);
+        table.map_or_else(|| Self::by_shape(text), Self::with_implied_index)
     }
 
     /// The table whose columns may have any names.
     pub fn by_shape(text: &'t str) -> Self {
-        header::by_shape(text)
+        header::by_shape(text).with_implied_index()
+    }
+
+    /// The same table with an empty name for its index, if R's `write.table` has left that out. R
+    /// quotes names or separates by spaces. With commas, a surplus cell may be a decimal fraction.
+    fn with_implied_index(mut self) -> Self {
+        let is_quoted = |cell: &Cell| self.text[cell.at..].starts_with('"');
+        let is_indexed = |row: Vec<Cell>| {
+            row.len() == self.width + 1
+                && has_values(&row[self.width..])
+                && (self.separator == " " || is_quoted(&row[0]))
+        };
+        if self.separator != ","
+            && self.width > 0
+            && !self.has_index()
+            && self.rows().next().is_some_and(is_indexed)
+        {
+            let index = Cell::implied(self.start(), String::new());
+            self.header.insert(0, index);
+            self.width += 1;
+        }
+        self
     }
 
     /// The table whose header starts at a byte.
@@ -237,7 +260,13 @@ impl<'t> CsvTable<'t> {
         if rest.nth(MAX_SUMMARY_ROWS).is_some() {
             return Ok(());
         }
-        Err(total("row", label))
+        Err(totals::refusal("row", label).with_hint("remove it; if it is no sum, rename it"))
+    }
+
+    /// The finite number in a cell, if it has one.
+    pub fn number(&self, cell: &Cell) -> Option<f64> {
+        let number = self.with_decimal_point(&cell.text).parse::<f64>().ok();
+        number.filter(|number| number.is_finite())
     }
 
     /// The text of a cell, with a point for the decimal comma of a number. Spreadsheets separate
@@ -294,15 +323,6 @@ impl<'t> CsvTable<'t> {
         let hint = format!("remove it; if it is a decimal {mark}, add a 0 to this number");
         Err(ParseError::new(at, message).with_hint(hint))
     }
-}
-
-/// The error about a `row` or a `column` whose label is [that of a total](words::is_total).
-pub(super) fn total(what: &str, label: &Cell) -> ParseError {
-    let message = format!(
-        "the {what} {} may be the sum of the others",
-        quoted(&label.text)
-    );
-    ParseError::new(label.at, message).with_hint("remove it; if it is no sum, rename it")
 }
 
 /// Whether a cell has a number, with either decimal mark.

@@ -3,6 +3,7 @@
 //! A log of Monday and one of Tuesday begin a day apart. A log of another year begins with the run.
 
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime, Timelike};
 use huddle_problem::diagnostic::quoted;
@@ -10,6 +11,7 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
+use regex::Regex;
 
 use super::duration;
 use crate::context::Context;
@@ -24,6 +26,12 @@ pub const DAY: f64 = 86_400.0;
 
 /// The dates from 1990 to 2050 as spreadsheets keep them: in days since 1900.
 pub const SERIAL_DATES: Range<f64> = 32_874.0..55_154.0;
+
+/// A duration of ISO 8601. Months and years have no fixed length, so they are left out.
+static ISO_DURATION: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = "^P(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?$".replace('#', r"([0-9]+(?:\.[0-9]+)?)");
+    Regex::new(&pattern).expect("the pattern is correct")
+});
 
 /// Whether a cell may be one of the [`SERIAL_DATES`].
 pub fn may_be_serial_date(text: &str) -> bool {
@@ -93,9 +101,19 @@ pub fn seconds(text: &str) -> Option<f64> {
     moment(text).or_else(|| elapsed(text))
 }
 
-/// The seconds of a duration with a unit, such as `15min`, or as [a clock shows it](on_a_clock).
+/// The seconds of a duration such as `15min` or `PT15M`, or as [a clock shows it](on_a_clock).
 pub fn elapsed(text: &str) -> Option<f64> {
-    on_a_clock(text).or_else(|| Some(duration::parse(text).ok()? as f64 / SECOND as f64))
+    on_a_clock(text)
+        .or_else(|| Some(duration::parse(text).ok()? as f64 / SECOND as f64))
+        .or_else(|| iso_duration(text))
+}
+
+fn iso_duration(text: &str) -> Option<f64> {
+    let parts = ISO_DURATION.captures(text)?;
+    let parts = parts.iter().skip(1).zip([DAY, 3_600.0, 60.0, 1.0]);
+    parts
+        .filter_map(|(part, unit)| Some(part?.as_str().parse::<f64>().ok()? * unit))
+        .reduce(|sum, seconds| sum + seconds)
 }
 
 /// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes,

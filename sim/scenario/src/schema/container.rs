@@ -9,13 +9,15 @@ use huddle_problem::model::{ContainerBuilder, Edge};
 
 use super::lookup::{BuiltContainer, VALUES};
 use super::mentions;
-use super::node_table::NodeTable;
+use super::node_table::{self, NodeTable};
 use super::prelude::*;
 use super::topology::{self, Generate};
 use crate::attributes::{self, Overlay};
 use crate::generate::{Limits, has_more_pairs_than, within_range};
 use crate::import::position::{self, POSITION};
-use crate::import::{self, Format, Imported, Keys, Options};
+use crate::import::{self, Format, Imported, Keys, Options, Totals};
+
+words!(Totals { Skip, Keep });
 
 section! {
     /// The graph whose nodes bid: written here, read from a file, or generated.
@@ -35,6 +37,9 @@ section! {
         /// the keys of node-link JSON, if the file does not use those of networkx; for a table, its
         /// column of ids
         keys: Keys = Keys::FORM.such_as(&["{nodes: entity, edges: link, source: s, target: d}"]),
+        /// what becomes of a row of a table of nodes that may be the sum of the others; by default it is
+        /// refused
+        totals: Option<Totals> = Totals::FORM,
         /// a generated graph
         "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
         /// groups of identical nodes, each with a count and attributes; `generate` adds the edges
@@ -59,6 +64,7 @@ section! {
     With("format", &["file"]);
     With("directed", &["file"]);
     With("keys", &["file"]);
+    With("totals", &["file"]);
 }
 
 section! {
@@ -242,6 +248,7 @@ fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder
             options: Options {
                 directed: source.directed,
                 keys: source.keys,
+                totals: source.totals,
                 ..Options::default()
             },
         };
@@ -311,12 +318,13 @@ fn link_within_range(
             {
                 let found = super::resources::described(value);
                 let message = format!("found {found}, expected a number");
-                at.report(table.diagnostic(builder.name(node), axis, &message)?);
+                at.report(table.diagnostic(builder.name(node), axis, &message, None)?);
                 return None;
             }
+            let hint = node_table::missing_column(at, "container", axis);
             return at.fail(
                 format!("a range needs the position of every node, but {name} has none"),
-                "give it the numbers `x` and `y`",
+                hint.as_deref().unwrap_or("give it the numbers `x` and `y`"),
             );
         };
         points.push([x, y]);
@@ -415,6 +423,7 @@ impl GraphFile {
         }
         let mut options = self.options.clone();
         if format == Some(Format::Csv) {
+            options.has_routes = at.document().has("routes");
             options.mentioned = mentions::of(at.document().node);
         }
         let file = at.context.file(path);

@@ -43,13 +43,74 @@ impl NodeTable {
     }
 
     /// A diagnostic about an attribute of a node, in its row; `None` if it has no row.
-    pub fn diagnostic(&self, node: &str, attribute: &str, message: &str) -> Option<Diagnostic> {
+    pub fn diagnostic(
+        &self,
+        node: &str,
+        attribute: &str,
+        message: &str,
+        hint: Option<String>,
+    ) -> Option<Diagnostic> {
         let row = self.names.iter().position(|name| **name == *node)?;
         Some(Diagnostic {
             field: format!("row[{}].{attribute}", row + 1),
-            ..Diagnostic::new(&self.path, Some(self.rows[row]), message, None)
+            ..Diagnostic::new(&self.path, Some(self.rows[row]), message, hint)
         })
     }
+
+    /// The first column that has one of these words in its name.
+    fn column_with(&self, words: &[&str]) -> Option<&str> {
+        let is_among = |word: &str| words.iter().any(|it| it.eq_ignore_ascii_case(word));
+        let mut columns = self.columns.iter().map(String::as_str);
+        columns.find(|column| column.split(|it: char| !it.is_alphabetic()).any(is_among))
+    }
+}
+
+/// Attributes that robots or tasks need together, each with the words that their columns may have.
+const NEEDED: [&[(&str, &[&str])]; 3] = [
+    &[("x", &["x", "easting"]), ("y", &["y", "northing"])],
+    &[
+        ("latitude", &["lat", "latitude"]),
+        ("longitude", &["lon", "lng", "long", "longitude"]),
+    ],
+    &[("speed", &["speed", "velocity"])],
+];
+
+/// A hint on how to give an attribute to the nodes of a `section`, if their table has no column for
+/// it.
+pub fn missing_column(at: &Cursor, section: &str, attribute: &str) -> Option<String> {
+    let tables = at.context.tables.borrow();
+    let table = tables.get(section)?;
+    let overlays = at.document().node.get(section)?.get("attributes");
+    let is_given =
+        |name: &str| table.has(name) || overlays.is_some_and(|it| it.get(name).is_some());
+    if is_given(attribute) {
+        return None;
+    }
+    // A place may be in either pair of columns.
+    let is_wanted = |group: &&[(&str, &[&str])]| match attribute {
+        "x" | "y" => group.len() == 2,
+        _ => group.iter().any(|(name, _)| *name == attribute),
+    };
+    for group in NEEDED.into_iter().filter(is_wanted) {
+        let missing = group.iter().filter(|(name, _)| !is_given(name));
+        let lines = missing.map(|(name, words)| {
+            let column = table.column_with(words)?;
+            Some(format!("`{name}: {{attribute: {column}}}`"))
+        });
+        match lines.collect::<Option<Vec<_>>>() {
+            // The places are there in degrees, and the message says why they do not count.
+            Some(lines) if lines.is_empty() => return None,
+            Some(lines) => {
+                let lines = lines.join(" and ");
+                return Some(format!("under `{section}.attributes`, write {lines}"));
+            }
+            None => {}
+        }
+    }
+    Some(format!(
+        "the table has no such column; under `{section}.attributes`, write `{attribute}: \
+         {{attribute: COLUMN}}` or `{attribute}: {{constant: NUMBER}}`"
+    ))
 }
 
 /// Names the columns of a table of bidders that nothing reads, and refuses a misspelt one. `at` is

@@ -23,7 +23,7 @@ use super::prelude::*;
 use crate::attributes::Overlay;
 use crate::context::FieldLocation;
 use crate::import::matrix::Layout;
-use crate::import::{Format, Keys};
+use crate::import::{Format, Keys, Totals};
 
 /// The container types that fit each request type, which is found by its text.
 pub type Mapping = IndexMap<String, Vec<Value>>;
@@ -59,6 +59,9 @@ pub const REQUEST: Form = declare! {
         "scores" = Text.such_as(&["values.csv"]),
         /// how that table is laid out, where it does not show that itself
         "layout" = Layout::FORM.such_as(&["{header: false}"]),
+        /// what becomes of a row or a column of a table that may be the sum of the others; by default it is
+        /// refused
+        "totals" = Totals::FORM,
         /// node attributes, sampled or listed; each replica gets its own value
         "attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{x: {uniform: [0, 100]}, cpu: {uniform_int: [1, 4]}}"]),
@@ -74,6 +77,7 @@ pub const REQUEST: Form = declare! {
     With("format", &["file"]);
     With("keys", &["file"]);
     With("layout", &["scores"]);
+    With("totals", &["file", "scores"]);
     With("seed", &["attributes"]);
 };
 

@@ -308,8 +308,8 @@ pub fn plain_demand(at: &Cursor, number: f64) -> Option<Amount> {
         [resource] => return in_millionths(at, number, resource).map(Amount::Fixed),
         [] => (
             "there is no resource",
-            "declare the attribute of container nodes that it uses up, as in `resources: \
-             {payload: {}}`"
+            "declare one, as in `resources: {payload: {}}`, and give it to the container nodes, as \
+             in `payload: {constant: 10}` under `container.attributes`"
                 .to_owned(),
         ),
         [first, ..] => (

@@ -5,6 +5,7 @@ mod events;
 pub mod fleet;
 mod horizon;
 pub mod places;
+mod start;
 
 pub use events::check_joins;
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use huddle_problem::plan::Bidding;
 use huddle_problem::plan::faults::{Fault, Faults, RequestChange};
 
 use super::duration::UNITS;
+use super::node_table;
 use super::prelude::*;
 use clock::Clock;
 
@@ -114,7 +116,7 @@ pub fn read(
     let errors = at.context.count();
     let document = at.document();
     if convert_times(&at_key, Some(&document), &mut problem.request).is_some()
-        && let Some(start) = Clock::of(at).start(&at_key, &problem.request.nodes)
+        && let Some(start) = Clock::of(at).start(&at_key, &problem.request)
     {
         routes.start = (start * SECOND as f64).round() as Nanos;
         prepare(&at_key, Some(&document), &routes, problem);
@@ -248,6 +250,9 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     });
     let section = source.and_then(|document| document.get("container"));
     horizon::check(at, section, routes, &tasks);
+    if source.is_some() && at.context.is_empty() {
+        Clock::of(at).warn_about_unit(at, routes, &tasks);
+    }
     if let Some((node, error)) = robot_error {
         let name = quoted(node);
         let message = format!("the container node {name} is a robot, so its {error}");
@@ -266,8 +271,10 @@ fn refuse_attribute(
     message: &str,
 ) {
     let tables = at.context.tables.borrow();
-    if let Some(table) = section.and_then(|section| tables.get(section.key()))
-        && let Some(diagnostic) = table.diagnostic(node, attribute, message)
+    if let Some(key) = section.map(|section| section.key())
+        && let Some(table) = tables.get(key)
+        && let hint = node_table::missing_column(at, key, attribute)
+        && let Some(diagnostic) = table.diagnostic(node, attribute, message, hint)
     {
         return at.report(diagnostic);
     }

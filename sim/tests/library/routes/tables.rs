@@ -175,9 +175,17 @@ fn a_fruitless_search_is_given_up_as_soon_under_dates_as_without() {
 }
 
 #[test]
-fn without_a_shift_routes_with_dates_begin_at_midnight() {
-    let found = summary(VAN, "x,y,earliest\n5,0,2031-03-04 06:00\n", ROUTES);
-    assert_eq!(found["makespan_ms"], 6.0 * 3_600e3);
+fn without_a_shift_routes_with_dates_begin_just_in_time_in_any_zone() {
+    for date in [
+        "2031-03-04 06:00",
+        "2031-03-04T00:00:02Z",
+        "2031-03-04T06:00:00+09:00",
+    ] {
+        for window in [format!("{date},{date}"), format!(",{date}")] {
+            let tasks = format!("x,y,earliest,latest\n5,0,{window}\n");
+            assert_eq!(summary(VAN, &tasks, ROUTES)["makespan_ms"], 5e3, "{window}");
+        }
+    }
     // These stand for no limit, and are no dates.
     let open = "x,y,latest\n9e4,0,1e9\n5,0,999999999\n6,0,2147483647\n7,0,60\n";
     assert_eq!(tasks_done(&summary(VAN, open, ROUTES)), 4);
@@ -204,6 +212,63 @@ fn a_time_with_two_readings_is_refused_in_its_row() {
     ] {
         assert_refused(robots, tasks, cause);
     }
+}
+
+#[test]
+fn plain_times_that_may_have_another_unit_lead_to_its_key() {
+    let shift = "name,x,y,speed,earliest\nvan,0,0,1,07:00\n";
+    assert_refused(shift, "x,y,latest\n5,0,450\n", "`time_unit: min`");
+    assert_refused(shift, "x,y,duration\n5,0,20\n", "`time_unit: min`");
+    assert_refused(VAN, "x,y,earliest\n5,0,1930000123000\n", "`time_unit: ms`");
+    let warnings = |rest| {
+        load(VAN, "x,y,latest\n90,0,30\n", "", rest)
+            .unwrap()
+            .warnings
+    };
+    assert!(warnings(ROUTES).concat().contains("`time_unit`"));
+    assert!(warnings("routes: {time_unit: s}").is_empty());
+}
+
+#[test]
+fn columns_and_durations_may_be_written_as_routing_tools_do() {
+    let clean = summary(
+        "name,lat,lon,speed,earliest\nvan,50,8,9,07:00\n",
+        "name,lat,lon,earliest,duration\nmill,50.1,8,08:00,5430\n",
+        ROUTES,
+    );
+    let found = summary(
+        "name,start_lat,Start Lon,speed,shift_start\nvan,50,8,9,07:00\n",
+        "name,lat,lon,tw_start,service_time\nmill,50.1,8,08:00,PT1H30M30S\n",
+        ROUTES,
+    );
+    assert_eq!(found["schedules"], clean["schedules"]);
+    assert_refused(VAN, "x,y,duration\n5,0,P1M\n", "must be a duration");
+}
+
+#[test]
+fn a_missing_attribute_leads_to_the_line_that_gives_it() {
+    let depots = "name,depot_lat,depot_long,speed\nvan,50,8,9\n";
+    assert_refused(depots, STOPS, "`longitude: {attribute: depot_long}`");
+    assert_refused(
+        VAN,
+        "name,pos_x,pos_y\nmill,1,2\n",
+        "`y: {attribute: pos_y}`",
+    );
+    assert_refused("name,x,y\nvan,0,0\n", STOPS, "`speed: {constant: NUMBER}`");
+    assert_refused(VAN, "x,y,demand\n1,2,3\n", "`payload: {constant: 10}`");
+}
+
+#[test]
+fn a_row_of_sums_is_no_task_unless_the_scenario_keeps_it() {
+    for last in ["Razem,14,6", "Total,,"] {
+        let tasks = format!("name,x,y\nmill,5,2\nford,9,4\n{last}\n");
+        assert_refused(VAN, &tasks, "`totals: skip`");
+        let plan = load(VAN, &tasks, "totals: skip", ROUTES).unwrap();
+        assert_eq!(plan.instance.request.len(), 2);
+    }
+    let chance = "name,x,y\nmill,5,2\nford,9,4\ndock,14,6\n";
+    let plan = load(VAN, chance, "totals: keep", ROUTES).unwrap();
+    assert_eq!(plan.instance.request.len(), 3);
 }
 
 fn haversine(from: [f64; 2], to: [f64; 2]) -> f64 {

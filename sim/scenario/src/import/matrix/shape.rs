@@ -13,16 +13,21 @@ pub const EXAMPLE: &str = "the first line names the request nodes, and each furt
                            with a container node: `node,x,y`, then `A,10,7`";
 
 /// Where a table has its names and its scores.
-#[derive(Clone, Copy)]
 pub enum Shape {
     /// A score for each pair of a row and a column.
-    Matrix {
-        has_row_names: bool,
-        /// Whether the rows are request nodes.
-        is_transposed: bool,
-    },
+    Matrix(Grid),
     /// A bid in each row, with its container node, its request node and its score in these columns.
     List([usize; 3]),
+}
+
+/// The columns of a matrix. Those that only number or label the rows are in neither field.
+pub struct Grid {
+    /// The column with the names of the rows.
+    pub names: Option<usize>,
+    /// The columns with scores.
+    pub scores: Vec<usize>,
+    /// Whether the rows are request nodes.
+    pub is_transposed: bool,
 }
 
 impl Shape {
@@ -31,12 +36,13 @@ impl Shape {
             let [bidder, lot, score] = names.each_ref().map(|name| table.required_column(name));
             return Ok(Self::List([bidder?, lot?, score?]));
         }
-        let (is_row, is_column) = if layout.transposed {
+        let is_transposed = layout.transposed == Some(true);
+        let (is_row, is_column) = if is_transposed {
             (known.is_lot, known.is_bidder)
         } else {
             (known.is_bidder, known.is_lot)
         };
-        if layout.row_names.is_none() && !layout.transposed && is_stacked(table) {
+        if layout.row_names.is_none() && !is_transposed && is_stacked(table) {
             return Ok(Self::List([0, 1, 2]));
         }
         if layout.header.is_none() {
@@ -46,7 +52,7 @@ impl Shape {
             return Err(error);
         }
         if layout.row_names.is_none()
-            && !layout.transposed
+            && !is_transposed
             && let Some(columns) = list_columns(table, known)?
         {
             return Ok(Self::List(columns));
@@ -55,18 +61,108 @@ impl Shape {
             Some(has_row_names) => has_row_names,
             None => has_row_names(table, is_row, is_column)?,
         };
-        if table.width() <= usize::from(has_row_names) {
+        let labels = label_columns(table, has_row_names, is_row, is_column);
+        let grid = Grid {
+            names: name_column(table, &labels, has_row_names, is_row),
+            scores: (0..table.width())
+                .filter(|it| labels.binary_search(it).is_err())
+                .collect(),
+            is_transposed,
+        };
+        if grid.scores.is_empty() {
             let error = ParseError::new(table.start(), "the table has no column of scores");
             return Err(error.with_hint(EXAMPLE));
         }
         if !has_row_names && table.has_index() {
             return Err(ParseError::new(table.start(), "column 1 has no name"));
         }
-        Ok(Self::Matrix {
-            has_row_names,
-            is_transposed: layout.transposed,
-        })
+        if layout.transposed.is_none() {
+            check_orientation(table, &grid, known)?;
+        }
+        Ok(Self::Matrix(grid))
     }
+}
+
+/// The columns of a matrix that say which row it is, in order: the first if it has names, the one
+/// that pandas' `reset_index` puts behind a new index, and any of ids.
+fn label_columns(
+    table: &CsvTable,
+    has_row_names: bool,
+    is_row: &dyn Fn(&str) -> bool,
+    is_column: &dyn Fn(&str) -> bool,
+) -> Vec<usize> {
+    let heading = |column: usize| table.header.get(column).map_or("", |cell| &*cell.text);
+    let has_old_index = || {
+        let is_index = table.has_index() && !has_words(table, 0) || words::names_ids(heading(0));
+        // Scores such as `$7` or a repeated `none` must be refused, and not skipped as names.
+        let is_name = |cell: Cell| {
+            if is_score(table, &cell) {
+                words::names_bidders(heading(1)) && is_row(&cell.text)
+            } else {
+                cell.text.starts_with(char::is_alphabetic) || is_row(&cell.text)
+            }
+        };
+        is_index && cells(table, 1).all(is_name) && cells(table, 1).map(|it| it.text).all_unique()
+    };
+    let is_label = |column: &usize| match *column {
+        0 => has_row_names,
+        _ if is_column(heading(*column)) => false,
+        1 if has_old_index() => true,
+        _ => words::names_ids(heading(*column)),
+    };
+    (0..table.width()).filter(is_label).collect()
+}
+
+/// The one of the `labels` that names the rows: preferably as the scenario does, or else in words.
+fn name_column(
+    table: &CsvTable,
+    labels: &[usize],
+    has_row_names: bool,
+    is_row: &dyn Fn(&str) -> bool,
+) -> Option<usize> {
+    if labels == [0] {
+        return Some(0);
+    }
+    // An index of numbers may name container nodes by chance, so it comes last.
+    let mut labels = labels.to_vec();
+    if table.has_index() && has_row_names && !has_words(table, 0) {
+        labels.rotate_left(1);
+    }
+    let is_declared = |column: &usize| cells(table, *column).take(2).all(|it| is_row(&it.text));
+    let declared = labels.iter().copied().find(is_declared);
+    if !has_row_names {
+        return declared;
+    }
+    let in_words = labels.iter().copied().find(|it| has_words(table, *it));
+    declared.or(in_words).or(labels.first().copied())
+}
+
+/// Refuses a matrix whose columns, rather than its rows, are named like container nodes.
+fn check_orientation(table: &CsvTable, grid: &Grid, known: Known) -> Result<(), ParseError> {
+    let headings = grid.scores.iter().filter_map(|it| table.header.get(*it));
+    let mut headings = headings.filter(|it| !words::is_total(&it.text)).peekable();
+    let is_bidder = |cell: &Cell| {
+        (known.is_bidder)(&cell.text) && !(known.is_lot)(&cell.text) && !is_score(table, cell)
+    };
+    let first_row = grid.names.and_then(|column| cells(table, column).next());
+    if headings.peek().is_none()
+        || !headings.all(is_bidder)
+        || first_row.is_some_and(|name| (known.is_bidder)(&name.text))
+    {
+        return Ok(());
+    }
+    let message = "the columns are named like container nodes, so the rows may be request nodes";
+    let hint = "under `request`, write `layout: {transposed: true}` if they are, or `layout: \
+                {transposed: false}` if not";
+    Err(ParseError::new(table.start(), message).with_hint(hint))
+}
+
+/// Whether a column begins with words. One may be a mistyped score; two settle it, without a pass
+/// over a large table.
+fn has_words(table: &CsvTable, column: usize) -> bool {
+    cells(table, column)
+        .take(2)
+        .all(|cell| !is_score(table, &cell))
 }
 
 /// The cells of a column, in the rows that have values.
@@ -127,27 +223,51 @@ fn list_columns(table: &CsvTable, known: Known) -> Result<Option<[usize; 3]>, Pa
         && let Some(lot) = find(words::names_lots)
         && let Some(score) = find(words::names_scores)
     {
-        return Ok(Some([bidder, lot, score]));
+        let mut later = names[score + 1..].iter();
+        let Some(other) = later.find(|name| words::names_scores(name)) else {
+            return Ok(Some([bidder, lot, score]));
+        };
+        let [bidder, lot, score] = [bidder, lot, score].map(|column| names[column]);
+        let message = format!(
+            "the scores may be in the column {} or in {}",
+            quoted(score),
+            quoted(other)
+        );
+        let hint = format!(
+            "under `request`, write `layout: {{bids: [{bidder}, {lot}, {score}]}}`, or name the other"
+        );
+        return Err(ParseError::new(table.start(), message).with_hint(hint));
     }
 
     let first = usize::from(table.has_index());
     let Some([one, other, score]) = names.get(first..) else {
         return Ok(None);
     };
+    let describes = |id: &str, name: &str| {
+        words::identified_by(id).is_some_and(|noun| noun.eq_ignore_ascii_case(name))
+    };
+    if describes(one, other) || describes(other, one) {
+        // `firm` and `firm_id` both name the rows of a matrix.
+        return Ok(None);
+    }
     let second = first + 1;
     let has_names = |column| cells(table, column).all(|cell| !is_score(table, &cell));
     let has_repeats = || !cells(table, first).map(|cell| cell.text).all_unique();
     let is_list = has_names(second) && !has_names(second + 1)
         || words::names_scores(score) && words::names_rows(other);
     if !is_list {
-        // In a list, a bidder has several rows. In a matrix, two scores may be equal.
+        // Whole numbers may name lots, unless they are headed like scores and no bidder has two rows.
         let is_whole = |cell: Cell| cell.text.parse::<u64>().is_ok();
-        if words::names_scores(score) && cells(table, second).all(is_whole) && has_repeats() {
+        let is_like_scores = |name: &str| name.split([' ', '_']).any(words::names_scores);
+        if is_like_scores(score)
+            && cells(table, second).all(is_whole)
+            && (!is_like_scores(other) || has_repeats())
+        {
             let message = "the table may be a list with one bid in each row, or a matrix";
             let hint = format!(
                 "under `request`, write `layout: {{bids: [{one}, {other}, {score}]}}` for a list, \
                  or `layout: {{row_names: {}}}` for a matrix",
-                table.has_index()
+                table.has_index() || has_words(table, 0) || words::names_rows(one)
             );
             return Err(ParseError::new(table.start(), message).with_hint(hint));
         }
@@ -178,8 +298,7 @@ fn has_row_names(
     if table.has_index() || !is_declared && heading.is_some_and(words::names_rows) {
         return Ok(true);
     }
-    // One word may be a mistyped score. Two settle it, without a pass over a large table.
-    if cells(table, 0).take(2).all(|cell| !is_score(table, &cell)) {
+    if has_words(table, 0) {
         return Ok(true);
     }
     let first = cells(table, 0).collect_vec();

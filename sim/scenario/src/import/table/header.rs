@@ -88,11 +88,17 @@ pub fn by_shape(text: &str) -> CsvTable<'_> {
         .max_by_key(|lines| longest_block(lines))
         .unwrap_or_default();
     if longest_block(&lines) == 0 {
-        // NumPy separates numbers by spaces, and writes comments above them.
+        // NumPy and R separate cells by spaces. NumPy writes comments above them, and R begins each
+        // row with its name, usually in quotes.
         let mut spaced = top.candidates(text, " ");
         spaced.retain(|line| line.header[0].text != "#");
-        let has_numbers = |line: &CsvTable| line.header.iter().all(|cell| !is_word(&cell.text));
-        if spaced.last().is_some_and(has_numbers) {
+        let is_row = |line: &CsvTable| {
+            // A single column may have names such as `van 1`.
+            let names = usize::from(line.width > 2);
+            let has_numbers = line.header[names..].iter().all(|cell| !is_word(&cell.text));
+            has_numbers || line.width > 1 && text[line.start()..].starts_with('"')
+        };
+        if spaced.last().is_some_and(is_row) {
             lines = spaced;
         }
     }

@@ -22,6 +22,22 @@ const LOTS: [&str; 12] = [
     "stop", "delivery",
 ];
 
+/// What spreadsheets call a row or a column that sums up the others.
+const TOTALS: [&str; 12] = [
+    "total",
+    "totals",
+    "subtotal",
+    "sum",
+    "average",
+    "summe",
+    "gesamt",
+    "gesamtergebnis",
+    "mittelwert",
+    "totale",
+    "totaal",
+    "totaux",
+];
+
 fn is_among(text: &str, words: &[&str]) -> bool {
     words.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
@@ -37,8 +53,7 @@ pub fn is_missing(text: &str) -> bool {
 pub fn is_total(label: &str) -> bool {
     let label = label.trim_end_matches(':');
     let has_total = |(first, last)| is_among(first, &["total"]) || is_among(last, &["total"]);
-    is_among(label, &["total", "totals", "subtotal", "sum", "average"])
-        || label.split_once([' ', '_']).is_some_and(has_total)
+    is_among(label, &TOTALS) || label.split_once([' ', '_']).is_some_and(has_total)
 }
 
 /// What a column such as `order_id`, `Order ID` or `orderId` identifies; `None` for any other.
@@ -67,9 +82,14 @@ pub fn names_lots(column: &str) -> bool {
 pub fn names_scores(column: &str) -> bool {
     let words = [
         "value", "score", "bid", "cost", "price", "credits", "utility", "profit", "amount",
-        "weight", "data",
+        "weight", "data", "offer", "quote", "rate",
     ];
     is_among(column, &words)
+}
+
+/// Whether a column is called like one of ids, such as `id` or `van_id`.
+pub fn names_ids(column: &str) -> bool {
+    column.eq_ignore_ascii_case("id") || identified_by(column).is_some()
 }
 
 /// Whether a column is called like one that names its rows.

@@ -31,6 +31,7 @@ pub fn read(at: &Cursor) -> Option<Node> {
             // As in a scenario, an edge leads from its first end to its second.
             directed: true,
             is_request: true,
+            totals: at.field("totals")?,
             ..Default::default()
         },
     };

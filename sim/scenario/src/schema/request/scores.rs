@@ -8,10 +8,10 @@ use huddle_problem::wording::counted;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{MAX_VALUES, file};
-use crate::import::MAX_FILE_BYTES;
 use crate::import::matrix::{Known, Layout, Matrix};
 use crate::import::scanner::ParseError;
 use crate::import::table::Cell;
+use crate::import::{MAX_FILE_BYTES, Totals};
 use crate::schema::prelude::*;
 use crate::source;
 
@@ -23,7 +23,7 @@ section! {
         /// whether the first column names the rows; if not, they are the container nodes in order
         row_names = Boolean,
         /// whether the rows are request nodes, and the columns container nodes
-        transposed = Boolean.or("false"),
+        transposed = Boolean,
         /// for a table with one bid in each row: its columns of container nodes, request nodes and
         /// scores
         bids = List(&Text, 3).such_as(&["[firm, contract, offer]"]) => read_columns,
@@ -133,6 +133,7 @@ fn read<T>(
         is_bidder: &|name| container.find(name).is_some(),
         is_lot: &|name| names.contains(name),
         has_formula: at.document().has("credits"),
+        totals: at.sibling("totals").and_then(|at| Totals::read(&at)),
         max_scores: MAX_VALUES,
     };
     match Matrix::new(&text, &layout, known).and_then(|matrix| take(&matrix)) {

@@ -3,9 +3,12 @@
 //! The model reads seconds on the user's clock: since midnight, since 1970, or since any other
 //! origin.
 
-use huddle_problem::model::route::AttributeError;
-use huddle_problem::model::{ContainerBuilder, RequestNode};
+use huddle_problem::model::route::{AttributeError, Robot, Routes, Task};
+use huddle_problem::model::{ContainerBuilder, Request, RequestNode};
 
+use std::cell::RefCell;
+
+use super::start;
 use crate::import::untyped;
 use crate::schema::calendar::{self, CALENDAR, DAY};
 use crate::schema::duration;
@@ -19,20 +22,63 @@ const DURATION: &str = "duration";
 /// The serial date that spreadsheets give to 1 January 1970.
 const SERIAL_EPOCH: f64 = 25_569.0;
 
-/// How the times of a scenario are written.
-#[derive(Clone, Copy)]
-pub struct Clock {
-    /// The seconds in a unit of plain numbers, if the scenario names one.
-    unit: Option<f64>,
+/// The minutes of a day. As seconds, plain numbers up to this are all just after midnight.
+const MAX_MINUTE: f64 = 1_440.0;
+
+/// Plain durations up to this are more likely to be minutes than seconds.
+const MAX_SHORT_DURATION: f64 = 60.0;
+
+/// The ways of writing times that a scenario has used so far.
+#[derive(Debug, Default)]
+pub struct Notations {
+    has_plain_moment: bool,
+    /// The first time of day.
+    time_of_day: Option<String>,
+    /// The first plain number that may well be minutes or hours, with the name of its attribute.
+    small_number: Option<(String, f64)>,
 }
 
-impl Clock {
+impl Notations {
+    fn add(&mut self, name: &str, value: &Value) {
+        let is_moment = name != DURATION;
+        if let Some(number) = value.number().filter(|it| *it > 0.0 && *it < CALENDAR) {
+            self.has_plain_moment |= is_moment;
+            let max = if is_moment {
+                MAX_MINUTE
+            } else {
+                MAX_SHORT_DURATION
+            };
+            if number <= max {
+                self.small_number
+                    .get_or_insert_with(|| (name.to_owned(), number));
+            }
+        } else if let Some(text) = value.as_text()
+            && is_moment
+            && self.time_of_day.is_none()
+            && text.contains(':')
+            && calendar::moment(text).is_none()
+        {
+            self.time_of_day = Some(text.to_owned());
+        }
+    }
+}
+
+/// How the times of a scenario are written.
+#[derive(Clone, Copy)]
+pub struct Clock<'a> {
+    /// The seconds in a unit of plain numbers, if the scenario names one.
+    unit: Option<f64>,
+    notations: &'a RefCell<Notations>,
+}
+
+impl<'a> Clock<'a> {
     /// The clock of the scenario around `at`.
-    pub fn of(at: &Cursor) -> Self {
+    pub fn of(at: &Cursor<'a>) -> Self {
         let routes = at.document().node.get("routes");
         let unit = routes.and_then(|routes| routes.get("time_unit")?.text());
         Self {
             unit: unit.and_then(duration::seconds_of),
+            notations: &at.context.notations,
         }
     }
 
@@ -62,6 +108,7 @@ impl Clock {
 
     /// A time in seconds. Other values stay as they are.
     fn read(self, name: &str, value: &Value) -> Result<Value, AttributeError> {
+        self.notations.borrow_mut().add(name, value);
         let Some(text) = value.as_text() else {
             return Ok(match (value.number(), self.unit) {
                 (Some(number), Some(unit)) => Value::Float(in_seconds(number, unit)),
@@ -86,8 +133,9 @@ impl Clock {
     }
 
     /// When routes begin, in seconds: with the earliest shift. If times are dates and no robot has a
-    /// shift, that is at midnight before the first of them. `None` after a diagnostic at `at`.
-    pub fn start(self, at: &Cursor, tasks: &[RequestNode]) -> Option<f64> {
+    /// shift, that is in time for all windows. `None` after a diagnostic at `at`.
+    pub fn start(self, at: &Cursor, request: &Request) -> Option<f64> {
+        let tasks = &request.nodes;
         let container = at.container()?;
         let is_robot = |node: &ContainerId| container.attribute(*node, "speed").is_some();
         let robots = container.nodes().filter(is_robot).collect_vec();
@@ -111,21 +159,62 @@ impl Clock {
         }
         if self.unit.is_none() {
             check_serial_dates(at, &moments)?;
+            check_unix_unit(at, &moments)?;
         }
 
         let shift = |node: &ContainerId| container.attribute(*node, "earliest")?.number();
         let Some(first_date) = first_date(at, &moments)? else {
+            self.check_small_numbers(at)?;
             let shifts = robots.iter().map(|node| shift(node).unwrap_or(0.0));
             return Some(shifts.reduce(f64::min).unwrap_or(0.0));
         };
-        let midnight = (first_date / DAY).floor() * DAY;
-        Some(
-            robots
-                .iter()
-                .filter_map(shift)
-                .reduce(f64::min)
-                .unwrap_or(midnight),
-        )
+        if let Some(first_shift) = robots.iter().filter_map(shift).reduce(f64::min) {
+            return Some(first_shift);
+        }
+        // A deadline does not say when work may begin, and any number of tasks may share it.
+        let at_the_latest = match first_date.attribute {
+            "latest" => first_date.seconds - DAY,
+            _ => first_date.seconds,
+        };
+        let in_time = start::in_time_for_windows(at, request);
+        Some(in_time.map_or(at_the_latest, |it| it.min(at_the_latest)))
+    }
+
+    /// Refuses small plain numbers beside times of day, unless their unit is named.
+    fn check_small_numbers(self, at: &Cursor) -> Option<()> {
+        let notations = self.notations.borrow();
+        match (self.unit, &notations.time_of_day, &notations.small_number) {
+            (None, Some(time), Some((attribute, number))) => at.fail(
+                format!(
+                    "beside times of day such as {}, the `{attribute}` of {number} may be minutes \
+                     or seconds",
+                    quoted(time)
+                ),
+                "under `routes`, write `time_unit: min` or `time_unit: s`",
+            ),
+            _ => Some(()),
+        }
+    }
+
+    /// Warns if plain numbers are seconds only by default, and no robot is in time for any task.
+    pub fn warn_about_unit(self, at: &Cursor, routes: &Routes, tasks: &[Task]) {
+        let Some(container) = at.container() else {
+            return;
+        };
+        if self.unit.is_some() || !self.notations.borrow().has_plain_moment || tasks.is_empty() {
+            return;
+        }
+        let is_in_time = |robot: &Robot| {
+            let mut visits = tasks.iter().map(|task| robot.visit(None, *task));
+            visits.any(|visit| !visit.is_late() && !robot.is_off_duty(visit.ends()))
+        };
+        if !start::robots(container, routes).iter().any(is_in_time) {
+            at.context.warn(
+                "routes: no robot is in time for any task; plain numbers are seconds, unless \
+                 `time_unit` names another unit, such as `min`"
+                    .to_owned(),
+            );
+        }
     }
 }
 
@@ -174,8 +263,26 @@ fn check_serial_dates(at: &Cursor, moments: &[Moment]) -> Option<()> {
     }
 }
 
+/// Refuses Unix times in fractions of a second, which would lie thousands of years ahead.
+fn check_unix_unit(at: &Cursor, moments: &[Moment]) -> Option<()> {
+    for moment in moments {
+        for (unit, per_second) in [("ms", 1e3), ("us", 1e6), ("ns", 1e9)] {
+            if (CALENDAR..1e10).contains(&(moment.seconds / per_second)) {
+                return at.fail(
+                    format!("{} looks like a Unix time in `{unit}`", moment.describe()),
+                    Some(format!(
+                        "under `routes`, write `time_unit: {unit}`; a plain `duration` then has \
+                         that unit, too"
+                    )),
+                );
+            }
+        }
+    }
+    Some(())
+}
+
 /// The earliest of the times if they are dates. Refuses dates beside times of day.
-fn first_date(at: &Cursor, moments: &[Moment]) -> Option<Option<f64>> {
+fn first_date<'m>(at: &Cursor, moments: &'m [Moment<'m>]) -> Option<Option<&'m Moment<'m>>> {
     let dates = moments.iter().filter(|it| it.seconds > CALENDAR);
     let first = dates.min_by(|one, other| one.seconds.total_cmp(&other.seconds));
     let plain = moments.iter().find(|it| it.seconds <= CALENDAR);
@@ -189,7 +296,7 @@ fn first_date(at: &Cursor, moments: &[Moment]) -> Option<Option<f64>> {
             "give all times a date, or none; `attributes: {earliest: {constant: 2027-01-08T08:00}}` \
              replaces a column",
         ),
-        _ => Some(first.map(|date| date.seconds)),
+        _ => Some(first),
     }
 }
 

@@ -4,8 +4,8 @@ use huddle_problem::model::route::AttributeError;
 use huddle_problem::model::{ContainerBuilder, Request, RequestNode};
 
 use crate::projection::{MAX_STRETCH, Projection};
-use crate::schema::BuiltContainer;
 use crate::schema::prelude::*;
+use crate::schema::{BuiltContainer, node_table};
 
 /// The names of degrees: those of a node's place, and of a robot's end point.
 pub const DEGREES: [[&str; 2]; 2] = [["latitude", "longitude"], ["end_latitude", "end_longitude"]];
@@ -41,7 +41,7 @@ pub fn place_robots(at: &Cursor, robots: &mut ContainerBuilder) -> Option<Projec
                     let name = quoted(robots.name(node));
                     return at.fail(
                         format!("the container node {name} is a robot, so its {error}"),
-                        None,
+                        node_table::missing_column(at, "container", &error.name),
                     );
                 }
             }
