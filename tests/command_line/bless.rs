@@ -52,6 +52,18 @@ fn a_blessed_scenario_without_expectations_gets_a_new_section() {
 }
 
 #[test]
+fn a_blessed_auction_holds_its_revenue() {
+    let auction = "version: 1\nname: sale\nmapping: {lot: bidder}\ncredits: value\n\
+        container: {nodes: {A: {type: bidder, value: 9}, B: {type: bidder, value: 4}}, edges: [[A, B]]}\n\
+        request: {nodes: {vase: {type: lot}}}\nbidding: {payment: vcg}\n";
+    let place = Place::with(&[("sale.yaml", auction)]);
+    assert_eq!(place.run("test --bless sale.yaml").code, Some(0));
+    assert!(read(&place, "sale.yaml").contains("revenue: 4\n"));
+    let cheaper = place.run("test sale.yaml --set container.nodes.B.value=3");
+    assert_eq!(cheaper.code, Some(1));
+}
+
+#[test]
 fn results_that_vary_become_bounds_unless_no_expectation_can_express_them() {
     let repeated = TWO_GROUPS.replace("seed: 42", "seed: 42, repeat: 5");
     let bounded = repeated.replace("welfare: {at_least: 5}", "messages: 1");

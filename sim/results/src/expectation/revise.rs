@@ -256,6 +256,13 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     if let Some((least, most)) = tally.whole.get("welfare").and_then(|found| found.bounds) {
         add("welfare", Written::bounds(least, most));
     }
+    // Under the same stitching, payments can still change.
+    if let Some(found) = tally.whole.get("revenue")
+        && let Some((least, most)) = found.bounds
+        && found.absent == 0
+    {
+        add("revenue", Written::bounds(least, most));
+    }
     entries
 }
 
