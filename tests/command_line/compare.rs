@@ -1008,11 +1008,12 @@ const COSTS: &str = "{version: 1, name: it, container: {nodes: {A: {type: h, zon
                      weight: 3}]}";
 
 #[test]
-fn costs_are_compared_by_welfare_since_they_have_no_share_of_the_optimum() {
+fn costs_are_compared_by_the_least_cost_as_a_share_of_theirs() {
     let output = Place::with(&[("it.yaml", COSTS)])
         .run("compare it.yaml --with exact,greedy --no-charts")
         .output;
-    assert!(output.contains("welfare −86"), "{output}");
+    // The least cost is 8, and that of `greedy` is 94.
+    assert!(output.contains(" 8.5%"), "{output}");
 }
 
 #[test]

@@ -166,7 +166,7 @@ impl<'c> Solver<'c> {
         for level in Level::COUNTS {
             if self.incumbent.score[level] < reachable[level] {
                 budget.lend(budget.left() / 4, |budget| {
-                    self.start_with_groups(level, budget)
+                    self.start_with_groups(level, budget);
                 });
             }
             if self.incumbent.score[level] < reachable[level] {

@@ -59,8 +59,10 @@ fn one_or_two_robots_nearly_always_find_the_optimum_and_report_their_travel() {
             (reported("distance") - totals.distance).abs() < 1e-3,
             "seed {seed}"
         );
+        let shifts = mission.robots.iter().map(|robot| robot.earliest);
+        let makespan = (totals.makespan - shifts.fold(f64::INFINITY, f64::min)).max(0.0);
         assert!(
-            (reported("makespan_ms") - 1e3 * totals.makespan).abs() < 1e-2,
+            (reported("makespan_ms") - 1e3 * makespan).abs() < 1e-2,
             "seed {seed}"
         );
     }
