@@ -101,7 +101,7 @@ pub fn seconds(text: &str) -> Option<f64> {
     moment(text).or_else(|| elapsed(text))
 }
 
-/// The seconds of a duration such as `15min` or `PT15M`, or as [a clock shows it](on_a_clock).
+/// The seconds of a duration such as `15min` or `PT15M`, or as a clock shows it.
 pub fn elapsed(text: &str) -> Option<f64> {
     on_a_clock(text)
         .or_else(|| Some(duration::parse(text).ok()? as f64 / SECOND as f64))
