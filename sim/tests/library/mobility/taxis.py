@@ -11,7 +11,7 @@ undone within 300 s.
 import csv
 import json
 import sys
-from math import cos, dist, radians
+from math import asin, atan2, cos, dist, radians, sin, sqrt
 
 RADIUS = 6_371_008.8
 
@@ -25,6 +25,14 @@ def kept_sites(file):
         if not any(near):
             kept.append(site)
     return kept
+
+
+def projected(middle, place):
+    """A place at its true distance (haversine) and bearing from the middle of the map."""
+    north, lat, east = radians(middle[0]), radians(place[0]), radians(place[1] - middle[1])
+    metres = 2 * RADIUS * asin(sqrt(sin((lat - north) / 2) ** 2 + cos(north) * cos(lat) * sin(east / 2) ** 2))
+    bearing = atan2(sin(east) * cos(lat), cos(north) * sin(lat) - sin(north) * cos(lat) * cos(east))
+    return metres * sin(bearing), metres * cos(bearing)
 
 
 def drive(way, sites, hysteresis):
@@ -49,8 +57,7 @@ def drive(way, sites, hysteresis):
 def main(site_file, *cabs):
     sites = kept_sites(site_file)
     middle = [(min(values) + max(values)) / 2 for values in zip(*sites)]
-    scale = cos(radians(middle[0]))
-    plane = lambda lat, lon: (RADIUS * radians(lon - middle[1]) * scale, RADIUS * radians(lat - middle[0]))
+    plane = lambda lat, lon: projected(middle, (lat, lon))
     places = [plane(*site) for site in sites]
     ways = []
     for cab in cabs:
