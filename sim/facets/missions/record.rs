@@ -22,7 +22,7 @@ pub struct MissionSummary {
     pub tasks_missed: u64,
     /// Each task that is not done, with the reason.
     #[serde(default, skip_serializing_if = "IndexMap::is_empty")]
-    pub undone: IndexMap<String, String>,
+    pub not_done: IndexMap<String, String>,
     /// Visits of tasks that another robot had taken or done.
     pub duplicate_visits: u64,
     /// Visits of tasks that had expired.

@@ -54,7 +54,7 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         tasks: briefing.tasks.len() as u64,
         tasks_done: count(VisitOutcome::Done),
         tasks_missed: appeared.saturating_sub(count(VisitOutcome::Done)),
-        undone: undone.collect(),
+        not_done: undone.collect(),
         duplicate_visits: count(VisitOutcome::Duplicate),
         late_visits: count(VisitOutcome::Late),
         makespan_ms: log.makespan.map(|ends| milliseconds(ends - start)),

@@ -38,7 +38,7 @@ fn tasks(mission: &MissionSummary) -> String {
 /// Each reason, after the tasks that it holds for.
 fn undone(mission: &MissionSummary) -> Vec<String> {
     let mut by_reason: IndexMap<&str, Vec<&str>> = IndexMap::new();
-    for (task, reason) in &mission.undone {
+    for (task, reason) in &mission.not_done {
         by_reason.entry(reason).or_default().push(task);
     }
     let lines = by_reason.into_iter().map(|(reason, tasks)| {

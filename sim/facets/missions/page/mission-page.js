@@ -136,7 +136,7 @@ function visitTable(time, isShown) {
  */
 function undoneTable(isShown) {
   /** @type {[string, string][]} */
-  const all = Object.entries(SUMMARY.undone ?? {});
+  const all = Object.entries(SUMMARY.not_done ?? {});
   const undone = all.filter(([name]) => isShown(name));
   if (undone.length === 0) {
     return [];

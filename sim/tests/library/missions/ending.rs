@@ -154,7 +154,7 @@ fn each_task_that_is_not_done_has_its_reason() {
             &format!("a: {{type: t, x: 30, y: 0, {task}}}"),
             more,
         ));
-        let found = found["undone"]["a"].as_str().unwrap();
+        let found = found["not_done"]["a"].as_str().unwrap();
         assert!(found.contains(reason), "{task}, {more}: {found}");
     }
     let both = "a: {type: t, x: 30, y: 0, only: [A], gas: 1}, b: {type: t, x: -40, y: 0, only: [A], gas: 1}";
@@ -172,7 +172,7 @@ fn each_task_that_is_not_done_has_its_reason() {
     ] {
         let found = summary(&text);
         assert!(
-            found["undone"]["b"].as_str().unwrap().contains(reason),
+            found["not_done"]["b"].as_str().unwrap().contains(reason),
             "{found}"
         );
     }

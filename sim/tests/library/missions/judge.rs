@@ -244,7 +244,7 @@ impl Judge<'_> {
         let until = makespan.unwrap_or(self.ended);
         let distances = (0..self.case.robots.len()).map(|robot| self.driven(robot, 0.0, until));
         for task in 0..self.case.tasks.len() {
-            let has_reason = summary["undone"][format!("t{task:02}")].is_string();
+            let has_reason = summary["not_done"][format!("t{task:02}")].is_string();
             assert_eq!(has_reason, with("done").all(|it| it.task != task));
         }
         let appeared = self
