@@ -169,7 +169,7 @@ impl Job {
 
 impl Workload {
     /// The maximum number of jobs in a run.
-    pub const MAX_JOBS: u64 = 5_000_000;
+    pub const MAX_JOBS: u64 = 4_000_000;
 
     /// The kinds as nodes get them: with what they count as in scores ([`Self::with_counts`]), and
     /// with the places of this container in each `spread` between tasks.

@@ -7,6 +7,7 @@ use huddle_runtime::Unsupported;
 use crate::support::requests;
 
 const MAX_NODES_WITH_TABLES: u64 = 500_000;
+const MAX_EDGES_WITH_TABLES: u64 = 1_500_000;
 const MAX_ENTRIES: u64 = 4_000_000;
 const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
 
@@ -14,20 +15,24 @@ const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
 pub(crate) fn tables_fit(plan: &Plan) -> Result<(), Unsupported> {
     let nodes = plan.instance.container.len() as u64;
     at_most(plan, MAX_NODES_WITH_TABLES, nodes, "container nodes")?;
+    at_most(plan, MAX_EDGES_WITH_TABLES, edges(plan), "edges")?;
     let what = "pairs of a container node and a request node";
     at_most(plan, MAX_ENTRIES, nodes * request_nodes(plan), what)
 }
 
 /// For a strategy whose nodes keep such a table for each neighbour.
 pub(crate) fn tables_of_edges_fit(plan: &Plan) -> Result<(), Unsupported> {
-    let edges = plan.instance.container.directed_links() as u64 / 2;
     let what = "pairs of an edge of the container and a request node";
     at_most(
         plan,
         MAX_ENTRIES_OF_EDGES,
-        edges * request_nodes(plan),
+        edges(plan) * request_nodes(plan),
         what,
     )
+}
+
+fn edges(plan: &Plan) -> u64 {
+    plan.instance.container.directed_links() as u64 / 2
 }
 
 fn request_nodes(plan: &Plan) -> u64 {

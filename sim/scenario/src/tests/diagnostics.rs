@@ -366,7 +366,7 @@ fn what_would_never_end_is_refused_at_its_place() {
     assert!(endless.contains("workload.arrivals: "), "{endless}");
     let crowded = with_jobs("arrivals: {rate: 1000000}, until: {time: 1min}");
     assert!(
-        crowded.ends_with("too many jobs: about 60000000, the limit is 5000000"),
+        crowded.ends_with("too many jobs: about 60000000, the limit is 4000000"),
         "{crowded}"
     );
 }
