@@ -81,7 +81,6 @@ pub struct BundleBidder {
     is_content: bool,
     /// What was on offer when it began to wait.
     offers: Vec<Quote>,
-    #[serde(default)]
     silence: Silence,
 }
 
