@@ -253,7 +253,7 @@ pub fn check(
         }
         let screen = Screen {
             judgement: &judgement,
-            payments: &Payments::of(plan, result),
+            payments: &Payments::of(plan, result, strategies),
             file,
             options,
             plan,

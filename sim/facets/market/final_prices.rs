@@ -8,27 +8,28 @@ use std::collections::BTreeMap;
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::{Composition, Condition, ContainerId, Credits, Instance, RequestId};
 use huddle_problem::outcome::Holdings;
-use huddle_problem::plan::Plan;
+use huddle_problem::run::Run;
 use itertools::Itertools;
 
 use super::history::History;
 use super::holder::{Charge, Holder};
 use super::limits;
 
-/// What each holder pays if a run of a plan ends with these holdings, after these events.
+/// What each holder pays if a run ends with these holdings, after these events.
 ///
 /// # Errors
 /// Why there are no payments.
 pub fn pay_final_prices(
-    plan: &Plan,
+    run: &Run,
     holdings: &Holdings,
     events: impl Iterator<Item = Event>,
 ) -> Result<BTreeMap<ContainerId, Credits>, &'static str> {
+    let plan = &run.plan;
     let bid = plan.bidding.bid.as_ref();
     if !holdings.violations_as_bid(&plan.instance, bid).is_empty() {
         return Err("what the nodes hold is not valid");
     }
-    let mut history = History::new(plan);
+    let mut history = History::new(run.protocol.pricing);
     for event in events {
         history.observe(&event).expect("a history writes no file");
     }

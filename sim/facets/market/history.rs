@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, HashSet};
 use std::io;
 
-use huddle_agent::strategy::Prices;
 use huddle_problem::event::{Event, EventKind, Observer, ValueName};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::Nanos;
+use huddle_problem::run::Pricing;
 use huddle_problem::wording::count;
 
 use crate::FacetObserver;
@@ -57,16 +57,15 @@ pub struct History {
 }
 
 impl History {
-    /// An empty history of a run of this plan. Under `prices`, nodes announce a bid before each
-    /// price at which they hold a request node, and pay no more than that.
-    pub fn new(plan: &Plan) -> Self {
+    /// An empty history of such prices.
+    pub fn new(pricing: Pricing) -> Self {
         Self {
-            last_bids: (plan.bidding.strategy == Prices::NAME).then(BTreeMap::new),
+            last_bids: (pricing == Pricing::Subsidised).then(BTreeMap::new),
             ..Self::default()
         }
     }
 
-    /// Whether these are the prices of `prices`, which may open with a subsidy.
+    /// Whether the prices may open with a subsidy.
     pub fn has_subsidies(&self) -> bool {
         self.last_bids.is_some()
     }

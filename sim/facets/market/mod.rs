@@ -31,17 +31,16 @@ use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_problem::run::Run;
+pub use huddle_record::{PriceRow, PriceSummary, PriceTable};
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_scenario::reading::Cursor;
 use huddle_screen::table::Rows;
-use serde::{Deserialize, Serialize};
 
 pub use self::final_prices::pay_final_prices;
 use self::history::History;
 pub use self::limits::Limit;
 use self::payments::Bidders;
 pub use self::payments::{Account, Payments};
-pub use self::table::{PriceRow, PriceTable};
 use crate::page::{Module, PageData, modules};
 use crate::{Facet, FacetObserver, Files, Keys, Presentation, Results, Shown};
 
@@ -53,13 +52,6 @@ pub const PAYMENTS: Chart = Chart::new("payments", payments_chart::compose);
 
 /// The facet.
 pub struct Market;
-
-/// What a summary says of a run whose nodes have recorded prices or other values.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub struct PriceSummary {
-    /// How often a price or its holder has changed.
-    pub price_changes: u64,
-}
 
 impl Facet for Market {
     fn name(&self) -> &'static str {
@@ -93,7 +85,7 @@ impl Results for Market {
         if !run.protocol.records_prices {
             return None;
         }
-        Some(Box::new(History::new(&run.plan)))
+        Some(Box::new(History::new(run.protocol.pricing)))
     }
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {

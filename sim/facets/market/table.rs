@@ -8,10 +8,9 @@ use std::path::Path;
 
 use huddle_problem::event::ValueName;
 use huddle_problem::model::Instance;
-use huddle_problem::wording::decimal;
 use huddle_record::file::{if_present, read_rows};
 use huddle_record::table::Columns;
-use huddle_record::{FileError, FormatVersion, ReadError};
+use huddle_record::{FileError, FormatVersion, PriceRow, PriceTable, ReadError};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -19,61 +18,6 @@ use super::history::{History, Row};
 use crate::milliseconds;
 
 const FILE_NAME: &str = "prices.csv";
-
-/// The table as it was read back.
-#[derive(Clone, Debug, Default)]
-pub struct PriceTable {
-    /// The names of the further columns.
-    pub value_names: Vec<String>,
-    /// The rows of each request node by its name, in time order.
-    pub requests: IndexMap<String, Vec<PriceRow>>,
-}
-
-/// A request node at one moment.
-#[derive(Clone, Debug)]
-pub struct PriceRow {
-    /// Milliseconds since the start of the run.
-    pub at_ms: f64,
-    /// In credits; `None` if only other values were recorded so far.
-    pub price: Option<f64>,
-    /// The name of the node that holds it at this price.
-    pub holder: Option<String>,
-    /// In the order of [`PriceTable::value_names`].
-    pub values: Vec<Option<f64>>,
-}
-
-impl PriceTable {
-    /// In a few words, at which price a node that does not hold a request node has given up on it.
-    ///
-    /// A bid that is outdated when it is made has no row, so `last_bid_ms` says when the node has
-    /// bid last, if that is known.
-    pub fn fate(&self, request: &str, node: &str, last_bid_ms: Option<f64>) -> Option<String> {
-        let rows = self.requests.get(request)?;
-        let last_price = self.final_price(request)?;
-        let end = decimal(last_price, 6);
-        let last_own = rows
-            .iter()
-            .rposition(|row| row.holder.as_deref() == Some(node));
-        let at_last_bid = last_bid_ms.and_then(|at| rows.iter().rposition(|row| row.at_ms <= at));
-        let Some(from) = last_own.map(|row| row + 1).max(at_last_bid) else {
-            return Some(format!(
-                "never had the highest bid, and the bidding ended at {end}"
-            ));
-        };
-        let next = rows[from..].iter().find(|row| row.holder.is_some());
-        let price = next.or(rows.last())?.price?;
-        if price > last_price {
-            // That price was cut later, or had a subsidy that the last one has not.
-            return Some(format!("dropped out, and stayed out at a price of {end}"));
-        }
-        Some(format!("dropped out at a price of {}", decimal(price, 6)))
-    }
-
-    /// The last price of a request node.
-    pub fn final_price(&self, request: &str) -> Option<f64> {
-        self.requests.get(request)?.last()?.price
-    }
-}
 
 pub fn write(folder: &Path, problem: &Instance, history: &History) -> io::Result<()> {
     let [time, request, price, holder] = ValueName::RESERVED;

@@ -33,21 +33,20 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{self, AtomicUsize};
 use std::time::Duration;
 
-use huddle_agent::strategy::{Prices, QRouting};
+use huddle_agent::strategy::QRouting;
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching, Tender,
 };
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Run;
-use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
+use huddle_record::{PriceTable, Reasons, Recording, Summary, ViolationSummary};
 use huddle_solver::router::Router;
 use huddle_solver::{Budget, Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
 
 use self::reserve::Reserves;
-use crate::market::PriceTable;
 
 pub use auction::{Bid, Reassignment};
 pub use shortfall::Shortfall;
@@ -343,6 +342,8 @@ pub struct Explainer<'a> {
     stitching: Stitching,
     is_valid: bool,
     boosts: Vec<(&'static str, f64)>,
+    /// Whether early bids may have been made with a subsidy.
+    has_subsidies: bool,
     /// When the problem changed last. Earlier bids were for other credits.
     changed_ms: f64,
     settings: Settings,
@@ -448,6 +449,7 @@ impl<'a> Explainer<'a> {
             stitching,
             is_valid,
             boosts,
+            has_subsidies: auction::has_subsidies(plan, recording),
             changed_ms,
             settings,
             for_alternatives: Budget::new(WORK_FOR_ALTERNATIVES),
@@ -604,7 +606,7 @@ impl<'a> Explainer<'a> {
         let credits = self.credits(node, request).to_f64();
         let mut bids = auction::bids(self.recording, request, name);
         let boost = if let Some(prices) = self.recording.sections.get::<PriceTable>() {
-            if self.recording.summary.strategy == Prices::NAME
+            if self.has_subsidies
                 && let Some(price) = prices.final_price(self.instance.request.name(request))
             {
                 auction::drop_above(&mut bids, price);
@@ -644,10 +646,8 @@ impl<'a> Explainer<'a> {
         if let Some(prices) = self.recording.sections.get::<PriceTable>() {
             let name = self.instance.container.name(node);
             let bids = auction::bids(self.recording, request, name);
-            let last_bid = bids.iter().rfind(|bid| bid.credits.is_some());
-            let last_bid_ms = last_bid.map(|bid| bid.at_ms);
-            if let Some(fate) = prices.fate(self.instance.request.name(request), name, last_bid_ms)
-            {
+            let request = self.instance.request.name(request);
+            if let Some(fate) = auction::fate(prices, request, name, &bids) {
                 why = format!("{fate}; {why}");
             }
         }

@@ -89,6 +89,8 @@ pub struct Characteristics {
     pub quorums: Vec<Vec<ContainerId>>,
     /// Whether its nodes note prices or other values, so that a run must be observed for them.
     pub records_prices: bool,
+    /// What these prices are.
+    pub pricing: Pricing,
     /// The credits at which its Dutch clock starts, if the plan leaves that open.
     pub dutch_start: Option<f64>,
     /// Other fields of the scenario that it derives, with their values as for `--set`.
@@ -97,6 +99,17 @@ pub struct Characteristics {
     pub unused: Option<String>,
     /// What else the user should know, one sentence each.
     pub warnings: Vec<String>,
+}
+
+/// How the prices that a protocol records relate to its bids.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Pricing {
+    /// They are what their holders would pay, and nothing else is known of them.
+    #[default]
+    Plain,
+    /// They may open with a subsidy, which never shows in a payment. Nodes announce a bid before
+    /// each price at which they hold a request node, and pay no more than that.
+    Subsidised,
 }
 
 /// How many hops from its entry a job is announced.

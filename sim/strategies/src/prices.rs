@@ -6,7 +6,7 @@ use huddle_agent::strategy::Prices;
 use huddle_agent::strategy::prices::is_local;
 use huddle_problem::model::{Condition, Instance};
 use huddle_problem::plan::{Bidding, MILLISECOND, Nanos, Plan, Transport};
-use huddle_problem::run::{Characteristics, Run};
+use huddle_problem::run::{Characteristics, Pricing, Run};
 use huddle_runtime::Unsupported;
 use huddle_runtime::timing::{long_round_trip, slow_hop};
 
@@ -58,6 +58,7 @@ impl Describe for Market {
 
     fn characteristics(&self, run: &Run) -> Characteristics {
         Characteristics {
+            pricing: Pricing::Subsidised,
             unused: unused(&run.plan, "", ["bidding.auction"]),
             ..Characteristics::default()
         }

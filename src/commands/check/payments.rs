@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use huddle_sim::Registry;
 use huddle_sim::facets::market;
 use huddle_sim::model::{ContainerId, Credits};
 use huddle_sim::outcome::Holdings;
@@ -40,18 +41,21 @@ struct Range {
 }
 
 impl Payments {
-    pub fn of(plan: &Plan, result: &CheckResult) -> Self {
+    pub fn of(plan: &Plan, result: &CheckResult, registry: &Registry) -> Self {
         let is_proven = result.conclusion.is_proof();
         let has_counterexample = !is_proven && result.conclusion != Conclusion::Undecided;
         if plan.bidding.payment != Payment::Price || has_counterexample {
             return Self::Irrelevant;
         }
+        let Ok(run) = registry.resolve(plan, plan.run.seed) else {
+            return Self::Unchecked("the scenario cannot be run");
+        };
         let mut ends = BTreeSet::new();
         for outcome in &result.priced_outcomes {
             let holdings = Holdings::of(&plan.instance, outcome.views.survivors());
             for prices in &outcome.price_lists {
                 let events = prices.iter().flat_map(HeldPrice::events);
-                match market::pay_final_prices(plan, &holdings, events) {
+                match market::pay_final_prices(&run, &holdings, events) {
                     Ok(payments) => ends.insert(payments),
                     Err(why) => return Self::Unchecked(why),
                 };

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use huddle_record::{Recording, RequestSeries, Summary, TimeSeriesRecord};
+use huddle_record::{PriceSummary, Recording, RequestSeries, Summary, TimeSeriesRecord};
 use itertools::Itertools;
 
 use super::headline::{Headline, has_converged, is_failure};
@@ -15,7 +15,6 @@ use crate::axis::Axis;
 use crate::font::Face;
 use crate::geometry::{Area, point};
 use crate::legend::Legend;
-use crate::market::PriceSummary;
 use crate::plot::{Plot, wide_panel};
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL, NOTE};

@@ -2,8 +2,9 @@
 
 use huddle_problem::model::{RequestId, Value};
 use huddle_problem::plan::Plan;
+use huddle_problem::run::Pricing;
 use huddle_problem::wording::decimal;
-use huddle_record::Recording;
+use huddle_record::{PriceTable, Recording};
 use itertools::{Itertools, izip};
 use serde::Serialize;
 
@@ -36,6 +37,42 @@ pub fn bids(recording: &Recording, request: RequestId, bidder: &str) -> Vec<Bid>
         credits: bid.credits,
     })
     .collect()
+}
+
+/// In a few words, at which price a node that does not hold a request node has given up on it.
+///
+/// A bid that is outdated when it is made has no row among the prices, so `bids` are those of the
+/// node, as far as they were recorded.
+pub fn fate(prices: &PriceTable, request: &str, node: &str, bids: &[Bid]) -> Option<String> {
+    let rows = prices.requests.get(request)?;
+    let last_price = prices.final_price(request)?;
+    let end = decimal(last_price, 6);
+    let last_own = rows
+        .iter()
+        .rposition(|row| row.holder.as_deref() == Some(node));
+    let last_bid = bids.iter().rfind(|bid| bid.credits.is_some());
+    let at_last_bid = last_bid.and_then(|bid| rows.iter().rposition(|row| row.at_ms <= bid.at_ms));
+    let Some(from) = last_own.map(|row| row + 1).max(at_last_bid) else {
+        return Some(format!(
+            "never had the highest bid, and the bidding ended at {end}"
+        ));
+    };
+    let next = rows[from..].iter().find(|row| row.holder.is_some());
+    let price = next.or(rows.last())?.price?;
+    if price > last_price {
+        // That price was cut later, or had a subsidy that the last one has not.
+        return Some(format!("dropped out, and stayed out at a price of {end}"));
+    }
+    Some(format!("dropped out at a price of {}", decimal(price, 6)))
+}
+
+/// Whether a run has recorded prices that may have opened with a subsidy.
+pub fn has_subsidies(plan: &Plan, recording: &Recording) -> bool {
+    if recording.sections.get::<PriceTable>().is_none() {
+        return false;
+    }
+    let run = huddle_strategies::Registry::default().resolve(plan, recording.summary.seed);
+    run.is_ok_and(|run| run.protocol.pricing == Pricing::Subsidised)
 }
 
 /// Leaves out the earlier bids that are above the last price. They were made with a subsidy that has

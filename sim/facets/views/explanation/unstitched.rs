@@ -14,7 +14,6 @@ use itertools::Itertools;
 
 use super::reserve::Reserves;
 use super::{obstacle, rule_out};
-use crate::market::Payments;
 
 /// Reasons are recorded for as many request nodes as have this many pairs with container nodes.
 const MAX_PAIRS: usize = 200_000;
@@ -61,11 +60,9 @@ impl<'a> Unstitched<'a> {
                 .filter_map(|task| ids.get(task.as_str()).copied());
             (robot.as_str(), tasks.collect())
         });
-        let payments = summary.sections.get::<Payments>();
-        let bid = payments.and_then(|payments| payments.bid_formula);
         Self {
             problem,
-            as_bid: obstacle::as_bid(problem, bid.as_ref()),
+            as_bid: obstacle::as_bid(problem, summary.bid_formula().as_ref()),
             reserves: Reserves::of(problem),
             routes: routes.collect(),
             ids,

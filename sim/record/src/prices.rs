@@ -1,0 +1,54 @@
+//! What a run has recorded of its market. One facet writes and reads it, and others may show it.
+
+use huddle_problem::model::Expression;
+use indexmap::IndexMap;
+use serde::{Deserialize, Serialize};
+
+use crate::Summary;
+
+/// What a summary says of a run whose nodes have recorded prices or other values.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct PriceSummary {
+    /// How often a price or its holder has changed.
+    pub price_changes: u64,
+}
+
+impl Summary {
+    /// The formula by which nodes have bid, if not by their credits.
+    pub fn bid_formula(&self) -> Option<Expression> {
+        #[derive(Deserialize)]
+        struct Key {
+            bid_formula: Expression,
+        }
+        Some(self.sections.get::<Key>()?.bid_formula)
+    }
+}
+
+/// `prices.csv` as it was read back, which is a section of a [`Recording`](crate::Recording).
+#[derive(Clone, Debug, Default)]
+pub struct PriceTable {
+    /// The names of the further columns.
+    pub value_names: Vec<String>,
+    /// The rows of each request node by its name, in time order.
+    pub requests: IndexMap<String, Vec<PriceRow>>,
+}
+
+/// A request node at one moment.
+#[derive(Clone, Debug)]
+pub struct PriceRow {
+    /// Milliseconds since the start of the run.
+    pub at_ms: f64,
+    /// In credits; `None` if only other values were recorded so far.
+    pub price: Option<f64>,
+    /// The name of the node that holds it at this price.
+    pub holder: Option<String>,
+    /// In the order of [`PriceTable::value_names`].
+    pub values: Vec<Option<f64>>,
+}
+
+impl PriceTable {
+    /// The last price of a request node.
+    pub fn final_price(&self, request: &str) -> Option<f64> {
+        self.requests.get(request)?.last()?.price
+    }
+}
