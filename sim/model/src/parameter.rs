@@ -4,8 +4,10 @@
 //! the strategy or solver receives the values as [`Parameters`].
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use crate::Value;
+use crate::time::{Nanos, SECOND};
 
 /// The values given by a user, by name. Parameters that are missing have their defaults.
 pub type Parameters = BTreeMap<String, Value>;
@@ -54,6 +56,8 @@ pub enum ParameterKind {
     /// A whole number of seconds, from 1 to [`MAX_SECONDS`]. A scenario may also give a duration,
     /// such as `5min`.
     Seconds,
+    /// A duration with a unit, such as `50ms`, within [`DURATIONS`]. The value is in nanoseconds.
+    Duration,
     /// A number between two bounds, both included.
     Number(f64, f64),
     /// `true` or `false`.
@@ -66,6 +70,9 @@ pub enum ParameterKind {
 
 /// The most [seconds](ParameterKind::Seconds) of a parameter: a day.
 pub const MAX_SECONDS: i64 = 86_400;
+
+/// The [durations](ParameterKind::Duration) of a parameter: from a microsecond to a day.
+pub const DURATIONS: RangeInclusive<Nanos> = 1_000..=MAX_SECONDS as Nanos * SECOND;
 
 /// The description of a strategy.
 #[derive(Clone, Debug)]

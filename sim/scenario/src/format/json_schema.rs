@@ -229,6 +229,7 @@ fn parameter(spec: &ParameterSpec) -> Value {
             let duration = json!({"type": "string", "pattern": "^[0-9.+]"});
             json!({"anyOf": [whole(1, MAX_SECONDS.into()), duration]})
         }
+        ParameterKind::Duration => json!({"type": "string", "pattern": duration::PATTERN}),
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),
         ParameterKind::ContainerNode => json!({"type": NAME}),

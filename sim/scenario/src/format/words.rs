@@ -76,6 +76,7 @@ pub fn parameter(kind: ParameterKind) -> String {
         ParameterKind::Seconds => {
             "whole seconds from 1 up to a day, such as `10`, `10s` or `5min`".to_owned()
         }
+        ParameterKind::Duration => "a duration from `1us` up to a day, such as `50ms`".to_owned(),
         ParameterKind::Number(min, max) => number(min, max),
         ParameterKind::Boolean => form(&Form::Boolean),
         ParameterKind::ContainerNode => "the name of a container node".to_owned(),

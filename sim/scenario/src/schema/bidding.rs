@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::parameter::{
-    MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds,
+    DURATIONS, MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec,
+    WorkKinds,
 };
 use huddle_problem::plan::{Auction, Bidding, Payment, Start};
 
@@ -260,6 +261,10 @@ fn read_parameter(at: &Cursor, spec: &ParameterSpec) -> Option<Value> {
                 None => false,
             }
         }
+        (Duration, _) => match duration::of(at.node).filter(|time| DURATIONS.contains(time)) {
+            Some(time) => return Some((time as i64).into()),
+            None => false,
+        },
         (IntegerOr(.., word), _) => value.as_text() == Some(word),
         (Number(least, most), _) => value
             .number()
