@@ -1,10 +1,12 @@
 //! The built-in strategies: protocols that stitch one request. [`Strategy`] says what makes one.
 
+pub mod ascending;
 pub mod cbba;
 pub mod classic;
 pub mod coalition;
 mod common;
 pub mod exchange;
+mod knapsack;
 mod links;
 pub mod prices;
 pub mod q_routing;
@@ -14,6 +16,7 @@ use huddle_model::{CompositionCondition, Tender};
 
 pub use huddle_protocol::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
 
+pub use ascending::Ascending;
 pub use cbba::Cbba;
 pub use classic::{Classic, ClassicSync};
 pub use coalition::Coalition;

@@ -11,6 +11,13 @@ use crate::timing::timing;
 /// The fields of the scenario that a run of this plan derives, with the values that it uses. Both
 /// are written as for `--set`.
 pub fn derived_settings(plan: &Plan, protocol: &Characteristics) -> Vec<(String, String)> {
+    let mut settings = settings_of_runtime(plan, protocol);
+    settings.extend(protocol.derived.iter().cloned());
+    settings
+}
+
+/// Those that no protocol derives itself.
+fn settings_of_runtime(plan: &Plan, protocol: &Characteristics) -> Vec<(String, String)> {
     let mut settings = Vec::new();
     let mut set = |field: &str, value: String| settings.push((field.to_owned(), value));
     if protocol.is_oracle {
@@ -46,7 +53,6 @@ pub fn derived_settings(plan: &Plan, protocol: &Characteristics) -> Vec<(String,
             set("network.detector.lost_after", duration(timing.lost_after));
         }
     }
-    settings.extend(protocol.derived.iter().cloned());
     settings
 }
 

@@ -1,9 +1,9 @@
 //! The list of the strategies that come with Huddle.
 
 use huddle_agent::contract_net::ContractNet;
-use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, Prices, QRouting};
+use huddle_agent::strategy::{Ascending, Cbba, Classic, ClassicSync, Coalition, Prices, QRouting};
 
-use crate::{Registry, central, contract_net, prices, requests, routes};
+use crate::{Registry, ascending, central, contract_net, prices, requests, routes};
 
 impl Default for Registry {
     /// The strategies that come with Huddle, and no extensions.
@@ -19,6 +19,8 @@ impl Default for Registry {
         registry.describe(&ClassicSync::spec().name, requests::Walk);
         registry.register(Prices::spec(), prices::prices);
         registry.describe(Prices::NAME, prices::Market);
+        registry.register(Ascending::spec(), ascending::ascending);
+        registry.describe(Ascending::NAME, ascending::EnglishAuction);
         registry.register(QRouting::spec(), requests::q_routing);
         registry.describe(QRouting::NAME, requests::Routing);
 

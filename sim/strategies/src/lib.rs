@@ -5,6 +5,7 @@
 //! would derive from the container, and what each [says about itself](Describe).
 #![forbid(unsafe_code)]
 
+pub mod ascending;
 mod builtin;
 mod central;
 pub mod contract_net;

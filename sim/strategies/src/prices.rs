@@ -37,7 +37,8 @@ impl Describe for Market {
         match compositions.find(|condition| !is_local(condition)) {
             Some(condition) => Err(Unsupported::by_strategy(format!(
                 "`prices` cannot enforce `{}{}`: each node chooses alone, which is only enough for \
-                 a hard `same`, `diff`, or `at_most` per node; use `coalition`",
+                 a hard `same`, `diff`, or `at_most` per node; use `ascending`, whose \
+                 bids rise under any condition, or `coalition`",
                 condition.composition, condition.enforce
             ))),
             None => Ok(()),
@@ -66,7 +67,7 @@ impl Describe for Market {
 }
 
 /// A long time from a node's hearing of a price to its neighbour's.
-fn hop_time(plan: &Plan) -> Nanos {
+pub(crate) fn hop_time(plan: &Plan) -> Nanos {
     let mut time = slow_hop(plan).saturating_add(plan.bidding.gossip_interval);
     if plan.transport() == Transport::Reliable {
         // Several times the mean number of retransmissions, whose pauses grow.

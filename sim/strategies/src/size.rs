@@ -10,6 +10,8 @@ const MAX_NODES_WITH_TABLES: u64 = 500_000;
 const MAX_EDGES_WITH_TABLES: u64 = 1_500_000;
 const MAX_ENTRIES: u64 = 4_000_000;
 const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
+const MAX_NODES_WITH_ALL_BIDS: u64 = 1_000;
+const MAX_BIDS_AND_LINKS: u64 = 20_000;
 
 /// For a strategy whose nodes each keep an entry for every request node.
 pub(crate) fn tables_fit(plan: &Plan) -> Result<(), Unsupported> {
@@ -29,6 +31,17 @@ pub(crate) fn tables_of_edges_fit(plan: &Plan) -> Result<(), Unsupported> {
         edges(plan) * request_nodes(plan),
         what,
     )
+}
+
+/// For a strategy whose nodes each keep the bids of all others, and all links that paths can take.
+pub(crate) fn all_bids_fit(plan: &Plan) -> Result<(), Unsupported> {
+    let container = &plan.instance.container;
+    let nodes = container.len() as u64;
+    at_most(plan, MAX_NODES_WITH_ALL_BIDS, nodes, "container nodes")?;
+    let what = "pairs of a container node and a request node";
+    at_most(plan, MAX_BIDS_AND_LINKS, nodes * request_nodes(plan), what)?;
+    let links = container.link_offers().len() as u64;
+    at_most(plan, MAX_BIDS_AND_LINKS, links, "links for paths")
 }
 
 fn edges(plan: &Plan) -> u64 {

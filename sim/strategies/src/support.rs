@@ -36,7 +36,8 @@ pub fn request_can_run<'a>(
 pub fn payment_can_run(plan: &Plan, records_prices: bool) -> Result<(), Unsupported> {
     if plan.bidding.payment == Payment::Price && !records_prices {
         let reason = format!(
-            "`{}` sets no prices; use the strategy `prices`, or the payment `first_price` or `vcg`",
+            "`{}` sets no prices; use the strategy `ascending` or `prices`, or the payment \
+             `first_price` or `vcg`",
             plan.bidding.strategy
         );
         return Err(Unsupported::at("bidding.payment", reason));

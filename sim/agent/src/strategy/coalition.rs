@@ -56,6 +56,7 @@ use crate::strategy::Hints;
 use crate::strategy::common::GossipSettings;
 
 pub use channel::CoalitionMessage;
+pub(super) use decide::decide_among;
 pub use gossip::CoalitionAgent;
 pub use problem::{Bid, BidId, ItemId, Problem};
 pub use retain::Retained;

@@ -14,8 +14,8 @@
 //! - `terms` has the increment and the reserve prices.
 //! - `list` is a node's price list, and merges those of others into it.
 //! - `slots` is the rule for nodes that hold up to some number of request nodes \[1, 2\].
-//! - `bundles` is the rule for nodes with resources, or under `same` and `diff`; it uses `knapsack`
-//!   and `version`.
+//! - `bundles` is the rule for nodes with resources, or under `same` and `diff`; it uses `version`,
+//!   and the knapsack that strategies share.
 //! - `gossip` is the agent.
 //! - `inspect` describes states for `huddle check`.
 //!
@@ -28,7 +28,6 @@ mod bundles;
 mod gossip;
 mod inspect;
 mod items;
-mod knapsack;
 mod list;
 mod slots;
 mod terms;

@@ -13,7 +13,8 @@ use crate::strategy::Decision;
 /// The best stitching of a retained set, or the best one found within `budget` search steps.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let links = retained.links(problem).cloned().collect_vec();
-    decide_among(problem, |item| retained.bids_for(item), &links, budget)
+    let bids_for = |item| retained.bids_for(item).map(|id| problem.offer(id));
+    decide_among(problem, bids_for, &links, budget)
 }
 
 impl Problem {
@@ -25,15 +26,23 @@ impl Problem {
         budget: u64,
     ) -> Decision {
         let bids_for = |item| {
-            let all = self.numbers_of_part(item).map(BidId);
-            all.filter(|id| takes_part(self.bid(*id).node))
+            let all = self.numbers_of_part(item).map(|id| self.offer(BidId(id)));
+            all.filter(|(node, _)| takes_part(*node))
         };
         let links = (0..self.links.len()).map(|number| self.links.offer(number).clone());
         decide_among(self, bids_for, &links.collect_vec(), budget)
     }
+
+    /// The bidder and the credits of a bid.
+    fn offer(&self, id: BidId) -> (ContainerId, Credits) {
+        let bid = self.bid(id);
+        (bid.node, bid.credits)
+    }
 }
 
-fn decide_among<I: Iterator<Item = BidId>>(
+/// The best stitching of some links and bids. A bid is its node and its credits, which need not be
+/// those that the problem lists.
+pub fn decide_among<I: Iterator<Item = (ContainerId, Credits)>>(
     problem: &Problem,
     bids_for: impl Fn(ItemId) -> I,
     links: &[LinkOffer],
@@ -43,13 +52,10 @@ fn decide_among<I: Iterator<Item = BidId>>(
     let mut bids = Vec::with_capacity(problem.items.len());
     for (position, item) in problem.items.iter().enumerate() {
         let threshold = tender.request.threshold(&item.requests);
-        let own = bids_for(position).map(|id| {
-            let bid = problem.bid(id);
-            huddle_search::Bid {
-                node: bid.node,
-                credits: bid.credits - threshold,
-                demands: problem.bidders.demands(bid.node, item),
-            }
+        let own = bids_for(position).map(|(node, credits)| huddle_search::Bid {
+            node,
+            credits: credits - threshold,
+            demands: problem.bidders.demands(node, item),
         });
         bids.push(own.collect_vec());
     }

@@ -151,19 +151,6 @@ impl Protocol for Coalition {
     }
 
     fn warnings(&self) -> Vec<String> {
-        let impossible = self
-            .problem
-            .bundles
-            .iter()
-            .filter(|bundle| bundle.impossible)
-            .map(|bundle| {
-                let names = bundle
-                    .items
-                    .iter()
-                    .flat_map(|item| self.problem.names(*item))
-                    .join(", ");
-                format!("{names} can never be stitched: their conditions contradict each other.")
-            });
         let held_back = self.holds_back_unasked.then(|| {
             format!(
                 "On a container this large, `hold_back` is {}: nodes send fewer messages, and agree \
@@ -171,7 +158,8 @@ impl Protocol for Coalition {
                 self.hold_back
             )
         });
-        impossible
+        self.problem
+            .contradictions()
             .chain(held_back)
             .chain(self.clock.iter().map(DutchClock::warning))
             .collect()

@@ -17,6 +17,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use huddle_model::{ContainerId, Credits, LinkOffer, NodeNames, RequestId, Tender};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use self::bidders::Bidders;
@@ -128,15 +129,15 @@ pub struct Bundle {
 #[derive(Debug)]
 pub struct Problem {
     tender: Arc<Tender>,
-    pub(super) node_names: NodeNames,
-    pub(super) items: Vec<Item>,
+    pub(in crate::strategy) node_names: NodeNames,
+    pub(in crate::strategy) items: Vec<Item>,
     /// By their first item.
     pub(super) bundles: Vec<Bundle>,
     pub(super) bidders: Bidders,
     /// All bids that can be made, by number.
-    pub(super) bids: Vec<Bid>,
+    pub(in crate::strategy) bids: Vec<Bid>,
     /// The offers of links; none if no edge needs a path.
-    pub(super) links: LinkTable,
+    pub(in crate::strategy) links: LinkTable,
     /// The number of different keys.
     pub(super) keys: usize,
     /// The bids of all nodes, node by node.
@@ -173,7 +174,10 @@ impl Problem {
     }
 
     /// The request nodes of a bid, each with its part of the credits.
-    pub(super) fn parts(&self, id: BidId) -> impl Iterator<Item = (RequestId, Credits)> {
+    pub(in crate::strategy) fn parts(
+        &self,
+        id: BidId,
+    ) -> impl Iterator<Item = (RequestId, Credits)> {
         let bid = self.bid(id);
         let item = &self.items[bid.item];
         let credits = match item.requests.len() {
@@ -293,8 +297,18 @@ impl Problem {
             && !item.nshare.iter().any(takes_value)
     }
 
+    /// A warning for each bundle that gets no bids, since its own conditions rule it out.
+    pub(in crate::strategy) fn contradictions(&self) -> impl Iterator<Item = String> {
+        let impossible = self.bundles.iter().filter(|bundle| bundle.impossible);
+        impossible.map(|bundle| {
+            let mut names = bundle.items.iter().flat_map(|item| self.names(*item));
+            let names = names.join(", ");
+            format!("{names} can never be stitched: their conditions contradict each other.")
+        })
+    }
+
     /// The names of an item's request nodes.
-    pub(super) fn names(&self, item: ItemId) -> impl Iterator<Item = &str> {
+    pub(in crate::strategy) fn names(&self, item: ItemId) -> impl Iterator<Item = &str> {
         self.items[item]
             .requests
             .iter()

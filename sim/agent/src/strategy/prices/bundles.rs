@@ -27,10 +27,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::items::Candidate;
-use super::knapsack::{Knapsack, Packing};
 use super::list::{Entry, Price, PriceList, Quote, Spread};
 use super::terms::Terms;
 use super::version::{Round, Version};
+use crate::strategy::knapsack::{Knapsack, Packing};
 
 /// So many changes of hands end the bidding on an item.
 const CONTESTED: u32 = 400;

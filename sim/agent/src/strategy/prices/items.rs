@@ -8,24 +8,20 @@ use huddle_model::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::knapsack::{Knapsack, Load, Size};
+use crate::strategy::knapsack::Knapsack;
 
 /// Whether a node can keep a composition by its own choice, whatever the others hold.
 pub fn is_local(condition: &CompositionCondition) -> bool {
-    let is_same = condition.composition == Composition::Same;
-    condition.enforce == Enforce::Hard && (is_same || limit_per_node(condition).is_some())
-}
-
-/// How many of its request nodes a composition allows on one container node.
-fn limit_per_node(condition: &CompositionCondition) -> Option<u32> {
-    match condition.composition {
-        Composition::Diff => Some(1),
-        Composition::AtMost {
-            attribute: None,
-            count,
-        } => Some(count),
-        _ => None,
-    }
+    use Composition::{AtMost, Diff, Same};
+    condition.enforce == Enforce::Hard
+        && matches!(
+            condition.composition,
+            Same | Diff
+                | AtMost {
+                    attribute: None,
+                    ..
+                }
+        )
 }
 
 /// An item on which a node can bid.
@@ -98,43 +94,7 @@ impl Items {
 
     /// What limits a node, and what these items take of it.
     pub fn knapsack(&self, host: Host, candidates: &[Candidate]) -> Knapsack {
-        let tender = &self.tender;
-        let capacity = tender.capacity(host);
-        let mut limits: Vec<u64> = (0..capacity.resources())
-            .map(|it| capacity.amount(it))
-            .collect();
-        // By request node, the limits that compositions put on it.
-        let mut counted_in = vec![Vec::new(); tender.request.len()];
-        for (_, condition) in tender.composition_conditions() {
-            if let Some(count) = limit_per_node(condition) {
-                for request in &condition.nodes {
-                    counted_in[request.index()].push(limits.len());
-                }
-                limits.push(count.into());
-            }
-        }
-
-        let has_units = tender.resources.iter().any(|resource| resource.in_units);
-        let size = |candidate: &Candidate| {
-            let mut size = Size::default();
-            for request in &self.members[candidate.item] {
-                let demand = tender.demand_on(host, *request);
-                for (limit, &amount) in demand.iter().enumerate() {
-                    size.add(Load { limit, amount });
-                }
-                for &limit in &counted_in[request.index()] {
-                    size.add(Load { limit, amount: 1 });
-                }
-                if has_units {
-                    size.demands.push(demand);
-                }
-            }
-            size
-        };
-        Knapsack {
-            sizes: candidates.iter().map(size).collect(),
-            limits,
-            units: has_units.then_some(capacity),
-        }
+        let items = candidates.iter().map(|it| self.members(it.item));
+        Knapsack::new(&self.tender, host, items)
     }
 }

@@ -8,8 +8,8 @@ use huddle_model::{Credits, Host, Necessity};
 use itertools::Itertools;
 
 use super::items::{Candidate, Items};
-use super::knapsack::{Knapsack, Load};
 use super::list::{Entry, Price};
+use crate::strategy::knapsack::{Knapsack, Load};
 
 /// One credit.
 const CREDIT: Price = Credits::ONE.micros() as Price;

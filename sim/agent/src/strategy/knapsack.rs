@@ -4,10 +4,13 @@
 //! The bound is Dantzig's, for one surrogate limit: the sum of the shares that an item takes of each
 //! limit. The search counts its steps, and returns the best set that it has found when they are spent.
 
-use huddle_model::{Demand, FreeCapacity};
+use huddle_model::{
+    Composition, CompositionCondition, Demand, Enforce, FreeCapacity, Host, RequestId, Tender,
+};
 use serde::{Deserialize, Serialize};
 
-use super::list::Price;
+/// Millionths of a credit. A sum over many items can exceed 64 bits.
+pub type Gain = i128;
 
 /// What an item takes of one limit.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -38,7 +41,7 @@ impl Size {
 /// The capacity of a node, and the sizes of the items on which it can bid.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Knapsack {
-    /// Its resources and its slots, and how many request nodes of each `diff` it may hold.
+    /// Its resources and its slots, and how many request nodes of each composition it may hold.
     pub limits: Vec<u64>,
     /// Its capacity, if a resource comes in units. Amounts alone do not tell what fits into those.
     pub units: Option<FreeCapacity>,
@@ -50,13 +53,94 @@ pub struct Knapsack {
 pub struct Packing {
     /// Positions in [`Knapsack::sizes`].
     pub items: Vec<usize>,
-    pub gain: Price,
+    pub gain: Gain,
+}
+
+/// What a search for a better packing has found.
+pub struct Search {
+    pub best: Packing,
+    /// Whether its steps have sufficed to prove that none is better.
+    pub is_complete: bool,
+}
+
+/// How many of its request nodes a composition allows on one container node, whatever others hold.
+fn limit_per_node(condition: &CompositionCondition) -> Option<u32> {
+    if condition.enforce != Enforce::Hard {
+        return None;
+    }
+    // A node has one value of an attribute, so a limit for each value is also one for the node.
+    match condition.composition {
+        Composition::Diff | Composition::Nshare(_) => Some(1),
+        Composition::AtMost { count, .. } => Some(count),
+        _ => None,
+    }
 }
 
 impl Knapsack {
+    /// What limits a node, and what some items take of it. Each item is given by its request nodes.
+    pub fn new<'i>(
+        tender: &Tender,
+        host: Host,
+        items: impl Iterator<Item = &'i [RequestId]>,
+    ) -> Self {
+        let capacity = tender.capacity(host);
+        let mut limits: Vec<u64> = (0..capacity.resources())
+            .map(|it| capacity.amount(it))
+            .collect();
+        // By request node, the limits that compositions put on it.
+        let mut counted_in = vec![Vec::new(); tender.request.len()];
+        for (_, condition) in tender.composition_conditions() {
+            if let Some(count) = limit_per_node(condition) {
+                for request in &condition.nodes {
+                    counted_in[request.index()].push(limits.len());
+                }
+                limits.push(count.into());
+            }
+        }
+
+        let has_units = tender.resources.iter().any(|resource| resource.in_units);
+        let size = |members: &[RequestId]| {
+            let mut size = Size::default();
+            for request in members {
+                let demand = tender.demand_on(host, *request);
+                for (limit, &amount) in demand.iter().enumerate() {
+                    size.add(Load { limit, amount });
+                }
+                for &limit in &counted_in[request.index()] {
+                    size.add(Load { limit, amount: 1 });
+                }
+                if has_units {
+                    size.demands.push(demand);
+                }
+            }
+            size
+        };
+        Self {
+            sizes: items.map(size).collect(),
+            limits,
+            units: has_units.then_some(capacity),
+        }
+    }
+
     /// The set with the highest sum of `gains`, as far as so many steps find it. It is `known` unless
     /// another one is better.
-    pub fn pack(&self, gains: &[Price], known: Packing, steps: usize) -> Packing {
+    pub fn pack(&self, gains: &[Gain], known: Packing, steps: usize) -> Packing {
+        self.search(gains, known, steps, 0.0).best
+    }
+
+    /// The same for sets that gain more than `least`. If none is found, the best has no items.
+    pub fn exceed(&self, gains: &[Gain], least: Gain, steps: usize) -> Search {
+        let known = Packing {
+            items: Vec::new(),
+            gain: least,
+        };
+        // Gains are whole numbers. Without a tolerance, a bound that is rounded up would keep all
+        // equally good sets in the search, and it would rarely be complete.
+        self.search(gains, known, steps, 0.5)
+    }
+
+    /// Leaves out the branches whose bounds exceed the best set by no more than `tolerance`.
+    fn search(&self, gains: &[Gain], known: Packing, steps: usize, tolerance: f64) -> Search {
         let ranking = Ranking::new(self, gains);
         let mut best = known;
         let mut free = self.limits.clone();
@@ -68,7 +152,7 @@ impl Knapsack {
         // The first descent is the greedy packing, which is always completed.
         for _ in 0..=steps + ranking.items.len() {
             let is_promising = next < ranking.items.len()
-                && ranking.bound(next, space) > (best.gain - current.gain) as f64;
+                && ranking.bound(next, space) > (best.gain - current.gain) as f64 + tolerance;
             if is_promising {
                 let Ranked { item, weight, .. } = ranking.items[next];
                 if self.fits(item, &current.items, &free) {
@@ -88,7 +172,12 @@ impl Knapsack {
                 best = current.clone();
             }
             // Go on without the item that was packed last.
-            let Some(place) = places.pop() else { break };
+            let Some(place) = places.pop() else {
+                return Search {
+                    best,
+                    is_complete: true,
+                };
+            };
             let Ranked { item, weight, .. } = ranking.items[place];
             for load in &self.sizes[item].loads {
                 free[load.limit] += load.amount;
@@ -98,7 +187,10 @@ impl Knapsack {
             current.gain -= gains[item];
             next = place + 1;
         }
-        best
+        Search {
+            best,
+            is_complete: false,
+        }
     }
 
     /// Whether an item fits besides others, which leave so much of each limit free.
@@ -133,7 +225,7 @@ struct Ranking {
 }
 
 impl Ranking {
-    fn new(knapsack: &Knapsack, gains: &[Price]) -> Self {
+    fn new(knapsack: &Knapsack, gains: &[Gain]) -> Self {
         let wanted = || (0..gains.len()).filter(|item| gains[*item] > 0);
         let mut totals = vec![0_u64; knapsack.limits.len()];
         for load in wanted().flat_map(|item| &knapsack.sizes[item].loads) {
