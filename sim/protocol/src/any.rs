@@ -1,4 +1,5 @@
-//! Type erasure: one type for all strategies, and one for all protocols for jobs.
+//! Type erasure: one type for all protocols, one for all strategies, and one for all protocols for
+//! jobs.
 //!
 //! A runtime is compiled again for every type of protocol that it is used with, which takes much
 //! longer than compiling the protocol. With an erased one it is compiled once. Each message then
@@ -9,6 +10,7 @@
 //!                              downcasts agents and messages
 //! ```
 
+mod agent;
 mod jobs;
 
 use std::any::Any;
@@ -22,15 +24,26 @@ use huddle_model::event::{AuctionStep, EventKind, Topic};
 use huddle_model::time::Nanos;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-pub use self::jobs::{AnyAgent, AnyJobProtocol};
+pub use self::agent::AnyAgent;
+pub use self::jobs::AnyJobProtocol;
 use crate::serialize::{sets_once, to_bytes};
 use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
 use crate::{
     Description, DutchClock, Effects, Input, JobEvent, JobId, Protocol, Serializable, Signal, Timer,
 };
 
-/// A protocol of any type that fulfils the contract `C`.
-pub struct AnyProtocol<C: ?Sized>(Arc<C>);
+/// A protocol of any type. By default it can only be stepped; `C` is a contract beyond that.
+pub struct AnyProtocol<C: ?Sized = dyn Step<Agent = AnyAgent>>(Arc<C>);
+
+impl AnyProtocol {
+    /// Erases the type of a protocol.
+    pub fn of<P: Protocol>(protocol: P) -> Self {
+        Self(Arc::new(Erased::<P, AnyAgent>(
+            Arc::new(protocol),
+            PhantomData,
+        )))
+    }
+}
 
 /// A strategy of any type.
 pub type AnyStrategy = AnyProtocol<dyn ForRequests>;

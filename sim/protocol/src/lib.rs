@@ -20,7 +20,7 @@ pub mod resilient;
 pub mod serialize;
 pub mod strategy;
 
-pub use any::{AnyAgent, AnyJobProtocol, AnyStrategy, AnyValue};
+pub use any::{AnyAgent, AnyJobProtocol, AnyProtocol, AnyStrategy, AnyValue};
 pub use clock::DutchClock;
 pub use description::{Description, Reading};
 pub use job::{Ends, JobEvent, JobId, JobProtocol, JobSpec, LinkLoads, Running, Tasks};

@@ -27,7 +27,7 @@ use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Distribution, RuntimeKind, Start, Transport};
 use huddle_problem::run::Run;
-use huddle_protocol::{AnyJobProtocol, JobProtocol, Resilient};
+use huddle_protocol::{AnyJobProtocol, AnyProtocol, JobProtocol, Protocol, Resilient};
 
 use self::arrivals::Arrivals;
 pub(crate) use self::log::{Dated, Entry, JobLog};
@@ -64,6 +64,7 @@ pub fn run(
     if run.plan.transport() == Transport::Reliable && !protocol.has_own_transport() {
         protocol = AnyJobProtocol::new(Resilient::for_jobs(protocol, timing(&run.plan)));
     }
+    let protocol = AnyProtocol::from(protocol);
     match run.plan.run.runtime {
         RuntimeKind::Virtual => prepared.simulate(&protocol, observer, control),
         RuntimeKind::Live => prepared.run_live(protocol, observer, control),
@@ -141,7 +142,7 @@ fn prepare<P: JobProtocol>(
 }
 
 impl Prepared {
-    fn simulate<P: JobProtocol>(
+    fn simulate<P: Protocol>(
         self,
         protocol: &P,
         observer: Option<&mut dyn Observer>,
@@ -160,7 +161,7 @@ impl Prepared {
 
     fn run_live(
         self,
-        protocol: AnyJobProtocol,
+        protocol: AnyProtocol,
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Served, RuntimeError> {

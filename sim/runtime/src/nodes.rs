@@ -537,7 +537,7 @@ impl<S: Protocol> Nodes<S> {
             if world.is_over() {
                 return;
             }
-            world.suffer(node, step);
+            world.apply_fault(node, step);
         }
         let disturb = |nodes: &mut Self, how| nodes.step(protocol, environment, key, how);
         match step {

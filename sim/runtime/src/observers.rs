@@ -1,10 +1,10 @@
 //! What follows a run and makes its outcome, whichever driver runs it.
 
-use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Nanos;
 
 use crate::control::Control;
-use crate::ending::{Ended, Ending};
+use crate::ending::Ended;
 use crate::environment::Environment;
 use crate::error::RuntimeError;
 use crate::follow::PausePoint;
@@ -49,14 +49,11 @@ impl Observers {
         control: &Control,
         decide: Decide<'_>,
     ) -> Result<Outcome, RuntimeError> {
-        match (self.views, self.jobs) {
-            (Some(views), _) => views.finish(ended, decide),
-            (None, Some(log)) => Ok(log.finish(ended, environment, control)),
-            // The results are in the world.
-            (None, None) if ended.ending == Ending::Quiescent => {
-                Ok(ended.into_outcome(Verdict::Completed))
-            }
-            (None, None) => Ok(ended.into_outcome(Verdict::Exhausted)),
+        match (self.views, self.jobs, &environment.world) {
+            (Some(views), ..) => views.finish(ended, decide),
+            (_, Some(log), _) => Ok(log.finish(ended, environment, control)),
+            (.., Some(shared)) => Ok(shared.world.lock().finish(ended)),
+            (None, None, None) => unreachable!("every run has views, jobs or a world"),
         }
     }
 }

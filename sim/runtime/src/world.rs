@@ -23,9 +23,10 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, RuntimeKind, Start};
 use huddle_problem::run::Run;
-use huddle_protocol::{AnyJobProtocol, Signal};
+use huddle_protocol::{AnyProtocol, Signal};
 use parking_lot::Mutex;
 
+use crate::ending::Ended;
 use crate::environment::Environment;
 use crate::nodes::Driven;
 use crate::observers::Observers;
@@ -43,7 +44,7 @@ pub trait World: Send {
     fn act(&mut self, node: ContainerId, action: &Signal);
 
     /// A node goes down, or comes up.
-    fn suffer(&mut self, node: ContainerId, fault: Step);
+    fn apply_fault(&mut self, node: ContainerId, fault: Step);
 
     /// The nodes that have got a percept since the last call.
     fn take_notified(&mut self) -> Vec<ContainerId>;
@@ -56,11 +57,14 @@ pub trait World: Send {
 
     /// Whether the run must end.
     fn is_over(&self) -> bool;
+
+    /// The outcome of the run, with its verdict and with what has happened in the world.
+    fn finish(&mut self, ended: Ended) -> Outcome;
 }
 
 /// A world, as all nodes of a run share it.
 pub(crate) struct SharedWorld {
-    pub world: Arc<Mutex<dyn World>>,
+    pub world: Mutex<Box<dyn World>>,
     /// The moments for which an alarm is set.
     alarms: Mutex<BTreeSet<Nanos>>,
 }
@@ -81,17 +85,13 @@ impl SharedWorld {
     }
 }
 
-/// Runs a protocol until its world is over, or until nothing can happen any more. The verdict is
-/// then `completed`. The caller keeps the world, and reads from it what came out.
-///
-/// The protocol is erased like one for jobs, since its nodes hold no views either. A type of its
-/// own would compile both drivers once more.
+/// Runs a protocol until its world is over, or until nothing can happen any more.
 ///
 /// # Errors
 /// If an agent or the observer fails, or several processes should simulate the run.
 pub fn run(
-    protocol: AnyJobProtocol,
-    world: Arc<Mutex<dyn World>>,
+    protocol: AnyProtocol,
+    world: Box<dyn World>,
     run: &Arc<Run>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
@@ -103,7 +103,7 @@ pub fn run(
     // Any node can perceive something, so none waits to be woken by a message.
     environment.plan.bidding.start = Start::default();
     environment.world = Some(SharedWorld {
-        world,
+        world: Mutex::new(world),
         alarms: Mutex::default(),
     });
     let observers = Observers::default();

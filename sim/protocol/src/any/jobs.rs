@@ -1,12 +1,11 @@
 //! The erased form of the contract for jobs.
 
-use std::any::Any;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
 use huddle_model::time::Nanos;
 
-use super::{AnyProtocol, AnyValue, Erased, Holds, Step, WRONG_TYPE};
+use super::{AnyAgent, AnyProtocol, AnyValue, Erased, Holds, Step};
 use crate::JobProtocol;
 
 /// A protocol for jobs of any type.
@@ -22,45 +21,16 @@ impl AnyJobProtocol {
     }
 }
 
+impl From<AnyJobProtocol> for AnyProtocol {
+    fn from(protocol: AnyJobProtocol) -> Self {
+        Self(protocol.0)
+    }
+}
+
 /// The contract of an erased protocol for jobs.
-pub trait ForJobs: Step + JobProtocol<Agent = AnyAgent> {}
+pub trait ForJobs: Step<Agent = AnyAgent> + JobProtocol {}
 
 impl<P: JobProtocol> ForJobs for Erased<P, AnyAgent> {}
-
-/// An agent of some protocol for jobs. It stays in one process, so it need not be serializable.
-pub struct AnyAgent(Box<dyn State>);
-
-trait State: Any + Send {
-    fn duplicate(&self) -> AnyAgent;
-}
-
-impl<T: Clone + Send + 'static> State for T {
-    fn duplicate(&self) -> AnyAgent {
-        AnyAgent(Box::new(self.clone()))
-    }
-}
-
-impl Clone for AnyAgent {
-    fn clone(&self) -> Self {
-        (*self.0).duplicate()
-    }
-}
-
-impl<T: Clone + Send + 'static> Holds<T> for AnyAgent {
-    fn hold(agent: T) -> Self {
-        Self(Box::new(agent))
-    }
-
-    fn held(&self) -> &T {
-        let agent: &dyn Any = &*self.0;
-        agent.downcast_ref().expect(WRONG_TYPE)
-    }
-
-    fn held_mut(&mut self) -> &mut T {
-        let agent: &mut dyn Any = &mut *self.0;
-        agent.downcast_mut().expect(WRONG_TYPE)
-    }
-}
 
 impl<P: JobProtocol> JobProtocol for Erased<P, AnyAgent> {
     fn has_own_transport(&self) -> bool {

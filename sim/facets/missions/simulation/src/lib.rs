@@ -31,21 +31,16 @@ mod world;
 use std::sync::Arc;
 
 use huddle_check::{CheckResult, Settings};
-use huddle_model::ContainerId;
-use huddle_model::wording::{count, counted};
-use huddle_problem::diagnostic::quoted;
 use huddle_problem::event::Observer;
-use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::Run;
-use huddle_protocol::AnyJobProtocol;
+use huddle_protocol::AnyProtocol;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_strategies::{Extension, Registry};
-use parking_lot::Mutex;
 
 pub use self::area::Area;
-use self::log::{GivenUp, MAX_WAYPOINTS};
 pub use self::mission::{Briefing, Discovery, Idle, Mission, mission_of};
 pub use self::onboard::{Onboard, RouteError, TaskNews};
 use self::pilot::Pilot;
@@ -62,7 +57,7 @@ pub fn register<S: MissionStrategy>(
     make: impl Fn(&Run) -> S + Send + Sync + 'static,
 ) {
     registry.register_for_world(spec, move |run| {
-        AnyJobProtocol::new(Pilot::new(make(run), Briefing::new(&run.plan)))
+        AnyProtocol::of(Pilot::new(make(run), Briefing::new(&run.plan)))
     });
 }
 
@@ -87,28 +82,9 @@ impl Extension for MissionExtension {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
-        let plan = &run.plan;
         let protocol = registry.protocol_for_world(run)?;
-        let world = Arc::new(Mutex::new(MissionWorld::new(run, control)));
-        let mut outcome =
-            huddle_runtime::world::run(protocol, world.clone(), run, observer, control)?;
-
-        let is_out_of_time = outcome.verdict == Verdict::Exhausted
-            && !outcome.partial
-            && !outcome.has_reached_message_limit(plan.run.until.messages);
-        if is_out_of_time {
-            // The robots drive on between the last event and the limit.
-            outcome.ended_at = plan.run.until.time;
-        }
-        let log = world.lock().finish(outcome.ended_at);
-        outcome.ended_at = log.ended_at;
-        if let Some(cause) = log.given_up {
-            outcome.verdict = Verdict::Exhausted;
-            outcome.warnings.push(warning(cause, plan));
-        }
-        outcome.warnings.extend(warn_of_absence(&log.away, plan));
-        outcome.sections.insert(log);
-        Ok(outcome)
+        let world = Box::new(MissionWorld::new(run, control));
+        huddle_runtime::world::run(protocol, world, run, observer, control)
     }
 
     fn can_check(&self, _: &Plan) -> Result<(), Unsupported> {
@@ -129,30 +105,3 @@ fn cannot_be_checked() -> Unsupported {
     )
 }
 
-fn warn_of_absence(away: &[ContainerId], plan: &Plan) -> Option<String> {
-    let first = quoted(plan.instance.container.name(*away.first()?));
-    let who = match away.len() - 1 {
-        0 => format!("The robot {first} is not at its end point"),
-        more => {
-            let others = counted(more as u64, "other robot");
-            format!("{first} and {others} are not at their end points")
-        }
-    };
-    Some(format!(
-        "{who}, so the makespan and the distances lack the rest of the way home."
-    ))
-}
-
-fn warning(cause: GivenUp, plan: &Plan) -> String {
-    match cause {
-        GivenUp::Stalled => "The mission was given up, since no task had been found or done for \
-                             long, and no robot was expected to change that."
-            .to_owned(),
-        GivenUp::Explored(robot) => format!(
-            "The mission was given up, since the robot {} had explored {} waypoints, \
-             which is the limit. Its `speed` and `mission.area` are in units of `x` and `y`.",
-            quoted(plan.instance.container.name(robot)),
-            count(MAX_WAYPOINTS)
-        ),
-    }
-}

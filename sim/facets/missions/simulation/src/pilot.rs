@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use huddle_model::time::Nanos;
 use huddle_model::{Local, RequestId};
-use huddle_protocol::{Effects, Input, JobProtocol, Protocol, Signal, Timer};
+use huddle_protocol::{Effects, Input, Protocol, Signal, Timer};
 use itertools::Itertools;
 
 use crate::percept::{Action, Observation, Percept};
@@ -193,6 +193,3 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
         self.strategy.failure(&agent.memory)
     }
 }
-
-/// This lets the engine erase its type.
-impl<S: MissionStrategy> JobProtocol for Pilot<S> {}

@@ -10,8 +10,10 @@
 //! - `homecoming`: when the work is over, and the way home.
 //! - `patience`: when a mission is given up.
 //! - `obstacles`: why tasks are not done.
+//! - `ending`: the outcome.
 
 mod driving;
+mod ending;
 mod homecoming;
 mod obstacles;
 mod oracle;
@@ -28,9 +30,11 @@ use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::LinkId;
+use huddle_problem::outcome::Outcome;
 use huddle_problem::run::Run;
 use huddle_protocol::Signal;
 use huddle_runtime::Control;
+use huddle_runtime::ending::Ended;
 use huddle_runtime::world::World;
 
 use self::driving::Goal;
@@ -180,23 +184,6 @@ impl MissionWorld {
             }
         }
         world
-    }
-
-    /// The log of a run whose last event was at this time, unless the world has ended it.
-    pub fn finish(&mut self, last_event: Nanos) -> MissionLog {
-        self.advance(last_event);
-        self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
-        self.log.undone = self.undone();
-        let nodes = self.briefing.instance.container.nodes();
-        self.log.away = nodes.filter(|node| self.is_away(*node)).collect();
-        for node in self.briefing.instance.container.nodes() {
-            self.interrupt(node);
-            self.add_waypoint(node);
-        }
-        self.log.ended_at = self.now;
-        let last_done = self.log.done().map(|visit| visit.ended).max();
-        self.log.makespan = last_done.map(|at| at.max(self.homeward_until));
-        std::mem::take(&mut self.log)
     }
 
     fn body(&mut self, node: ContainerId) -> &mut Body {
@@ -367,7 +354,7 @@ impl World for MissionWorld {
         }
     }
 
-    fn suffer(&mut self, node: ContainerId, fault: Step) {
+    fn apply_fault(&mut self, node: ContainerId, fault: Step) {
         match fault {
             Step::Down { .. } => self.switch_off(node),
             Step::Up { memory } => self.switch_on(node, memory),
@@ -402,6 +389,10 @@ impl World for MissionWorld {
         self.linked
             .contains(link as usize)
             .then(|| place(from).distance(place(to)))
+    }
+
+    fn finish(&mut self, ended: Ended) -> Outcome {
+        self.outcome(ended)
     }
 
     fn is_over(&self) -> bool {

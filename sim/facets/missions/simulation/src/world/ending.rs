@@ -1,0 +1,83 @@
+//! The outcome of a mission: its verdict, its log, and what the user should know about its end.
+
+use huddle_model::ContainerId;
+use huddle_model::time::Nanos;
+use huddle_model::wording::{count, counted};
+use huddle_problem::diagnostic::quoted;
+use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::plan::Plan;
+use huddle_runtime::ending::{Ended, Ending};
+use huddle_runtime::world::World;
+
+use super::MissionWorld;
+use crate::log::{GivenUp, MAX_WAYPOINTS, MissionLog};
+
+impl MissionWorld {
+    pub(super) fn outcome(&mut self, mut ended: Ended) -> Outcome {
+        let plan = &ended.run.plan;
+        let limits = plan.run.until;
+        let is_out_of_time =
+            ended.ending == Ending::Limit && ended.traffic.delivered < limits.messages;
+        // The robots drive on between the last event and the time limit.
+        let last_moment = if is_out_of_time { limits.time } else { ended.at };
+        let log = self.close_log(last_moment);
+
+        ended.at = log.ended_at;
+        let given_up = log.given_up.map(|cause| warning(cause, plan));
+        ended.warnings.extend(given_up);
+        ended.warnings.extend(warn_of_absence(&log.away, plan));
+        let verdict = if ended.ending == Ending::Quiescent && log.given_up.is_none() {
+            Verdict::Completed
+        } else {
+            Verdict::Exhausted
+        };
+        let mut outcome = ended.into_outcome(verdict);
+        outcome.sections.insert(log);
+        outcome
+    }
+
+    /// The log of a run whose last event was at this time, unless the world has ended it.
+    fn close_log(&mut self, last_event: Nanos) -> MissionLog {
+        self.advance(last_event);
+        self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
+        self.log.undone = self.undone();
+        let nodes = self.briefing.instance.container.nodes();
+        self.log.away = nodes.filter(|node| self.is_away(*node)).collect();
+        for node in self.briefing.instance.container.nodes() {
+            self.interrupt(node);
+            self.add_waypoint(node);
+        }
+        self.log.ended_at = self.now;
+        let last_done = self.log.done().map(|visit| visit.ended).max();
+        self.log.makespan = last_done.map(|at| at.max(self.homeward_until));
+        std::mem::take(&mut self.log)
+    }
+}
+
+fn warn_of_absence(away: &[ContainerId], plan: &Plan) -> Option<String> {
+    let first = quoted(plan.instance.container.name(*away.first()?));
+    let who = match away.len() - 1 {
+        0 => format!("The robot {first} is not at its end point"),
+        more => {
+            let others = counted(more as u64, "other robot");
+            format!("{first} and {others} are not at their end points")
+        }
+    };
+    Some(format!(
+        "{who}, so the makespan and the distances lack the rest of the way home."
+    ))
+}
+
+fn warning(cause: GivenUp, plan: &Plan) -> String {
+    match cause {
+        GivenUp::Stalled => "The mission was given up, since no task had been found or done for \
+                             long, and no robot was expected to change that."
+            .to_owned(),
+        GivenUp::Explored(robot) => format!(
+            "The mission was given up, since the robot {} had explored {} waypoints, \
+             which is the limit. Its `speed` and `mission.area` are in units of `x` and `y`.",
+            quoted(plan.instance.container.name(robot)),
+            count(MAX_WAYPOINTS)
+        ),
+    }
+}
