@@ -307,14 +307,10 @@ fn registration(
         } else {
             if spec.plans_routes {
                 let class = class.clone();
-                huddle_sim::missions::register(registry, spec.clone(), move |run| {
-                    let plan = &run.plan;
-                    let class = class(
-                        &plan.instance.container,
-                        &plan.instance.request,
-                        &plan.bidding.parameters,
-                    );
-                    PythonMissionStrategy::new(class, plan)
+                huddle_sim::missions::register(registry, spec.clone(), move |setup| {
+                    let instance = &setup.briefing.instance;
+                    let class = class(&instance.container, &instance.request, setup.parameters);
+                    PythonMissionStrategy::new(class, setup)
                 });
             }
             registry.register(spec.clone(), move |instance, bidding| {

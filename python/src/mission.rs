@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use huddle_sim::agent::{Input, Outbox, Timer};
-use huddle_sim::missions::{Briefing, MissionEvent, MissionStrategy, Onboard, Radio};
+use huddle_sim::missions::{MissionEvent, MissionSetup, MissionStrategy, Onboard, Radio};
 use huddle_sim::model::{Instance, RequestId, Tender};
-use huddle_sim::plan::{Nanos, Plan, SECOND};
+use huddle_sim::plan::{Nanos, SECOND};
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::intern;
 use pyo3::prelude::*;
@@ -32,14 +32,14 @@ pub struct Memory {
 }
 
 impl PythonMissionStrategy {
-    pub fn new(class: Class, plan: &Plan) -> Self {
+    pub fn new(class: Class, setup: &MissionSetup<'_>) -> Self {
         Self {
             gossip_interval: class
                 .flag("batches_gossip")
-                .then_some(plan.bidding.gossip_interval),
+                .then_some(setup.gossip_interval),
             class,
-            tender: Arc::new(Briefing::new(plan).as_bid.clone()),
-            instance: Arc::clone(&plan.instance),
+            tender: Arc::clone(&setup.briefing.as_bid),
+            instance: Arc::clone(&setup.briefing.instance),
         }
     }
 

@@ -70,8 +70,8 @@ fn run(strategy: &str) -> Result<MissionLog, Box<dyn std::error::Error>> {
         takes: WorkKinds::World,
     };
     let mut registry = Registry::default();
-    missions::register(&mut registry, spec, |run| Shares {
-        robots: run.plan.instance.container.len(),
+    missions::register(&mut registry, spec, |setup| Shares {
+        robots: setup.nodes,
     });
 
     let text = format!("{SCENARIO}bidding: {{strategy: {strategy}}}");

@@ -24,6 +24,7 @@ mod mission;
 mod onboard;
 mod percept;
 mod pilot;
+mod setup;
 mod strategies;
 mod strategy;
 mod world;
@@ -44,6 +45,10 @@ pub use self::area::Area;
 pub use self::mission::{Briefing, Discovery, Idle, Mission, mission_of};
 pub use self::onboard::{Onboard, RouteError, TaskNews};
 use self::pilot::Pilot;
+pub use self::setup::MissionSetup;
+pub use self::strategies::board::{Board, Claim, Intent};
+pub use self::strategies::gossip::{Gossip, Policy, Turn};
+pub use self::strategies::planning::next_visit;
 pub use self::strategies::register_built_in;
 pub use self::strategy::{MissionEvent, MissionStrategy, Radio};
 use self::world::MissionWorld;
@@ -54,10 +59,12 @@ use self::world::MissionWorld;
 pub fn register<S: MissionStrategy>(
     registry: &mut Registry,
     spec: StrategySpec,
-    make: impl Fn(&Run) -> S + Send + Sync + 'static,
+    make: impl Fn(&MissionSetup<'_>) -> S + Send + Sync + 'static,
 ) {
     registry.register_for_world(spec, move |run| {
-        AnyProtocol::of(Pilot::new(make(run), Briefing::new(&run.plan)))
+        let briefing = Briefing::new(&run.plan);
+        let strategy = make(&MissionSetup::new(run, &briefing));
+        AnyProtocol::of(Pilot::new(strategy, briefing))
     });
 }
 
@@ -104,4 +111,3 @@ fn cannot_be_checked() -> Unsupported {
          how routes are planned",
     )
 }
-

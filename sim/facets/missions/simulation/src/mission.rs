@@ -83,7 +83,7 @@ pub struct Briefing {
     /// The container and the request, with the true credits.
     pub instance: Arc<Instance>,
     /// What robots act on: the same, but with `bidding.bid`.
-    pub as_bid: Tender,
+    pub as_bid: Arc<Tender>,
     /// The tasks in the order of the request, without credits. None has its `earliest` before it
     /// appears.
     pub tasks: Vec<Task>,
@@ -111,10 +111,10 @@ impl Briefing {
         Arc::new(Self {
             mission: mission_of(plan).expect("the plan has a mission").clone(),
             instance: Arc::clone(&plan.instance),
-            as_bid: Tender {
+            as_bid: Arc::new(Tender {
                 bid: plan.bidding.bid.clone(),
                 ..plan.instance.tender.clone()
-            },
+            }),
             tasks,
             appearances,
         })

@@ -4,10 +4,10 @@
 //! and the latest plan of each robot, which its `board` keeps. They differ only in their *policy*,
 //! which chooses a route from that. So a comparison shows the effect of the policy alone.
 
-mod board;
+pub mod board;
 mod cbba;
 mod exchange;
-mod gossip;
+pub mod gossip;
 mod nearest;
 pub mod planning;
 
@@ -38,12 +38,14 @@ pub fn register_built_in(registry: &mut Registry) {
         finds_paths: false,
         takes: WorkKinds::World,
     };
-    register(registry, spec("nearest"), |run| Gossip::new(run, Nearest));
-    register(registry, spec("cbba"), |run| {
-        Gossip::new(run, Cbba::new(&run.plan))
+    register(registry, spec("nearest"), |setup| {
+        Gossip::new(setup, Nearest)
     });
-    register(registry, spec("exchange"), |run| {
-        Gossip::new(run, Exchange::new(run))
+    register(registry, spec("cbba"), |setup| {
+        Gossip::new(setup, Cbba::new(setup))
+    });
+    register(registry, spec("exchange"), |setup| {
+        Gossip::new(setup, Exchange::new(setup))
     });
     register(registry, spec(CENTRAL), |_| Obedient);
 }

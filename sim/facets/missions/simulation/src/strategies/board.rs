@@ -20,21 +20,26 @@ use crate::onboard::ID_BYTES;
 /// What a robot has resolved to do.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Intent {
+    /// Of two plans of a robot, that with the greater stamp is the later one.
     pub stamp: u64,
     /// The stamp of its last change, other than by doing its first tasks.
     pub revision: u64,
     /// In the order of the route.
     pub claims: Vec<Claim>,
     /// What others need to plan for the robot, if they do.
-    pub outset: Option<Outset>,
+    pub(crate) outset: Option<Outset>,
 }
 
+/// A task in the plan of a robot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Claim {
+    /// The task.
     pub task: RequestId,
+    /// The robot that will do it.
     pub robot: ContainerId,
+    /// When it will be done.
     pub ends: Nanos,
-    /// Only under `cbba`.
+    /// What the robot bids on it, if its policy has bids.
     pub bid: Option<Score>,
 }
 
@@ -82,12 +87,13 @@ impl Intent {
         }
     }
 
+    /// Its tasks in order.
     pub fn tasks(&self) -> impl Iterator<Item = RequestId> {
         self.claims.iter().map(|claim| claim.task)
     }
 
     /// Its size in a message, at eight bytes for a number.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         let claim = |claim: &Claim| ID_BYTES + 8 + claim.bid.map_or(0, |_| 16);
         let outset = |it: &Outset| {
             8 * (12 + it.attributes.as_ref().entries().len()) + it.served.len() * ID_BYTES
@@ -102,6 +108,7 @@ impl Intent {
 /// By robot.
 pub type Intents = Vec<(ContainerId, Arc<Intent>)>;
 
+/// The latest known plan of each robot.
 #[derive(Clone, Debug)]
 pub struct Board {
     own: ContainerId,
@@ -112,7 +119,7 @@ pub struct Board {
 }
 
 impl Board {
-    pub fn new(robot: &Onboard, grace: Nanos) -> Self {
+    pub(crate) fn new(robot: &Onboard, grace: Nanos) -> Self {
         let nodes = robot.briefing.instance.container.len();
         Self {
             own: robot.id(),
@@ -121,20 +128,23 @@ impl Board {
         }
     }
 
+    /// The plan of a robot, if any is known.
     pub fn of(&self, robot: ContainerId) -> Option<&Arc<Intent>> {
         self.intents[robot.index()].as_ref()
     }
 
+    /// The plan that this robot has published last.
     pub fn own(&self) -> Option<&Arc<Intent>> {
         self.of(self.own)
     }
 
+    /// The stamp of that plan; 0 before the first.
     pub fn own_stamp(&self) -> u64 {
         self.own().map_or(0, |own| own.stamp)
     }
 
     /// All known plans.
-    pub fn all(&self) -> Intents {
+    pub(crate) fn all(&self) -> Intents {
         let known = |(robot, intent): (usize, &Option<Arc<Intent>>)| {
             Some((ContainerId::at(robot), intent.clone()?))
         };
@@ -142,7 +152,7 @@ impl Board {
     }
 
     /// Keeps the later plans. Returns whether there were any.
-    pub fn merge(&mut self, intents: &Intents) -> bool {
+    pub(crate) fn merge(&mut self, intents: &Intents) -> bool {
         let mut has_news = false;
         for (robot, intent) in intents {
             let known = &mut self.intents[robot.index()];
@@ -184,6 +194,7 @@ impl Board {
         })
     }
 
+    /// Replaces the plan of this robot, which then goes out with a bulletin.
     pub fn publish(&mut self, intent: Intent) {
         self.intents[self.own.index()] = Some(Arc::new(intent));
     }
@@ -216,6 +227,7 @@ impl Board {
         winners
     }
 
+    /// Whether a claim is overdue: its task is probably done, but its robot may as well have crashed.
     pub fn has_lapsed(&self, claim: &Claim, now: Nanos) -> bool {
         claim.ends.saturating_add(self.grace) <= now
     }

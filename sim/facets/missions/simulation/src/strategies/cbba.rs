@@ -16,13 +16,12 @@ use huddle_model::RequestId;
 use huddle_model::parameter;
 use huddle_model::route::{GrowingRoute, OpenRoute, Robot, Score};
 use huddle_model::time::Nanos;
-use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
 use super::board::Claim;
 use super::gossip::{Policy, Turn};
 use super::planning::next_visit;
-use crate::{Onboard, mission_of};
+use crate::{MissionSetup, Onboard};
 
 /// The size of a bundle, unless the scenario gives one or a `capacity`.
 const BUNDLE: usize = 5;
@@ -106,13 +105,13 @@ impl Bundle {
 }
 
 impl Cbba {
-    pub fn new(plan: &Plan) -> Self {
-        let mission = mission_of(plan).expect("the plan has a mission");
-        let has_slots = plan.instance.capacity.is_some();
+    pub fn new(setup: &MissionSetup<'_>) -> Self {
+        let mission = setup.mission;
+        let has_slots = setup.has_capacity;
         let default = if has_slots { usize::MAX } else { BUNDLE };
         Self {
             max_bundle: mission.bundle.map_or(default, |bundle| bundle as usize),
-            warps: parameter::boolean(&plan.bidding.parameters, "warping", true),
+            warps: parameter::boolean(setup.parameters, "warping", true),
             has_slots,
             beacon: mission.beacon,
         }
@@ -185,6 +184,7 @@ impl Cbba {
 
 impl Policy for Cbba {
     type State = State;
+    type Unicast = ();
 
     fn decide(&self, state: &mut State, turn: &mut Turn) {
         let Turn { robot, board, .. } = turn;

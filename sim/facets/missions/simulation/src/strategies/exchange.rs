@@ -24,17 +24,15 @@ use huddle_model::route::planner::Search;
 use huddle_model::route::{Robot, RouteObjective};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Host, RequestId, parameter};
-use huddle_problem::run::Run;
-use huddle_runtime::timing::long_round_trip;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::board::{Board, Claim, Intent, Outset};
-use super::gossip::{Policy, Turn, repeats};
+use super::gossip::{Policy, Turn};
 use super::planning::{self, Party, next_visit};
-use crate::Onboard;
 use crate::leg::Leg;
 use crate::onboard::ID_BYTES;
+use crate::{MissionSetup, Onboard};
 
 /// The default of the parameter `effort`, at which a plan has one step for each task.
 const EFFORT: u64 = 100;
@@ -71,12 +69,6 @@ pub struct Proposal {
     route: Vec<RequestId>,
 }
 
-impl Proposal {
-    pub fn bytes(&self) -> usize {
-        self.intent.bytes() + 8 + self.route.len() * ID_BYTES
-    }
-}
-
 #[derive(Clone, Default)]
 pub struct State {
     /// For each partner, the revisions of both plans at which they had nothing to trade.
@@ -102,13 +94,12 @@ struct Pending {
 }
 
 impl Exchange {
-    pub fn new(run: &Run) -> Self {
-        let plan = &run.plan;
+    pub fn new(setup: &MissionSetup<'_>) -> Self {
         Self {
-            seed: run.seed,
-            effort: parameter::whole(&plan.bidding.parameters, "effort", EFFORT),
-            timeout: long_round_trip(plan),
-            repeats: repeats(run),
+            seed: setup.seed,
+            effort: parameter::whole(setup.parameters, "effort", EFFORT),
+            timeout: setup.round_trip,
+            repeats: setup.repeats,
         }
     }
 
@@ -200,7 +191,7 @@ impl Exchange {
     }
 
     /// Rule 3: plans with one neighbour, if it is time for that.
-    fn trade(&self, state: &mut State, turn: &mut Turn) {
+    fn trade(&self, state: &mut State, turn: &mut Turn<Proposal>) {
         let robot = &*turn.robot;
         let now = robot.now();
         let unsettled = |other: &ContainerId| {
@@ -230,7 +221,7 @@ impl Exchange {
             state.trades_at = Some(after_pause);
             if let Some(proposal) = self.propose(robot, turn.board, partner) {
                 let until = now.saturating_add(self.timeout);
-                turn.proposal = Some((partner, proposal.clone()));
+                turn.unicast = Some((partner, proposal.clone()));
                 turn.wakes_at = Some(until);
                 state.pending = Some(Pending {
                     to: partner,
@@ -274,14 +265,15 @@ impl Exchange {
 
 impl Policy for Exchange {
     type State = State;
+    type Unicast = Proposal;
 
-    fn decide(&self, state: &mut State, turn: &mut Turn) {
+    fn decide(&self, state: &mut State, turn: &mut Turn<Proposal>) {
         let now = turn.robot.now();
         if let Some(pending) = &mut state.pending {
             if now >= pending.until && pending.repeats_left > 0 {
                 pending.repeats_left -= 1;
                 pending.until = now.saturating_add(self.timeout);
-                turn.proposal = Some((pending.to, pending.proposal.clone()));
+                turn.unicast = Some((pending.to, pending.proposal.clone()));
             }
             if now < pending.until {
                 // The robot drives on, but keeps its plan.
@@ -301,7 +293,7 @@ impl Policy for Exchange {
         self.trade(state, turn);
     }
 
-    fn hear(&self, state: &mut State, turn: &mut Turn, proposal: Option<&Proposal>) {
+    fn hear(&self, state: &mut State, turn: &mut Turn<Proposal>, proposal: Option<&Proposal>) {
         let Turn { robot, board, .. } = turn;
         if let Some(Pending { to, proposal, .. }) = &state.pending {
             if board.own_stamp() == proposal.intent.stamp {
@@ -343,6 +335,10 @@ impl Policy for Exchange {
 
     fn meet(&self, state: &mut State, neighbour: ContainerId) {
         state.settled.remove(&neighbour);
+    }
+
+    fn unicast_bytes(&self, proposal: &Proposal) -> usize {
+        proposal.intent.bytes() + 8 + proposal.route.len() * ID_BYTES
     }
 }
 

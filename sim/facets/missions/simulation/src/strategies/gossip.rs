@@ -1,4 +1,4 @@
-//! How the built-in strategies talk.
+//! How robots talk if their strategy is a [`Policy`].
 //!
 //! A robot broadcasts a *bulletin*: all that it knows of tasks, and the plans on its board. Each
 //! bulletin replaces all earlier ones, so nothing is acknowledged.
@@ -13,45 +13,52 @@ use std::sync::Arc;
 
 use huddle_model::ContainerId;
 use huddle_model::time::Nanos;
-use huddle_problem::run::Run;
-use huddle_protocol::HEADER_BYTES;
-use huddle_runtime::timing::{long_round_trip, rounds};
+use huddle_protocol::{HEADER_BYTES, Serializable};
 use serde::{Deserialize, Serialize};
 
 use super::board::{Board, Intents};
-use super::exchange::Proposal;
-use crate::{MissionEvent, MissionStrategy, Onboard, Radio, TaskNews, mission_of};
+use crate::{MissionEvent, MissionSetup, MissionStrategy, Onboard, Radio, TaskNews};
 
-/// The most times that a bulletin is repeated.
-const MAX_REPEATS: u64 = 20;
-
-/// The loss that robots reckon with under fading, whose true loss changes as they move.
-const FADING_LOSS: f64 = 0.5;
-
-/// How a robot chooses its route.
+/// How a robot chooses its route from the plans of others. [`Gossip`] makes a strategy of it, and
+/// does all the talking.
 pub trait Policy: Send + Sync + 'static {
     /// What it remembers besides the board.
     type State: Clone + Default + Send + 'static;
+    /// What it can say to one neighbour alone; `()` if there is nothing.
+    type Unicast: Serializable + Sync;
 
     /// Whether robots pass on the plans of others.
     const RELAYS_PLANS: bool = true;
 
     /// Sets the route, and publishes the plan if it has changed.
-    fn decide(&self, state: &mut Self::State, turn: &mut Turn);
+    fn decide(&self, state: &mut Self::State, turn: &mut Turn<Self::Unicast>);
 
-    /// A bulletin has been entered, with which a trade may be proposed.
-    fn hear(&self, _state: &mut Self::State, _turn: &mut Turn, _proposal: Option<&Proposal>) {}
+    /// A bulletin has been entered. If it was sent to this robot alone, it comes with a unicast.
+    fn hear(
+        &self,
+        _state: &mut Self::State,
+        _turn: &mut Turn<Self::Unicast>,
+        _unicast: Option<&Self::Unicast>,
+    ) {
+    }
 
     /// A neighbour has come.
     fn meet(&self, _state: &mut Self::State, _neighbour: ContainerId) {}
+
+    /// The bytes that a unicast adds to a bulletin.
+    fn unicast_bytes(&self, _unicast: &Self::Unicast) -> usize {
+        0
+    }
 }
 
 /// What a policy works with, and what it asks for.
-pub struct Turn<'a> {
+pub struct Turn<'a, U = ()> {
+    /// What the robot knows, and its route.
     pub robot: &'a mut Onboard,
+    /// The plans that it knows.
     pub board: &'a mut Board,
-    /// A proposal to send, with its receiver.
-    pub proposal: Option<(ContainerId, Proposal)>,
+    /// What to send to one neighbour at once, together with a bulletin.
+    pub unicast: Option<(ContainerId, U)>,
     /// When it wants to decide again, even without news.
     pub wakes_at: Option<Nanos>,
     /// Whether a bulletin must go out, even if the plan is the same.
@@ -59,14 +66,15 @@ pub struct Turn<'a> {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Bulletin {
+pub struct Bulletin<U> {
     tasks: TaskNews,
     intents: Intents,
-    proposal: Option<Proposal>,
+    unicast: Option<U>,
     bytes: u32,
 }
 
-/// A policy as a strategy.
+/// A policy as a strategy. Each robot broadcasts what it knows of tasks and the plans on its [`Board`]:
+/// at once if its own plan changes or a neighbour comes, and otherwise after `mission.beacon`.
 pub struct Gossip<P> {
     policy: P,
     /// A robot waits so long for further messages before it decides.
@@ -110,30 +118,17 @@ impl<S> Memory<S> {
     }
 }
 
-/// How often a robot repeats a message, so that it arrives with a probability of 99%.
-pub fn repeats(run: &Run) -> u64 {
-    let impairment = &run.plan.network.impairment;
-    let mut loss = impairment.worst_loss();
-    if impairment.fading.is_some() {
-        loss = impairment.loss.max(FADING_LOSS);
-    }
-    (rounds(loss, 0.01) - 1).min(MAX_REPEATS)
-}
-
 impl<P: Policy> Gossip<P> {
-    pub fn new(run: &Run, policy: P) -> Self {
-        let beacon = mission_of(&run.plan)
-            .expect("the plan has a mission")
-            .beacon;
-        let interval = run.plan.bidding.gossip_interval;
-        let repeats = repeats(run);
-        let hop = long_round_trip(&run.plan).saturating_add(interval);
+    /// The strategy in which all robots follow this policy.
+    pub fn new(setup: &MissionSetup<'_>, policy: P) -> Self {
+        let beacon = setup.mission.beacon;
+        let hop = setup.round_trip.saturating_add(setup.gossip_interval);
         Self {
             policy,
-            interval,
+            interval: setup.gossip_interval,
             beacon,
-            repeats,
-            grace: beacon.saturating_mul(3 + repeats).saturating_add(hop),
+            repeats: setup.repeats,
+            grace: beacon.saturating_mul(3 + setup.repeats).saturating_add(hop),
         }
     }
 
@@ -141,8 +136,8 @@ impl<P: Policy> Gossip<P> {
         &self,
         memory: &Memory<P::State>,
         robot: &Onboard,
-        proposal: Option<Proposal>,
-    ) -> Arc<Bulletin> {
+        unicast: Option<P::Unicast>,
+    ) -> Arc<Bulletin<P::Unicast>> {
         let mut intents = memory.board.all();
         intents.retain(|(node, _)| P::RELAYS_PLANS || *node == robot.id());
         let bytes = HEADER_BYTES as usize
@@ -151,12 +146,14 @@ impl<P: Policy> Gossip<P> {
                 .iter()
                 .map(|(_, intent)| intent.bytes())
                 .sum::<usize>()
-            + proposal.as_ref().map_or(0, Proposal::bytes);
+            + unicast
+                .as_ref()
+                .map_or(0, |it| self.policy.unicast_bytes(it));
         let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
         Arc::new(Bulletin {
             tasks: robot.news().clone(),
             intents,
-            proposal,
+            unicast,
             bytes,
         })
     }
@@ -166,7 +163,7 @@ impl<P: Policy> Gossip<P> {
         memory: &mut Memory<P::State>,
         now: Nanos,
         delay: Nanos,
-        radio: &mut Radio<Arc<Bulletin>>,
+        radio: &mut Radio<Arc<Bulletin<P::Unicast>>>,
     ) {
         memory.repeats_left = self.repeats;
         memory.set(Alarm::Broadcast, now, delay, radio);
@@ -177,21 +174,21 @@ impl<P: Policy> Gossip<P> {
         &self,
         memory: &mut Memory<P::State>,
         robot: &mut Onboard,
-        radio: &mut Radio<Arc<Bulletin>>,
-        act: impl FnOnce(&mut P::State, &mut Turn),
+        radio: &mut Radio<Arc<Bulletin<P::Unicast>>>,
+        act: impl FnOnce(&mut P::State, &mut Turn<P::Unicast>),
     ) {
         let now = robot.now();
         let stamp = memory.board.own_stamp();
         let mut turn = Turn {
             robot,
             board: &mut memory.board,
-            proposal: None,
+            unicast: None,
             wakes_at: None,
             answers: false,
         };
         act(&mut memory.state, &mut turn);
         let Turn {
-            proposal,
+            unicast,
             wakes_at,
             answers,
             ..
@@ -199,8 +196,8 @@ impl<P: Policy> Gossip<P> {
         if answers || memory.board.own_stamp() != stamp {
             self.tell(memory, now, 0, radio);
         }
-        if let Some((to, proposal)) = proposal {
-            radio.send(to, self.bulletin(memory, robot, Some(proposal)));
+        if let Some((to, unicast)) = unicast {
+            radio.send(to, self.bulletin(memory, robot, Some(unicast)));
         }
         if let Some(at) = wakes_at {
             memory.set(Alarm::Wake, now, at.saturating_sub(now), radio);
@@ -212,7 +209,7 @@ impl<P: Policy> Gossip<P> {
         alarm: Alarm,
         memory: &mut Memory<P::State>,
         robot: &mut Onboard,
-        radio: &mut Radio<Arc<Bulletin>>,
+        radio: &mut Radio<Arc<Bulletin<P::Unicast>>>,
     ) {
         let now = robot.now();
         if memory.alarms[alarm as usize]
@@ -243,7 +240,7 @@ impl<P: Policy> Gossip<P> {
 
 impl<P: Policy> MissionStrategy for Gossip<P> {
     type Memory = Memory<P::State>;
-    type Message = Arc<Bulletin>;
+    type Message = Arc<Bulletin<P::Unicast>>;
 
     fn memory(&self, robot: &Onboard) -> Self::Memory {
         Memory {
@@ -258,8 +255,8 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
         &self,
         memory: &mut Self::Memory,
         robot: &mut Onboard,
-        event: MissionEvent<Arc<Bulletin>>,
-        radio: &mut Radio<Arc<Bulletin>>,
+        event: MissionEvent<Arc<Bulletin<P::Unicast>>>,
+        radio: &mut Radio<Arc<Bulletin<P::Unicast>>>,
     ) {
         let now = robot.now();
         match event {
@@ -284,14 +281,14 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
                     self.tell(memory, now, self.beacon, radio);
                 }
                 self.take_turn(memory, robot, radio, |state, turn| {
-                    self.policy.hear(state, turn, message.proposal.as_ref());
+                    self.policy.hear(state, turn, message.unicast.as_ref());
                 });
             }
             MissionEvent::Timer(timer) => self.ring(ALARMS[timer as usize], memory, robot, radio),
         }
     }
 
-    fn wire_bytes(&self, bulletin: &Arc<Bulletin>) -> u32 {
+    fn wire_bytes(&self, bulletin: &Arc<Bulletin<P::Unicast>>) -> u32 {
         bulletin.bytes
     }
 }

@@ -9,6 +9,7 @@ pub struct Nearest;
 
 impl Policy for Nearest {
     type State = ();
+    type Unicast = ();
 
     const RELAYS_PLANS: bool = false;
 

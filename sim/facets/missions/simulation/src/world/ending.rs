@@ -19,7 +19,11 @@ impl MissionWorld {
         let is_out_of_time =
             ended.ending == Ending::Limit && ended.traffic.delivered < limits.messages;
         // The robots drive on between the last event and the time limit.
-        let last_moment = if is_out_of_time { limits.time } else { ended.at };
+        let last_moment = if is_out_of_time {
+            limits.time
+        } else {
+            ended.at
+        };
         let log = self.close_log(last_moment);
 
         ended.at = log.ended_at;
