@@ -35,16 +35,8 @@ pub fn allow_streams(arguments: &[OsString]) {
 /// Reads a file: its plan, or its diagnostics.
 pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<Plan, Diagnostics> {
     let started = Instant::now();
-    let mut plan = scenario::load(file, overrides, &registry.specs())?;
+    let plan = scenario::load(file, overrides, &registry.specs())?;
     tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
-    if plan.run.threads > 1 && plan.jobs().is_some() {
-        plan.warnings
-            .push("more threads have no effect here: one thread simulates jobs".to_owned());
-    }
-    if plan.run.threads > 1 && plan.work.has_world {
-        plan.warnings
-            .push("more threads have no effect here: one thread simulates a mission".to_owned());
-    }
     Ok(plan)
 }
 

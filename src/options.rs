@@ -189,7 +189,7 @@ pub struct Strategy {
 impl Strategy {
     /// Reads a name with settings, as `compare --with` does. `None` if it names no strategy.
     fn parse(text: &str, registry: &Strategies) -> Result<Option<Self>, Failure> {
-        let specs = registry.specs();
+        let specs = registry.specs().by_name();
         let is_named = |name: &str| format!("{text}:").starts_with(&format!("{name}:"));
         if !specs.iter().any(|spec| is_named(&spec.name)) {
             return Ok(None);
@@ -251,7 +251,7 @@ impl TypedValueParser for StrategyParser {
 }
 
 fn strategy_names(strategies: &Strategies) -> impl Iterator<Item = PossibleValue> + use<> {
-    let specs = strategies.specs().into_iter();
+    let specs = strategies.specs().by_name().into_iter();
     specs.map(|spec| PossibleValue::new(spec.name).help(spec.summary))
 }
 

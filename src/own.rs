@@ -83,6 +83,7 @@ pub fn checksum(registry: &Registry) -> u64 {
     };
     registry
         .specs()
+        .by_name()
         .into_iter()
         .filter_map(text)
         .flatten()

@@ -107,10 +107,10 @@ fn measure_all(arguments: &Arguments) -> Result<(), String> {
 }
 
 fn refuse_unknown_strategies(arguments: &Arguments) -> Result<(), String> {
-    let registry = Registry::default();
+    let specs = Registry::default().specs().by_name();
+    let known: Vec<String> = specs.into_iter().map(|spec| spec.name).collect();
     for setting in arguments.settings() {
-        if registry.spec(&setting.strategy).is_none() {
-            let known: Vec<String> = registry.specs().into_iter().map(|spec| spec.name).collect();
+        if !known.contains(&setting.strategy) {
             return Err(format!(
                 "there is no strategy `{}`; there are {}",
                 setting.strategy,

@@ -70,7 +70,7 @@ use huddle_central::{self as central, Snapshot};
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
-use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
+use huddle_problem::plan::{Bidding, Jobs, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
@@ -205,7 +205,12 @@ impl<'a> Cluster<'a> {
     /// # Errors
     /// [`Error::NoWorkload`] if the plan has no jobs of its own.
     pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> Result<Self, Error> {
-        let (Some(workload), []) = (plan.workload(), &*plan.work.extensions) else {
+        let Some(Jobs {
+            workload,
+            clients: None,
+            side_protocol: None,
+        }) = plan.jobs()
+        else {
             return Err(Error::NoWorkload);
         };
         let jobs = workload

@@ -90,7 +90,7 @@ fn call(
 ) -> PyResult<(u8, String)> {
     let caller = Caller::default();
     let raised = Raised::default();
-    let built_in = Registry::default().specs();
+    let built_in = Registry::default().specs().strategies;
     let is_taken =
         |name: &str| built_in.iter().any(|it| it.name == name) || solver::by_name(name).is_some();
     if let Some((name, _)) = strategies.iter().find(|(name, _)| is_taken(name)) {
@@ -170,7 +170,7 @@ fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResul
         let plan = py.detach(|| huddle::read(&file, values));
         let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
         let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
-        let has_optimum = plan.work.has_views();
+        let has_optimum = Registry::default().kind(&plan).has_optimum();
         Ok((
             plan.name,
             plan.bidding.strategy,
@@ -305,19 +305,20 @@ fn registration(
                 PythonJobProtocol::new(class, &setup.scoring())
             });
         } else {
+            let for_request = class.clone();
+            registry.register(spec.clone(), move |instance, bidding| {
+                let class =
+                    for_request(&instance.container, &instance.request, &bidding.parameters);
+                PythonStrategy::new(class, instance, bidding)
+            });
+            registry.describe(&spec.name, huddle_sim::runtime::RecordsPrices);
             if spec.plans_routes {
-                let class = class.clone();
                 huddle_sim::missions::register(registry, spec.clone(), move |setup| {
                     let instance = &setup.briefing.instance;
                     let class = class(&instance.container, &instance.request, setup.parameters);
                     PythonMissionStrategy::new(class, setup)
                 });
             }
-            registry.register(spec.clone(), move |instance, bidding| {
-                let class = class(&instance.container, &instance.request, &bidding.parameters);
-                PythonStrategy::new(class, instance, bidding)
-            });
-            registry.describe(&spec.name, huddle_sim::runtime::RecordsPrices);
         }
     })
 }

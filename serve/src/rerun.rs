@@ -8,7 +8,7 @@ use huddle_sim::Registry;
 use huddle_sim::facets::Facets;
 use huddle_sim::plan::RuntimeKind;
 use huddle_sim::record::Recording;
-use huddle_sim::recorder::{Recorder, default_level};
+use huddle_sim::recorder::Recorder;
 use huddle_sim::report::page::{self, study::MAX_RUNS};
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::{Rerun, Run, StoredRun, StoredStudy};
@@ -71,7 +71,7 @@ fn record(rerun: &Rerun, seed: u64) -> Result<Recording, Refusal> {
             &registry,
             &control,
             scratch.path(),
-            default_level(&mut plan),
+            registry.kind(&plan).default_level(&mut plan),
         )
     };
     let saved = recorder

@@ -219,6 +219,7 @@ async fn list(shared: Data<Shared>) -> Response {
             .map(|file| file.to_string_lossy());
         let strategies = Registry::default()
             .specs()
+            .by_name()
             .into_iter()
             .map(|spec| spec.name);
         Ok(json!({

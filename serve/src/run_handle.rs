@@ -12,9 +12,9 @@ use huddle_sim::Registry;
 use huddle_sim::facets::views::chart::headline::Headline;
 use huddle_sim::facets::views::explanation::Unstitched;
 use huddle_sim::facets::views::page::history::History;
-use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
+use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind, Work};
 use huddle_sim::record::{Recording, TimeSeriesRecord};
-use huddle_sim::recorder::{Recorder, default_level, run_name};
+use huddle_sim::recorder::{Recorder, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
@@ -80,8 +80,9 @@ impl RunHandle {
         pace: Option<Nanos>,
         on_end: impl FnOnce() + Send + 'static,
     ) -> io::Result<Arc<Self>> {
-        let level = default_level(&mut plan);
-        let resolved = Registry::default().resolve(&plan, plan.run.seed)?;
+        let registry = Registry::default();
+        let level = registry.kind(&plan).default_level(&mut plan);
+        let resolved = registry.resolve(&plan, plan.run.seed)?;
         let begun = begun(&resolved);
         let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
         let followed = status.clone();
@@ -300,9 +301,8 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
 /// Whether a run has no jobs, but only a mission or the protocol beside them. That is computed at
 /// once, so there is nothing to follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
-    plan.work.has_world
-        || plan.work.side_protocol.is_some()
-            && plan.workload().is_some_and(|it| it.kinds.is_empty())
+    matches!(plan.work, Work::Mission)
+        || plan.side_protocol().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
 }
 
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.

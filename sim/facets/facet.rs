@@ -14,7 +14,7 @@ use huddle_problem::workload::Job;
 use huddle_record::{ReadError, Recording, Summary};
 pub use huddle_scenario::{AddedKey, Keys};
 use huddle_screen::table::Rows;
-use huddle_strategies::{Extension, Registry};
+use huddle_strategies::JobSource;
 
 use crate::Facets;
 use crate::jobs::JobRole;
@@ -25,7 +25,7 @@ use crate::page::{Module, PageData};
 /// [`Keys::read_keys`] is called for every scenario. All else is only called for the runs that have the
 /// facet.
 pub trait Facet: Keys + Results + Presentation {
-    /// Its name, which is also that of its extension.
+    /// Its name.
     fn name(&self) -> &'static str;
 
     /// Whether the runs of a plan have it.
@@ -34,14 +34,10 @@ pub trait Facet: Keys + Results + Presentation {
     /// Whether the run of a summary had it.
     fn is_in(&self, summary: &Summary) -> bool;
 
-    /// What carries out the plans that name it among their
-    /// [extensions](huddle_problem::plan::Work::extensions).
-    fn extension(&self) -> Option<Box<dyn Extension>> {
+    /// What brings the jobs of the runs that have it, if they do not come from the workload alone.
+    fn job_source(&self) -> Option<&'static dyn JobSource> {
         None
     }
-
-    /// Adds the strategies that only work with it.
-    fn register_strategies(&self, _registry: &mut Registry) {}
 
     /// Why a plan cannot serve a purpose, if it cannot.
     fn refusal(&self, _plan: &Plan, _purpose: Purpose) -> Option<&'static str> {

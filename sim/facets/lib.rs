@@ -3,13 +3,14 @@
 //!
 //! ```text
 //! scenario ─────▶ plan ──▶ run ──────▶ outcome ──▶ summary, tables ──▶ screen, charts, page
-//!          Keys          Extension,               Results             Presentation
-//!                        Results::observer
+//!          Keys          Results::observer        Results             Presentation
 //! ```
 //!
 //! A run has the facets that its scenario uses. Results, reports and the command line loop over them,
 //! through [`Facets`]. To add one, implement [`Facet`], and name it in [`BUILT_IN`] or pass it to
 //! [`Registry::register_facet`].
+//!
+//! Facets observe and present. To carry a run out is up to its [kind of work](kinds).
 #![forbid(unsafe_code)]
 
 mod facet;
@@ -18,6 +19,7 @@ pub mod frameworks;
 pub mod handovers;
 pub mod invariant;
 pub mod jobs;
+pub mod kinds;
 pub mod market;
 pub mod missions;
 pub mod page;

@@ -1,54 +1,92 @@
-//! The strategies and the facets of a program, put together.
+//! All that a program knows: the kinds of work with their protocols, and the facets.
 
 use std::io;
-use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
+use huddle_agent::{Inspect, JobProtocol};
+use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::{Event, Observer};
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::Plan;
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
+use huddle_problem::plan::{Bidding, Plan};
 use huddle_problem::run::Run;
 use huddle_problem::sections::Sections;
+use huddle_problem::workload::Workload;
+use huddle_runtime::client::Client;
+use huddle_runtime::jobs::{JobSetup, Served};
 use huddle_runtime::schedule::Replay;
-use huddle_runtime::{Control, RuntimeError};
+use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_scenario::Specs;
+use huddle_strategies::{Describe, Entry, ForJobs, ForRequests, builtin};
 
+use crate::kinds::{JobsKind, Kind, MissionKind, RequestKind};
 use crate::{Facet, FacetObserver, Facets};
 
-/// A [`huddle_strategies::Registry`], whose methods it has, with facets. By default, it has everything
-/// that comes with Huddle.
+/// The protocols that plans can name, by kind of work and name, and the facets. By default, it has
+/// everything that comes with Huddle.
 pub struct Registry {
-    strategies: huddle_strategies::Registry,
+    request: RequestKind,
+    jobs: JobsKind,
+    pub(crate) mission: MissionKind,
     facets: Facets,
 }
 
 impl Default for Registry {
     fn default() -> Self {
-        let mut registry = Self {
-            strategies: huddle_strategies::Registry::default(),
+        Self {
+            request: RequestKind {
+                table: builtin::for_requests(),
+            },
+            jobs: JobsKind {
+                table: builtin::for_jobs(),
+            },
+            mission: MissionKind {
+                table: huddle_missions::built_in(),
+            },
             facets: Facets::default(),
-        };
-        for facet in registry.facets.all() {
-            registry.register_extension_of(facet);
         }
-        registry
     }
 }
 
 impl Registry {
+    /// Adds a strategy for requests under the name in its spec, or replaces the one of that name.
+    /// `make` builds it for a problem; its parameters have been checked against the spec. With
+    /// `bidding.bid`, the credits of that problem are the bids.
+    pub fn register<S: Inspect>(
+        &mut self,
+        spec: StrategySpec,
+        make: impl Fn(&Arc<Instance>, &Bidding) -> S + Send + Sync + 'static,
+    ) {
+        let entry = Entry::new(spec, ForRequests::new(make));
+        self.request.table.add(entry);
+    }
+
+    /// Adds a protocol for jobs under the name in its spec, or replaces the one of that name.
+    /// `supports` refuses the plans that it cannot run, and `make` builds it for one run or check.
+    pub fn register_jobs<P: JobProtocol>(
+        &mut self,
+        spec: StrategySpec,
+        supports: impl Fn(&Plan, &Workload) -> Result<(), Unsupported> + Send + Sync + 'static,
+        make: impl Fn(&JobSetup<'_>) -> P + Send + Sync + 'static,
+    ) {
+        let entry = Entry::new(spec, ForJobs::new(supports, make));
+        self.jobs.table.add(entry);
+    }
+
+    /// Lets the protocols that have this name so far say more about themselves than their specs do:
+    /// what they support, how long they can be silent, and what they promise.
+    pub fn describe(&mut self, name: &str, description: impl Describe + 'static) {
+        let description: Arc<dyn Describe> = Arc::new(description);
+        self.request.table.describe(name, &description);
+        self.jobs.table.describe(name, &description);
+        self.mission.table.describe(name, &description);
+    }
+
     /// Adds a facet after all others. Plans that are read with [`specs`](Self::specs) from then on
     /// can use it.
     pub fn register_facet(&mut self, facet: &'static dyn Facet) {
         self.facets = self.facets.with(facet);
-        self.register_extension_of(facet);
-    }
-
-    fn register_extension_of(&mut self, facet: &dyn Facet) {
-        facet.register_strategies(&mut self.strategies);
-        if let Some(extension) = facet.extension() {
-            self.strategies.register_extension(facet.name(), extension);
-        }
     }
 
     /// Its facets.
@@ -56,22 +94,49 @@ impl Registry {
         self.facets
     }
 
-    /// What scenarios may use: its strategies, sorted by name, and the keys of its facets.
+    /// A kind of work, by its name.
+    pub fn kind_named(&self, name: WorkKinds) -> &dyn Kind {
+        match name {
+            WorkKinds::Request => &self.request,
+            WorkKinds::Jobs => &self.jobs,
+            WorkKinds::World => &self.mission,
+        }
+    }
+
+    /// The kind of a plan's work.
+    pub fn kind(&self, plan: &Plan) -> &dyn Kind {
+        self.kind_named(plan.work.kind())
+    }
+
+    fn kinds(&self) -> [&dyn Kind; 3] {
+        [&self.request, &self.jobs, &self.mission]
+    }
+
+    /// What scenarios may use: its protocols, and the keys of its facets.
     pub fn specs(&self) -> Specs {
+        let mut strategies = self.kinds().map(Kind::specs).concat();
+        strategies.sort_by(|one, other| one.name.cmp(&other.name));
         let mut sections = Sections::default();
         sections.insert(self.facets);
         Specs {
-            strategies: self.strategies.specs(),
+            strategies,
             format: self.facets.format(),
             sections,
         }
     }
 
-    /// Runs a plan once, with the strategy and the runtime that it names. Its facets observe the
-    /// run, too.
+    /// Finds out whether the strategy and the runtime of a plan can do its work.
     ///
     /// # Errors
-    /// As [`huddle_strategies::Registry::run`].
+    /// The first reason why not.
+    pub fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+        self.kind(plan).can_run(plan)
+    }
+
+    /// Runs a plan once, with the strategy and the runtime that it names.
+    ///
+    /// # Errors
+    /// Those of [`resolve`](Self::resolve) and [`execute`](Self::execute).
     pub fn run(
         &self,
         plan: &Plan,
@@ -79,28 +144,13 @@ impl Registry {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
-        self.execute(&self.resolve(plan, seed)?, observer, control)
+        self.execute(self.resolve(plan, seed)?, observer, control)
     }
 
-    /// The same for a run that this registry has resolved.
+    /// Replays a schedule on a plan, with the strategy that the plan names.
     ///
     /// # Errors
-    /// As [`huddle_strategies::Registry::execute`].
-    pub fn execute(
-        &self,
-        run: &Arc<Run>,
-        observer: Option<&mut dyn Observer>,
-        control: &Control,
-    ) -> Result<Outcome, RuntimeError> {
-        observed(run, observer, |observer| {
-            self.strategies.execute(run, observer, control)
-        })
-    }
-
-    /// Replays a schedule on a plan, in the same way.
-    ///
-    /// # Errors
-    /// As [`huddle_strategies::Registry::replay`].
+    /// Those of [`resolve_replay`](Self::resolve_replay) and [`execute`](Self::execute).
     pub fn replay(
         &self,
         plan: &Plan,
@@ -108,32 +158,102 @@ impl Registry {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
-        let run = self.resolve(plan, plan.run.seed)?;
-        observed(&run, observer, |observer| {
-            self.strategies.replay(plan, schedule, observer, control)
-        })
+        let run = self.resolve_replay(plan, schedule.clone())?;
+        self.execute(run, observer, control)
+    }
+
+    /// Checks that a plan can be run, samples its faults, and asks its protocol about itself.
+    ///
+    /// # Errors
+    /// If the plan [cannot be run](Self::can_run), or its faults are impossible.
+    pub fn resolve(&self, plan: &Plan, seed: u64) -> Result<Run, RuntimeError> {
+        let kind = self.kind(plan);
+        kind.can_run(plan)?;
+        kind.resolve(plan, seed)
+    }
+
+    /// The same for a run that follows a schedule, which it has among its sections.
+    ///
+    /// # Errors
+    /// Also if the plan [cannot be replayed](Kind::can_replay).
+    pub fn resolve_replay(&self, plan: &Plan, schedule: Replay) -> Result<Run, RuntimeError> {
+        self.kind(plan).can_replay(plan)?;
+        let mut run = self.resolve(plan, plan.run.seed)?;
+        // The check that has found the schedule derived no time-outs from the network.
+        run.plan.bidding = plan.bidding.clone();
+        run.sections.insert(schedule);
+        Ok(run)
+    }
+
+    /// Carries out a run that this registry has resolved. Its facets observe it, too.
+    ///
+    /// # Errors
+    /// If an agent or the observer fails, another process is lost, or a schedule does not fit.
+    pub fn execute(
+        &self,
+        run: Run,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        let run = Arc::new(run);
+        let kind = self.kind(&run.plan);
+        let observers = Facets::used_by(&run.plan).filter_map(|facet| facet.observer(&run));
+        let mut observers = Observers(observers.collect());
+        if observers.0.is_empty() {
+            // A run that nobody observes makes no events.
+            return kind.execute(&run, observer, control);
+        }
+        let mut outcome = kind.execute(&run, Some(&mut (&mut observers, observer)), control)?;
+        for observer in observers.0 {
+            observer.finish(&mut outcome);
+        }
+        Ok(outcome)
+    }
+
+    /// Places the jobs that these clients submit, and returns the clients in the same order.
+    /// Without any, the jobs are those of the plan's workload. The kinds of jobs are always those
+    /// of the workload.
+    ///
+    /// # Errors
+    /// As [`execute`](Self::execute).
+    ///
+    /// # Panics
+    /// When the plan has no workload.
+    pub fn run_with_clients(
+        &self,
+        run: Run,
+        clients: Vec<Box<dyn Client>>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Served, RuntimeError> {
+        self.jobs.place(&Arc::new(run), clients, observer, control)
+    }
+
+    /// Finds out whether the model checker can explore a plan with these settings.
+    ///
+    /// # Errors
+    /// The first reason why not.
+    pub fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
+        self.kind(plan).can_check(plan, settings)
+    }
+
+    /// Explores every interleaving of a plan, with the strategy that it names.
+    ///
+    /// # Errors
+    /// If the plan [cannot be checked](Self::can_check).
+    pub fn check(
+        &self,
+        plan: &Plan,
+        settings: &Settings,
+        control: &Control,
+    ) -> Result<CheckResult, RuntimeError> {
+        let kind = self.kind(plan);
+        kind.can_check(plan, settings)?;
+        Ok(kind.check(plan, settings, control)?)
     }
 }
 
-/// Passes the events of a run to the observers of its facets, and to that of the caller.
-fn observed(
-    run: &Run,
-    observer: Option<&mut dyn Observer>,
-    execute: impl FnOnce(Option<&mut dyn Observer>) -> Result<Outcome, RuntimeError>,
-) -> Result<Outcome, RuntimeError> {
-    let observers = Facets::used_by(&run.plan).filter_map(|facet| facet.observer(run));
-    let mut observers = Observers(observers.collect());
-    if observers.0.is_empty() {
-        // A run that nobody observes makes no events.
-        return execute(observer);
-    }
-    let mut outcome = execute(Some(&mut (&mut observers, observer)))?;
-    for observer in observers.0 {
-        observer.finish(&mut outcome);
-    }
-    Ok(outcome)
-}
-
+/// The observers of a run's facets.
 struct Observers(Vec<Box<dyn FacetObserver>>);
 
 impl Observer for Observers {
@@ -143,19 +263,5 @@ impl Observer for Observers {
 
     fn wants(&self, node: ContainerId) -> bool {
         self.0.iter().any(|one| one.wants(node))
-    }
-}
-
-impl Deref for Registry {
-    type Target = huddle_strategies::Registry;
-
-    fn deref(&self) -> &Self::Target {
-        &self.strategies
-    }
-}
-
-impl DerefMut for Registry {
-    fn deref_mut(&mut self) -> &mut Self::Target {
-        &mut self.strategies
     }
 }

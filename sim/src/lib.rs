@@ -54,6 +54,6 @@ pub mod runtime {
     pub use huddle_check as explore;
     pub use huddle_runtime::*;
     pub use huddle_strategies::{
-        Describe, Extension, RecordsPrices, Registry, requests as strategies, unused,
+        Describe, JobSource, RecordsPrices, requests as strategies, unused,
     };
 }

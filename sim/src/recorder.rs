@@ -19,6 +19,7 @@ use std::time::Instant;
 use crate::Registry;
 use crate::event::Observer;
 use crate::facets::Facets;
+use crate::facets::kinds::MAX_NODES_WITH_EVENTS;
 use crate::facets::views::invariant::{self, Invariants};
 use crate::model::Instance;
 use crate::outcome::Outcome;
@@ -35,13 +36,6 @@ use crate::runtime::{Control, RuntimeError};
 
 use memory::MemoryWatch;
 pub use names::{folder_name, in_a_name, run_name, settings_name};
-
-/// Runs on larger containers are recorded without events by default: events would take most of the
-/// time of the run, and gigabytes.
-const MAX_NODES_WITH_EVENTS: usize = 20_000;
-
-/// The same for jobs, which need many more messages.
-const MAX_NODES_WITH_JOB_EVENTS: usize = 1_000;
 
 /// How a run is done, what is recorded of it, and where.
 pub struct Recorder<'a> {
@@ -139,7 +133,7 @@ impl<'a> Recorder<'a> {
         let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
         let has_events = self.level == RecordLevel::Events;
         let mut not_checked = Vec::new();
-        if let Some(spec) = strategy_of_request(self.registry, plan) {
+        if let Some(spec) = &strategy_of_request(self.registry, plan) {
             if has_events && self.scope.is_none() {
                 writer.invariants = Some(Invariants::new(&run, spec));
             } else {
@@ -158,7 +152,7 @@ impl<'a> Recorder<'a> {
             Some((schedule, _)) => self
                 .registry
                 .replay(plan, schedule, observer, self.control)?,
-            None => self.registry.execute(&run, observer, self.control)?,
+            None => self.registry.execute(run, observer, self.control)?,
         };
         let found = (
             outcome.verdict,
@@ -311,10 +305,9 @@ fn draw(folder: &Path, facets: Facets) -> io::Result<Vec<PathBuf>> {
 
 /// The strategy of a plan with a request. `None` for jobs, whose invariants are checked on their
 /// outcome and need no events.
-fn strategy_of_request<'r>(registry: &'r Registry, plan: &Plan) -> Option<&'r StrategySpec> {
-    registry
-        .spec(&plan.bidding.strategy)
-        .filter(|_| plan.work.has_views())
+fn strategy_of_request(registry: &Registry, plan: &Plan) -> Option<StrategySpec> {
+    let mut specs = registry.kind(plan).specs().into_iter();
+    specs.find(|spec| spec.name == plan.bidding.strategy && plan.work.has_views())
 }
 
 /// Runs a plan once without recording it. Its invariants are checked wherever a recording would
@@ -332,12 +325,13 @@ pub fn run_unrecorded(
     let run = registry.resolve(plan, seed)?;
     let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
     let spec = strategy_of_request(registry, plan);
+    let spec = spec.as_ref();
     let mut invariants = match spec {
         Some(spec) if is_checked => Some(Invariants::new(&run, spec)),
         _ => None,
     };
     let outcome = registry.execute(
-        &run,
+        run,
         invariants.as_mut().map(|it| it as &mut dyn Observer),
         control,
     )?;
@@ -349,20 +343,4 @@ pub fn run_unrecorded(
             invariant::not_checked(spec, "the container is too large to observe all events");
     }
     Ok(summary)
-}
-
-/// The level at which a plan is recorded if the user does not choose one. If the container is too
-/// large for events, adds a warning to the plan.
-pub fn default_level(plan: &mut Plan) -> RecordLevel {
-    let nodes = plan.instance.container.len();
-    if plan.workload().is_some() && nodes > MAX_NODES_WITH_JOB_EVENTS {
-        return RecordLevel::Metrics;
-    }
-    if nodes <= MAX_NODES_WITH_EVENTS {
-        return RecordLevel::Events;
-    }
-    let warning = "events are not recorded, as the container has more than 20,000 nodes; \
-                   `--record events` records them";
-    plan.warnings.push(warning.to_owned());
-    RecordLevel::Metrics
 }

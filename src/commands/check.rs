@@ -352,7 +352,7 @@ fn save(output: &Path, plan: &Plan, result: &CheckResult) -> Result<Vec<PathBuf>
         let deliveries = schedule.deliveries();
         let replay =
             "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
-        let replay = only_if(plan.work.side_protocol.is_none(), replay);
+        let replay = only_if(plan.side_protocol().is_none(), replay);
         let remark = format!(
             "A schedule found by `huddle check`: {conclusion}. {deliveries} deliveries.{replay}"
         );

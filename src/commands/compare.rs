@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use clap::builder::TypedValueParser;
 use huddle_sim::facets::{Facets, Purpose};
+use huddle_sim::parameter::WorkKinds;
 use huddle_sim::plan::{Expectations, Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{Recorder, folder_name};
@@ -150,11 +151,6 @@ pub struct Arguments {
     results: ResultOptions,
 }
 
-/// The default contenders.
-const OF_REQUESTS: &str = "coalition,classic,cbba,exchange,exact,greedy";
-const OF_MISSIONS: &str = "exchange,cbba,nearest,central";
-const OF_JOBS: &str = "central,contract_net:reach=1..3";
-
 /// `classic` is a default contender up to so many pairs of a container node and a request node.
 /// Beyond that, it takes longer than all the others together.
 const MAX_CLASSIC_PAIRS: usize = 200;
@@ -184,18 +180,22 @@ fn listed_factor(text: &str) -> Result<Factor, String> {
 }
 
 fn contenders_help() -> String {
-    let all = Contender::all(&Strategies::default()).into_iter();
+    let registry = Strategies::default();
+    let all = Contender::all(&registry).into_iter();
     let lines: Vec<String> = all
         .map(|(name, summary)| format!("- {name}: {summary}"))
         .collect();
+    let [of_requests, of_jobs, of_missions] =
+        [WorkKinds::Request, WorkKinds::Jobs, WorkKinds::World]
+            .map(|kind| registry.kind_named(kind).default_contenders());
     format!(
         "The strategies and solvers to compare, separated by commas; can be given several \
          times.\n\nSettings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its \
          parameters, auction, gossip_interval, payment and start; a solver has its parameters. \
          Values are YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
-         those of {OF_REQUESTS} that can run the scenario, but classic only up to \
+         those of {of_requests} that can run the scenario, but classic only up to \
          {MAX_CLASSIC_PAIRS} pairs of a container node and a request node; for the jobs of a workload: \
-         {OF_JOBS}; for a mission: {OF_MISSIONS}]\n\n{}",
+         {of_jobs}; for a mission: {of_missions}]\n\n{}",
         lines.join("\n")
     )
 }
@@ -282,12 +282,18 @@ impl Arguments {
         strategies: &Strategies,
     ) -> Result<Vec<Factor>, Failure> {
         let plans = plans.iter().map(|(_, plan)| plan);
-        let Ok(has_jobs) = plans
+        let kind = match plans
             .clone()
-            .map(|plan| plan.jobs().is_some())
-            .all_equal_value()
-        else {
-            bail!("some of these scenarios have a request, others jobs; compare them separately");
+            .map(|plan| plan.work.kind())
+            .sorted()
+            .dedup()
+            .collect_vec()[..]
+        {
+            [only] => strategies.kind_named(only),
+            ref several => bail!(
+                "some of these scenarios have {}; compare them separately",
+                several.iter().map(|it| it.noun()).join(", others ")
+            ),
         };
         let refusal = |plan| Facets::refusal(plan, Purpose::ComparingStrategies);
         if self.vary.is_empty()
@@ -297,25 +303,23 @@ impl Arguments {
         }
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
-            let defaults = if has_jobs {
-                OF_JOBS
-            } else if plans.clone().any(|plan| plan.work.has_world) {
-                OF_MISSIONS
-            } else {
-                OF_REQUESTS
-            };
-            with = contenders(defaults, strategies).map_err(Failure::Input)?.0;
+            with = contenders(kind.default_contenders(), strategies)
+                .map_err(Failure::Input)?
+                .0;
             let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
             if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
                 with.retain(|one| one.name() != "classic");
             }
-            let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, strategies));
+            let can_run = |one: &Contender| {
+                plans
+                    .clone()
+                    .all(|plan| one.check(plan, strategies).is_ok())
+            };
             // If none can, they all stay, and are refused with their reasons.
             if with.iter().any(can_run) {
                 with.retain(can_run);
             }
         }
-        let has_optimum = plans.clone().all(|plan| plan.work.has_views());
         for plan in plans {
             report_all(
                 with.iter()
@@ -335,7 +339,10 @@ impl Arguments {
         if !with.is_empty() {
             factors.insert(0, contenders);
         }
-        self.refuse_unused(has_optimum, factors.iter().any(Factor::has_exhaustive))?;
+        self.refuse_unused(
+            kind.has_optimum(),
+            factors.iter().any(Factor::has_exhaustive),
+        )?;
         Ok(factors)
     }
 

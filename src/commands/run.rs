@@ -11,9 +11,7 @@ use std::time::Instant;
 use huddle_sim::facets::{Facets, Purpose};
 use huddle_sim::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{EventFormat, RunFolder, TimeSeriesRecord};
-use huddle_sim::recorder::{
-    Recorder, SavedRun, default_level, folder_name, run_name, settings_name,
-};
+use huddle_sim::recorder::{Recorder, SavedRun, folder_name, run_name, settings_name};
 use huddle_sim::report::charts::{MAX_TIME_SERIES, draw_seeds};
 use huddle_sim::results::Scope;
 use huddle_sim::results::expectation::Judge;
@@ -170,7 +168,7 @@ pub fn run(
     let schedule = arguments
         .schedule
         .as_ref()
-        .map(|file| read_schedule(file, &mut plans))
+        .map(|file| read_schedule(file, &mut plans, strategies))
         .transpose()?;
     let mut pipeline = Pipeline::start(strategies, console.shows_progress())?;
     if !console.shows_progress() {
@@ -249,7 +247,8 @@ impl Session<'_> {
         } = self.arguments;
         let progress = &self.pipeline.progress;
         let printing = console.printing(options.format);
-        let level = record.unwrap_or_else(|| default_level(&mut plan));
+        let level =
+            record.unwrap_or_else(|| self.pipeline.registry.kind(&plan).default_level(&mut plan));
         let first = plan.run.seed;
         let count = u64::from(plan.run.repeat.max(1));
         let last = last_seed(first, count)?;
@@ -390,14 +389,17 @@ impl Session<'_> {
 }
 
 /// Reads the schedule for the only plan, and names the folder of its run.
-fn read_schedule(file: &Path, plans: &mut [(PathBuf, Plan)]) -> Result<(Replay, String), Failure> {
+fn read_schedule(
+    file: &Path,
+    plans: &mut [(PathBuf, Plan)],
+    strategies: &Strategies,
+) -> Result<(Replay, String), Failure> {
     let [(_, plan)] = plans else {
         bail!("--schedule works with a single scenario file")
     };
-    ensure!(
-        plan.jobs().is_none(),
-        "--schedule replays the bidding on a request, but no jobs"
-    );
+    let kind = strategies.kind(plan);
+    kind.can_replay(plan)
+        .map_err(|reason| Failure::Input(format!("--schedule: {reason}")))?;
     // The schedule takes the place of seeds and of the runtime.
     plan.run.runtime = RuntimeKind::Virtual;
     plan.run.repeat = 1;

@@ -250,7 +250,7 @@ pub fn sweep(
         exact_limit.map(Limits::time),
     )?;
     refuse_given(
-        !runner.first.work.has_views(),
+        !strategies.kind(&runner.first).has_optimum(),
         &[("--exact-limit", exact_limit.is_some())],
         NO_OPTIMUM,
     )?;

@@ -391,15 +391,15 @@ impl ContractNet {
             |name, summary, kind, default: i64| ParameterSpec::new(name, kind, summary).or(default);
         StrategySpec {
             name: "contract_net".to_owned(),
-            summary: "one auction for each job, among the nodes around the one where it arrives, \
-                      or for a request, among all nodes; no scheduler"
-                .to_owned(),
-            parameters: [
+            summary:
+                "one auction for each job, among the nodes around the one where it arrives; no \
+                      scheduler"
+                    .to_owned(),
+            parameters: vec![
                 parameter(
                     REACH,
                     "how many hops a job is announced at first; `all` for 32. A job that waits \
-                     is announced twice as far after each failure. One request is always \
-                     announced to all nodes",
+                     is announced twice as far after each failure",
                     ParameterKind::IntegerOr(1, MAX_HOPS.into(), "all"),
                     3,
                 ),
@@ -418,14 +418,11 @@ impl ContractNet {
                     ParameterKind::Seconds,
                     10,
                 ),
-            ]
-            .into_iter()
-            .chain(AskAll::limits())
-            .collect(),
-            one_outcome: true,
+            ],
+            one_outcome: false,
             plans_routes: false,
             finds_paths: true,
-            takes: WorkKinds::Both,
+            takes: WorkKinds::Jobs,
         }
     }
 

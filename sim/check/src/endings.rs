@@ -186,7 +186,7 @@ impl Endings {
 /// Whether the ends of a strategy are judged by what its nodes hold, and not by their views.
 pub fn has_parts(strategy: &AnyStrategy, plan: &Plan) -> bool {
     // Several nodes may fill a standing role.
-    strategy.views_are_local() && !plan.work.is_standing
+    strategy.views_are_local() && plan.work.is_one_request()
 }
 
 /// Whether the remaining nodes agree on one view in each component that they form.

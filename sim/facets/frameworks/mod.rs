@@ -12,7 +12,7 @@ mod screen;
 use std::io;
 use std::path::Path;
 
-use huddle_frameworks::FrameworksExtension;
+use huddle_frameworks::FrameworkHosts;
 pub use huddle_frameworks::framework::*;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
@@ -22,7 +22,7 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::Job;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::Extension;
+use huddle_strategies::JobSource;
 use indexmap::IndexMap;
 
 use self::record::{FrameworksRecording, FrameworksSummary};
@@ -42,7 +42,7 @@ pub fn outcomes_of(outcome: &Outcome) -> &[FrameworkOutcome] {
 
 impl Facet for Frameworks {
     fn name(&self) -> &'static str {
-        Framework::EXTENSION
+        "frameworks"
     }
 
     fn is_used(&self, plan: &Plan) -> bool {
@@ -53,8 +53,8 @@ impl Facet for Frameworks {
         summary.sections.has("frameworks")
     }
 
-    fn extension(&self) -> Option<Box<dyn Extension>> {
-        Some(Box::new(FrameworksExtension))
+    fn job_source(&self) -> Option<&'static dyn JobSource> {
+        Some(&FrameworkHosts)
     }
 
     fn refusal(&self, _: &Plan, purpose: Purpose) -> Option<&'static str> {

@@ -16,7 +16,7 @@ mod warnings;
 use std::io;
 use std::path::Path;
 
-use huddle_mobility::MobilityExtension;
+use huddle_mobility::EntityJobs;
 pub use huddle_mobility::election;
 pub use huddle_mobility::mobility::*;
 use huddle_problem::metric::Section;
@@ -26,7 +26,7 @@ use huddle_problem::wording::counted;
 use huddle_record::jobs::LOAD_FILE_NAME;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::Extension;
+use huddle_strategies::JobSource;
 
 use self::record::{MobilityRecording, MobilitySummary};
 use crate::jobs::JobRole;
@@ -48,7 +48,7 @@ fn has_no_jobs(summary: &Summary) -> bool {
 
 impl Facet for Handovers {
     fn name(&self) -> &'static str {
-        Mobility::EXTENSION
+        "mobility"
     }
 
     fn is_used(&self, plan: &Plan) -> bool {
@@ -59,8 +59,8 @@ impl Facet for Handovers {
         summary.sections.has("hand_offs")
     }
 
-    fn extension(&self) -> Option<Box<dyn Extension>> {
-        Some(Box::new(MobilityExtension))
+    fn job_source(&self) -> Option<&'static dyn JobSource> {
+        Some(&EntityJobs)
     }
 
     fn refusal(&self, plan: &Plan, purpose: Purpose) -> Option<&'static str> {

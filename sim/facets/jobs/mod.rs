@@ -112,7 +112,7 @@ impl Results for Jobs {
         files: &Files,
     ) -> io::Result<()> {
         let mut instance = Cow::Borrowed(&*plan.instance);
-        if plan.work.side_protocol.is_some() {
+        if plan.side_protocol().is_some() {
             // The request is that protocol's own.
             instance.to_mut().request = Request::default();
         }

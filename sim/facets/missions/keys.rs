@@ -2,7 +2,7 @@
 
 use huddle_missions::{Discovery, Idle, Mission};
 use huddle_problem::model::route::RouteObjective;
-use huddle_problem::plan::{Auction, MAX_RUN_TIME, Payment, Plan, Start, Transport};
+use huddle_problem::plan::{MAX_RUN_TIME, Plan, Transport};
 use huddle_scenario::schema::prelude::*;
 use huddle_scenario::schema::time_limit;
 
@@ -59,10 +59,6 @@ impl Keys for Missions {
         &[Rule::With("mission", &["routes"])]
     }
 
-    fn key_of_world(&self) -> Option<&'static str> {
-        Some("mission")
-    }
-
     fn read_keys(&self, at: &Cursor, plan: &mut Plan) {
         let Some(section) = at.get("mission") else {
             return refuse_appearances(at, plan);
@@ -93,7 +89,6 @@ impl Keys for Missions {
         }
         plan.run.until.time = time_limit(at).unwrap_or(MAX_RUN_TIME);
         plan.network.transport.get_or_insert(Transport::Raw);
-        plan.work.extensions.push(Mission::EXTENSION);
         plan.sections.insert(Mission {
             tasks,
             sensing: written.sensing,
@@ -160,19 +155,8 @@ fn refuse_appearance(at: &Cursor, task: &str, message: String, hint: &'static st
     written.unwrap_or(request.on_key()).refuse(message, hint);
 }
 
-/// Refuses what a mission cannot follow, and warns of what it does not read.
+/// Refuses the values that a mission cannot follow.
 fn check_others(at: &Cursor, plan: &Plan) {
-    for event in at.get("events").iter().flat_map(Cursor::items) {
-        for change in ["attributes", "request"]
-            .iter()
-            .filter_map(|key| event.get(key))
-        {
-            change.on_key().refuse(
-                "in a mission, events cannot change robots or tasks",
-                "a task that comes later has `appears`",
-            );
-        }
-    }
     if at
         .get("container")
         .is_some_and(|container| container.has("range"))
@@ -182,20 +166,6 @@ fn check_others(at: &Cursor, plan: &Plan) {
         overlay.on_key().refuse(
             "an overlay cannot be laid over links that follow the positions of robots",
             "list links that always exist under `container.edges`",
-        );
-    }
-    if let Some(validate) = at.get("validate") {
-        validate
-            .on_key()
-            .refuse("a mission has no finished stitching to validate", None);
-    }
-    if plan.bidding.payment != Payment::None
-        && let Some(bidding) = at.get("bidding")
-        && let Some(payment) = bidding.get("payment")
-    {
-        payment.refuse(
-            "a mission has no payments",
-            "without `mission`, robots agree on routes before they set off, and can pay for them",
         );
     }
     if plan.instance.route_objective() != RouteObjective::Reward
@@ -209,10 +179,6 @@ fn check_others(at: &Cursor, plan: &Plan) {
             ),
             "bids count under `routes: {objective: reward, discount: 0.999}`",
         );
-    }
-    if plan.bidding.auction != Auction::English || plan.bidding.start != Start::default() {
-        at.context
-            .warn("bidding: a mission does not use `auction` and `start`".to_owned());
     }
     let has_objective = at
         .get("routes")

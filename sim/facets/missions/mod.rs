@@ -21,26 +21,44 @@ use huddle_missions::log::MissionLog;
 pub use huddle_missions::*;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
+use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan, RecordLevel};
 use huddle_problem::run::Run;
 use huddle_problem::wording::counted;
 use huddle_record::file::{if_present, write_file, write_json};
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::Extension;
+use huddle_strategies::Entry;
 
 use self::invariants::Deliveries;
 use self::record::{MissionRecord, MissionSummary};
 use crate::page::{Module, PageData, micros, modules};
 use crate::routes::map::robot_color;
-use crate::{Facet, FacetObserver, Facets, Files, Outline, Presentation, Results, Shown, style};
+use crate::{
+    Facet, FacetObserver, Facets, Files, Outline, Presentation, Registry, Results, Shown, style,
+};
+
+/// Adds a strategy for missions under the name in its spec, or replaces the one of that name. `make`
+/// builds it for one run.
+pub fn register<S: MissionStrategy>(
+    registry: &mut Registry,
+    spec: StrategySpec,
+    make: impl Fn(&MissionSetup<'_>) -> S + Send + Sync + 'static,
+) {
+    let spec = StrategySpec {
+        plans_routes: true,
+        ..spec
+    };
+    let entry = Entry::new(spec, Steering::by_robots(make));
+    registry.mission.table.add(entry);
+}
 
 /// The facet.
 pub struct Missions;
 
 impl Facet for Missions {
     fn name(&self) -> &'static str {
-        Mission::EXTENSION
+        "missions"
     }
 
     fn is_used(&self, plan: &Plan) -> bool {
@@ -49,14 +67,6 @@ impl Facet for Missions {
 
     fn is_in(&self, summary: &Summary) -> bool {
         summary.sections.has("tasks_done")
-    }
-
-    fn extension(&self) -> Option<Box<dyn Extension>> {
-        Some(Box::new(MissionExtension))
-    }
-
-    fn register_strategies(&self, registry: &mut huddle_strategies::Registry) {
-        register_built_in(registry);
     }
 }
 
@@ -71,32 +81,32 @@ impl Results for Missions {
 
     fn begin(&self, run: &Run, recording: &mut Recording) {
         recording.summary.sections.add(&results::summarise(
-            &Briefing::new(&run.plan),
+            Briefing::of(run),
             &MissionLog::default(),
         ));
     }
 
-    fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {
+    fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
         let Some(log) = outcome.sections.get::<MissionLog>() else {
             return;
         };
-        let briefing = Briefing::new(plan);
-        summary.sections.add(&results::summarise(&briefing, log));
+        let briefing = Briefing::of(&outcome.run);
+        summary.sections.add(&results::summarise(briefing, log));
         summary
             .invariants
-            .extend(invariants::check(&briefing, log, outcome));
+            .extend(invariants::check(briefing, log, outcome));
     }
 
-    fn write(&self, plan: &Plan, outcome: &Outcome, _: &Summary, files: &Files) -> io::Result<()> {
+    fn write(&self, _: &Plan, outcome: &Outcome, _: &Summary, files: &Files) -> io::Result<()> {
         let Some(log) = outcome.sections.get::<MissionLog>() else {
             return Ok(());
         };
         if files.level < RecordLevel::Metrics {
             return Ok(());
         }
-        let briefing = Briefing::new(plan);
-        let record = results::record(&briefing, log, &outcome.run);
-        tables::write(files.folder, &briefing, log, &record.progress)?;
+        let briefing = Briefing::of(&outcome.run);
+        let record = results::record(briefing, log, &outcome.run);
+        tables::write(files.folder, briefing, log, &record.progress)?;
         write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
         let animation = animation::svg(&record.since_start());
         write_file(&files.folder.join(animation::FILE_NAME), |file| {

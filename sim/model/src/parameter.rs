@@ -91,61 +91,38 @@ pub struct StrategySpec {
     /// Whether it finds paths for the edges of a request or of a job that
     /// [need them](crate::RequestEdge::needs_path). Otherwise, such scenarios are refused.
     pub finds_paths: bool,
-    /// What it can place.
+    /// The kind of work that it is for. One name can stand for a strategy of each kind.
     pub takes: WorkKinds,
 }
 
-/// What a strategy can place.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// The kinds of work.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum WorkKinds {
     /// One request, which is stitched.
     Request,
     /// The jobs of a workload.
     Jobs,
-    /// Either.
-    Both,
-    /// Only a request that nodes carry out in a world, such as that of a mission.
+    /// A mission: nodes carry a request out in a world that reacts.
     World,
 }
 
-impl StrategySpec {
-    /// Why it cannot stitch a request in a scenario that has events; `None` if it can.
-    pub fn unsupported_events(&self) -> Option<String> {
-        let is_refused = self.takes == WorkKinds::Both;
-        is_refused.then(|| {
-            format!(
-                "`{}` does not support `events` with a request: all nodes must respond",
-                self.name
-            )
-        })
+impl WorkKinds {
+    /// What a sentence calls it: `a request`.
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Request => "a request",
+            Self::Jobs => "jobs",
+            Self::World => "a mission",
+        }
     }
+}
 
+impl StrategySpec {
     /// The parameter with this name.
     pub fn parameter(&self, name: &str) -> Option<&ParameterSpec> {
         self.parameters
             .iter()
             .find(|parameter| parameter.name == name)
-    }
-
-    /// Whether it can place the jobs of a workload, or else one request.
-    pub fn fits(&self, jobs: bool) -> bool {
-        match self.takes {
-            WorkKinds::Request => !jobs,
-            WorkKinds::Jobs => jobs,
-            WorkKinds::Both => true,
-            WorkKinds::World => false,
-        }
-    }
-
-    /// How a scenario with a world is read: it may name any strategy, and the registry says which
-    /// ones can act there.
-    #[must_use]
-    pub fn in_a_world(&self) -> Self {
-        Self {
-            takes: WorkKinds::Request,
-            plans_routes: true,
-            ..self.clone()
-        }
     }
 
     /// The default of a whole-number parameter.

@@ -17,6 +17,7 @@
 
 mod expect;
 pub mod faults;
+mod work;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -31,6 +32,7 @@ pub use expect::*;
 pub use huddle_model::bidding::{Auction, Bidding, Payment, Start};
 pub use huddle_model::parameter::Parameters;
 pub use huddle_model::time::{Distribution, MILLISECOND, Nanos, SECOND};
+pub use work::{Clients, Jobs, Work};
 
 /// The time limit of jobs if their scenario has none: almost 300 years. After that, sums of times
 /// could overflow.
@@ -85,7 +87,7 @@ impl Plan {
 
     /// Jobs that come and go, if there are any.
     pub fn jobs(&self) -> Option<&Jobs> {
-        self.work.jobs.as_ref()
+        self.work.jobs()
     }
 
     /// What jobs need and when they arrive, if there are any.
@@ -96,7 +98,7 @@ impl Plan {
     /// What jobs need and when they arrive, to be changed. A plan without jobs gets an empty
     /// workload.
     pub fn workload_mut(&mut self) -> &mut Workload {
-        Arc::make_mut(&mut self.work.jobs.get_or_insert_default().workload)
+        Arc::make_mut(&mut self.work.jobs_mut().workload)
     }
 
     /// Who submits the jobs, if they do not arrive by themselves.
@@ -104,15 +106,14 @@ impl Plan {
         self.jobs()?.clients.as_ref()
     }
 
+    /// The protocol that runs [beside the jobs](Jobs::side_protocol), if there is one.
+    pub fn side_protocol(&self) -> Option<&'static str> {
+        self.jobs()?.side_protocol
+    }
+
     /// What a log or a table calls each job of a run; empty if that is not known.
     pub fn job_ids(&self) -> &[Box<str>] {
         self.workload().map_or(&[], |workload| &workload.ids)
-    }
-
-    /// Whether this is the run of a request whose time limit nobody has chosen.
-    pub fn has_default_time_limit(&self) -> bool {
-        let default = self.faults.end().saturating_add(Limits::default().time);
-        self.work.has_views() && !self.run.is_time_given && self.run.until.time == default
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
@@ -136,12 +137,7 @@ impl Plan {
                 .flat_map(|link| link.latency)
                 .all(|it| it.is_constant())
             && self.faults.churn.is_empty();
-        // Even with the same jobs, bids and the pauses between auctions can be random.
-        let has_jobs = self
-            .workload()
-            .is_some_and(|workload| !workload.kinds.is_empty());
-        // Nodes in a world may explore and plan at random.
-        !is_fixed || has_jobs || self.work.has_world || self.run.runtime == RuntimeKind::Live
+        !is_fixed || self.work.is_random() || self.run.runtime == RuntimeKind::Live
     }
 
     /// Whether messages can be lost or duplicated, or events happen.
@@ -160,73 +156,6 @@ impl Plan {
             Some(transport) => transport,
             None if self.has_faults() => Transport::Reliable,
             None => Transport::Raw,
-        }
-    }
-}
-
-/// What nodes bid on, besides the request of the problem.
-#[derive(Clone, Debug, Default)]
-pub struct Work {
-    /// Jobs that come and go, if there are any.
-    pub jobs: Option<Jobs>,
-    /// The names of the extensions that carry out the run, the outermost first.
-    pub extensions: Vec<&'static str>,
-    /// The name of a protocol that an extension runs beside the jobs, on the request of the problem.
-    /// It needs the network even if jobs do not, and a check explores it in their place.
-    pub side_protocol: Option<&'static str>,
-    /// Whether the request is a standing role, which several nodes may fill until the time limit.
-    /// Such a run does not end when it falls silent.
-    pub is_standing: bool,
-    /// Whether nodes carry the request out in a world that reacts, instead of agreeing on a view of
-    /// it. An extension brings that world.
-    pub has_world: bool,
-}
-
-impl Work {
-    /// Whether it is a request, and the run is judged by how that ends.
-    pub fn is_one_request(&self) -> bool {
-        self.has_views() && !self.is_standing
-    }
-
-    /// Whether each node holds a view of the request.
-    pub fn has_views(&self) -> bool {
-        self.jobs.is_none() && !self.has_world
-    }
-}
-
-/// Jobs that come and go, and where they come from.
-#[derive(Clone, Debug, Default)]
-pub struct Jobs {
-    /// What they need, what they are worth, and when they arrive.
-    pub workload: Arc<Workload>,
-    /// Who submits them on demand. The workload then provides no job by itself.
-    pub clients: Option<Clients>,
-}
-
-/// Clients that submit jobs and withdraw them: one for each kind of the workload.
-#[derive(Clone, Debug)]
-pub struct Clients {
-    /// The field of the scenario that has them.
-    pub field: &'static str,
-    /// What messages call a client.
-    pub noun: &'static str,
-    /// What they call one of its jobs.
-    pub job_noun: &'static str,
-    /// Why it is not checked that none of their jobs is lost.
-    pub why_unchecked: &'static str,
-    /// The node at which each client runs.
-    pub entries: Vec<ContainerId>,
-}
-
-impl From<Workload> for Work {
-    fn from(workload: Workload) -> Self {
-        let jobs = Jobs {
-            workload: workload.into(),
-            clients: None,
-        };
-        Self {
-            jobs: Some(jobs),
-            ..Self::default()
         }
     }
 }

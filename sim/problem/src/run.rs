@@ -5,8 +5,9 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use crate::faults::{FaultError, FaultTimeline};
-use crate::model::ContainerId;
+use crate::model::{ContainerId, Instance};
 use crate::plan::{Nanos, Plan};
+use crate::sections::Sections;
 
 /// A plan, and all that follows from it and a seed.
 #[derive(Clone, Default)]
@@ -15,6 +16,10 @@ pub struct Run {
     pub plan: Plan,
     /// The seed from which everything random is sampled.
     pub seed: u64,
+    /// The problem of the plan as it is bid on: with `bidding.bid`, its credits are the bids.
+    pub as_bid: Arc<Instance>,
+    /// What its kind of work has derived besides.
+    pub sections: Sections,
     /// What the protocol says about itself under this plan.
     pub protocol: Characteristics,
     /// Most runs without faults never ask for theirs.
@@ -35,6 +40,8 @@ impl Run {
         Ok(Self {
             plan: plan.clone(),
             seed,
+            as_bid: plan.instance.as_bid(plan.bidding.bid.as_ref()),
+            sections: Sections::default(),
             protocol: Characteristics::default(),
             timeline,
         })
@@ -46,6 +53,15 @@ impl Run {
             let timeline = FaultTimeline::new(&self.plan, self.seed);
             Arc::new(timeline.expect("only faults can be impossible"))
         })
+    }
+
+    /// The problem at the start and after each change, as it is bid on.
+    pub fn problems_as_bid(&self) -> Vec<Arc<Instance>> {
+        let Some(events) = self.events() else {
+            return vec![Arc::clone(&self.as_bid)];
+        };
+        let bid = self.plan.bidding.bid.as_ref();
+        events.problems().iter().map(|it| it.as_bid(bid)).collect()
     }
 
     /// The timeline, if the plan [has faults](Plan::has_faults).

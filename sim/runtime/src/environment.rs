@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Attributes, Container, ContainerId, Local};
-use huddle_problem::plan::{Nanos, Plan, Start, Transport};
+use huddle_problem::plan::{Nanos, Plan, Start, Transport, Work};
 use huddle_protocol::Inspect;
 
 use crate::durations::Durations;
@@ -30,6 +30,11 @@ pub struct Environment {
     pub reports_steps: bool,
     /// Whether nodes report their longest timers, since the protocol states no quiet period.
     pub reports_timers: bool,
+    /// Whether the run is over once nothing is pending. Otherwise nodes may retry for ever, and it is
+    /// over once nothing changes any more.
+    pub falls_silent: bool,
+    /// Whether it goes on however quiet it is, until its world or a limit ends it.
+    pub outlasts_silence: bool,
     pub slots: Slots,
     /// `None` in the run of a request.
     pub jobs: Option<JobTable>,
@@ -59,6 +64,8 @@ impl Environment {
             observed: FixedBitSet::new(),
             reports_steps: false,
             reports_timers: false,
+            falls_silent: true,
+            outlasts_silence: matches!(run.plan.work, Work::Role),
             slots: Slots::default(),
             jobs: None,
             world: None,

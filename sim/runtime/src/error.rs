@@ -15,9 +15,6 @@ use huddle_problem::faults::FaultError;
 /// outcome says so.
 #[derive(Debug, thiserror::Error)]
 pub enum RuntimeError {
-    /// The plan names a strategy that the registry does not have.
-    #[error("no strategy is registered as `{0}`")]
-    UnknownStrategy(String),
     /// The plan asks for something that its strategy, its runtime or the model checker cannot do.
     #[error(transparent)]
     Unsupported(#[from] Unsupported),
@@ -56,8 +53,7 @@ impl RuntimeError {
     /// Whether the cause lies in the input, so that trying again with the same input is of no use.
     pub fn is_invalid_input(&self) -> bool {
         match self {
-            Self::UnknownStrategy(_)
-            | Self::Unsupported(_)
+            Self::Unsupported(_)
             | Self::Faults(_)
             | Self::Schedule(_)
             | Self::Checkpoint(CheckpointError::Inconsistent { .. }) => true,

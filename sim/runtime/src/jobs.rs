@@ -110,6 +110,7 @@ fn prepare<P: JobProtocol>(
     let mut environment = Environment::new(run);
     // A job can arrive anywhere, so no node waits to be woken by a message.
     environment.plan.bidding.start = Start::All(Distribution::Constant(0));
+    environment.falls_silent = false;
     environment.reports_timers = run.protocol.quiet_period.is_none();
 
     let workload = plan.workload().expect("the plan has a workload");

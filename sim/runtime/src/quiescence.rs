@@ -87,7 +87,7 @@ impl Standing {
 
 /// The rule for the end of one run.
 pub struct Quiescence {
-    has_jobs: bool,
+    falls_silent: bool,
     /// `Nanos::MAX` if the run goes on until its time limit.
     pub quiet_period: Nanos,
     /// The time of the last fault of a node or a link, if there is any.
@@ -101,13 +101,13 @@ impl Quiescence {
     pub fn new(environment: &Environment) -> Self {
         let plan = &environment.plan;
         let timeline = environment.faults.as_deref();
-        let quiet_period = if plan.work.is_standing || plan.work.has_world {
+        let quiet_period = if environment.outlasts_silence {
             Nanos::MAX
         } else {
             quiet_period(&environment.run)
         };
         Self {
-            has_jobs: plan.jobs().is_some(),
+            falls_silent: environment.falls_silent,
             quiet_period,
             last_fault: timeline
                 .filter(|_| !plan.faults.is_empty())
@@ -133,20 +133,20 @@ impl Quiescence {
 
     /// Whether the run only waits to see that nothing changes any more.
     fn is_idle(&self, run: &Standing) -> bool {
-        let is_pending = if self.has_jobs {
-            run.has_work_left()
-        } else {
+        let is_pending = if self.falls_silent {
             run.activity.timers > 0 || run.traffic.in_flight() > 0
+        } else {
+            run.has_work_left()
         };
         !is_pending && self.quiet_period < Nanos::MAX
     }
 
     /// The time of the last change so far.
     fn changed_at(&self, run: &Standing) -> Nanos {
-        if self.has_jobs {
-            run.activity.last_change.map_or(0, |(at, _)| at)
-        } else {
+        if self.falls_silent {
             run.activity.last_step
+        } else {
+            run.activity.last_change.map_or(0, |(at, _)| at)
         }
     }
 
@@ -164,7 +164,7 @@ impl Quiescence {
         let detected_at = self
             .last_fault
             .map_or(0, |at| at.saturating_add(self.quiet_period));
-        if !self.has_jobs && detected_at <= self.limits.time {
+        if self.falls_silent && detected_at <= self.limits.time {
             return Some(deadline.min(self.limits.time));
         }
         Some(deadline)
@@ -185,7 +185,7 @@ impl Quiescence {
             return limit - delivered;
         }
         let counted = self.counted_traffic(run).delivered;
-        let has_room = counted < limit || !self.has_jobs && counted == limit;
+        let has_room = counted < limit || self.falls_silent && counted == limit;
         // Messages without latency could keep time from ever reaching the deadline.
         let has_allowance = delivered - counted < limit.max(Limits::default().messages);
         // One at a time, so that the run stops at its next change.
@@ -206,7 +206,7 @@ impl Quiescence {
 
     /// The traffic that counts if the run ends after its quiet period: without fruitless retries.
     fn counted_traffic(&self, run: &Standing) -> Traffic {
-        if !self.has_jobs {
+        if self.falls_silent {
             return run.traffic;
         }
         let until_change = run.activity.last_change.map(|(_, traffic)| traffic);

@@ -14,8 +14,8 @@ use crate::problems::Problems;
 use crate::timing::timing;
 use crate::{Control, RuntimeError, live, virtual_time};
 
-/// Stitches the request of a run. `make` builds the strategy for a problem; events can bring more
-/// than one.
+/// Stitches the request of a run. `make` builds the strategy for a problem as it is bid on; events
+/// can bring more than one.
 ///
 /// # Errors
 /// If an agent or the observer fails, or the connection to another process is lost.
@@ -27,7 +27,7 @@ pub fn run(
 ) -> Result<Outcome, RuntimeError> {
     let plan = &run.plan;
     if plan.transport() == Transport::Raw {
-        let strategy = make(&plan.instance, &plan.bidding);
+        let strategy = make(&run.as_bid, &plan.bidding);
         return match plan.run.runtime {
             RuntimeKind::Virtual => virtual_time::run_resolved(&strategy, run, observer, control),
             RuntimeKind::Live => live::run_resolved(strategy, run, observer, control),
@@ -38,8 +38,8 @@ pub fn run(
     if let Auction::Dutch { start, .. } = &mut bidding.auction {
         *start = start.or(run.protocol.dutch_start);
     }
-    let problems = run.timeline().problems().iter();
-    let strategies = problems.map(|problem| make(problem, &bidding)).collect();
+    let problems = run.problems_as_bid();
+    let strategies = problems.iter().map(|it| make(it, &bidding)).collect();
     let resilient = Resilient::new(Problems(strategies), timing(plan));
     match plan.run.runtime {
         RuntimeKind::Virtual => {

@@ -3,9 +3,16 @@
 /// What a plan asks for that cannot be done. Each message says what to change.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Unsupported {
-    /// Jobs under the named strategy, which only stitches requests.
-    #[error("the strategy `{0}` places no jobs")]
-    StrategyWithoutJobs(String),
+    /// The registry has no strategy of this name for the work of the plan.
+    #[error("no strategy for {work} is registered as `{strategy}`; these are: {able}")]
+    UnknownStrategy {
+        /// The name.
+        strategy: String,
+        /// The kind of work, in words.
+        work: &'static str,
+        /// The names of the strategies for that work.
+        able: String,
+    },
     /// Jobs in several processes, or with checkpoints.
     #[error(
         "only the run of a single request can be divided among processes or checkpointed: jobs \
@@ -30,12 +37,6 @@ pub enum Unsupported {
         /// The names of the strategies that find paths.
         able: String,
     },
-    /// A replay of a plan with jobs.
-    #[error("this works on a request, and not on the jobs of a `workload`")]
-    ReplayOfJobs,
-    /// A replay of a plan with a world.
-    #[error("a schedule has no times, so it cannot be replayed on nodes that move")]
-    ReplayInWorld,
     /// A check or a replay of the named scenario, which would ignore its faults.
     #[error(
         "`{0}` has faults (`events`, or losses in `network`), which cannot be explored or \
@@ -60,10 +61,7 @@ pub enum Unsupported {
          `link_down`"
     )]
     CheckOfJobsWithFalseAlarms,
-    /// The plan names an extension that the registry does not have.
-    #[error("no extension is registered as `{0}`; `huddle_sim::Registry` has the built-in ones")]
-    UnknownExtension(&'static str),
-    /// An extension or a registered protocol refuses the plan.
+    /// A kind of work, a source of jobs or a protocol refuses the plan.
     #[error("{reason}")]
     Custom {
         /// The field of the scenario that is the cause.
@@ -90,7 +88,6 @@ impl Unsupported {
     /// The field of the scenario that a diagnostic should point to.
     pub fn field(&self) -> &'static str {
         match self {
-            Self::ReplayOfJobs => "workload",
             Self::TimedFaults(_) => "events",
             Self::Custom { field, .. } => field,
             _ => "bidding.strategy",

@@ -102,6 +102,7 @@ pub fn run(
     let mut environment = Environment::new(run);
     // Any node can perceive something, so none waits to be woken by a message.
     environment.plan.bidding.start = Start::default();
+    environment.outlasts_silence = true;
     environment.world = Some(SharedWorld {
         world: Mutex::new(world),
         alarms: Mutex::default(),

@@ -51,6 +51,7 @@ pub use recorded::{
     shareable_text, shareable_warnings, standalone, with_settings, without_folders,
 };
 pub use schema::duration::{DurationError, parse as parse_duration};
+pub use schema::kinds;
 pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
 pub use schema::resources::MAX_TOTAL_AMOUNT;

@@ -10,16 +10,16 @@
 //! from the scenario's seed.
 
 use huddle_problem::diagnostic::quoted;
-use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::{Bidding, RunSettings};
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
+use huddle_problem::plan::{RunSettings};
 use itertools::Itertools;
 
-use super::Specs;
 use super::context::{Context, FieldLocation};
 use super::format::shape::Form;
 use super::generate::Limits;
 use super::schema::{FORM, duration};
 use super::tree::{self, Content, Key, Mark, Node, SyntaxError};
+use super::{Specs, kinds};
 
 /// What the command line changes about a scenario.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -168,7 +168,7 @@ pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it ke
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &Specs, context: &Context) {
     let numbered = edits.iter().enumerate();
     for (position, edit) in
-        numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some())
+        numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, &strategies.strategies).is_some())
     {
         let mark = Mark {
             origin: position as u16 + 1,
@@ -345,18 +345,13 @@ fn apply_one(
             .text()
             .or(given.entries().first().map(|(name, _)| &*name.text))
     });
-    let has_request = root.get("request").is_some();
-    let usual = if has_request {
-        Bidding::default()
-    } else {
-        Bidding::of_jobs()
-    };
-    let strategy = name.map_or(usual.strategy, str::to_owned);
+    let kind = kinds::of_scenario(root, strategies);
+    let strategy = name.unwrap_or(kind.default_strategy(root)).to_owned();
     // In a setting, a parameter comes before the key of `bidding` that has its name.
-    let own = strategies.iter().find(|spec| spec.name == strategy);
+    let own = strategies.of(kind.name()).find(|it| it.name == strategy);
     let parameter = match (edit.option, own, edit.path.strip_prefix("bidding.")) {
         (SETTING, Some(own), Some(key)) if own.parameter(key).is_some() => Some(key),
-        _ => parameter(&edit.path, strategies),
+        _ => parameter(&edit.path, &strategies.strategies),
     };
     if let Some(parameter) = parameter {
         path = ["bidding", "strategy", &strategy, parameter]
@@ -375,9 +370,8 @@ fn apply_one(
         return Ok(());
     }
     let is_added = edit.value.trim_start().starts_with('+');
-    // Only a request has a time limit by default.
-    let default =
-        || default(&path, strategies).filter(|_| has_request || edit.path != "run.until.time");
+    let has_default = kind.has_time_limit() || edit.path != "run.until.time";
+    let default = || default(&path, strategies, kind.name()).filter(|_| has_default);
     *target = if is_added {
         sum(target, value, default())?
     } else {
@@ -417,7 +411,7 @@ fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Over
 }
 
 /// The declared default of a field or of a strategy's parameter, as YAML.
-fn default(path: &[Segment], strategies: &Specs) -> Option<String> {
+fn default(path: &[Segment], strategies: &Specs, kind: WorkKinds) -> Option<String> {
     let (Segment::Key(last), before) = path.split_last()? else {
         return None;
     };
@@ -428,7 +422,7 @@ fn default(path: &[Segment], strategies: &Specs) -> Option<String> {
     ] = before
     {
         let parameter = strategies
-            .iter()
+            .of(kind)
             .find(|strategy| strategy.name == *name)?
             .parameter(last)?;
         return parameter.default.as_ref().map(ToString::to_string);

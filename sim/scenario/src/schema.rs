@@ -20,6 +20,7 @@ pub mod duration;
 mod event;
 pub(crate) mod expect;
 pub mod formula;
+pub mod kinds;
 mod latency;
 mod links;
 pub mod lookup;
@@ -43,13 +44,9 @@ pub mod workload;
 use std::sync::Arc;
 
 use huddle_problem::model::route::Routes;
-use huddle_problem::model::{Capacity, Condition, Instance, Request, Tender};
-use huddle_problem::parameter::StrategySpec;
+use huddle_problem::model::{Capacity, Condition, Request};
 use huddle_problem::plan::faults::RequestChange;
-use huddle_problem::plan::{
-    Bidding, Expectations, Limits, MAX_RUN_TIME, Plan, RunSettings, RuntimeKind, Work,
-};
-use huddle_problem::workload::{Until, Workload};
+use huddle_problem::plan::{Bidding, Expectations, Limits, Plan, RunSettings, RuntimeKind};
 
 use super::context::Context;
 use super::{Keys, Specs};
@@ -131,29 +128,18 @@ fn keys_of_jobs(facets: &[&dyn Keys]) -> impl Iterator<Item = &'static str> {
     std::iter::once("workload").chain(of_facets)
 }
 
-/// Which keys of a scenario go together.
+/// Which keys of a scenario need each other. Those that it must not have follow from its
+/// [kind of work](kinds).
 pub(crate) fn rules(facets: &[&dyn Keys]) -> Vec<Rule> {
-    let of_jobs: &[&str] = keys_of_jobs(facets).collect_vec().leak();
+    let of_work = std::iter::once("request").chain(keys_of_jobs(facets));
     let mut rules = vec![
-        Rule::Some([&["request"], of_jobs].concat().leak()),
+        Rule::Some(of_work.collect_vec().leak()),
         Rule::With("request", &["mapping"]),
         Rule::With("workload", &["resources"]),
-        Rule::Without("request", of_jobs),
     ];
     rules.extend(facets.iter().flat_map(|facet| facet.rules()));
-    rules.extend(of_jobs.iter().map(|key| Rule::Without(key, &OF_REQUESTS)));
     rules
 }
-
-/// The keys that only go with a request.
-const OF_REQUESTS: [&str; 6] = [
-    "mapping",
-    "conditions",
-    "capacity",
-    "routes",
-    "solvers",
-    "validate",
-];
 
 words!(RuntimeKind { Virtual, Live });
 
@@ -190,15 +176,10 @@ section! {
 /// Reads a scenario; `None` when there are diagnostics. The plan's `source` and `warnings` are left
 /// empty.
 pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan> {
-    let mut keys_of_worlds = specs
-        .format
-        .facets
-        .iter()
-        .filter_map(|it| it.key_of_world());
-    let has_world = keys_of_worlds.any(|key| root.get(key).is_some());
-    let in_a_world = specs.iter().map(StrategySpec::in_a_world).collect_vec();
+    let kind = kinds::of_scenario(root, specs);
     let at = Cursor {
-        strategies: if has_world { &in_a_world } else { specs },
+        strategies: &specs.strategies,
+        kind,
         ..Cursor::root(root, context)
     };
     at.refuse_duplicate_keys();
@@ -209,12 +190,15 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         );
     }
     let at = at.fields(specs.format.scenario)?;
+    kinds::refuse_unread(&at);
     at.required("version", read_version);
     let name = at.required("name", read_name);
     let description = at.field("description");
     let run: RunSettings = at.field("run").unwrap_or_default();
     let mapping = at.optional("mapping", request::read_mapping);
-    let built = at.required("container", |at| container::read(at, run.seed, has_world));
+    let built = at.required("container", |at| {
+        container::read(at, run.seed, kind.has_moving_nodes())
+    });
     let built = built.map(|built| network::add_shortcuts(&at, built));
     let at = Cursor {
         mapping: mapping.as_ref(),
@@ -235,22 +219,13 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         ..at
     };
 
-    let has_jobs = keys_of_jobs(&specs.format.facets).any(|key| at.has(key));
     let plan = Plan {
         network,
         run,
         sections: specs.sections.clone(),
-        work: Work {
-            has_world,
-            ..Work::default()
-        },
         ..Plan::default()
     };
-    let plan = if has_jobs {
-        read_jobs(&at, specs, plan)
-    } else {
-        read_request(&at, specs, plan)
-    };
+    let plan = kind.read(&at, specs, plan);
     let mut plan = Plan {
         name: name?,
         description: description?,
@@ -263,117 +238,13 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         ..Cursor::root(root, context)
     };
     links::offer(&scenario, &link_terms, &mut plan)?;
-    if let Some(workload) = plan.workload() {
-        out_of_range::check_jobs(&scenario, workload, &plan.instance.container);
-    } else {
-        pairs::check_number(&scenario, &plan)?;
-        Arc::make_mut(&mut plan.instance).find_places();
-        out_of_range::check_request(&scenario, &plan.instance, &plan.faults);
-        out_of_range::check_bids(&scenario, &plan);
-        pairs::check(&scenario, &plan.instance);
-    }
+    kind.check(&scenario, &mut plan)?;
     context.is_empty().then_some(plan)
 }
 
 /// The time limit that the scenario around `at` sets itself.
 pub fn time_limit(at: &Cursor) -> Option<Nanos> {
     duration::of(at.document().node.get("run")?.get("until")?.get("time")?)
-}
-
-/// Reads the sections about a request into a plan; its container stays empty.
-fn read_request(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
-    let (mut problem, names) = read_conditioned(at);
-    let at = Cursor {
-        requests: names.as_ref(),
-        ..*at
-    };
-    let mut bidding = at
-        .get("bidding")
-        .map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
-    let solvers = at
-        .optional("solvers", bidding::read_solvers)
-        .unwrap_or_default();
-    let mut faults = at
-        .optional("events", |at| {
-            event::read(at, names.as_ref().map(|_| problem.clone()))
-        })
-        .unwrap_or_default();
-    plan.run.is_time_given = time_limit(&at).is_some();
-    if !plan.run.is_time_given {
-        let limit = faults.end().saturating_add(plan.run.until.time);
-        plan.run.until.time = limit.min(MAX_RUN_TIME);
-    }
-    let credits = at.optional("credits", formula::read_credits);
-    if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
-        && let Some(spec) = at.strategies.iter().find(|spec| spec.name == *strategy)
-        && !faults.is_empty()
-        && let Some(message) = spec.unsupported_events()
-    {
-        events.on_key().refuse(message, "use `coalition`");
-    }
-    let mut capacity = at.optional("capacity", Readable::read);
-    let routes = at.optional("routes", |at| {
-        routes::read(at, bidding.as_mut(), &mut problem, &mut faults)
-    });
-    // In a world that reacts, a robot sets off when it joins.
-    if routes.is_some() && !plan.work.has_world {
-        routes::check_joins(&at, &faults);
-    }
-    resources::check(&at, &faults);
-    let validators = at.optional("validate", validate::read).unwrap_or_default();
-    let last = names.as_ref().map(|names| names.at_the_end(&faults));
-    let conditions = event::in_force(&problem);
-    let mut request = problem.request;
-    let work = request::reserves::Work {
-        routes: routes.as_ref(),
-        is_mission: plan.work.has_world,
-    };
-    request::reserves::prepare(&at, &mut request, &conditions, &mut faults, work);
-    if let Some(formula) = &credits {
-        unused::warn_about_base(&at, formula, &request, &conditions);
-    }
-    let later = faults.requests().flat_map(|change| &change.request.nodes);
-    formula::check_request_attributes(
-        &at,
-        "request",
-        request::NODE.form,
-        request.nodes.iter().chain(later),
-        credits.iter().chain(bidding.iter().flat_map(|it| &it.bid)),
-    );
-    let container = Container::default();
-    let mut resources = at.resources.unwrap_or_default().to_vec();
-    let limits = routes::fleet::apply(&at, &request, &mut resources, &mut capacity);
-    node_table::check_columns(&at, &limits);
-    let instance = Arc::new(Instance {
-        container,
-        tender: Tender {
-            request,
-            conditions,
-            credits,
-            bid: None,
-            resources,
-            capacity,
-            validators,
-            routes,
-        },
-    });
-    let is_valid = bidding.is_some() && at.resources.is_some();
-    let mut plan = Plan {
-        instance,
-        bidding: bidding.unwrap_or_default(),
-        solvers,
-        faults,
-        ..plan
-    };
-    for facet in &specs.format.facets {
-        facet.read_keys(&at, &mut plan);
-    }
-    let at = Cursor {
-        requests: last.as_ref(),
-        ..at
-    };
-    plan.expect = read_expect(&at, specs, &plan);
-    is_valid.then_some(plan)
 }
 
 fn read_expect(at: &Cursor, specs: &Specs, plan: &Plan) -> Expectations {
@@ -433,69 +304,6 @@ pub(crate) fn read_problem(
     });
     let conditions = event::in_force(&problem);
     names.map(|_| (problem.request, conditions))
-}
-
-/// Reads the sections about jobs into a plan.
-fn read_jobs(at: &Cursor, specs: &Specs, mut plan: Plan) -> Option<Plan> {
-    // Without a limit, a run goes on until all jobs have ended.
-    plan.run.until.time = time_limit(at).unwrap_or(MAX_RUN_TIME);
-    let own = at.optional("workload", workload::read);
-    let is_valid = own.is_some() || !at.has("workload");
-    let without_jobs = || Workload {
-        resources: at.resources.unwrap_or_default().to_vec(),
-        until: Until {
-            jobs: Some(0),
-            ..Until::default()
-        },
-        ..Workload::default()
-    };
-    plan.work = own.unwrap_or_else(without_jobs).into();
-    for facet in &specs.format.facets {
-        facet.read_keys(at, &mut plan);
-    }
-    if let (Some(at), Some(workload)) = (at.get("workload"), plan.workload()) {
-        workload::check_warm_up(&at, workload, plan.run.seed, plan.run.until.time);
-    }
-    // What refers to a workload with mistakes is not checked.
-    let mut workload = is_valid.then(|| plan.workload_mut());
-    if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
-        if credits.is_mapping() && !at.has("workload") {
-            credits.refuse("a learned table is for the jobs of a `workload`", None);
-        }
-        workload.rule = workload::read_rule(&credits, workload).unwrap_or_default();
-    } else if let Some(workload) = &mut workload {
-        workload.rule = workload.default_rule();
-    }
-    let bidding = at
-        .get("bidding")
-        .map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
-    let faults = at
-        .optional("events", |at| event::read(at, None))
-        .unwrap_or_default();
-    if let Some((events, workload)) = at.get("events").zip(workload.as_ref()) {
-        event::check_running(&events, &faults, &workload.kinds);
-    }
-    resources::check(at, &faults);
-    if let Some(workload) = &workload {
-        workload::warn_about_overfull_nodes(at, workload);
-        unused::warning(at, workload);
-    }
-    if let Some(network) = at.get("network")
-        && let Some(detector) = network.get("detector")
-        && plan.work.side_protocol.is_none()
-    {
-        let hint = "set `lease` of `contract_net`, or `not_ready_after` of `central`";
-        detector
-            .on_key()
-            .refuse("strategies for jobs have their own failure detection", hint);
-    }
-    let expect = read_expect(at, specs, &plan);
-    is_valid.then_some(Plan {
-        bidding: bidding?,
-        faults,
-        expect,
-        ..plan
-    })
 }
 
 fn read_version(at: &Cursor) -> Option<i64> {

@@ -1,9 +1,9 @@
 //! The settings of one contender of a comparison: `key=value` after its name, read like the
 //! scenario's own keys.
 //!
-//! The keys of a strategy are its parameters and those of the section `bidding` (`auction`,
-//! `gossip_interval`, `payment`, `start`; a parameter of the same name comes first); those of a strategy for
-//! jobs and of a solver are its parameters alone. They are read by the code that reads scenarios,
+//! The keys of a strategy are its parameters and those of the section `bidding` that its kind of
+//! work reads (`auction`, `gossip_interval`, `payment`, `start`; a parameter of the same name comes
+//! first); those of a solver are its parameters alone. They are read by the code that reads scenarios,
 //! so that diagnostics look the same.
 
 use std::path::Path;
@@ -15,7 +15,7 @@ use huddle_problem::plan::Bidding;
 
 use super::context::{Context, FieldLocation};
 use super::schema::reader::Cursor;
-use super::schema::{FORM, bidding};
+use super::schema::{FORM, bidding, kinds};
 use super::tree::{self, Content, Key, Mark, Node};
 
 /// Keys of `bidding` that settings may change.
@@ -30,8 +30,7 @@ const MARK: Mark = Mark {
     byte: 0,
 };
 
-/// The `bidding` of a strategy with these settings applied, for a workload if it `has_jobs`.
-/// `label` is what the user wrote.
+/// The `bidding` of a strategy with these settings applied. `label` is what the user wrote.
 ///
 /// # Errors
 /// Every setting that does not fit.
@@ -40,11 +39,12 @@ pub fn of_strategy(
     spec: &StrategySpec,
     settings: &[(String, String)],
     bidding: Bidding,
-    has_jobs: bool,
     container: &Container,
 ) -> Result<Bidding, Diagnostics> {
     let context = Context::new(Path::new(""), "", [label.to_owned()]);
-    let bidding_keys: &[&str] = if has_jobs { &[] } else { &BIDDING_KEYS };
+    let kind = kinds::named(spec.takes);
+    let mut bidding_keys = BIDDING_KEYS.to_vec();
+    bidding_keys.retain(|key| kind.reads(&format!("bidding.{key}")));
     let (parameters, others): (Vec<_>, Vec<_>) = entries(settings, &context)
         .into_iter()
         .partition(|(key, _)| spec.parameter(&key.text).is_some());
@@ -55,9 +55,10 @@ pub fn of_strategy(
         let known = spec.parameters.iter().map(|parameter| parameter.name);
         let hint = context.hint(&field, known.chain(bidding_keys.iter().copied()));
         let message = format!(
-            "the strategy {} has no setting {}",
+            "the strategy {} has no setting {} for {}",
             quoted(&spec.name),
-            quoted(&field)
+            quoted(&field),
+            spec.takes.noun()
         );
         context.refuse(&FieldLocation { mark: MARK, field }, message, hint);
     }
@@ -68,13 +69,12 @@ pub fn of_strategy(
     let at = Cursor {
         form: FORM,
         nodes,
+        kind,
         strategies,
         ..Cursor::root(&document, &context)
     };
     at.refuse_duplicate_keys();
-    let read = at
-        .optional("bidding", |at| bidding::read(at, has_jobs))
-        .unwrap_or_default();
+    let read = bidding::read(&at).unwrap_or_default();
     let [auction, interval, payment, start] = BIDDING_KEYS.map(|key| {
         if at.get("bidding").is_some_and(|at| at.has(key)) {
             &read

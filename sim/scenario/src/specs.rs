@@ -5,13 +5,13 @@
 //!                    strategies ──╯
 //! ```
 
-use std::ops::Deref;
 use std::sync::LazyLock;
 
 use huddle_problem::metric::Catalogue;
-use huddle_problem::parameter::StrategySpec;
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::Plan;
 use huddle_problem::sections::Sections;
+use itertools::Itertools;
 
 use crate::format::shape::{Form, Key, Rule, Section};
 use crate::schema::reader::Cursor;
@@ -32,12 +32,6 @@ pub trait Keys: Sync {
 
     /// The key with which a scenario is one of jobs, even without a `workload`.
     fn key_of_jobs(&self) -> Option<&'static str> {
-        None
-    }
-
-    /// The key with which nodes carry the request out in a [world](huddle_problem::plan::Work::has_world).
-    /// They move there, so `container.range` links all of them.
-    fn key_of_world(&self) -> Option<&'static str> {
         None
     }
 
@@ -116,10 +110,10 @@ impl AddedKey {
     }
 }
 
-/// All that reading a scenario needs to know. It can be used as the list of its strategies.
+/// All that reading a scenario needs to know.
 #[derive(Clone)]
 pub struct Specs {
-    /// The strategies that scenarios may name.
+    /// The strategies that scenarios may name, for all kinds of work, sorted by name.
     pub strategies: Vec<StrategySpec>,
     /// The keys that they may have.
     pub format: &'static Format,
@@ -140,19 +134,45 @@ impl Default for Specs {
     }
 }
 
-impl Deref for Specs {
-    type Target = [StrategySpec];
+impl Specs {
+    /// The strategies for one kind of work.
+    pub fn of(&self, kind: WorkKinds) -> impl Iterator<Item = &StrategySpec> + Clone {
+        self.strategies.iter().filter(move |it| it.takes == kind)
+    }
 
-    fn deref(&self) -> &[StrategySpec] {
-        &self.strategies
+    /// One strategy for each name, for whoever does not know the kind of work yet.
+    pub fn by_name(&self) -> Vec<StrategySpec> {
+        by_name(&self.strategies)
+    }
+
+    /// The kinds of work that have a strategy of this name, in words: `jobs or a mission`.
+    pub fn work_of(&self, name: &str) -> Option<String> {
+        work_of(name, &self.strategies)
     }
 }
 
-impl IntoIterator for Specs {
-    type Item = StrategySpec;
-    type IntoIter = std::vec::IntoIter<StrategySpec>;
-
-    fn into_iter(self) -> Self::IntoIter {
-        self.strategies.into_iter()
+/// Joins the strategies that have the same name, with all their parameters.
+pub(crate) fn by_name(strategies: &[StrategySpec]) -> Vec<StrategySpec> {
+    let mut joined: Vec<StrategySpec> = Vec::new();
+    for spec in strategies {
+        let Some(first) = joined.iter_mut().find(|first| first.name == spec.name) else {
+            joined.push(spec.clone());
+            continue;
+        };
+        if first.summary != spec.summary {
+            first.summary += &format!(". For {}: {}", spec.takes.noun(), spec.summary);
+        }
+        for parameter in &spec.parameters {
+            if first.parameter(parameter.name).is_none() {
+                first.parameters.push(parameter.clone());
+            }
+        }
     }
+    joined
+}
+
+pub(crate) fn work_of(name: &str, strategies: &[StrategySpec]) -> Option<String> {
+    let namesakes = strategies.iter().filter(|spec| spec.name == name);
+    let kinds = namesakes.map(|spec| spec.takes.noun()).join(" or ");
+    (!kinds.is_empty()).then_some(kinds)
 }

@@ -11,10 +11,14 @@ use huddle_problem::wording::count;
 use huddle_runtime::Unsupported;
 
 use crate::requests::numbered_bids;
-use crate::{Describe, prices, size, unused};
+use crate::{Describe, Entry, ForRequests, prices, size, unused};
 
 /// An increment must let a node reach its values in this many turns.
 const MAX_TURNS: u64 = 100_000;
+
+pub(crate) fn entry() -> Entry<ForRequests> {
+    Entry::new(Ascending::spec(), ForRequests::new(ascending)).described(EnglishAuction)
+}
 
 /// The strategy `ascending` for a problem.
 pub fn ascending(instance: &Arc<Instance>, bidding: &Bidding) -> Ascending {
@@ -24,7 +28,7 @@ pub fn ascending(instance: &Arc<Instance>, bidding: &Bidding) -> Ascending {
 }
 
 /// What `ascending` says about itself.
-pub(crate) struct EnglishAuction;
+struct EnglishAuction;
 
 impl Describe for EnglishAuction {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {

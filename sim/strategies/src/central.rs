@@ -13,15 +13,31 @@ use huddle_runtime::jobs::JobSetup;
 use huddle_runtime::timing::shortest_lease;
 
 use crate::support::routes_fit;
-use crate::{Describe, unused};
+use crate::{Describe, Entry, ForJobs, unused};
 
 /// Within so many leases, the jobs of a node that is lost are started elsewhere.
 const LEASES_TO_REPLACE: u64 = 6;
 /// So many leases after the last change every job runs again, or waits.
 const QUIET_LEASES: u64 = LEASES_TO_REPLACE + 2;
 
+pub(crate) fn entry() -> Entry<ForJobs> {
+    Entry::new(
+        huddle_central::spec(),
+        ForJobs::new(supports, control_plane),
+    )
+    .described(Scheduler)
+}
+
+fn supports(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    if is_oracle(plan) {
+        oracle_can_run(plan, workload)
+    } else {
+        control_plane_can_run(plan, workload)
+    }
+}
+
 /// `central` with `at`: a scheduler on a node.
-pub fn control_plane(setup: &JobSetup<'_>) -> ControlPlane {
+fn control_plane(setup: &JobSetup<'_>) -> ControlPlane {
     let settings = control_plane::Settings {
         names: setup.container.names().clone(),
         scoring: setup.scoring(),
@@ -34,17 +50,9 @@ pub fn control_plane(setup: &JobSetup<'_>) -> ControlPlane {
 }
 
 /// What `central` says about itself.
-pub struct Scheduler;
+struct Scheduler;
 
 impl Describe for Scheduler {
-    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
-        match plan.workload() {
-            Some(workload) if is_oracle(plan) => oracle_can_run(plan, workload),
-            Some(workload) => control_plane_can_run(plan, workload),
-            None => Ok(()),
-        }
-    }
-
     fn supports_check(&self, plan: &Plan, _: FaultBudget) -> Result<(), Unsupported> {
         if is_oracle(plan) {
             return Err(Unsupported::by_strategy(
@@ -85,7 +93,7 @@ fn unused_keys(plan: &Plan) -> Option<String> {
         || network.impairment.bandwidth.is_some();
     // A protocol beside the jobs and the latencies of paths need a network, even if jobs do not.
     let mut edges = workload.kinds.iter().flat_map(|kind| &kind.request.edges);
-    let needs_network = plan.work.side_protocol.is_some() || edges.any(|edge| edge.reads_latency());
+    let needs_network = plan.side_protocol().is_some() || edges.any(|edge| edge.reads_latency());
 
     let mut keys = Vec::new();
     if workload.guarded_over.is_some() {

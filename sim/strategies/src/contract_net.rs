@@ -2,8 +2,7 @@
 //! the container and the network, as an operator would choose them.
 
 use huddle_agent::contract_net::{self, ContractNet, MAX_HOPS, Reliability};
-use huddle_agent::strategy::Coalition;
-use huddle_problem::faults::{FaultBudget, FaultTimeline};
+use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{ContainerId, Local};
 use huddle_problem::plan::{MILLISECOND, Nanos, Parameters, Plan, SECOND, Transport};
 use huddle_problem::run::{Characteristics, Reach, Run};
@@ -17,7 +16,7 @@ use huddle_runtime::timing::{
 };
 
 use crate::support::routes_fit;
-use crate::{Describe, unused};
+use crate::{Describe, Entry, ForJobs};
 
 /// The chance that a living neighbour counts as gone in an auction. Its bids are then missing.
 const MISSED_BID_CHANCE: f64 = 1e-4;
@@ -30,6 +29,21 @@ const LEASES_AFTER: u64 = 8;
 const LEASES_AFTER_LOSS: u64 = 42;
 /// In a check, a neighbour answers within so much of a lease.
 const CHECKED_ROUND_TRIPS: u64 = 32;
+
+pub(crate) fn entry() -> Entry<ForJobs> {
+    Entry::new(ContractNet::spec(), ForJobs::fast(supports, for_jobs)).described(Auctions)
+}
+
+fn supports(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    routes_fit(plan, workload)?;
+    if workload.when_full == WhenFull::Backfill {
+        return Err(Unsupported::at(
+            "workload.when_full",
+            "`contract_net` cannot plan ahead: there is no common queue; use `when_full: wait`",
+        ));
+    }
+    Ok(())
+}
 
 /// The protocol for the jobs of one run.
 pub fn for_jobs(setup: &JobSetup<'_>) -> ContractNet {
@@ -166,45 +180,12 @@ fn extended_lease_warning(plan: &Plan) -> Option<String> {
 }
 
 /// What `contract_net` says about itself.
-pub(crate) struct Auctions;
+struct Auctions;
 
 impl Describe for Auctions {
-    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
-        let Some(workload) = plan.workload() else {
-            return Ok(());
-        };
-        routes_fit(plan, workload)?;
-        if workload.when_full == WhenFull::Backfill {
-            return Err(Unsupported::at(
-                "workload.when_full",
-                "`contract_net` cannot plan ahead: there is no common queue; use `when_full: wait`",
-            ));
-        }
-        Ok(())
-    }
-
-    fn always_ends(&self, _: &Plan) -> bool {
-        true
-    }
-
-    fn supports_check(&self, plan: &Plan, faults: FaultBudget) -> Result<(), Unsupported> {
-        if plan.workload().is_none() && faults.crashes > 0 && !faults.restarts {
-            return Err(Unsupported::by_strategy(
-                "under `contract_net`, all nodes must respond to a request, so `--crashes` needs \
-                 `--restarts`",
-            ));
-        }
-        Ok(())
-    }
-
     fn characteristics(&self, run: &Run) -> Characteristics {
         let plan = &run.plan;
-        let Some(workload) = plan.workload() else {
-            return Characteristics {
-                unused: unused_keys(plan),
-                ..Characteristics::default()
-            };
-        };
+        let workload = plan.workload().expect("the plan has jobs");
         let lease = lease(plan);
         let hops = ContractNet::reach(&plan.bidding.parameters);
         let key = "bidding.strategy.contract_net.lease";
@@ -219,7 +200,6 @@ impl Describe for Auctions {
             promises_recovery: true,
             quorums: quorums(plan, workload),
             derived: vec![(key.to_owned(), (lease / SECOND).to_string())],
-            unused: unused_keys(plan),
             warnings: extended_lease_warning(plan).into_iter().collect(),
             ..Characteristics::default()
         }
@@ -249,19 +229,4 @@ fn quorums(plan: &Plan, workload: &Workload) -> Vec<Vec<ContainerId>> {
     let quorums = contract_net::quorums(&nodes, workload.guarded_over(container));
     let members = |quorum: contract_net::NodeQuorum| quorum.iter().map(|(it, _)| *it).collect();
     quorums.into_values().map(members).collect()
-}
-
-/// For a request, it takes the limits of `coalition`. All of its other parameters are for jobs.
-fn unused_keys(plan: &Plan) -> Option<String> {
-    let has_jobs = plan.workload().is_some();
-    let is_for_request = |name: &str| Coalition::spec().parameter(name).is_some();
-    let given = plan.bidding.parameters.keys().map(String::as_str);
-    let parameters = given.filter(|name| is_for_request(name) == has_jobs);
-    let keys = ["bidding.auction", "bidding.gossip_interval"];
-    let case = if has_jobs {
-        " for jobs"
-    } else {
-        " for a request"
-    };
-    unused(plan, case, keys.into_iter().chain(parameters))
 }

@@ -7,7 +7,7 @@ use huddle_runtime::Unsupported;
 use itertools::Itertools;
 
 /// What a protocol supports, how long it can be silent, what it promises, and which keys it reads.
-/// See [`Registry::describe`](crate::Registry::describe).
+/// `Registry::describe` adds one to a protocol.
 pub trait Describe: Send + Sync {
     /// Refuses the plans that it cannot run.
     ///

@@ -1,24 +1,26 @@
-//! Strategies by name. The [`Registry`] resolves a plan into a run, and hands that to the engine, the
-//! model checker or the oracle.
+//! Strategies by name. Each kind of work has a [`Table`] of them, in which an [`Entry`] has all that
+//! there is to say of one protocol: its parameters, its [description](Describe), and how it is built.
 //!
-//! The built-in protocols are registered like anybody's. Here are their settings, which an operator
-//! would derive from the container, and what each [says about itself](Describe).
+//! The built-in protocols are entered like anybody's. Here are their settings, which an operator would
+//! derive from the container.
 #![forbid(unsafe_code)]
 
 pub mod ascending;
-mod builtin;
+pub mod builtin;
 mod central;
 pub mod contract_net;
 mod describe;
-mod extension;
+mod erased;
 pub mod prices;
-mod registry;
 pub mod requests;
 mod routes;
 mod size;
-mod support;
-mod time_limit;
+mod source;
+pub mod support;
+mod table;
+pub mod time_limit;
 
 pub use describe::{Describe, RecordsPrices, unused};
-pub use extension::Extension;
-pub use registry::Registry;
+pub use erased::{ForJobs, ForRequests};
+pub use source::{JobSource, PlaceJobs};
+pub use table::{Entry, Table};

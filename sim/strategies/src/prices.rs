@@ -10,7 +10,11 @@ use huddle_problem::run::{Characteristics, Pricing, Run};
 use huddle_runtime::Unsupported;
 use huddle_runtime::timing::{long_round_trip, slow_hop};
 
-use crate::{Describe, size, unused};
+use crate::{Describe, Entry, ForRequests, size, unused};
+
+pub(crate) fn entry() -> Entry<ForRequests> {
+    Entry::new(Prices::spec(), ForRequests::new(prices)).described(Market)
+}
 
 /// The strategy `prices` for a problem.
 pub fn prices(instance: &Arc<Instance>, bidding: &Bidding) -> Prices {

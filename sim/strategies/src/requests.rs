@@ -10,6 +10,7 @@ use huddle_agent::contract_net::AskAll;
 use huddle_agent::strategy::classic::BiddingRules;
 use huddle_agent::strategy::coalition::Problem;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
+use huddle_problem::faults::FaultBudget;
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, parameter};
 use huddle_problem::plan::{Bidding, Plan, Start, Transport};
 use huddle_problem::run::{Characteristics, Run};
@@ -17,7 +18,11 @@ use huddle_runtime::Unsupported;
 use itertools::Itertools;
 
 use crate::support::requests;
-use crate::{Describe, size, unused};
+use crate::{Describe, Entry, ForRequests, size, unused};
+
+pub(crate) fn coalition_entry() -> Entry<ForRequests> {
+    Entry::new(Coalition::spec(), ForRequests::fast(coalition)).described(Coalitions)
+}
 
 /// The strategy `coalition` for a problem.
 pub fn coalition(instance: &Arc<Instance>, bidding: &Bidding) -> Coalition {
@@ -25,12 +30,16 @@ pub fn coalition(instance: &Arc<Instance>, bidding: &Bidding) -> Coalition {
 }
 
 /// What `coalition` says about itself.
-pub(crate) struct Coalitions;
+struct Coalitions;
 
 impl Describe for Coalitions {
     fn always_ends(&self, _: &Plan) -> bool {
         true
     }
+}
+
+pub(crate) fn ask_all_entry() -> Entry<ForRequests> {
+    Entry::new(AskAll::spec(), ForRequests::fast(ask_all)).described(OneAuction)
 }
 
 /// The strategy `contract_net` for one request. In each connected component, it arrives at the
@@ -52,6 +61,44 @@ pub fn ask_all(instance: &Arc<Instance>, bidding: &Bidding) -> AskAll {
     AskAll::new(numbered_bids(instance), bidding, entries.collect())
 }
 
+/// What `contract_net` for a request says about itself.
+struct OneAuction;
+
+impl Describe for OneAuction {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        if plan.faults.is_empty() {
+            return Ok(());
+        }
+        Err(Unsupported::at(
+            "events",
+            "`contract_net` does not support `events` with a request: all nodes must respond; use \
+             `coalition`",
+        ))
+    }
+
+    fn always_ends(&self, _: &Plan) -> bool {
+        true
+    }
+
+    fn supports_check(&self, _: &Plan, faults: FaultBudget) -> Result<(), Unsupported> {
+        if faults.crashes > 0 && !faults.restarts {
+            return Err(Unsupported::by_strategy(
+                "under `contract_net`, all nodes must respond to a request, so `--crashes` needs \
+                 `--restarts`",
+            ));
+        }
+        Ok(())
+    }
+
+    fn characteristics(&self, run: &Run) -> Characteristics {
+        let keys = ["bidding.auction", "bidding.gossip_interval"];
+        Characteristics {
+            unused: unused(&run.plan, " for a request", keys),
+            ..Characteristics::default()
+        }
+    }
+}
+
 /// The table of all bids, by whose numbers messages are compressed.
 pub fn numbered_bids(instance: &Arc<Instance>) -> Problem {
     let container = &instance.container;
@@ -61,6 +108,10 @@ pub fn numbered_bids(instance: &Arc<Instance>) -> Problem {
         |node| container.host(node),
         container.link_offers(),
     )
+}
+
+pub(crate) fn cbba_entry() -> Entry<ForRequests> {
+    Entry::new(Cbba::spec(), ForRequests::new(cbba)).described(Bundles)
 }
 
 /// The strategy `cbba` for a problem. A Dutch clock spans the base credits of all pairs; with routes,
@@ -82,7 +133,7 @@ pub fn cbba(instance: &Arc<Instance>, bidding: &Bidding) -> Cbba {
 }
 
 /// What `cbba` says about itself.
-pub(crate) struct Bundles;
+struct Bundles;
 
 impl Describe for Bundles {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
@@ -95,9 +146,17 @@ impl Describe for Bundles {
     }
 }
 
+pub(crate) fn classic_entry() -> Entry<ForRequests> {
+    Entry::new(Classic::spec(), ForRequests::new(classic))
+}
+
 /// The strategy `classic` for a problem.
 pub fn classic(instance: &Arc<Instance>, bidding: &Bidding) -> Classic {
     Classic::new(classic_rules(instance, bidding), bidding)
+}
+
+pub(crate) fn classic_sync_entry() -> Entry<ForRequests> {
+    Entry::new(ClassicSync::spec(), ForRequests::new(classic_sync)).described(Walk)
 }
 
 /// The strategy `classic_sync` for a problem. It walks each connected component once.
@@ -124,7 +183,7 @@ pub fn classic_sync(instance: &Arc<Instance>, bidding: &Bidding) -> ClassicSync 
 }
 
 /// What `classic_sync` says about itself.
-pub(crate) struct Walk;
+struct Walk;
 
 impl Describe for Walk {
     fn characteristics(&self, run: &Run) -> Characteristics {
@@ -163,8 +222,12 @@ fn classic_rules(instance: &Instance, bidding: &Bidding) -> BiddingRules {
     )
 }
 
+pub(crate) fn q_routing_entry() -> Entry<ForRequests> {
+    Entry::new(QRouting::spec(), ForRequests::new(q_routing)).described(Routing)
+}
+
 /// What `q_routing` says about itself.
-pub(crate) struct Routing;
+struct Routing;
 
 impl Describe for Routing {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {

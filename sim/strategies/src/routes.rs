@@ -7,20 +7,22 @@ use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::{Characteristics, Run};
 use huddle_runtime::{Unsupported, timing};
 
-use crate::{Describe, Registry, size, unused};
+use crate::{Describe, Entry, ForRequests, size, unused};
 
-/// Adds `exchange` and `ssi`.
-pub(crate) fn register(registry: &mut Registry) {
-    registry.register(Exchange::spec(), |instance, bidding| {
+pub(crate) fn exchange_entry() -> Entry<ForRequests> {
+    let maker = ForRequests::new(|instance, bidding| {
         let names = instance.container.names().clone();
         Exchange::new(Arc::new(instance.tender.clone()), bidding, names)
     });
-    registry.describe(Exchange::NAME, OnlyRoutes);
-    registry.register(Ssi::spec(), |instance, bidding| {
+    Entry::new(Exchange::spec(), maker).described(OnlyRoutes)
+}
+
+pub(crate) fn ssi_entry() -> Entry<ForRequests> {
+    let maker = ForRequests::new(|instance, bidding| {
         let names = instance.container.names().clone();
         Ssi::new(Arc::new(instance.tender.clone()), bidding, names)
     });
-    registry.describe(Ssi::NAME, OnlyRoutes);
+    Entry::new(Ssi::spec(), maker).described(OnlyRoutes)
 }
 
 struct OnlyRoutes;

@@ -18,14 +18,13 @@ pub fn requests(plan: &Plan) -> impl Iterator<Item = &Request> {
 /// Whether the strategy of a plan can honour its request, also as events change it.
 pub fn request_can_run<'a>(
     plan: &Plan,
+    own: &StrategySpec,
     specs: impl Iterator<Item = &'a StrategySpec> + Clone,
 ) -> Result<(), Unsupported> {
-    let strategy = &plan.bidding.strategy;
-    let own = specs.clone().find(|spec| spec.name == *strategy);
-    if own.is_some_and(|spec| !spec.finds_paths) && requests(plan).any(Request::has_paths) {
+    if !own.finds_paths && requests(plan).any(Request::has_paths) {
         let able = specs.filter(|spec| spec.finds_paths);
         return Err(Unsupported::StrategyWithoutPaths {
-            strategy: strategy.clone(),
+            strategy: own.name.clone(),
             able: able.map(|spec| format!("`{}`", spec.name)).join(", "),
         });
     }

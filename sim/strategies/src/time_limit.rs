@@ -16,8 +16,14 @@ const MAX_HEARTBEATS: u64 = 50_000;
 /// The most that `network.loss` can be. Under fading, a link can lose nearly everything.
 const MAX_LOSS: f64 = 0.99;
 
+/// Whether nobody has chosen the time limit of a plan.
+pub fn is_open(plan: &Plan) -> bool {
+    let unchosen = plan.faults.end().saturating_add(Limits::default().time);
+    !plan.run.is_time_given && plan.run.until.time == unchosen
+}
+
 /// The limit for a plan. `always_ends` is what its protocol [says](crate::Describe::always_ends).
-pub(crate) fn default(plan: &Plan, always_ends: bool) -> Nanos {
+pub fn default(plan: &Plan, always_ends: bool) -> Nanos {
     let loss = plan.network.impairment.worst_loss();
     if always_ends && loss <= MAX_LOSS && !is_overloaded(plan) {
         return MAX_RUN_TIME;

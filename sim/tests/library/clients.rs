@@ -2,17 +2,17 @@
 
 use std::any::Any;
 
+use huddle_sim::Registry;
 use huddle_sim::agent::job::{JobEvent, JobId};
 use huddle_sim::model::ContainerId;
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::{Nanos, SECOND};
+use huddle_sim::runtime::Control;
 use huddle_sim::runtime::client::{Client, ClientEffects, ClientInput};
-use huddle_sim::runtime::{Control, RuntimeError, Unsupported};
 use huddle_sim::workload::Job;
 use huddle_sim::workload::outcome::JobState;
-use huddle_sim::{Registry, runtime};
 
-use crate::support::{plan_of_text, plan_with, shipped_file};
+use crate::support::plan_of_text;
 
 /// Submits one job after the other until one is refused, and withdraws all a minute later.
 #[derive(Default)]
@@ -80,7 +80,7 @@ run: {{until: {{time: 60min}}}}
         let registry = Registry::default();
         let run = registry.resolve(&plan, 1).unwrap();
         let (outcome, mut clients) = registry
-            .run_with_clients(&run, clients, None, &Control::default())
+            .run_with_clients(run, clients, None, &Control::default())
             .expect("the plan can be run");
 
         let client: Box<dyn Any> = clients.remove(0);
@@ -92,17 +92,5 @@ run: {{until: {{time: 60min}}}}
         assert_eq!(states[..5], [JobState::Finished; 5], "{strategy}");
         assert_eq!(states[5..], [JobState::NoCapacity], "{strategy}");
         assert_eq!(outcome.ended_at / SECOND, 61, "{strategy}");
-    }
-}
-
-#[test]
-fn the_core_alone_refuses_plans_that_need_an_extension() {
-    for (scenario, extension) in [("frameworks", "frameworks"), ("which-cluster", "mobility")] {
-        let plan = plan_with(&shipped_file(scenario), &[]);
-        let ended = runtime::Registry::default().run(&plan, 1, None, &Control::default());
-        let Err(RuntimeError::Unsupported(refusal)) = ended else {
-            panic!("{scenario} was not refused");
-        };
-        assert_eq!(refusal, Unsupported::UnknownExtension(extension));
     }
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use huddle_sim::Registry;
 use huddle_sim::agent::{
     Decision, Description, Effects, Footprint, Input, Inspect, Protocol, Strategy,
 };
@@ -11,7 +12,7 @@ use huddle_sim::parameter::{StrategySpec, WorkKinds};
 use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
 use huddle_sim::runtime::explore::{Conclusion, Settings};
 use huddle_sim::runtime::schedule::Replay;
-use huddle_sim::runtime::{AgentFailure, Control, Registry, RuntimeError};
+use huddle_sim::runtime::{AgentFailure, Control, RuntimeError};
 use serde::{Deserialize, Serialize};
 
 /// Nodes pass on rising numbers, and cannot stand 5.

@@ -368,7 +368,10 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     };
     let uneven = Registry::default().run(&plan("skew: 3"), 1, None, &Control::default());
     let mut uneven = uneven.expect("the plan can be run");
-    uneven.run = Registry::default().resolve(&plan("skew: 1"), 1).unwrap();
+    uneven.run = Registry::default()
+        .resolve(&plan("skew: 1"), 1)
+        .unwrap()
+        .into();
     let summary = summarise(&uneven.run.plan, 1, &uneven, Measured::default());
     let broken: Vec<_> = summary
         .invariants

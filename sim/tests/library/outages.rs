@@ -377,7 +377,8 @@ fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
     let mut still_cut = still_cut.expect("the plan can be run");
     still_cut.run = Registry::default()
         .resolve(&plan(", lasts: 60s"), 1)
-        .unwrap();
+        .unwrap()
+        .into();
     let summary = summarise(&still_cut.run.plan, 1, &still_cut, Measured::default());
     let broken: Vec<_> = summary
         .invariants

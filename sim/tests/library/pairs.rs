@@ -2,10 +2,10 @@
 //! strategies that have no search to rely on, and in the bids on jobs.
 
 use huddle_samples::instances::{self, Mix};
+use huddle_sim::Registry;
 use huddle_sim::model::{Credits, Necessity, RequestId};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::Plan;
-use huddle_sim::runtime::Registry;
 
 use crate::support::{outcome, plan_of_text, run, stitches};
 

@@ -10,6 +10,7 @@ use huddle_sim::Registry;
 use huddle_sim::facets::views::explanation::{Explainer, Explanation, Settings, Shortfall};
 use huddle_sim::model::{ContainerId, EdgeId, Path, Paths};
 use huddle_sim::outcome::Verdict;
+use huddle_sim::parameter::WorkKinds;
 use huddle_sim::plan::faults::{Fault, FaultEvent};
 use huddle_sim::plan::{Auction, MILLISECOND, Nanos, Plan, SECOND, Start};
 use huddle_sim::record::{Recording, Summary};
@@ -56,7 +57,7 @@ fn explain(plan: &Plan, request: &str) -> Explanation {
 #[test]
 fn every_strategy_finds_the_paths_or_names_those_that_do() {
     let registry = Registry::default();
-    for spec in registry.specs().iter().filter(|spec| spec.fits(false)) {
+    for spec in registry.specs().of(WorkKinds::Request) {
         let mut plan = plan_of_text("triangle", TRIANGLE);
         plan.bidding.strategy.clone_from(&spec.name);
         if let Err(refusal) = registry.can_run(&plan) {

@@ -27,7 +27,11 @@ fn an_unknown_strategy_is_invalid_input() {
     let mut plan = plan();
     plan.bidding.strategy = "haggle".to_owned();
     let error = error_of(&plan, None);
-    assert!(matches!(&error, RuntimeError::UnknownStrategy(name) if name == "haggle"));
+    assert!(
+        error
+            .to_string()
+            .starts_with("no strategy for a request is registered as `haggle`; these")
+    );
     assert_eq!(io::Error::from(error).kind(), io::ErrorKind::InvalidInput);
 }
 

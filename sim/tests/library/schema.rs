@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::parameter::ParameterKind;
+use huddle_sim::parameter::WorkKinds;
 use huddle_sim::plan::Plan;
 use huddle_sim::results::experiment::{STUDY, read_study};
 use huddle_sim::scenario::format::shape::Section;
@@ -26,7 +27,7 @@ use validator::{Validator, validates_against_the_meta_schema};
 use visit::{described, met};
 
 fn schema(root: &'static Section) -> Value {
-    format::json_schema(root, &Registry::default().specs())
+    format::json_schema(root, &Registry::default().specs().strategies)
 }
 
 fn yaml(path: &Path) -> Value {
@@ -104,11 +105,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         }
     }
     let [.., walks] = own;
-    for strategy in Registry::default()
-        .specs()
-        .into_iter()
-        .filter(|strategy| strategy.fits(false))
-    {
+    for strategy in Registry::default().specs().of(WorkKinds::Request) {
         let mut document = yaml(&walks);
         let parameters = strategy.parameters.iter().map(|parameter| {
             let value = match (&parameter.default, &parameter.kind) {
@@ -124,7 +121,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         });
         let parameters = Value::Object(parameters.collect());
         document["bidding"]["strategy"] =
-            Value::Object([(strategy.name, parameters)].into_iter().collect());
+            Value::Object([(strategy.name.clone(), parameters)].into_iter().collect());
         documents.push((walks.clone(), document));
     }
     documents

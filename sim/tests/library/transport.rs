@@ -276,7 +276,7 @@ impl Inspect for Watcher {
 #[test]
 fn a_strategy_can_be_told_of_its_neighbours_instead_of_being_restarted() {
     let mut registry = Registry::default();
-    let spec = registry.spec("coalition").expect("it is built in").clone();
+    let spec = huddle_sim::agent::strategy::Coalition::spec();
     registry.register(spec, |_, _| Watcher);
     for (more, expected) in [
         ("events: [{at: 1s, crash: A}]", vec![(1, 1), (3, 1)]),

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::agent::contract_net::ContractNet;
+use huddle_sim::agent::contract_net::AskAll;
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::model::{
     Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Expression,
@@ -292,10 +292,10 @@ proptest! {
             processes: 1,
             observed: usize::MAX,
         };
-        plan.bidding.strategy = ContractNet::spec().name;
+        plan.bidding.strategy = AskAll::spec().name;
         // A strategy that is not registered as fast gets every start.
         let mut plain = Registry::default();
-        plain.register(ContractNet::spec(), strategies::ask_all);
+        plain.register(AskAll::spec(), strategies::ask_all);
         prop_assert!(
             both(&Registry::default(), &plan, seed, &manner) == both(&plain, &plan, seed, &manner)
         );

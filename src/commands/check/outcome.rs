@@ -138,7 +138,7 @@ impl Judgement {
 
 /// The rules that the holdings of some component violate, in words.
 pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
-    if plan.work.side_protocol.is_some() {
+    if plan.side_protocol().is_some() {
         return Vec::new();
     }
     end.holdings(&plan.instance)
@@ -161,7 +161,7 @@ pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
 pub fn is_invalid_by_split(plan: &Plan, end: &FinalViews) -> bool {
     let problem = &plan.instance;
     let is_valid = |holdings: &Holdings| holdings.violations(problem).is_empty();
-    plan.work.side_protocol.is_none()
+    plan.side_protocol().is_none()
         && end.holdings(problem).iter().all(is_valid)
         && !is_valid(&Holdings::of(problem, end.survivors()))
 }

@@ -238,7 +238,7 @@ impl Screen<'_> {
             restarts,
             false_alarms,
         } = self.settings.faults;
-        let has_jobs = self.plan.workload().is_some() && self.plan.work.side_protocol.is_none();
+        let has_jobs = self.plan.workload().is_some() && self.plan.side_protocol().is_none();
         let jobs = format!(
             "the jobs and entries of seed {}, all arriving at the start; messages in any order",
             self.seed()
@@ -427,7 +427,7 @@ impl fmt::Display for Screen<'_> {
             row("schedule", &format!("{steps}, in {}", file.display()))?;
             let scenario = shell::path(self.file);
             let file = shell::path(file);
-            if self.plan.work.side_protocol.is_none() {
+            if self.plan.side_protocol().is_none() {
                 row(
                     "replay",
                     &format!("huddle run {scenario}{} --schedule {file}", self.options),
@@ -456,7 +456,7 @@ impl fmt::Display for Screen<'_> {
 
 /// The name of what was checked: the protocol beside the jobs, if there is one.
 pub fn strategy(plan: &Plan) -> &str {
-    plan.work.side_protocol.unwrap_or(&plan.bidding.strategy)
+    plan.side_protocol().unwrap_or(&plan.bidding.strategy)
 }
 
 /// A limit of faults, as a further clause; empty if there are none.

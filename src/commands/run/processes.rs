@@ -20,7 +20,7 @@ use huddle_sim::random::fingerprint;
 use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{SavedRun, run_name};
 use huddle_sim::runtime::{
-    CheckpointError, Checkpointed, Checkpoints, Control, Peers, RuntimeError, Unsupported,
+    CheckpointError, Checkpointed, Checkpoints, Control, Peers, RuntimeError,
 };
 use huddle_sim::scenario::source::{self, streams};
 use parking_lot::Mutex;
@@ -134,19 +134,10 @@ impl Division {
                 stream.display()
             );
         }
-        if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.jobs().is_some()) {
-            bail!(
-                "{}: {}",
-                file.display(),
-                Unsupported::JobsInSeveralProcesses
-            );
-        }
-        if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.work.has_world) {
-            bail!(
-                "{}: {}",
-                file.display(),
-                Unsupported::WorldInSeveralProcesses
-            );
+        for (file, plan) in plans {
+            if let Err(reason) = strategies.kind(plan).can_divide() {
+                bail!("{}: {reason}", file.display());
+            }
         }
         let listener = (own == 0 && self.hosts.is_none())
             .then(Rendezvous::listen_here)

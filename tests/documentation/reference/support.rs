@@ -138,7 +138,7 @@ pub fn tables() -> String {
     let mut solvers = Vec::new();
     for (name, _) in Contender::all(&registry) {
         let name = name.to_string();
-        if !registry.specs().iter().any(|spec| spec.name == name) {
+        if registry.specs().work_of(&name).is_none() {
             solvers.push(name);
         } else if name != "q_routing" && respects(REQUEST, &name) == YES {
             // The others only place jobs, or search for a route instead of a stitching.

@@ -19,7 +19,7 @@ use huddle_model::ContainerId;
 use huddle_model::Local;
 use huddle_model::bidding::Bidding;
 use huddle_model::event::{EventKind, MessageKind, Topic};
-use huddle_model::parameter::ParameterSpec;
+use huddle_model::parameter::{StrategySpec, WorkKinds};
 use huddle_model::time::Nanos;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -74,10 +74,21 @@ impl AskAll {
         }
     }
 
-    /// The parameters that limit its memory and its search. They are those of `coalition`.
-    pub(super) fn limits() -> impl Iterator<Item = ParameterSpec> {
-        let all = Coalition::spec().parameters.into_iter();
-        all.filter(|parameter| ["retention_cap", "decision_budget"].contains(&parameter.name))
+    /// Its name and parameters. These limit its memory and its search, as under `coalition`.
+    pub fn spec() -> StrategySpec {
+        let mut parameters = Coalition::spec().parameters;
+        parameters.retain(|it| ["retention_cap", "decision_budget"].contains(&it.name));
+        StrategySpec {
+            name: "contract_net".to_owned(),
+            summary:
+                "one auction among all nodes, which the node where the request arrives decides"
+                    .to_owned(),
+            parameters,
+            one_outcome: true,
+            plans_routes: false,
+            finds_paths: true,
+            takes: WorkKinds::Request,
+        }
     }
 
     fn is_entry(&self, node: ContainerId) -> bool {

@@ -71,7 +71,7 @@ pub fn has_subsidies(plan: &Plan, recording: &Recording) -> bool {
     if recording.sections.get::<PriceTable>().is_none() {
         return false;
     }
-    let run = huddle_strategies::Registry::default().resolve(plan, recording.summary.seed);
+    let run = crate::Registry::default().resolve(plan, recording.summary.seed);
     run.is_ok_and(|run| run.protocol.pricing == Pricing::Subsidised)
 }
 
@@ -117,11 +117,9 @@ const MAX_BOOSTS: usize = 4;
 
 /// The factors by which a strategy raises bids: its parameters whose names end in `_boost`.
 pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
-    let registry = huddle_strategies::Registry::default();
-    let parameters = registry
-        .spec(&plan.bidding.strategy)
-        .into_iter()
-        .flat_map(|spec| &spec.parameters);
+    let table = huddle_strategies::builtin::for_requests();
+    let entry = table.entry(plan).into_iter();
+    let parameters = entry.flat_map(|entry| &entry.spec.parameters);
     let boosts = parameters
         .filter(|parameter| parameter.name.ends_with("_boost"))
         .filter_map(|parameter| {

@@ -2,8 +2,8 @@
 
 use huddle_facets::Registry;
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
-use huddle_problem::parameter::{Parameters, StrategySpec, WorkKinds};
-use huddle_problem::plan::{Bidding, Payment, Plan};
+use huddle_problem::parameter::{Parameters, StrategySpec};
+use huddle_problem::plan::{Bidding, Plan};
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
@@ -97,6 +97,7 @@ impl Contender {
     pub fn all(registry: &Registry) -> Vec<(String, String)> {
         let strategies = registry
             .specs()
+            .by_name()
             .into_iter()
             .map(|spec| (spec.name, spec.summary));
         let solvers = solver::all()
@@ -118,21 +119,6 @@ impl Contender {
         &self.name
     }
 
-    /// Whether it can run a plan.
-    pub fn can_run(&self, plan: &Plan, registry: &Registry) -> bool {
-        match self.check(plan, registry) {
-            Ok((bidding, None)) => {
-                let plan = Plan {
-                    bidding,
-                    ..plan.clone()
-                };
-                registry.can_run(&plan).is_ok()
-            }
-            Ok((_, Some(_))) => true,
-            Err(_) => false,
-        }
-    }
-
     /// The strategy; `None` for a solver.
     pub fn strategy<'s>(&self, all: &'s [StrategySpec]) -> Option<&'s StrategySpec> {
         all.iter().find(|spec| spec.name == self.base)
@@ -146,64 +132,39 @@ impl Contender {
     /// the scenario names.
     ///
     /// # Errors
-    /// One diagnostic for each setting that does not fit.
+    /// One diagnostic for each setting that does not fit, or why it cannot run the plan.
     pub fn check(&self, plan: &Plan, registry: &Registry) -> Result<Setup, Diagnostics> {
         let Self {
             base,
             settings,
             name,
         } = self;
-        let in_a_world = registry.spec(base).map(StrategySpec::in_a_world);
-        let spec = if plan.work.has_world {
-            in_a_world.as_ref()
-        } else {
-            registry.spec(base)
-        };
-        let has_jobs = plan.workload().is_some();
+        let specs = registry.specs();
+        let kind = plan.work.kind();
+        let spec = specs.of(kind).find(|spec| spec.name == *base);
         let source = format!("--with {name}");
         let refuse = |message: String, hint| {
             let refusal = Diagnostic::new(source.as_ref(), None, message, hint);
             Err(Diagnostics::new(vec![refusal]))
         };
-        if let Some(message) = spec
-            .filter(|_| !has_jobs && !plan.faults.is_empty())
-            .and_then(|spec| spec.unsupported_events())
-        {
-            return refuse(message, None);
-        }
-        if plan.work.has_world && spec.is_none() {
-            let message = format!("`{base}` is a solver, and cannot steer the robots of a mission");
+        let other_work = specs.work_of(base);
+        if spec.is_none() && (other_work.is_some() || !registry.kind(plan).has_optimum()) {
+            let message = match other_work {
+                Some(other) => format!("`{base}` is for {other}"),
+                None => format!("`{base}` is a solver for a request"),
+            };
+            let message = format!("{message}, and `{}` has {}", plan.name, kind.noun());
+            let fitting = specs.of(kind).map(|spec| &spec.name).join(", ");
             return refuse(
                 message,
-                Some("`central` plans with `local_search`".to_owned()),
+                Some(format!("strategies for {}: {fitting}", kind.noun())),
             );
         }
-        if spec.is_some_and(|spec| spec.takes == WorkKinds::World) {
-            return refuse(format!("`{base}` needs a `mission`"), None);
-        }
-        // Solvers are for requests.
-        if !spec.map_or(!has_jobs, |spec| spec.fits(has_jobs)) {
-            let fitting = registry
-                .specs()
-                .into_iter()
-                .filter(|spec| spec.fits(has_jobs));
-            let (own, other) = if has_jobs {
-                ("a request", "jobs")
-            } else {
-                ("jobs", "a request")
-            };
-            let message = format!("`{base}` is for {own}, and `{}` has {other}", plan.name);
-            let hint = Some(format!(
-                "strategies for {other}: {}",
-                fitting.map(|spec| spec.name).join(", ")
-            ));
-            return refuse(message, hint);
-        }
-        if plan.instance.routes.is_some() && plan.work.has_views() {
-            let strategies = registry.specs().into_iter().filter(|it| it.plans_routes);
+        if plan.instance.routes.is_some() {
+            let strategies = specs.of(kind).filter(|it| it.plans_routes);
             let solvers = solver::all().into_iter().filter(|it| it.plans_routes);
             let able = strategies
-                .map(|spec| spec.name)
+                .map(|spec| spec.name.clone())
                 .chain(solvers.map(|solver| solver.name.to_owned()))
                 .collect_vec();
             if !able.contains(base) {
@@ -218,8 +179,8 @@ impl Contender {
         }
         // All solvers find paths.
         if plan.instance.request.has_paths() && spec.is_some_and(|spec| !spec.finds_paths) {
-            let strategies = registry.specs().into_iter().filter(|it| it.finds_paths);
-            let able = strategies.map(|spec| spec.name).join(", ");
+            let strategies = specs.of(kind).filter(|it| it.finds_paths);
+            let able = strategies.map(|spec| &spec.name).join(", ");
             let message = format!(
                 "`{base}` cannot find paths for the edges of `{}`",
                 plan.name
@@ -241,18 +202,15 @@ impl Contender {
             };
         }
         if !settings.is_empty() {
-            bidding = settings::of_strategy(
-                &source,
-                spec,
-                settings,
-                bidding,
-                has_jobs,
-                &plan.instance.container,
-            )?;
+            bidding =
+                settings::of_strategy(&source, spec, settings, bidding, &plan.instance.container)?;
         }
-        if plan.work.has_world && bidding.payment != Payment::None {
-            let hint = Some("remove `payment`".to_owned());
-            return refuse("a mission has no payments".to_owned(), hint);
+        let contested = Plan {
+            bidding: bidding.clone(),
+            ..plan.clone()
+        };
+        if let Err(reason) = registry.can_run(&contested) {
+            return refuse(reason.to_string(), None);
         }
         Ok((bidding, None))
     }
@@ -284,9 +242,9 @@ fn example(name: &str, registry: &Registry) -> String {
             .map(|solver| solver.parameters)
             .unwrap_or_default()
     };
-    let specs = registry
-        .spec(name)
-        .map_or_else(of_solver, |spec| spec.parameters.clone());
+    let mut strategies = registry.specs().by_name().into_iter();
+    let strategy = strategies.find(|spec| spec.name == name);
+    let specs = strategy.map_or_else(of_solver, |spec| spec.parameters);
     let known = specs
         .first()
         .and_then(|spec| Some(format!("{}={}", spec.name, spec.default.as_ref()?)));
@@ -354,7 +312,7 @@ mod tests {
     fn strategies_for_jobs_and_those_for_requests_do_not_meet() {
         let message = refusal("central");
         assert!(
-            message.contains("`central` is for jobs, and `small` has a request"),
+            message.contains("`central` is for jobs or a mission, and `small` has a request"),
             "{message}"
         );
     }

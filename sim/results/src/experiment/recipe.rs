@@ -213,7 +213,7 @@ fn has_keys(text: &str, keys: &[&str]) -> bool {
 
 impl ContenderRecipe {
     fn of(contender: &Contender, study: &Study, registry: &Registry) -> Self {
-        let specs = registry.specs();
+        let specs = registry.specs().by_name();
         let spec = contender.strategy(&specs);
         let is_own = |name: &str| spec.is_some_and(|spec| spec.parameter(name).is_some());
         let set_fields = study.set.iter().map(|(field, _)| field);

@@ -13,6 +13,7 @@ use huddle_facets::{paths, routes};
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::model::Instance;
 use huddle_problem::outcome::Holdings;
+use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RuntimeKind, Transport};
 use huddle_problem::random::fingerprint;
 use huddle_record::file::located;
@@ -71,6 +72,8 @@ pub struct Runner<'a> {
     files: Mutex<Vec<(PathBuf, u32)>>,
     registry: &'a Registry,
     specs: Specs,
+    /// The strategies by name, whatever the work of the scenarios turns out to be.
+    strategies: Vec<StrategySpec>,
     exact: Option<Limits>,
     /// The plan of the first variant.
     pub first: Plan,
@@ -127,6 +130,7 @@ impl<'a> Runner<'a> {
             files: Mutex::default(),
             registry,
             specs: registry.specs(),
+            strategies: registry.specs().by_name(),
             exact,
             first: Plan::new("", Instance::default()),
             heaviest: Plan::new("", Instance::default()),
@@ -205,13 +209,11 @@ impl<'a> Runner<'a> {
         let mut keeps_at = false;
         for (variant, problem) in self.checked_tasks().collect_vec() {
             let plan = self.task(variant, problem)?.plan;
-            if plan.jobs().is_some() != self.first.jobs().is_some() {
-                let message = "some runs of this study have a request, others jobs";
-                return Err(self.refusal("", message, "make a study of each kind"));
-            }
-            if plan.work.has_world != self.first.work.has_world {
-                let message = "some runs of this study have a mission, others not";
-                return Err(self.refusal("", message, "make a study of each kind"));
+            let [first, own] = [&self.first, &plan].map(|plan| plan.work.kind());
+            if own != first {
+                let (first, own) = (first.noun(), own.noun());
+                let message = format!("some runs of this study have {first}, others {own}");
+                return Err(self.refusal("", &message, "make a study of each kind"));
             }
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             if plan.network.transport.is_none() {
@@ -415,7 +417,8 @@ impl<'a> Runner<'a> {
             .and_then(|mut all| all.pop());
         let variant = overrides.variant();
         if let Some(contender) = &contender {
-            overrides = overrides.for_contender(contender.strategy(&self.specs), &self.specs);
+            overrides =
+                overrides.for_contender(contender.strategy(&self.strategies), &self.strategies);
         }
         let plan = load_text(
             &self.texts[scenario],
@@ -463,12 +466,13 @@ impl<'a> Runner<'a> {
         let contenders = self.contenders(&lists.join(","))?;
         let is_had = |name| {
             contenders.iter().any(|it| {
-                it.strategy(&self.specs)
+                it.strategy(&self.strategies)
                     .and_then(|it| it.parameter(name))
                     .is_some()
             })
         };
-        let is_unused = |field| parameter(field, &self.specs).is_some_and(|name| !is_had(name));
+        let is_unused =
+            |field| parameter(field, &self.strategies).is_some_and(|name| !is_had(name));
         if let Some(varied) = self
             .study
             .factors
@@ -530,7 +534,7 @@ impl<'a> Runner<'a> {
             .seed
             .checked_add(self.study.seed_offset(index))
             .ok_or_else(too_large)?;
-        let problem = if plan.work.has_views() {
+        let problem = if self.registry.kind(plan).has_optimum() {
             Some(final_problem(plan, seed)?)
         } else {
             None
@@ -648,7 +652,8 @@ impl<'a> Runner<'a> {
         shown: usize,
     ) -> Result<Option<(ProblemSummary, Option<GraphRecord>)>, RuntimeError> {
         let plan = &self.first;
-        if self.exact.is_none() || !plan.work.has_views() || self.study.all_problems() > 1 {
+        let has_optimum = self.registry.kind(plan).has_optimum();
+        if self.exact.is_none() || !has_optimum || self.study.all_problems() > 1 {
             return Ok(None);
         }
         let first = plan.run.seed;

@@ -33,16 +33,13 @@ pub struct Recurrence {
 }
 
 impl Recurrence {
-    /// `None` for jobs, if the container is too large, or if anything is random per message: the run
+    /// `None` without views, if the container is too large, or if anything is random per message: the run
     /// may then continue differently from the same state.
     pub fn new(environment: &Environment) -> Option<Self> {
         let plan = &environment.plan;
         let is_fixed =
             environment.durations().are_constant() && plan.network.impairment.is_absent();
-        if !is_fixed
-            || environment.jobs.is_some()
-            || environment.world.is_some()
-            || environment.container().len() > MAX_WATCHED_NODES
+        if !is_fixed || !plan.work.has_views() || environment.container().len() > MAX_WATCHED_NODES
         {
             return None;
         }

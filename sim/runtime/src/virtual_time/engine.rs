@@ -547,7 +547,6 @@ impl Engine<'_> {
         let threads = plan.run.threads;
         if threads > 1
             && self.division.windows.is_none()
-            && plan.work.has_views()
             && let Some(obstacle) = obstacle(plan)
         {
             warnings.push(format!(

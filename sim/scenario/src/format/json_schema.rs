@@ -9,12 +9,14 @@ use serde_json::{Value, json};
 
 use super::shape::{Form, Key, Rule, Section};
 use crate::schema::{bidding::solvers, duration};
+use crate::specs::by_name;
 use crate::tree::{self, Content};
 
 /// Renders a format.
 pub fn render(root: &Section, strategies: &[StrategySpec]) -> Value {
     let mut renderer = Renderer {
-        strategies,
+        // An editor does not know which kind of work a scenario has.
+        strategies: &by_name(strategies),
         definitions: json!({}),
     };
     let mut schema = renderer.section(root);

@@ -17,7 +17,11 @@ pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
     if !strategies.is_empty() {
         page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: \
                  `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
-        page.extend(strategies.iter().map(with_parameters));
+        for kind in strategies.iter().map(|spec| spec.takes).sorted().dedup() {
+            page += &format!("\n### for {}\n", kind.noun());
+            let own = strategies.iter().filter(|spec| spec.takes == kind);
+            page.extend(own.map(with_parameters));
+        }
         page += "\n## solvers\n\nSolvers that `huddle compare` compares with strategies, each \
                  with its parameters.\n";
         page.extend(solvers().iter().map(with_parameters));

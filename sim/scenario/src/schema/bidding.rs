@@ -13,6 +13,7 @@ use super::lookup::{NODE_LIST, read_listed};
 use super::prelude::*;
 use super::{distribution, duration, formula, resources};
 use crate::format::words;
+use crate::specs::work_of;
 
 words!(Payment {
     None,
@@ -66,22 +67,19 @@ const DUTCH: Reader<Auction> = reader! {
     }
 };
 
-/// Reads the section for a request, or for the jobs of a workload.
-pub fn read(at: &Cursor, has_jobs: bool) -> Option<Bidding> {
+/// Reads the section of a scenario, which need not have one.
+pub fn read(scenario: &Cursor) -> Option<Bidding> {
+    let default = Bidding {
+        strategy: scenario.kind.default_strategy(scenario.node).to_owned(),
+        ..Bidding::default()
+    };
+    let Some(at) = &scenario.get("bidding") else {
+        return Some(default);
+    };
     let bidding = Bidding::read(at)?;
-    for other in at
-        .each_entry()
-        .filter(|entry| has_jobs && entry.key() != "strategy" && at.form.key(entry.key()).is_some())
-    {
-        other.on_key().refuse(
-            format!("`{}` cannot be combined with `workload`", other.key()),
-            None,
-        );
-    }
     let (strategy, parameters) = match at.get("strategy") {
-        Some(at) => read_strategy(&at, has_jobs)?,
-        None if has_jobs => (Bidding::of_jobs().strategy, Parameters::new()),
-        None => return Some(bidding),
+        Some(at) => read_strategy(&at)?,
+        None => (default.strategy, default.parameters),
     };
     let first = parameters
         .get("start")
@@ -114,11 +112,11 @@ fn read_start(at: &Cursor) -> Option<Start> {
     }
 }
 
-/// A strategy's name, alone or with its parameters. It must be one for jobs, or one for requests.
-fn read_strategy(at: &Cursor, takes_jobs: bool) -> Option<(String, Parameters)> {
+/// A strategy's name, alone or with its parameters. It must be one for the work of the scenario.
+fn read_strategy(at: &Cursor) -> Option<(String, Parameters)> {
     if !at.is_mapping() {
         return Some((
-            find_strategy(at.text()?, at, takes_jobs)?.name.clone(),
+            find_strategy(at.text()?, at)?.name.clone(),
             Parameters::new(),
         ));
     }
@@ -128,32 +126,26 @@ fn read_strategy(at: &Cursor, takes_jobs: bool) -> Option<(String, Parameters)> 
             None,
         );
     };
-    let spec = find_strategy(entry.key(), &entry.on_key(), takes_jobs)?;
+    let spec = find_strategy(entry.key(), &entry.on_key())?;
     Some((
         spec.name.clone(),
         read_parameters(&entry, "strategy", spec)?,
     ))
 }
 
-fn find_strategy<'a>(name: &str, at: &Cursor<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
-    let message = match at.strategies.iter().find(|spec| spec.name == name) {
-        Some(spec) if spec.fits(takes_jobs) => return Some(spec),
-        Some(spec) if spec.takes == WorkKinds::World => {
-            format!("the strategy {} needs a `mission`", quoted(name))
-        }
-        Some(_) if takes_jobs => {
-            format!(
-                "the strategy {} stitches a request, and does not support jobs",
-                quoted(name)
-            )
-        }
-        Some(_) => format!(
-            "the strategy {} places the jobs of a `workload`, and does not support a request",
-            quoted(name)
+fn find_strategy<'a>(name: &str, at: &Cursor<'a>) -> Option<&'a StrategySpec> {
+    let fitting = at.own_strategies();
+    if let Some(spec) = fitting.clone().find(|spec| spec.name == name) {
+        return Some(spec);
+    }
+    let message = match work_of(name, at.strategies) {
+        Some(other) => format!(
+            "the strategy {} is for {other}, and not for {}",
+            quoted(name),
+            at.kind.name().noun()
         ),
         None => format!("unknown strategy {}", quoted(name)),
     };
-    let fitting = at.strategies.iter().filter(|spec| spec.fits(takes_jobs));
     at.fail(
         message,
         at.context
@@ -210,10 +202,12 @@ fn read_parameters(at: &Cursor, what: &str, spec: &StrategySpec) -> Option<Param
                     .is_empty()
                     .then(|| format!("{owner} takes no parameters"))
             });
-            return entry.on_key().fail(
-                format!("{owner} has no parameter {}", quoted(entry.key())),
-                hint,
-            );
+            let mut message = format!("{owner} has no parameter {}", quoted(entry.key()));
+            let mut namesakes = at.strategies.iter().filter(|it| it.name == spec.name);
+            if namesakes.any(|other| other.parameter(entry.key()).is_some()) {
+                message += &format!(" for {}", spec.takes.noun());
+            }
+            return entry.on_key().fail(message, hint);
         };
         Some((entry.key().to_owned(), read_parameter(entry, parameter)?))
     })

@@ -300,9 +300,6 @@ impl Events {
             "restart" => each(&|node| Fault::Restart { node, memory })?,
             "leave" => each(&Fault::Leave)?,
             "join" => each(&Fault::Join)?,
-            "drain" if has_request => at
-                .on_key()
-                .fail("`drain` requires a workload", "use `leave`")?,
             "drain" => each(&Fault::Drain)?,
             "upgrade" => {
                 return Upgrade::read(&at)

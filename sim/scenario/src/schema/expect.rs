@@ -203,24 +203,15 @@ impl Subject<'_> {
     /// Why runs of this scenario have nothing under a key of the section, if that is so.
     fn misfit(&self, at: &Cursor) -> Option<String> {
         let key = at.key();
-        let applies = |metric: &Metric| metric.section.is_none_or(|it| (it.applies)(self.plan));
-        if self.plan.work.has_world && !self.first_under(key).is_some_and(applies) {
+        let metric = self.first_under(key);
+        if !at.kind.has_metric(metric, self.plan) {
             return Some(format!(
-                "`{key}` does not apply to a `mission`, which is judged by what robots do"
+                "`{key}` does not apply to {}",
+                at.kind.name().noun()
             ));
         }
-        let (is_of_jobs, requires) = match self.first_under(key) {
-            Some(metric) => metric.section.map(|it| (it.is_of_jobs, it.requires))?,
-            None => (false, None),
-        };
-        match (is_of_jobs, self.plan.jobs().is_some(), requires) {
-            (true, false, _) => Some(format!("`{key}` applies only to the jobs of a workload")),
-            (false, true, _) => Some(format!("`{key}` applies only to a request, not to jobs")),
-            (.., Some(required)) if !at.document().has(required) => {
-                Some(format!("`{key}` requires `{required}`"))
-            }
-            _ => None,
-        }
+        let required = metric?.section?.requires?;
+        (!at.document().has(required)).then(|| format!("`{key}` requires `{required}`"))
     }
 }
 
@@ -232,7 +223,7 @@ pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
     for at in at.form.section().names().filter_map(|key| at.get(key)) {
         let key = at.key();
         match key {
-            "verdict" => expect.verdict = each(&at, |at| read_verdict(at, subject)),
+            "verdict" => expect.verdict = each(&at, read_verdict),
             "runs" => expect.runs = read_quota(&at).unwrap_or_default(),
             _ if let Some(misfit) = subject.misfit(&at) => at.on_key().refuse(misfit, None),
             "stitching" => expect.stitching = each(&at, read_stitching),
@@ -256,20 +247,13 @@ pub fn read(at: &Cursor, subject: Subject) -> Option<Expectations> {
 }
 
 /// Reads a verdict that such a run can have.
-fn read_verdict(at: &Cursor, subject: Subject) -> Option<String> {
+fn read_verdict(at: &Cursor) -> Option<String> {
     let verdict = Verdict::read(at)?;
-    let (of, fits) = match (subject.plan.work.has_views(), verdict) {
-        (true, Verdict::Completed) => ("a request", "converged"),
-        (false, Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => (
-            if subject.plan.work.has_world {
-                "a mission"
-            } else {
-                "jobs"
-            },
-            "completed",
-        ),
-        _ => return Some(verdict.to_string()),
-    };
+    let possible = at.kind.verdicts();
+    if possible.contains(&verdict) {
+        return Some(verdict.to_string());
+    }
+    let (of, fits) = (at.kind.name().noun(), possible[0]);
     at.fail(
         format!("a run of {of} never has the verdict `{verdict}`"),
         Some(format!("a successful run is `{fits}`")),

@@ -14,8 +14,9 @@ use std::borrow::Cow;
 
 use huddle_problem::diagnostic::Diagnostic;
 use huddle_problem::model::{Expression, NodeNames, Resource};
-use huddle_problem::parameter::StrategySpec;
+use huddle_problem::parameter::{StrategySpec, WorkKinds};
 
+use super::kinds::{self, Reading};
 use super::links::{LinkTerms, NO_TERMS};
 use super::prelude::*;
 use super::request::{Mapping, RequestNames};
@@ -50,6 +51,9 @@ pub struct Cursor<'a> {
     /// The resources of container nodes.
     pub resources: Option<&'a [Resource]>,
     pub(crate) links: Option<&'a LinkTerms>,
+    /// The kind of work of the scenario.
+    pub(crate) kind: &'static dyn Reading,
+    /// The strategies for all kinds of work.
     pub(crate) strategies: &'a [StrategySpec],
     /// The names of the columns of a table of jobs.
     pub(crate) columns: &'a [String],
@@ -96,9 +100,20 @@ impl<'a> Cursor<'a> {
             mapping: None,
             resources: Some(&[]),
             links: Some(&NO_TERMS),
+            kind: kinds::named(WorkKinds::Request),
             strategies: &[],
             columns: &[],
         }
+    }
+
+    /// The strategies for the work of the scenario.
+    pub(crate) fn own_strategies(
+        &self,
+    ) -> impl Iterator<Item = &'a StrategySpec> + Clone + use<'a> {
+        let kind = self.kind.name();
+        self.strategies
+            .iter()
+            .filter(move |spec| spec.takes == kind)
     }
 
     /// The value under a key, with what is declared for it.

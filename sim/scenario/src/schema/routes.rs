@@ -22,9 +22,6 @@ use super::node_table;
 use super::prelude::*;
 use clock::Clock;
 
-/// The strategy of a scenario with routes that names none.
-const DEFAULT_STRATEGY: &str = "exchange";
-
 /// The most pairs of a container node and a task. Every robot values every task, and keeps track of
 /// who holds it.
 const MAX_PAIRS: usize = 2_000_000;
@@ -92,16 +89,12 @@ fn read_attribute(at: &Cursor) -> Option<MaxLength> {
 /// changed the request. All request nodes become optional.
 pub fn read(
     at: &Cursor,
-    bidding: Option<&mut Bidding>,
+    bidding: Option<&Bidding>,
     problem: &mut RequestChange,
     faults: &mut Faults,
 ) -> Option<Routes> {
     let at_key = at.on_key();
     if let Some(bidding) = bidding {
-        let section = at.document().node.get("bidding");
-        if section.and_then(|it| it.get("strategy")).is_none() {
-            DEFAULT_STRATEGY.clone_into(&mut bidding.strategy);
-        }
         check_strategy(&at_key, bidding);
     }
     at.optional("time_unit", Cursor::word);
@@ -288,7 +281,7 @@ fn refuse_attribute(
 /// Refuses a strategy that cannot plan routes.
 fn check_strategy(at: &Cursor, bidding: &Bidding) {
     let name = &bidding.strategy;
-    let able = at.strategies.iter().filter(|spec| spec.plans_routes);
+    let able = at.own_strategies().filter(|spec| spec.plans_routes);
     if able.clone().all(|spec| spec.name != *name) {
         let able = able.map(|spec| quoted(&spec.name)).join(", ");
         at.refuse(

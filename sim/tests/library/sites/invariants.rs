@@ -20,7 +20,10 @@ fn violated(ran: &str, judged: &str, change: impl Fn(&mut JobsOutcome)) -> Vec<S
     if let Some(jobs) = &mut outcome.jobs {
         change(jobs);
     }
-    outcome.run = Registry::default().resolve(&plan(judged), 0).unwrap();
+    outcome.run = Registry::default()
+        .resolve(&plan(judged), 0)
+        .unwrap()
+        .into();
     let summary = summarise(&plan(judged), 0, &outcome, Measured::default());
     let violated = summary.invariants.into_iter().filter(|it| it.is_violated());
     violated.map(|it| it.name).collect()

@@ -17,7 +17,7 @@ mod outcome;
 use std::sync::Arc;
 
 use huddle_problem::model::{Container, ContainerId, Demand};
-use huddle_problem::plan::{Clients, Distribution, Jobs, Nanos, Plan};
+use huddle_problem::plan::{Clients, Distribution, Jobs, Nanos, Plan, Work};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::{Job, Kind, Resource, Until, Workload};
 
@@ -46,9 +46,6 @@ pub struct Framework {
 }
 
 impl Framework {
-    /// The name of the [extension](huddle_strategies::Extension) that runs frameworks.
-    pub const EXTENSION: &str = "frameworks";
-
     /// How many hosts a job of a kind needs to cover its demand on every resource; at least 1.
     pub fn hosts_for(&self, kind: usize) -> u32 {
         let kind = &self.workload.kinds[kind];
@@ -86,11 +83,11 @@ pub fn add_frameworks(plan: &mut Plan, frameworks: Vec<Framework>, resources: &[
         why_unchecked: "frameworks replace lost hosts, and the check does not follow their queues",
         entries: frameworks.iter().map(|framework| framework.entry).collect(),
     };
-    plan.work.jobs = Some(Jobs {
+    plan.work = Work::Jobs(Jobs {
         workload: Arc::new(hosts(&frameworks, resources)),
         clients: Some(clients),
+        side_protocol: None,
     });
-    plan.work.extensions.push(Framework::EXTENSION);
     plan.sections.insert(frameworks);
 }
 

@@ -25,22 +25,21 @@ use std::any::Any;
 use std::sync::Arc;
 
 use huddle_check::{CheckResult, Settings};
-use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Run;
 use huddle_runtime::client::Client;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
-use huddle_strategies::{Extension, Registry};
+use huddle_strategies::{JobSource, PlaceJobs};
 
 use client::FrameworkClient;
 use setup::Frameworks;
 
 /// Runs plans that have [frameworks](framework::frameworks_of). It adds a section to the
 /// outcome: a `Vec` with one [`FrameworkOutcome`](framework::FrameworkOutcome) for each.
-pub struct FrameworksExtension;
+pub struct FrameworkHosts;
 
-impl Extension for FrameworksExtension {
+impl JobSource for FrameworkHosts {
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
         if plan.bidding.parameters.contains_key("at") && plan.bidding.strategy == "central" {
             return Err(Unsupported::Custom {
@@ -55,10 +54,9 @@ impl Extension for FrameworksExtension {
 
     fn run(
         &self,
-        registry: &Registry,
         run: &Arc<Run>,
-        observer: Option<&mut dyn Observer>,
-        control: &Control,
+        place: &mut PlaceJobs<'_>,
+        _: &Control,
     ) -> Result<Outcome, RuntimeError> {
         let timeline = run.faults();
         let is_oracle = run.protocol.is_oracle;
@@ -70,7 +68,7 @@ impl Extension for FrameworksExtension {
             clients.push(Box::new(client));
         }
 
-        let (mut outcome, clients) = registry.run_with_clients(run, clients, observer, control)?;
+        let (mut outcome, clients) = place(run, clients)?;
 
         let mut found = Vec::new();
         for client in clients {

@@ -106,10 +106,7 @@ pub fn election(plan: &Plan, policy: &ElectionPolicy, heartbeat: Option<Heartbea
 pub fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
     let mut plan = Plan {
         // Cluster heads are needed for as long as entities move.
-        work: Work {
-            is_standing: true,
-            ..Work::default()
-        },
+        work: Work::Role,
         ..plan.clone()
     };
     plan.bidding.start = Start::All(Distribution::Constant(0));

@@ -28,18 +28,17 @@ use crate::mobility::{ClusterHeads, ElectionPolicy, Mobility, MobilityOutcome};
 use huddle_agent::AnyStrategy;
 use huddle_agent::contract_net::ContractNet;
 use huddle_check::{self as explore, CheckResult, Settings};
-use huddle_problem::event::Observer;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind};
 use huddle_problem::run::Run;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
-use huddle_strategies::{Extension, Registry};
+use huddle_strategies::{JobSource, PlaceJobs};
 
 /// Runs plans that have [entities](mobility::mobility_of), and checks their elections. It adds a
 /// [`MobilityOutcome`] to the sections of the outcome.
-pub struct MobilityExtension;
+pub struct EntityJobs;
 
-impl Extension for MobilityExtension {
+impl JobSource for EntityJobs {
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
         if !has_jobs(plan) && plan.run.runtime == RuntimeKind::Live {
             return Err(Unsupported::Custom {
@@ -66,9 +65,8 @@ impl Extension for MobilityExtension {
 
     fn run(
         &self,
-        registry: &Registry,
         run: &Arc<Run>,
-        observer: Option<&mut dyn Observer>,
+        place: &mut PlaceJobs<'_>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
         let plan = &run.plan;
@@ -76,9 +74,9 @@ impl Extension for MobilityExtension {
         let mobility = mobility_of(plan);
         let moved = clusters::run(run, mobility, &control.unfollowed())?;
 
-        // What remains is a plan with a list of jobs, and without entities.
-        let mut listed = plan.clone();
-        let workload = listed.workload_mut();
+        // What remains is a run with a list of jobs.
+        let mut listed = Run::clone(run);
+        let workload = listed.plan.workload_mut();
         let (arrivals, jobs_kept) = entries::enter(
             workload,
             &plan.instance.container,
@@ -89,11 +87,8 @@ impl Extension for MobilityExtension {
         let submitted = workload.jobs(&plan.instance.container, seed);
         workload.fixed_period = Some(workload.measurement_period(&submitted));
         workload.generated = Some(arrivals.into());
-        listed
-            .work
-            .extensions
-            .retain(|name| *name != Mobility::EXTENSION);
-        let mut outcome = registry.run(&listed, seed, observer, control)?;
+        let (mut outcome, _) = place(&Arc::new(listed), Vec::new())?;
+        outcome.run = Arc::clone(run);
 
         extend_to_trajectories(&mut outcome, plan);
         if let Some(jobs) = &mut outcome.jobs {
@@ -131,7 +126,7 @@ impl Extension for MobilityExtension {
 }
 
 fn mobility_of(plan: &Plan) -> &Mobility {
-    mobility::mobility_of(plan).expect("only a plan with entities names this extension")
+    mobility::mobility_of(plan).expect("only a plan with entities has this source")
 }
 
 fn has_jobs(plan: &Plan) -> bool {

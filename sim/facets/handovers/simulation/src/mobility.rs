@@ -185,9 +185,6 @@ pub struct Mobility {
 }
 
 impl Mobility {
-    /// The name of the [extension](huddle_strategies::Extension) that moves entities.
-    pub const EXTENSION: &str = "mobility";
-
     /// The role of cluster head, as a request with one node. The plan's instance has this request.
     pub fn role() -> Request {
         let name = "leader".into();
@@ -224,8 +221,7 @@ pub fn add_mobility(plan: &mut Plan, mobility: Mobility) {
     // Entities hold jobs back and cut them, so that they lose the order of their list.
     plan.workload_mut().ids = Arc::default();
     Arc::make_mut(&mut plan.instance).request = Mobility::role();
-    plan.work.side_protocol = Some("election");
-    plan.work.extensions.push(Mobility::EXTENSION);
+    plan.work.jobs_mut().side_protocol = Some("election");
     plan.sections.insert(mobility);
 }
 

@@ -8,6 +8,7 @@ use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Tender, Value};
 use huddle_problem::model::{Instance, LinkId};
 use huddle_problem::plan::{Plan, SECOND};
+use huddle_problem::run::Run;
 
 use crate::Area;
 
@@ -59,9 +60,6 @@ named! {
 }
 
 impl Mission {
-    /// The name of the extension that carries it out.
-    pub const EXTENSION: &str = "missions";
-
     /// When a task begins to exist; `None` if its attribute `appears` is no time from 0 to a century.
     pub fn appearance(task: &RequestNode) -> Option<Nanos> {
         let seconds = task.attribute("appears").map_or(Some(0.0), Value::number)?;
@@ -92,11 +90,20 @@ pub struct Briefing {
 }
 
 impl Briefing {
-    /// The briefing of a plan.
+    /// The briefing that a run has among its sections.
     ///
     /// # Panics
-    /// When the plan has no mission, or a request node is no task.
-    pub fn new(plan: &Plan) -> Arc<Self> {
+    /// When the run was not resolved as a mission.
+    pub fn of(run: &Run) -> &Arc<Self> {
+        run.sections.get().expect("the run is that of a mission")
+    }
+
+    /// Makes the briefing of a run.
+    ///
+    /// # Panics
+    /// When its plan has no mission, or a request node is no task.
+    pub fn new(run: &Run) -> Arc<Self> {
+        let plan = &run.plan;
         let request = &plan.instance.request;
         let mut tasks = Vec::new();
         let mut appearances = Vec::new();
@@ -111,10 +118,7 @@ impl Briefing {
         Arc::new(Self {
             mission: mission_of(plan).expect("the plan has a mission").clone(),
             instance: Arc::clone(&plan.instance),
-            as_bid: Arc::new(Tender {
-                bid: plan.bidding.bid.clone(),
-                ..plan.instance.tender.clone()
-            }),
+            as_bid: Arc::new(run.as_bid.tender.clone()),
             tasks,
             appearances,
         })

@@ -6,7 +6,7 @@ use huddle_protocol::Serializable;
 
 use crate::Onboard;
 
-/// How the robots of a mission share their tasks. [`register`](crate::register) gives it a name.
+/// How the robots of a mission share their tasks. `missions::register` gives it a name.
 ///
 /// `sim/examples/own_mission_strategy.rs` is a complete one.
 pub trait MissionStrategy: Send + Sync + 'static {

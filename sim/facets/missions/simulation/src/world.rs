@@ -33,13 +33,12 @@ use huddle_problem::model::LinkId;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::run::Run;
 use huddle_protocol::Signal;
-use huddle_runtime::Control;
 use huddle_runtime::ending::Ended;
 use huddle_runtime::world::World;
 
 use self::driving::Goal;
 use self::homecoming::Phase;
-use self::oracle::Oracle;
+pub use self::oracle::Oracle;
 use self::patience::Patience;
 use crate::log::{GivenUp, MissionLog, Waypoint};
 use crate::percept::{Action, Observation, Percept, Status, TaskState};
@@ -122,8 +121,8 @@ enum Change {
 }
 
 impl MissionWorld {
-    pub fn new(run: &Run, control: &Control) -> Self {
-        let briefing = Briefing::new(&run.plan);
+    pub fn new(run: &Run, oracle: Option<Oracle>) -> Self {
+        let briefing = Briefing::of(run);
         let container = &run.plan.instance.container;
         let tasks = vec![TaskState::Hidden; briefing.tasks.len()];
         let body = |node| Body {
@@ -162,15 +161,15 @@ impl MissionWorld {
             fixed: briefing.fixed_links(),
             linked: briefing.fixed_links(),
             notified: Vec::new(),
-            oracle: Oracle::of(run, control),
-            patience: Patience::new(run, &briefing),
+            oracle,
+            patience: Patience::new(run, briefing),
             changed_at: 0,
             ended_at: None,
             log: MissionLog {
                 trajectories: container.nodes().map(start).collect(),
                 ..MissionLog::default()
             },
-            briefing: Arc::clone(&briefing),
+            briefing: Arc::clone(briefing),
         };
         for node in container.nodes() {
             world.watch_links(node);

@@ -4,18 +4,11 @@ use std::sync::Arc;
 
 use huddle_problem::model::route::{RouteObjective, Routes};
 use huddle_problem::model::{
-    Composition, Condition, Credits, Necessity, RESERVE_ATTRIBUTE, Request, RequestId,
+    Composition, Condition, Credits, Necessity, RESERVE_ATTRIBUTE, Request, RequestId, Tender,
 };
 use huddle_problem::plan::faults::{Fault, Faults};
 
 use crate::schema::prelude::*;
-
-/// How the request nodes of a scenario are carried out.
-#[derive(Clone, Copy)]
-pub struct Work<'a> {
-    pub routes: Option<&'a Routes>,
-    pub is_mission: bool,
-}
 
 /// What is wrong with the reserve of a request node.
 struct Mistake {
@@ -25,18 +18,19 @@ struct Mistake {
 }
 
 /// Checks the reserves of a request, also as events change it, and makes the nodes that have one
-/// optional. `at` is the scenario, and `conditions` are those in force at the start.
+/// optional. `at` is the scenario.
 ///
 /// This comes after `together` has taken in all nodes that are not optional.
-pub fn prepare(
-    at: &Cursor,
-    request: &mut Request,
-    conditions: &[Condition],
-    faults: &mut Faults,
-    work: Work,
-) {
+pub fn prepare(at: &Cursor, tender: &mut Tender, faults: &mut Faults) {
+    let Tender {
+        request,
+        conditions,
+        routes,
+        ..
+    } = tender;
+    let routes = routes.as_ref();
     // Many nodes, and all later requests, often have the same mistake.
-    if let Err(mistake) = prepare_request(request, conditions, work) {
+    if let Err(mistake) = prepare_request(request, conditions, routes) {
         return refuse(
             at,
             request.name(mistake.node),
@@ -49,7 +43,7 @@ pub fn prepare(
             && change.request.has_reserves()
         {
             let change = Arc::make_mut(change);
-            if let Err(mistake) = prepare_request(&mut change.request, &change.conditions, work) {
+            if let Err(mistake) = prepare_request(&mut change.request, &change.conditions, routes) {
                 let events = at.get("events").unwrap_or(*at);
                 return events.on_key().refuse(mistake.message, mistake.hint);
             }
@@ -59,7 +53,7 @@ pub fn prepare(
 
 /// Points at the `reserve` of a request node, or at the request if it is not written on that node.
 /// `at` is the scenario.
-fn refuse(at: &Cursor, node: &str, message: String, hint: &'static str) {
+pub fn refuse(at: &Cursor, node: &str, message: String, hint: &'static str) {
     let request = at.get("request").unwrap_or(*at);
     let nodes = request.get("nodes");
     let node = nodes.as_ref().and_then(|nodes| nodes.get(node));
@@ -70,13 +64,13 @@ fn refuse(at: &Cursor, node: &str, message: String, hint: &'static str) {
 fn prepare_request(
     request: &mut Request,
     conditions: &[Condition],
-    work: Work,
+    routes: Option<&Routes>,
 ) -> Result<(), Mistake> {
     if !request.has_reserves() {
         return Ok(());
     }
     for node in request.requested() {
-        check_node(request, node, work)?;
+        check_node(request, node, routes)?;
     }
     for group in Condition::groups(conditions, request, Composition::all_or_none) {
         check_group(request, &group, conditions)?;
@@ -90,7 +84,7 @@ fn prepare_request(
     Ok(())
 }
 
-fn check_node(request: &Request, node: RequestId, work: Work) -> Result<(), Mistake> {
+fn check_node(request: &Request, node: RequestId, routes: Option<&Routes>) -> Result<(), Mistake> {
     let Some(reserve) = request.reserve(node) else {
         return Ok(());
     };
@@ -109,11 +103,7 @@ fn check_node(request: &Request, node: RequestId, work: Work) -> Result<(), Mist
             "it stays unstitched if no bid meets the reserve; remove one of the two",
         );
     }
-    match work.routes {
-        _ if work.is_mission => fail(
-            "but a mission has no payments",
-            "without `mission`, robots agree on routes before they set off, and can meet reserves",
-        ),
+    match routes {
         Some(routes) if routes.objective != RouteObjective::Reward => fail(
             &format!(
                 "but credits do not count under the objective `{}`",

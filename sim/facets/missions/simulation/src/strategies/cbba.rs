@@ -13,18 +13,34 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_model::RequestId;
-use huddle_model::parameter;
+use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
 use huddle_model::route::{GrowingRoute, OpenRoute, Robot, Score};
 use huddle_model::time::Nanos;
+use huddle_strategies::Entry;
 use itertools::Itertools;
 
 use super::board::Claim;
-use super::gossip::{Policy, Turn};
+use super::gossip::{Gossip, Policy, Turn};
 use super::planning::next_visit;
-use crate::{MissionSetup, Onboard};
+use crate::{MissionSetup, Onboard, Steering};
 
 /// The size of a bundle, unless the scenario gives one or a `capacity`.
 const BUNDLE: usize = 5;
+
+pub fn entry() -> Entry<Steering> {
+    let summary = "robots bid on bundles of limited size while they drive; `mission.beacon` and \
+                   `mission.bundle` tune it";
+    let warping = ParameterSpec::new(
+        "warping",
+        ParameterKind::Boolean,
+        "whether a bid is at most the previous one of the bundle",
+    );
+    let steering = Steering::by_robots(|setup| Gossip::new(setup, Cbba::new(setup)));
+    Entry::new(
+        super::spec("cbba", summary, vec![warping.or(true)]),
+        steering,
+    )
+}
 
 pub struct Cbba {
     max_bundle: usize,

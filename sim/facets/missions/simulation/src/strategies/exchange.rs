@@ -19,20 +19,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
 use huddle_model::random::{Purpose, combine, draw, unit};
 use huddle_model::route::planner::Search;
 use huddle_model::route::{Robot, RouteObjective};
 use huddle_model::time::Nanos;
-use huddle_model::{ContainerId, Host, RequestId, parameter};
+use huddle_model::{ContainerId, Host, RequestId};
+use huddle_strategies::Entry;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::board::{Board, Claim, Intent, Outset};
-use super::gossip::{Policy, Turn};
+use super::gossip::{Gossip, Policy, Turn};
 use super::planning::{self, Party, next_visit};
 use crate::leg::Leg;
 use crate::onboard::ID_BYTES;
-use crate::{MissionSetup, Onboard};
+use crate::{MissionSetup, Onboard, Steering};
 
 /// The default of the parameter `effort`, at which a plan has one step for each task.
 const EFFORT: u64 = 100;
@@ -49,6 +51,18 @@ const NORM: u8 = 3;
 /// With so few tasks left, no such help will be needed, and nearly only the later end counts.
 const FEW_TASKS: usize = 12;
 const NORM_OF_FEW: u8 = 12;
+
+pub fn entry() -> Entry<Steering> {
+    let summary = "robots take the tasks that are free, and trade with their neighbours";
+    let effort = ParameterSpec::new(
+        "effort",
+        ParameterKind::Integer(1, 100_000),
+        "how thoroughly routes are planned anew, in steps of ruin and recreate per 100 tasks",
+    );
+    let spec = super::spec("exchange", summary, vec![effort.or(EFFORT as i64)]);
+    let steering = Steering::by_robots(|setup| Gossip::new(setup, Exchange::new(setup)));
+    Entry::new(spec, steering)
+}
 
 pub struct Exchange {
     seed: u64,

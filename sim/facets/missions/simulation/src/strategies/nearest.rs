@@ -1,11 +1,20 @@
 //! `nearest`: a robot takes the nearest task that no neighbour is known to want, and keeps it until
 //! it is done. If two neighbours want the same one, it goes to the robot that would be done first.
 
-use super::board::Claim;
-use super::gossip::{Policy, Turn};
-use super::planning::next_visit;
+use huddle_strategies::Entry;
 
-pub struct Nearest;
+use super::board::Claim;
+use super::gossip::{Gossip, Policy, Turn};
+use super::planning::next_visit;
+use crate::Steering;
+
+pub fn entry() -> Entry<Steering> {
+    let summary = "each robot takes the nearest task that no neighbour is known to want";
+    let steering = Steering::by_robots(|setup| Gossip::new(setup, Nearest));
+    Entry::new(super::spec("nearest", summary, Vec::new()), steering)
+}
+
+struct Nearest;
 
 impl Policy for Nearest {
     type State = ();

@@ -13,7 +13,6 @@ use itertools::Itertools;
 
 use super::MissionWorld;
 use crate::percept::TaskState;
-use crate::strategies::CENTRAL;
 use crate::strategies::planning::{self, Party};
 
 /// The steps of a plan that only fills the capacity that a robot has freed.
@@ -32,9 +31,8 @@ pub struct Oracle {
 }
 
 impl Oracle {
-    /// The oracle, if the run has it.
-    pub fn of(run: &Run, control: &Control) -> Option<Self> {
-        (run.plan.bidding.strategy == CENTRAL).then(|| Self {
+    pub fn new(run: &Run, control: &Control) -> Self {
+        Self {
             parameters: run
                 .plan
                 .solvers
@@ -46,7 +44,7 @@ impl Oracle {
             has_fault: false,
             has_free_capacity: false,
             left_out: Vec::new(),
-        })
+        }
     }
 
     pub fn note_task(&mut self, state: TaskState) {

@@ -1,0 +1,98 @@
+//! The kinds of work: a request, jobs, and a mission. Each owns its table of protocols, and knows how it
+//! is run, checked, replayed and explained.
+//!
+//! ```text
+//! plan ──▶ Kind::resolve ──▶ run ──▶ Kind::execute ──▶ engine ──▶ outcome
+//! ```
+//!
+//! Commands ask [`Registry::kind`](crate::Registry::kind), and do not branch on what a plan holds. What
+//! a kind reads of a scenario is in [`huddle_scenario::kinds`], since reading comes before all this.
+
+mod jobs;
+mod mission;
+mod request;
+
+use std::sync::Arc;
+
+use huddle_check::{CheckResult, Settings};
+use huddle_problem::event::Observer;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::{Plan, RecordLevel};
+use huddle_problem::run::Run;
+use huddle_runtime::{Control, RuntimeError, Unsupported};
+
+pub(crate) use self::jobs::JobsKind;
+pub(crate) use self::mission::MissionKind;
+pub(crate) use self::request::RequestKind;
+
+/// Runs on larger containers make no events by default: these would take most of the time of the run,
+/// and gigabytes.
+pub const MAX_NODES_WITH_EVENTS: usize = 20_000;
+
+/// One kind of work. Each method is only called with plans and runs of that kind, and the errors of
+/// those named `can_…` give the first reason why not.
+pub trait Kind: Send + Sync {
+    /// The specs of its protocols, sorted by name.
+    fn specs(&self) -> Vec<StrategySpec>;
+
+    /// Whether the strategy and the runtime of a plan can do its work.
+    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported>;
+
+    /// Derives all that follows from a seed and a plan that [can be run](Self::can_run).
+    ///
+    /// # Errors
+    /// If its faults are impossible.
+    fn resolve(&self, plan: &Plan, seed: u64) -> Result<Run, RuntimeError>;
+
+    /// Carries out a run that it has resolved.
+    ///
+    /// # Errors
+    /// If an agent or the observer fails, or another process is lost.
+    fn execute(
+        &self,
+        run: &Arc<Run>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError>;
+
+    /// Whether several processes can simulate a run together, and keep checkpoints of it.
+    fn can_divide(&self) -> Result<(), Unsupported>;
+
+    /// Whether a schedule can take the place of the plan's latencies.
+    fn can_replay(&self, plan: &Plan) -> Result<(), Unsupported>;
+
+    /// Whether the model checker can explore a plan with these settings.
+    fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported>;
+
+    /// Explores every interleaving of a plan that [can be checked](Self::can_check).
+    ///
+    /// # Errors
+    /// If its protocol turns out not to support the settings.
+    fn check(
+        &self,
+        plan: &Plan,
+        settings: &Settings,
+        control: &Control,
+    ) -> Result<CheckResult, Unsupported>;
+
+    /// Whether solvers can do it, so that runs can be compared with an optimum.
+    fn has_optimum(&self) -> bool {
+        false
+    }
+
+    /// What is compared if the user names nothing, as for `--with`.
+    fn default_contenders(&self) -> &'static str;
+
+    /// The level at which a plan is recorded if the user does not choose one. It may add a warning to
+    /// the plan.
+    fn default_level(&self, plan: &mut Plan) -> RecordLevel {
+        if plan.instance.container.len() <= MAX_NODES_WITH_EVENTS {
+            return RecordLevel::Events;
+        }
+        let warning = "events are not recorded, as the container has more than 20,000 nodes; \
+                       `--record events` records them";
+        plan.warnings.push(warning.to_owned());
+        RecordLevel::Metrics
+    }
+}

@@ -1,0 +1,157 @@
+//! Jobs that come and go: from the workload, or from a [source](JobSource) that a facet brings.
+
+use std::sync::Arc;
+
+use huddle_check::{CheckResult, Settings};
+use huddle_problem::event::Observer;
+use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::{Plan, RecordLevel, RuntimeKind};
+use huddle_problem::run::Run;
+use huddle_runtime::client::Client;
+use huddle_runtime::jobs::{self, Served};
+use huddle_runtime::{Control, RuntimeError, Unsupported};
+use huddle_strategies::{ForJobs, JobSource, Table, support};
+
+use super::Kind;
+use crate::Facets;
+
+/// Jobs need many more messages than a request, so their events are recorded on fewer nodes.
+const MAX_NODES_WITH_EVENTS: usize = 1_000;
+
+pub struct JobsKind {
+    pub table: Table<ForJobs>,
+}
+
+impl JobsKind {
+    /// Places the jobs of these clients, or else those of the workload.
+    pub fn place(
+        &self,
+        run: &Arc<Run>,
+        clients: Vec<Box<dyn Client>>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Served, RuntimeError> {
+        let maker = &self.table.entry(&run.plan)?.maker;
+        let (mut outcome, clients) = if run.protocol.is_oracle {
+            consult_oracle(run, clients, observer, control)
+        } else if let Some(fast_path) = &maker.fast_path
+            && run.plan.run.runtime == RuntimeKind::Virtual
+        {
+            fast_path(run, clients, observer, control)
+        } else {
+            jobs::run(&maker.make, run, clients, observer, control)
+        }?;
+        let is_complete = outcome.verdict == Verdict::Completed;
+        if let Some(jobs) = &mut outcome.jobs {
+            huddle_refusals::explain(run, jobs, is_complete);
+        }
+        Ok((outcome, clients))
+    }
+}
+
+impl Kind for JobsKind {
+    fn specs(&self) -> Vec<StrategySpec> {
+        self.table.specs().cloned().collect()
+    }
+
+    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+        if let Some(source) = source_of(plan) {
+            source.can_run(plan)?;
+        }
+        let workload = plan.workload().expect("the plan has jobs");
+        let entry = self.table.entry(plan)?;
+        (entry.maker.supports)(plan, workload)?;
+        entry.description.supports(plan)?;
+        if huddle_central::is_selected(plan) {
+            return Ok(());
+        }
+        support::jobs_can_run(workload, &entry.spec)
+    }
+
+    fn resolve(&self, plan: &Plan, seed: u64) -> Result<Run, RuntimeError> {
+        self.table.entry(plan)?.resolve(plan, seed)
+    }
+
+    fn execute(
+        &self,
+        run: &Arc<Run>,
+        mut observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        if control.peers().is_some() {
+            self.can_divide()?;
+        }
+        let mut place =
+            |run: &Arc<Run>, clients| self.place(run, clients, observer.take(), control);
+        match source_of(&run.plan) {
+            Some(source) => source.run(run, &mut place, control),
+            None => place(run, Vec::new()).map(|(outcome, _)| outcome),
+        }
+    }
+
+    fn can_divide(&self) -> Result<(), Unsupported> {
+        Err(Unsupported::JobsInSeveralProcesses)
+    }
+
+    fn can_replay(&self, _: &Plan) -> Result<(), Unsupported> {
+        let reason = "a schedule replays the bidding on a request, but no jobs";
+        Err(Unsupported::at("workload", reason))
+    }
+
+    fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
+        support::reject_timed_faults(plan)?;
+        if let Some(source) = source_of(plan) {
+            return source.can_check(plan);
+        }
+        let description = &self.table.entry(plan)?.description;
+        description.supports_check(plan, settings.faults)?;
+        support::jobs_can_be_checked(settings)?;
+        self.can_run(plan)
+    }
+
+    fn check(
+        &self,
+        plan: &Plan,
+        settings: &Settings,
+        control: &Control,
+    ) -> Result<CheckResult, Unsupported> {
+        if let Some(source) = source_of(plan) {
+            return source.check(plan, settings, control);
+        }
+        let make = &self.table.entry(plan)?.maker.make;
+        Ok(huddle_check::check_jobs(make, plan, settings, control))
+    }
+
+    fn default_contenders(&self) -> &'static str {
+        "central,contract_net:reach=1..3"
+    }
+
+    fn default_level(&self, plan: &mut Plan) -> RecordLevel {
+        if plan.instance.container.len() > MAX_NODES_WITH_EVENTS {
+            RecordLevel::Metrics
+        } else {
+            RecordLevel::Events
+        }
+    }
+}
+
+fn source_of(plan: &Plan) -> Option<&'static dyn JobSource> {
+    Facets::used_by(plan).find_map(|facet| facet.job_source())
+}
+
+/// The oracle has no nodes that could report events, so these are made from its outcome.
+fn consult_oracle(
+    run: &Arc<Run>,
+    clients: Vec<Box<dyn Client>>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+) -> Result<Served, RuntimeError> {
+    let (outcome, clients) = huddle_central::run_with_clients(run, clients, control);
+    if let Some(observer) = observer {
+        for event in huddle_central::events(outcome.jobs()) {
+            observer.observe(&event).map_err(RuntimeError::Observer)?;
+        }
+    }
+    Ok((outcome, clients))
+}

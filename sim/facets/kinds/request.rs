@@ -1,0 +1,129 @@
+//! A request, with or without routes: nodes agree on one stitching.
+
+use std::sync::Arc;
+
+use huddle_agent::{AnyStrategy, Inspect};
+use huddle_check::{CheckResult, Settings};
+use huddle_problem::event::Observer;
+use huddle_problem::model::interruption;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::{Auction, Plan, RuntimeKind, Transport};
+use huddle_problem::run::Run;
+use huddle_runtime::schedule::Replay;
+use huddle_runtime::{Control, RuntimeError, Unsupported, requests};
+use huddle_strategies::{ForRequests, Table, support, time_limit};
+
+use super::Kind;
+
+pub struct RequestKind {
+    pub table: Table<ForRequests>,
+}
+
+impl RequestKind {
+    /// The strategy for the problem with which a run begins.
+    fn strategy(&self, run: &Run) -> Result<AnyStrategy, Unsupported> {
+        let maker = &self.table.entry(&run.plan)?.maker;
+        Ok((maker.make)(&run.as_bid, &run.plan.bidding))
+    }
+
+    fn bid(
+        &self,
+        run: &Arc<Run>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        let plan = &run.plan;
+        let maker = &self.table.entry(plan)?.maker;
+        if let Some(fast_path) = &maker.fast_path
+            && plan.run.runtime == RuntimeKind::Virtual
+            && plan.transport() == Transport::Raw
+        {
+            return fast_path(run, observer, control);
+        }
+        requests::run(&maker.make, run, observer, control)
+    }
+}
+
+impl Kind for RequestKind {
+    fn specs(&self) -> Vec<StrategySpec> {
+        self.table.specs().cloned().collect()
+    }
+
+    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+        let entry = self.table.entry(plan)?;
+        support::request_can_run(plan, &entry.spec, self.table.specs())?;
+        support::payment_can_run(plan, entry.description.records_prices())?;
+        entry.description.supports(plan)
+    }
+
+    fn resolve(&self, plan: &Plan, seed: u64) -> Result<Run, RuntimeError> {
+        let entry = self.table.entry(plan)?;
+        let mut run = entry.resolve(plan, seed)?;
+        if time_limit::is_open(plan) {
+            run.plan.run.until.time =
+                time_limit::default(plan, entry.description.always_ends(plan));
+        }
+        if matches!(plan.bidding.auction, Auction::Dutch { start: None, .. }) {
+            let clock = self.strategy(&run)?.dutch_clock();
+            run.protocol.dutch_start = clock.map(|it| it.highest.to_f64());
+        }
+        Ok(run)
+    }
+
+    fn execute(
+        &self,
+        run: &Arc<Run>,
+        observer: Option<&mut dyn Observer>,
+        control: &Control,
+    ) -> Result<Outcome, RuntimeError> {
+        if let Some(schedule) = run.sections.get::<Replay>() {
+            return huddle_check::replay(self.strategy(run)?, run, schedule, observer, control);
+        }
+        if control.peers().is_some() {
+            // Checkpoints and other processes rely on whole steps.
+            return self.bid(run, observer, control);
+        }
+        let bid = || self.bid(run, observer, control);
+        let mut outcome = interruption::with_flag(Some(control.cancel_flag()), bid)?;
+        outcome.partial |= control.is_cancelled();
+        Ok(outcome)
+    }
+
+    fn can_divide(&self) -> Result<(), Unsupported> {
+        Ok(())
+    }
+
+    fn can_replay(&self, plan: &Plan) -> Result<(), Unsupported> {
+        support::reject_timed_faults(plan)
+    }
+
+    fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
+        support::reject_timed_faults(plan)?;
+        let description = &self.table.entry(plan)?.description;
+        description.supports_check(plan, settings.faults)?;
+        self.can_run(plan)
+    }
+
+    fn check(
+        &self,
+        plan: &Plan,
+        settings: &Settings,
+        control: &Control,
+    ) -> Result<CheckResult, Unsupported> {
+        let as_bid = plan.instance.as_bid(plan.bidding.bid.as_ref());
+        let strategy = (self.table.entry(plan)?.maker.make)(&as_bid, &plan.bidding);
+        if !settings.faults.is_empty() && !strategy.restarts_after_faults() {
+            return Err(Unsupported::CheckOfOwnRecovery);
+        }
+        Ok(huddle_check::check_all(strategy, plan, settings, control))
+    }
+
+    fn has_optimum(&self) -> bool {
+        true
+    }
+
+    fn default_contenders(&self) -> &'static str {
+        "coalition,classic,cbba,exchange,exact,greedy"
+    }
+}

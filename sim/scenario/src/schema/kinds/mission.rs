@@ -1,0 +1,86 @@
+//! Reads the scenario of a mission: a request with routes, which robots carry out while they bid. The
+//! section `mission` itself is that of a facet.
+
+use huddle_problem::metric::Metric;
+use huddle_problem::parameter::WorkKinds;
+use huddle_problem::plan::{Plan, Work};
+
+use super::Reading;
+use super::request::{Request, read_sections};
+use crate::Specs;
+use crate::schema::prelude::*;
+use crate::schema::request::reserves;
+
+const ONLY_PLANNED_ROUTES_PAY: &str =
+    "without `mission`, robots agree on routes before they set off, and can pay for them";
+
+pub struct Mission;
+
+impl Reading for Mission {
+    fn name(&self) -> WorkKinds {
+        WorkKinds::World
+    }
+
+    fn keys(&self) -> &'static [&'static str] {
+        &[
+            "request",
+            "mapping",
+            "conditions",
+            "capacity",
+            "routes",
+            "solvers",
+            "bidding.gossip_interval",
+            "bidding.bid",
+        ]
+    }
+
+    fn hint(&self, key: &str) -> Option<&'static str> {
+        Some(match key {
+            "link_cost" => "its tasks have no edges, so nothing needs a path",
+            "validate" => "a mission has no finished stitching to validate",
+            "bidding.auction" => "robots announce their plans at once",
+            "bidding.start" => "all robots start at once; a late one has an event `join`",
+            "bidding.payment" => ONLY_PLANNED_ROUTES_PAY,
+            "network.retransmit_after" | "network.detector" => {
+                "its strategies cope with loss and crashes by themselves; `mission.beacon` tunes that"
+            }
+            "events.attributes" | "events.request" => {
+                "events cannot change robots or tasks; a task that comes later has `appears`"
+            }
+            "events.drain" => "only jobs can be evicted; use `leave`",
+            "run.threads" => "one thread simulates a mission; several seeds run in parallel",
+            _ => return None,
+        })
+    }
+
+    fn default_strategy(&self, _: &Node) -> &'static str {
+        "exchange"
+    }
+
+    fn has_moving_nodes(&self) -> bool {
+        true
+    }
+
+    fn has_metric(&self, metric: Option<&Metric>, plan: &Plan) -> bool {
+        metric.is_some_and(|metric| metric.section.is_none_or(|section| (section.applies)(plan)))
+    }
+
+    fn read(&self, at: &Cursor, specs: &Specs, plan: Plan) -> Option<Plan> {
+        let plan = Plan {
+            work: Work::Mission,
+            ..plan
+        };
+        read_sections(at, specs, plan, |at, plan| {
+            let mut tasks = plan.instance.request.nodes.iter();
+            if let Some(task) = tasks.find(|task| task.reserve().is_some()) {
+                let name = quoted(&task.name);
+                let message = format!("{name} has a `reserve`, but a mission has no payments");
+                reserves::refuse(at, &task.name, message, ONLY_PLANNED_ROUTES_PAY);
+            }
+        })
+    }
+
+    fn check(&self, scenario: &Cursor, plan: &mut Plan) -> Option<()> {
+        Request.check(scenario, plan)
+    }
+}
