@@ -9,6 +9,7 @@ use huddle_sim::Registry;
 use huddle_sim::diagnostic::{Diagnostic, Diagnostics};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;
+use huddle_sim::run::Run;
 use huddle_sim::runtime::RuntimeError;
 use huddle_sim::scenario::source::streams;
 use huddle_sim::scenario::{self, Overrides};
@@ -40,27 +41,23 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     Ok(plan)
 }
 
-/// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in
-/// their order.
-pub fn refusal(
+/// The first run of a file's plan, or the mistake in a file whose strategy cannot do its work, or whose
+/// faults cannot happen in their order.
+pub fn resolve(
     file: &Path,
     plan: &Plan,
     overrides: &Overrides,
     registry: &Registry,
-) -> Option<Diagnostics> {
-    let error = registry.resolve(plan, plan.run.seed).err()?;
-    let field = match &error {
-        RuntimeError::Unsupported(reason) => reason.field(),
-        RuntimeError::Faults(_) => "events",
-        _ => "bidding.strategy",
-    };
-    let refusal = (field, error.to_string());
-    Some(scenario::refuse(
-        file,
-        overrides,
-        &registry.specs(),
-        refusal,
-    ))
+) -> Result<Run, Diagnostics> {
+    registry.resolve(plan, plan.run.seed).map_err(|error| {
+        let field = match &error {
+            RuntimeError::Unsupported(reason) => reason.field(),
+            RuntimeError::Faults(_) => "events",
+            _ => "bidding.strategy",
+        };
+        let refusal = (field, error.to_string());
+        scenario::refuse(file, overrides, &registry.specs(), refusal)
+    })
 }
 
 /// The plan of a file, with this seed and these values in place of its own.
@@ -102,20 +99,21 @@ pub fn load_all(
     Ok(plans)
 }
 
-/// As [`load_all`], but a [`refusal`] is a mistake, too.
-pub fn load_runnable(
-    files: &[PathBuf],
+/// The first run of each plan.
+///
+/// # Errors
+/// When any cannot be [resolved](resolve). All of these are reported.
+pub fn resolve_all(
+    plans: &[(PathBuf, Plan)],
     overrides: &Overrides,
     registry: &Registry,
-) -> Result<Vec<(PathBuf, Plan)>, Failure> {
-    let plans = load_all(files, overrides, registry)?;
-    report_all(
-        plans
-            .iter()
-            .filter_map(|(file, plan)| refusal(file, plan, overrides, registry))
-            .map(Failure::from),
-    )?;
-    Ok(plans)
+) -> Result<Vec<Run>, Failure> {
+    let resolved = plans
+        .iter()
+        .map(|(file, plan)| resolve(file, plan, overrides, registry));
+    let (runs, refusals): (Vec<_>, Vec<_>) = resolved.partition_result();
+    report_all(refusals.into_iter().map(Failure::from))?;
+    Ok(runs)
 }
 
 /// Prints all failures but the last one, which is returned.

@@ -21,8 +21,9 @@ use huddle_sim::metric::Metrics;
 use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{Lines, Panel, Places, Point, Series, StudyChart, Words};
 use huddle_sim::results::expectation::Judge;
-use huddle_sim::results::experiment::{Estimate, summary};
+use huddle_sim::results::experiment::Estimate;
 use huddle_sim::results::parallel;
+use huddle_sim::results::run_unrecorded;
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::learned::{self, TrainedOn};
 use huddle_sim::scenario::{Overrides, load};
@@ -216,7 +217,7 @@ impl Study {
             .collect::<Result<Vec<Plan>, _>>()?;
         let run = |seed| {
             let each = plans.iter().map(|plan| {
-                summary(
+                run_unrecorded(
                     &registry,
                     plan,
                     seed,
@@ -224,7 +225,7 @@ impl Study {
                     &Control::default(),
                 )
             });
-            each.map(|found| Ok(registry.facets().metrics().read(&found?)))
+            each.map(|found| Ok(registry.facets().metrics().read(&serde_json::json!(found?))))
                 .collect::<io::Result<Vec<Metrics>>>()
         };
         let runs = in_parallel(draws, run)?;

@@ -74,9 +74,10 @@ fn record(rerun: &Rerun, seed: u64) -> Result<Recording, Refusal> {
             registry.kind(&plan).default_level(&mut plan),
         )
     };
-    let saved = recorder
-        .run(&plan, seed, &Arc::new(Judge::new(&plan)))
-        .and_then(|finished| Ok(finished.save(&plan, seed)?))
+    let saved = registry
+        .resolve(&plan, seed)
+        .and_then(|run| recorder.run(run, &Arc::new(Judge::new(&plan))))
+        .and_then(|finished| Ok(finished.save()?))
         .map_err(Refusal::invalid)?;
     Facets::default()
         .read(&saved.folder)

@@ -17,6 +17,7 @@ use huddle_sim::record::{Recording, TimeSeriesRecord};
 use huddle_sim::recorder::{Recorder, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
+use huddle_sim::run::Run;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::follow::{Follower, JobsSnapshot};
 use parking_lot::Mutex;
@@ -143,7 +144,9 @@ impl RunHandle {
                     "This is a bug in huddle; see the terminal of huddle serve.",
                 ))
             };
-            let ended = catch_unwind(AssertUnwindSafe(|| running.run(&plan, level, &output)));
+            let ended = catch_unwind(AssertUnwindSafe(|| {
+                running.run(&registry, resolved, level, &output)
+            }));
             if let Err(error) = ended.unwrap_or_else(bug) {
                 // There may be no browser that shows it, as when the server stops.
                 let _ = writeln!(
@@ -163,12 +166,16 @@ impl RunHandle {
         Ok(handle)
     }
 
-    fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
-        let registry = Registry::default();
-        let seed = plan.run.seed;
-        let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
+    fn run(
+        &self,
+        registry: &Registry,
+        run: Run,
+        level: RecordLevel,
+        output: &Path,
+    ) -> io::Result<()> {
+        let judge = Arc::new(Judge::new(&run.plan).until(self.control.cancel_flag()));
         let mut finished =
-            Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
+            Recorder::new(registry, &self.control, output, level).run(run, &judge)?;
         let outcome = &finished.outcome;
         let mut series = None;
         if let Some(request) = &outcome.request {
@@ -194,7 +201,7 @@ impl RunHandle {
         }
         self.update(|status| status.phase = Phase::Recording);
         finished.charts = !self.control.is_cancelled();
-        let saved = finished.save(plan, seed)?;
+        let saved = finished.save()?;
         let summary = &saved.summary;
         // Only the summary says which view is the final one.
         let data = series.as_ref().map(|series| {

@@ -21,7 +21,7 @@ use huddle_sim::scenario::Overrides;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::load::{load_runnable, refuse_clashes, report_all};
+use crate::load::{load_all, refuse_clashes, report_all, resolve_all};
 use crate::options::{Changes, Format, Printing, choice};
 use crate::own::Strategies;
 use crate::progress::ProgressLine;
@@ -189,7 +189,8 @@ pub fn check(
     };
     let control = Control::default();
     let overrides = Overrides::from(arguments.changes);
-    let plans = load_runnable(&arguments.files, &overrides, strategies)?;
+    let plans = load_all(&arguments.files, &overrides, strategies)?;
+    resolve_all(&plans, &overrides, strategies)?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
     let settings = Settings {

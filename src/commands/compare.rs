@@ -540,10 +540,8 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
             charts: false,
             ..recorder
         };
-        let seed = plan.run.seed;
-        let saved = recorder
-            .run(&plan, seed, &Arc::new(Judge::new(&plan)))?
-            .save(&plan, seed)?;
+        let run = pipeline.registry.resolve(&plan, plan.run.seed)?;
+        let saved = recorder.run(run, &Arc::new(Judge::new(&plan)))?.save()?;
         let recording = Facets::default()
             .read_outline(&saved.folder)
             .map_err(Failure::system)?;

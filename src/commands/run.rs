@@ -16,9 +16,11 @@ use huddle_sim::report::charts::{MAX_TIME_SERIES, draw_seeds};
 use huddle_sim::results::Scope;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::{Recipe, Repetition};
+use huddle_sim::run::Run;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::schedule::Replay;
 use huddle_sim::scenario::source;
+use itertools::izip;
 use parking_lot::Mutex;
 
 use super::study;
@@ -26,7 +28,7 @@ use crate::console::Console;
 use crate::destination::open_in_browser;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
-use crate::load::{load_runnable, refuse_clashes};
+use crate::load::{load_all, refuse_clashes, resolve_all};
 use crate::options::{ResultOptions, RunChanges, choice, positive};
 use crate::own::Strategies;
 use crate::pipeline::{Pipeline, last_seed};
@@ -119,8 +121,6 @@ struct Session<'a> {
     pipeline: &'a Pipeline,
     /// Present if several processes simulate each run.
     group: Option<&'a ProcessGroup>,
-    /// The schedule to replay, and the name of its folder.
-    schedule: Option<(Replay, String)>,
     /// When the command began, or the last result was shown.
     waiting_since: Mutex<Instant>,
 }
@@ -149,7 +149,7 @@ pub fn run(
         );
     }
     let overrides = arguments.changes.clone().into();
-    let mut plans = load_runnable(&arguments.files, &overrides, strategies)?;
+    let mut plans = load_all(&arguments.files, &overrides, strategies)?;
     refuse_clashes(
         &plans,
         share_a_folder,
@@ -165,11 +165,15 @@ pub fn run(
         Scope::named(&plan.instance.container, &arguments.record_node)
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
-    let schedule = arguments
-        .schedule
-        .as_ref()
-        .map(|file| read_schedule(file, &mut plans, strategies))
-        .transpose()?;
+    let mut levels = Vec::new();
+    for (_, plan) in &mut plans {
+        let by_default = || strategies.kind(plan).default_level(plan);
+        levels.push(arguments.record.unwrap_or_else(by_default));
+    }
+    let first_runs = match &arguments.schedule {
+        Some(file) => vec![resolve_replay(file, &mut plans, strategies)?],
+        None => resolve_all(&plans, &overrides, strategies)?,
+    };
     let mut pipeline = Pipeline::start(strategies, console.shows_progress())?;
     if !console.shows_progress() {
         pipeline.progress.hide();
@@ -206,19 +210,18 @@ pub fn run(
         arguments.results.output = scratch.path().to_owned();
         arguments.results.no_charts = true;
         arguments.results.open = false;
-        arguments.record = Some(RecordLevel::Summary);
+        levels.fill(RecordLevel::Summary);
         console.is_muted = true;
     }
     let session = Session {
         arguments: &arguments,
         pipeline: &pipeline,
         group: group.as_ref(),
-        schedule,
         waiting_since: Mutex::new(started),
     };
-    let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
-    let exit = plans.try_fold(Exit::Done, |exit, (file, plan)| {
-        Ok(exit.max(session.run(&file, plan, console)?))
+    let mut plans = izip!(plans, first_runs, levels).take_while(|_| !pipeline.is_over());
+    let exit = plans.try_fold(Exit::Done, |exit, ((file, plan), first_run, level)| {
+        Ok(exit.max(session.run(&file, &plan, first_run, level, console)?))
     });
     let exit = exit.map_err(|failure: Failure| failure.keep_schedule(&arguments.results.output));
     let exit = exit.map(|exit| pipeline.exit(exit));
@@ -239,16 +242,17 @@ fn share_a_folder(plan: &Plan, other: &Plan) -> bool {
 impl Session<'_> {
     /// Runs a plan as often as it says, virtual runs in parallel. Prints each result in the order
     /// of the seeds, then a summary of several.
-    fn run(&self, file: &Path, mut plan: Plan, console: &mut Console) -> Result<Exit, Failure> {
-        let Arguments {
-            record,
-            results: options,
-            ..
-        } = self.arguments;
+    fn run(
+        &self,
+        file: &Path,
+        plan: &Plan,
+        first_run: Run,
+        level: RecordLevel,
+        console: &mut Console,
+    ) -> Result<Exit, Failure> {
+        let options = &self.arguments.results;
         let progress = &self.pipeline.progress;
         let printing = console.printing(options.format);
-        let level =
-            record.unwrap_or_else(|| self.pipeline.registry.kind(&plan).default_level(&mut plan));
         let first = plan.run.seed;
         let count = u64::from(plan.run.repeat.max(1));
         let last = last_seed(first, count)?;
@@ -258,29 +262,35 @@ impl Session<'_> {
             format!("{} seed {first}", plan.name)
         };
         progress.count(&label, 0, count);
-        let judge = Arc::new(self.pipeline.judge(&plan));
-        let mut repetition = Repetition::new(&plan, count);
+        let judge = Arc::new(self.pipeline.judge(plan));
+        let mut repetition = Repetition::new(plan, count);
         let mut all_series = BTreeMap::new();
         let mut runs = 0;
         let mut met = 0;
         let mut is_sound = true;
         let work = |number| {
-            let record =
-                |control: &Control| self.record(&plan, first + number, level, &judge, control);
+            let seed = first + number;
+            let record = |control: &Control| {
+                let run = match number {
+                    0 => first_run.clone(),
+                    _ => self.pipeline.registry.resolve(plan, seed)?,
+                };
+                self.record(run, level, &judge, control)
+            };
             match self.group {
-                Some(group) => group.resume(&plan, first + number, &self.pipeline.control, record),
+                Some(group) => group.resume(plan, seed, &self.pipeline.control, record),
                 None => record(&self.pipeline.control),
             }
         };
         // Several processes must do the same at the same time.
         self.pipeline.run(
             count,
-            self.pipeline.threads(&plan, count, self.group.map(|_| 1)),
+            self.pipeline.threads(plan, count, self.group.map(|_| 1)),
             work,
             |saved| {
                 progress.end();
                 let since = std::mem::replace(&mut *self.waiting_since.lock(), Instant::now());
-                let text = screen::text(&plan, &saved, since.elapsed(), printing);
+                let text = screen::text(plan, &saved, since.elapsed(), printing);
                 console.show(options.format, &text)?;
                 let SavedRun {
                     summary,
@@ -317,7 +327,7 @@ impl Session<'_> {
         progress.end();
         if !repetition.is_empty() {
             let _saving = interrupt::saving();
-            let settings = settings_name(&plan);
+            let settings = settings_name(plan);
             let name = folder_name(&format!("repeat-seed{first}to{last}-{settings}"));
             let folder = RunFolder::create(&options.output, repetition.name(), &name)?;
             let results = repetition.results(Some(folder.path()))?;
@@ -327,7 +337,7 @@ impl Session<'_> {
             let overrides = self.arguments.changes.clone().into();
             let folders = (first..=last)
                 .take(runs as usize)
-                .map(|seed| run_name(&plan, seed));
+                .map(|seed| run_name(plan, seed));
             let recipe = Recipe::of_seeds(&results.study, file, &overrides, folders.collect());
             study::finish(&results, recipe, folder, options, console)?;
         }
@@ -338,11 +348,10 @@ impl Session<'_> {
         })
     }
 
-    /// Runs a plan once and writes its folder.
+    /// Carries out a run and writes its folder.
     fn record(
         &self,
-        plan: &Plan,
-        seed: u64,
+        run: Run,
         level: RecordLevel,
         judge: &Arc<Judge>,
         control: &Control,
@@ -352,33 +361,34 @@ impl Session<'_> {
             record_format,
             record_node,
             record_sample,
+            schedule,
             ..
         } = self.arguments;
         let mut recorder = Recorder::new(&self.pipeline.registry, control, &results.output, level);
-        recorder.schedule = self
-            .schedule
-            .as_ref()
-            .map(|(schedule, name)| (schedule, name.clone()));
+        recorder.name = schedule.as_ref().map(|file| {
+            let stem = file.file_stem().unwrap_or_default();
+            folder_name(&format!("schedule-{}", stem.to_string_lossy()))
+        });
         recorder.events = record_format.unwrap_or_default();
         if !record_node.is_empty() || record_sample.is_some() {
-            let container = &plan.instance.container;
+            let container = &run.plan.instance.container;
             let named = Scope::named(container, record_node).map_err(Failure::input)?;
-            let drawn = Scope::sampled(container, record_sample.unwrap_or(0) as usize, seed);
+            let drawn = Scope::sampled(container, record_sample.unwrap_or(0) as usize, run.seed);
             recorder.scope = Some(Scope::of(
                 container,
                 named.nodes().iter().chain(drawn.nodes()).copied(),
             ));
         }
-        let mut finished = recorder.run(plan, seed, judge)?;
+        let mut finished = recorder.run(run, judge)?;
         let _saving = interrupt::saving();
         finished.charts = !results.no_charts && !control.is_cancelled();
-        let saved = finished.save(plan, seed)?;
+        let saved = finished.save()?;
         // The schedule of a check leads to the end of a run, a cycle or a broken invariant.
         let summary = &saved.summary;
         let shows_nothing = summary.verdict == "exhausted"
             && !summary.partial
             && !summary.invariants.iter().any(|it| it.is_violated());
-        if self.schedule.is_some() && shows_nothing {
+        if schedule.is_some() && shows_nothing {
             crate::console::message(
                 "warning: the schedule ends before the run does. If `huddle check` found it, it \
                  does not fit the strategy as it is, with these options; check again\n",
@@ -388,12 +398,12 @@ impl Session<'_> {
     }
 }
 
-/// Reads the schedule for the only plan, and names the folder of its run.
-fn read_schedule(
+/// The run in which the only plan follows the schedule in a file.
+fn resolve_replay(
     file: &Path,
     plans: &mut [(PathBuf, Plan)],
     strategies: &Strategies,
-) -> Result<(Replay, String), Failure> {
+) -> Result<Run, Failure> {
     let [(_, plan)] = plans else {
         bail!("--schedule works with a single scenario file")
     };
@@ -418,11 +428,5 @@ fn read_schedule(
             error.trim_start_matches("error: ")
         ))
     })?;
-    Ok((
-        schedule,
-        folder_name(&format!(
-            "schedule-{}",
-            file.file_stem().unwrap_or_default().to_string_lossy()
-        )),
-    ))
+    Ok(strategies.resolve_replay(plan, schedule)?)
 }

@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use huddle_sim::plan::{Plan, Quota, RuntimeKind};
 use huddle_sim::record::Summary;
-use huddle_sim::recorder::run_unrecorded;
 use huddle_sim::results::expectation::Judge;
+use huddle_sim::results::run_unrecorded;
 use huddle_sim::scenario::Overrides;
 use huddle_sim::scenario::files::find;
 use huddle_sim::scenario::source::streams;

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
-use crate::load::{diagnostic_json, load, refusal};
+use crate::load::{diagnostic_json, load, resolve};
 use crate::options::{Format, Printing, RunChanges};
 use crate::own::Strategies;
 use crate::wording::{counted, only_if};
@@ -48,7 +48,7 @@ pub fn validate(
     let mut exit = Exit::Done;
     for file in &arguments.files {
         let plan = load(file, &overrides, strategies)
-            .and_then(|plan| refusal(file, &plan, &overrides, strategies).map_or(Ok(plan), Err))
+            .and_then(|plan| resolve(file, &plan, &overrides, strategies).map(|_| plan))
             .inspect_err(|_| exit = Exit::BadInput);
         console.show(
             arguments.format,

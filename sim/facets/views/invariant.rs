@@ -25,7 +25,7 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
@@ -33,11 +33,13 @@ use huddle_problem::event::{Event, EventKind, MessageKind, Observer, TrafficClas
 use huddle_problem::faults::FaultTimeline;
 use huddle_problem::model::{Components, ContainerId, Credits, Instance, RequestId};
 use huddle_problem::outcome::{Outcome, Verdict};
-use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_record::InvariantSummary;
+use huddle_runtime::schedule::Replay;
+use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::FacetObserver;
 use crate::invariant::{Status, summarise};
 
 /// A bidder, a request node, and the credits.
@@ -55,14 +57,22 @@ const NAMES: [&str; 5] = [
 
 const NOT_QUIESCENT: Status = Status::NotChecked("the run ended before it was quiescent");
 
-/// The verdicts for a run of a request that [`Invariants`] did not observe: none is checked.
-pub fn not_checked(spec: &StrategySpec, reason: &'static str) -> Vec<InvariantSummary> {
-    let names = if spec.one_outcome {
+/// What [`Invariants`] leaves among the sections of an outcome.
+#[derive(Debug)]
+struct Verdicts(Vec<InvariantSummary>);
+
+/// The verdicts on a run. If [`Invariants`] did not observe it, none is checked.
+pub(super) fn verdicts_of(outcome: &Outcome) -> Vec<InvariantSummary> {
+    if let Some(Verdicts(verdicts)) = outcome.sections.get() {
+        return verdicts.clone();
+    }
+    let names = if outcome.run.protocol.one_outcome {
         &NAMES[..]
     } else {
         &NAMES[..3]
     };
-    summarise(names.iter().map(|name| (*name, Status::NotChecked(reason))))
+    let status = Status::NotChecked("not all events were recorded");
+    summarise(names.iter().map(|name| (*name, status.clone())))
 }
 
 /// Observes a run, and checks each invariant with one function.
@@ -74,18 +84,18 @@ pub struct Invariants {
     problems: Vec<Arc<Instance>>,
     /// The nodes that must agree at the end, if the strategy guarantees that.
     must_agree: Option<Components>,
-    incarnations: BTreeMap<ContainerId, u16>,
+    incarnations: FxHashMap<ContainerId, u16>,
     /// The newest incarnation and version of every bid.
-    versions: BTreeMap<(ContainerId, RequestId), (u16, u32)>,
+    versions: FxHashMap<(ContainerId, RequestId), (u16, u32)>,
     /// The first version or incarnation that did not rise.
     fallen: Option<String>,
-    announced: BTreeSet<Bid>,
+    announced: FxHashSet<Bid>,
     has_claims: bool,
     /// Claims without a bid so far, with the node that first made each. A live run may report a
     /// claim before its bid if both happen at the same time on two cores.
     unfounded: BTreeMap<Bid, ContainerId>,
     /// The number of messages in flight on each directed link.
-    in_flight: BTreeMap<(ContainerId, ContainerId), i64>,
+    in_flight: FxHashMap<(ContainerId, ContainerId), i64>,
     sent: u64,
     latest: Nanos,
     /// The last fingerprint of every node's shared state; `None` until it first changes.
@@ -93,15 +103,16 @@ pub struct Invariants {
 }
 
 impl Invariants {
-    /// Checkers for a run. `spec` describes its strategy.
-    pub fn new(run: &Run, spec: &StrategySpec) -> Self {
+    /// Checkers for a run.
+    pub fn new(run: &Run) -> Self {
         let plan = &run.plan;
         let container = &plan.instance.container;
         let faults = (!plan.is_fault_free()).then(|| Arc::clone(run.timeline()));
-        let judged = faults.as_ref().map_or_else(
-            || container.division().clone(),
-            |faults| faults.judged().clone(),
-        );
+        let judged = match (run.sections.get::<Replay>(), &faults) {
+            (Some(schedule), _) => schedule.judged(&plan.instance).0,
+            (None, Some(faults)) => faults.judged().clone(),
+            (None, None) => container.division().clone(),
+        };
         let problem = Arc::clone(
             faults
                 .as_deref()
@@ -109,27 +120,17 @@ impl Invariants {
         );
         let fingerprints = vec![None; container.len()];
         let is_exposed = plan.has_unrepaired_faults();
-        let problems = match &faults {
-            Some(faults) => faults.problems(),
-            None => std::slice::from_ref(&plan.instance),
-        };
-        let bid = plan.bidding.bid.as_ref();
         Self {
             problem,
-            problems: problems.iter().map(|it| it.as_bid(bid)).collect(),
-            must_agree: (spec.one_outcome && !is_exposed).then_some(judged),
+            problems: run.problems_as_bid(),
+            must_agree: (run.protocol.one_outcome && !is_exposed).then_some(judged),
             fingerprints,
             ..Self::default()
         }
     }
 
-    /// Judges only these nodes, if faults come from a schedule and not from the plan.
-    pub fn judge_only(&mut self, judged: Components) {
-        self.must_agree = self.must_agree.as_ref().and(Some(judged));
-    }
-
     /// The verdicts in the order of the table above, without invariants that do not apply.
-    pub fn verdicts(&self, outcome: &Outcome) -> Vec<InvariantSummary> {
+    fn verdicts(&self, outcome: &Outcome) -> Vec<InvariantSummary> {
         let statuses = [
             self.versions_rise(),
             self.claims_are_bid(),
@@ -196,7 +197,8 @@ impl Invariants {
         if let Some(status) = without_quiescence(outcome) {
             return status;
         }
-        if let Some(((from, to), count)) = self.in_flight.iter().find(|(_, count)| **count != 0) {
+        let unbalanced = self.in_flight.iter().filter(|(_, count)| **count != 0);
+        if let Some(((from, to), count)) = unbalanced.min() {
             let from = self.node(*from);
             let to = self.node(*to);
             return Status::Violated(format!(
@@ -299,6 +301,13 @@ fn without_quiescence(outcome: &Outcome) -> Option<Status> {
         // It is proven never to become quiescent.
         Verdict::Oscillating => Some(Status::NotApplicable),
         _ => Some(NOT_QUIESCENT),
+    }
+}
+
+impl FacetObserver for Invariants {
+    fn finish(self: Box<Self>, outcome: &mut Outcome) {
+        let verdicts = Verdicts(self.verdicts(outcome));
+        outcome.sections.insert(verdicts);
     }
 }
 

@@ -7,10 +7,11 @@
 pub mod chart;
 mod conditions;
 pub mod explanation;
-pub mod invariant;
+mod invariant;
 mod metrics;
 pub mod page;
 mod recovery;
+mod schedule;
 pub mod screen;
 pub mod summary;
 
@@ -28,9 +29,10 @@ use huddle_record::{Optimum, Recording, Summary, TimeSeriesRecord, write_timelin
 use huddle_screen::table::Rows;
 
 use self::explanation::{Unstitched, reasons};
+use self::invariant::Invariants;
 use crate::page::{Module, PageData, modules};
 use crate::timeline::graph_with_cuts;
-use crate::{Facet, Facets, Files, Keys, Outline, Presentation, Results, Shown};
+use crate::{Facet, FacetObserver, Facets, Files, Keys, Outline, Presentation, Results, Shown};
 
 /// The facet.
 pub struct Views;
@@ -56,6 +58,11 @@ impl Results for Views {
         Some(&metrics::METRICS)
     }
 
+    fn observer(&self, run: &Run) -> Option<Box<dyn FacetObserver>> {
+        run.checks_events
+            .then(|| Box::new(Invariants::new(run)) as _)
+    }
+
     fn begin(&self, run: &Run, recording: &mut Recording) {
         let plan = &run.plan;
         let section = recording.summary.request_mut();
@@ -70,6 +77,10 @@ impl Results for Views {
         let mut section = summary::summarise(plan, request, outcome.messages);
         section.longest_recovery_ms = recovery::measure(&mut summary.disruptions, request);
         summary.request = Some(Box::new(section));
+        summary
+            .disruptions
+            .extend(schedule::disruptions(&outcome.run));
+        summary.invariants.extend(invariant::verdicts_of(outcome));
         summary.components = request.components.len();
         summary.warnings.extend(summary::warnings_of(request, plan));
     }

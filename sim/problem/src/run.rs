@@ -20,6 +20,8 @@ pub struct Run {
     pub as_bid: Arc<Instance>,
     /// What its kind of work has derived besides.
     pub sections: Sections,
+    /// Whether invariants are checked that need every event. That slows the run down.
+    pub checks_events: bool,
     /// What the protocol says about itself under this plan.
     pub protocol: Characteristics,
     /// Most runs without faults never ask for theirs.
@@ -42,6 +44,7 @@ impl Run {
             seed,
             as_bid: plan.instance.as_bid(plan.bidding.bid.as_ref()),
             sections: Sections::default(),
+            checks_events: false,
             protocol: Characteristics::default(),
             timeline,
         })
@@ -103,6 +106,8 @@ pub struct Characteristics {
     /// By node, the nodes of which a majority must allow it to run a job that may run at most once.
     /// Empty unless the plan has such jobs, and faults.
     pub quorums: Vec<Vec<ContainerId>>,
+    /// Whether it guarantees that all nodes of a component agree once they are silent.
+    pub one_outcome: bool,
     /// Whether its nodes note prices or other values, so that a run must be observed for them.
     pub records_prices: bool,
     /// What these prices are.

@@ -29,8 +29,10 @@ pub mod experiment;
 pub mod parallel;
 mod scope;
 mod summarise;
+mod unrecorded;
 mod writer;
 
 pub use scope::{Scope, UnknownNode};
 pub use summarise::{begun, summarise, summarise_by};
+pub use unrecorded::run_unrecorded;
 pub use writer::RunWriter;

@@ -23,7 +23,6 @@
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use huddle_facets::views::invariant::Invariants;
 use huddle_facets::{Facets, Files};
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::ContainerId;
@@ -43,8 +42,6 @@ pub struct RunWriter {
     /// If given, only events at these nodes are recorded, and messages from and to them. The
     /// summary names the nodes.
     pub scope: Option<Scope>,
-    /// If given, invariants are checked; the verdicts become part of the summary.
-    pub invariants: Option<Invariants>,
     /// If given, the timeline has this welfare as the optimum from the last disruption on.
     pub optimum: Option<f64>,
 }
@@ -71,7 +68,6 @@ impl RunWriter {
             level,
             events,
             scope: None,
-            invariants: None,
             optimum: None,
         })
     }
@@ -108,9 +104,6 @@ impl RunWriter {
         let folder = &self.folder;
         let container = &plan.instance.container;
         self.events.map(EventLog::finish).transpose()?;
-        if let Some(invariants) = self.invariants {
-            summary.invariants.splice(..0, invariants.verdicts(outcome));
-        }
         summary
             .warnings
             .extend(GraphRecord::warning(container.len()));
@@ -143,7 +136,6 @@ impl RunWriter {
 
 impl Observer for RunWriter {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        self.invariants.observe(event)?;
         let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.covers(event));
         if is_recorded {
             self.events.observe(event)
@@ -154,7 +146,7 @@ impl Observer for RunWriter {
 
     fn wants(&self, node: ContainerId) -> bool {
         let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.contains(node));
-        self.invariants.is_some() || self.events.is_some() && is_recorded
+        self.events.is_some() && is_recorded
     }
 }
 

@@ -11,7 +11,7 @@
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
-use huddle_problem::plan::{RunSettings};
+use huddle_problem::plan::RunSettings;
 use itertools::Itertools;
 
 use super::context::{Context, FieldLocation};

@@ -192,10 +192,9 @@ fn its_section_is_read_back_from_the_folder_of_a_run() {
     let output = tempfile::tempdir().unwrap();
     let control = Control::default();
     let recorder = Recorder::new(&registry, &control, output.path(), RecordLevel::Events);
-    let finished = recorder
-        .run(&plan, 0, &Arc::new(Judge::new(&plan)))
-        .unwrap();
-    let saved = finished.save(&plan, 0).unwrap();
+    let run = registry.resolve(&plan, 0).unwrap();
+    let finished = recorder.run(run, &Arc::new(Judge::new(&plan))).unwrap();
+    let saved = finished.save().unwrap();
 
     let read = Summary::read(&saved.folder).unwrap();
     let tolls_paid = 2.0 * read.messages as f64;

@@ -6,7 +6,6 @@
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::facets::views::invariant::Invariants;
 use huddle_sim::model::{ContainerId, Credits, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
@@ -14,6 +13,7 @@ use huddle_sim::plan::{
     Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND,
 };
 use huddle_sim::record::{InvariantSummary, Summary};
+use huddle_sim::runtime::Control;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
@@ -24,13 +24,10 @@ use crate::support::{
 /// Runs a plan and checks the invariants that the strategy guarantees.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let registry = Registry::default();
-    let spec = registry
-        .spec(&plan.bidding.strategy)
-        .expect("it is registered");
-    let mut invariants =
-        Invariants::new(&registry.resolve(plan, seed).expect("a node is left"), spec);
-    let outcome = outcome_of_seed(plan, seed, Some(&mut invariants));
-    for InvariantSummary { name, ok, message } in invariants.verdicts(&outcome) {
+    let mut run = registry.resolve(plan, seed).expect("a node is left");
+    run.checks_events = true;
+    let outcome = registry.execute(run, None, &Control::default()).unwrap();
+    for InvariantSummary { name, ok, message } in summed_up(plan, &outcome).invariants {
         assert_ne!(ok, Some(false), "{name}: {message}; {replay}");
     }
     outcome

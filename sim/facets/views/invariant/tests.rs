@@ -5,8 +5,9 @@ use super::*;
 
 fn verdicts(events: &[(u64, u32, EventKind)], verdict: Verdict) -> Vec<(String, Option<bool>)> {
     let plan = huddle_samples::plan();
-    let spec = huddle_agent::strategy::Coalition::spec();
-    let mut invariants = Invariants::new(&Run::new(&plan, 0).unwrap(), &spec);
+    let mut run = Run::new(&plan, 0).unwrap();
+    run.protocol.one_outcome = true;
+    let mut invariants = Invariants::new(&run);
     for (at, node, kind) in events {
         invariants
             .observe(&Event {

@@ -16,8 +16,8 @@ use huddle_problem::outcome::Holdings;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RuntimeKind, Transport};
 use huddle_problem::random::fingerprint;
+use huddle_record::GraphRecord;
 use huddle_record::file::located;
-use huddle_record::{GraphRecord, Measured};
 use huddle_runtime::{Control, RuntimeError};
 use huddle_scenario::{Overrides, Specs, load_text, parameter, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
@@ -29,7 +29,7 @@ use super::results::{About, ConflictSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
 use super::{CandidatesSummary, Contender, Design, Factor, Levels, OptimumSummary, Run};
 use crate::expectation::Judge;
-use crate::summarise::summarise_by;
+use crate::run_unrecorded;
 
 /// The field that varies if strategies and solvers are compared.
 pub const CONTENDER: &str = "contender";
@@ -573,7 +573,7 @@ impl<'a> Runner<'a> {
                 let judge = task
                     .judge
                     .get_or_init(|| Judge::new(plan).until(control.cancel_flag()));
-                summary(self.registry, plan, seed, judge, control)?
+                json!(run_unrecorded(self.registry, plan, seed, judge, control)?)
             }
         };
         if summary["partial"] == true || (solver.is_some() && control.is_cancelled()) {
@@ -815,23 +815,6 @@ fn timed(solve: impl FnOnce() -> Solved) -> (Solved, f64) {
     let started = Instant::now();
     let solved = solve();
     (solved, started.elapsed().as_secs_f64())
-}
-
-/// Runs a plan once. Returns the contents of its `summary.json`.
-///
-/// # Errors
-/// If the plan cannot be run, or an agent fails.
-pub fn summary(
-    registry: &Registry,
-    plan: &Plan,
-    seed: u64,
-    judge: &Judge,
-    control: &Control,
-) -> Result<Json, RuntimeError> {
-    let started = Instant::now();
-    let outcome = registry.run(plan, seed, None, control)?;
-    let measured = Measured::of(started.elapsed(), outcome.messages);
-    Ok(json!(summarise_by(judge, plan, seed, &outcome, measured)))
 }
 
 /// What a solver found, with the keys of `summary.json`.
