@@ -8,6 +8,7 @@
 //! Commands ask [`Registry::kind`](crate::Registry::kind), and do not branch on what a plan holds. What
 //! a kind reads of a scenario is in [`huddle_scenario::kinds`], since reading comes before all this.
 
+mod explain;
 mod jobs;
 mod mission;
 mod request;
@@ -20,8 +21,10 @@ use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_problem::run::Run;
+use huddle_record::Summary;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 
+pub use self::explain::{Answers, Question, StoredRun, Unexplained};
 pub(crate) use self::jobs::JobsKind;
 pub(crate) use self::mission::MissionKind;
 pub(crate) use self::request::RequestKind;
@@ -35,6 +38,9 @@ pub const MAX_NODES_WITH_EVENTS: usize = 20_000;
 pub trait Kind: Send + Sync {
     /// The specs of its protocols, sorted by name.
     fn specs(&self) -> Vec<StrategySpec>;
+
+    /// Whether the run of a summary had this kind of work.
+    fn is_in(&self, summary: &Summary) -> bool;
 
     /// Whether the strategy and the runtime of a plan can do its work.
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported>;
@@ -76,6 +82,33 @@ pub trait Kind: Send + Sync {
         control: &Control,
     ) -> Result<CheckResult, Unsupported>;
 
+    /// Says why a recorded run came out as it did.
+    ///
+    /// # Errors
+    /// If the question does not fit the run, or an answer cannot be shown.
+    fn explain(
+        &self,
+        stored: &StoredRun,
+        question: &Question,
+        answers: &mut dyn Answers,
+    ) -> Result<(), Unexplained>;
+
+    /// The same for a plan that has not been run yet.
+    ///
+    /// # Errors
+    /// Also if only recorded runs can be explained.
+    fn explain_scenario(
+        &self,
+        _plan: &Plan,
+        question: &Question,
+        _answers: &mut dyn Answers,
+    ) -> Result<(), Unexplained> {
+        Err(Unexplained::Refused(format!(
+            "{} has no workload; run the scenario first, then name the folder of the run",
+            question.path.display()
+        )))
+    }
+
     /// Whether solvers can do it, so that runs can be compared with an optimum.
     fn has_optimum(&self) -> bool {
         false
@@ -95,4 +128,11 @@ pub trait Kind: Send + Sync {
         plan.warnings.push(warning.to_owned());
         RecordLevel::Metrics
     }
+}
+
+/// Runs a plan again for an explanation, which needs no observer.
+fn repeat(kind: &dyn Kind, plan: &Plan, seed: u64) -> Result<Outcome, RuntimeError> {
+    kind.can_run(plan)?;
+    let run = Arc::new(kind.resolve(plan, seed)?);
+    kind.execute(&run, None, &Control::default())
 }

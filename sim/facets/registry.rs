@@ -13,6 +13,7 @@ use huddle_problem::plan::{Bidding, Plan};
 use huddle_problem::run::Run;
 use huddle_problem::sections::Sections;
 use huddle_problem::workload::Workload;
+use huddle_record::Summary;
 use huddle_runtime::client::Client;
 use huddle_runtime::jobs::{JobSetup, Served};
 use huddle_runtime::schedule::Replay;
@@ -106,6 +107,12 @@ impl Registry {
     /// The kind of a plan's work.
     pub fn kind(&self, plan: &Plan) -> &dyn Kind {
         self.kind_named(plan.work.kind())
+    }
+
+    /// The kind of work that the run of a summary had.
+    pub fn kind_of(&self, summary: &Summary) -> &dyn Kind {
+        let found = self.kinds().into_iter().find(|kind| kind.is_in(summary));
+        found.unwrap_or(&self.request)
     }
 
     fn kinds(&self) -> [&dyn Kind; 3] {

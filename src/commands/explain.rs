@@ -1,31 +1,17 @@
 //! `huddle explain`: says why each request node of a run is stitched as it is.
 
-mod jobs;
-mod routes;
-mod screen;
-mod stored;
-
+use std::io;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use huddle_sim::agent::strategy::QRouting;
-use huddle_sim::facets::Facet;
-use huddle_sim::facets::Facets;
-use huddle_sim::facets::jobs::results::repeats;
-use huddle_sim::facets::missions::Missions;
-use huddle_sim::facets::routes::explanation::TaskExplainer;
-use huddle_sim::facets::views::explanation::{ExplainError, Explainer, Mismatch, Settings};
-use huddle_sim::plan::{Plan, RuntimeKind, SECOND};
-use huddle_sim::record::{FormatVersion, Measured, Summary};
-use huddle_sim::results::{RunWriter, summarise};
-use huddle_sim::runtime::Control;
+use huddle_sim::facets::kinds::{Answers, Question, StoredRun, Unexplained};
+use huddle_sim::results::RunWriter;
 
-use crate::console::{self, Console, json_line};
+use crate::console::{self, Console};
 use crate::exit::{Exit, Failure, ensure};
 use crate::load::{load_one, run_folder};
 use crate::options::{Format, assignment, duration};
 use crate::own::Strategies;
-use crate::wording::{count, milliseconds};
 
 pub const HELP: &str = "\
 Examples:
@@ -82,34 +68,34 @@ pub struct Arguments {
     format: Format,
 }
 
-/// If explanations will take longer than this, a warning says how to get them sooner.
-const PATIENCE: Duration = Duration::from_secs(60);
-
-const ENDS_DIFFERENTLY: &str =
-    "this run now ends differently: huddle has changed, or a file that the scenario names";
-
-/// A run of a request with more messages takes too long to be repeated for an explanation.
-const MAX_REPEATED_MESSAGES: u64 = 1_000_000;
-
-/// Whether an earlier release recorded a request that this one would stitch or judge differently.
-fn has_other_rules(plan: &Plan, summary: &Summary, strategies: &Strategies) -> bool {
-    let can_repeat = plan.run.runtime == RuntimeKind::Virtual
-        && !summary.partial
-        && summary.messages <= MAX_REPEATED_MESSAGES;
-    if summary.format_version == FormatVersion::CURRENT || !can_repeat {
-        return false;
-    }
-    let Ok(outcome) = strategies.run(plan, summary.seed, None, &Control::default()) else {
-        return true;
-    };
-    let again = summarise(plan, summary.seed, &outcome, Measured::default());
-    let (before, now) = (summary.request(), again.request());
-    before.stitching != now.stitching
-        || before.valid != now.valid
-        || before.complete != now.complete
+/// Prints the answers.
+struct Printer<'a> {
+    console: &'a mut Console,
+    format: Format,
 }
 
-/// Reads the run and explains it.
+impl Answers for Printer<'_> {
+    fn show(&mut self, text: &str) -> io::Result<()> {
+        let shown = self.console.show(self.format, text);
+        shown.map_err(|failure| io::Error::other(failure.to_string()))
+    }
+
+    fn remark(&mut self, text: &str) {
+        console::message(text);
+    }
+}
+
+impl From<Unexplained> for Failure {
+    fn from(why: Unexplained) -> Self {
+        match why {
+            Unexplained::Refused(reason) => Self::Input(reason),
+            Unexplained::Run(error) => error.into(),
+            Unexplained::Output(error) => Self::system(error),
+        }
+    }
+}
+
+/// Reads the run or the scenario, and asks its kind of work.
 pub fn explain(
     arguments: &Arguments,
     strategies: &Strategies,
@@ -118,19 +104,27 @@ pub fn explain(
     let Arguments {
         run,
         assignments,
-        rivals,
         format,
         ..
     } = arguments;
+    let question = Question {
+        path: run,
+        names: &arguments.requests,
+        rivals: arguments.rivals,
+        alternatives: arguments.alternatives,
+        exact_limit: arguments.exact_limit,
+        is_json: *format == Format::Json,
+    };
+    let mut printer = Printer {
+        console,
+        format: *format,
+    };
     let folder = match run_folder(run) {
         Err(_) if run.is_file() => {
             let plan = load_one(run, None, assignments.clone(), strategies)?;
-            return jobs::explain(
-                &plan,
-                &jobs::run(&plan, arguments, strategies)?,
-                arguments,
-                console,
-            );
+            let kind = strategies.kind(&plan);
+            kind.explain_scenario(&plan, &question, &mut printer)?;
+            return Ok(Exit::Done);
         }
         found => found?,
     };
@@ -138,125 +132,18 @@ pub fn explain(
         assignments.is_empty(),
         "--set goes with a scenario, not with a run"
     );
-    let recording = Facets::default().read(&folder).map_err(Failure::input)?;
-    ensure!(
-        !Missions.is_in(&recording.summary),
-        "a mission has no stitching to explain; visits.csv says which robot came to which task, and \
-         report.html replays what each had planned"
-    );
-    let seed = recording
-        .summary
-        .has_jobs()
-        .then_some(recording.summary.seed);
+    let recording = strategies.facets().read(&folder).map_err(Failure::input)?;
     let scenario = folder.join(RunWriter::SCENARIO_FILE_NAME);
-    let plan = load_one(&scenario, seed, Vec::new(), strategies);
-    let recorded = |cause: &str, console: &mut Console| {
-        stored::explain(&folder, &recording, cause, arguments, console)
+    let load = |seed| {
+        load_one(&scenario, seed, Vec::new(), strategies)
+            .map_err(|failure| format!("the scenario of this run cannot be read:\n{failure}"))
     };
-    let unreadable = |failure| format!("the scenario of this run cannot be read:\n{failure}");
-    if recording.summary.has_jobs() {
-        ensure!(
-            !recording.summary.partial,
-            "this run was interrupted; only the jobs of a whole run can be explained"
-        );
-        let plan = match plan {
-            Ok(plan) => plan,
-            Err(failure) => return recorded(&unreadable(failure), console),
-        };
-        ensure!(
-            plan.run.runtime != RuntimeKind::Live,
-            "jobs are explained by running them again, and a live run never repeats; use a run \
-             with --runtime virtual"
-        );
-        let outcome = jobs::run(&plan, arguments, strategies)?;
-        if !repeats(&recording, &outcome) {
-            return recorded(ENDS_DIFFERENTLY, console);
-        }
-        return jobs::explain(&plan, &outcome, arguments, console);
-    }
-    ensure!(
-        recording.summary.strategy != QRouting::NAME,
-        "`q_routing` finds a route, and no node competes for a step; report.html of the run shows \
-         what each step is worth"
-    );
-    let settings = Settings {
-        rivals: *rivals,
-        alternatives: arguments.alternatives.unwrap_or(5),
-        after_valid_moves: *format == Format::Json,
-        time: arguments.exact_limit,
+    let stored = StoredRun {
+        folder: &folder,
+        recording: &recording,
+        load: &load,
     };
-    let plan = match plan {
-        Ok(plan) => plan,
-        Err(failure) => return recorded(&unreadable(failure), console),
-    };
-    let explainer = match Explainer::new(&plan, &recording, settings) {
-        Ok(explainer) => explainer,
-        // No change of rules renames a node, so the folder is damaged.
-        Err(error @ ExplainError::OtherPlan(Mismatch::ContainerNode(_)))
-            if recording.summary.format_version == FormatVersion::CURRENT =>
-        {
-            return Err(Failure::input(error));
-        }
-        Err(error) => return recorded(&error.to_string(), console),
-    };
-    if has_other_rules(&plan, &recording.summary, strategies) {
-        return recorded(ENDS_DIFFERENTLY, console);
-    }
-    let named: Result<Vec<_>, _> = arguments
-        .requests
-        .iter()
-        .map(|name| explainer.find(name))
-        .collect();
-    let named = named.map_err(Failure::input)?;
-    let mut tasks = None;
-    if recording.summary.has_routes() {
-        match TaskExplainer::new(explainer.problem(), &recording.summary) {
-            Ok(explainer) => tasks = Some(explainer),
-            Err(error) => return recorded(&ExplainError::from(error).to_string(), console),
-        }
-    }
-    if *format == Format::Text {
-        // Tasks are explained without bids.
-        let has_bids = recording.bids.is_some() || tasks.is_some();
-        console.show(*format, &screen::heading(&recording.summary, has_bids))?;
-    }
-    let write = if *format == Format::Json {
-        json_line
-    } else {
-        screen::whole
-    };
-    let requests = if named.is_empty() {
-        explainer.requests().collect()
-    } else {
-        named
-    };
-    let start_s = explainer.problem().start_of_routes() as f64 / SECOND as f64;
-    let begun = Instant::now();
-    let mut has_warned = false;
-    for (done, request) in (1..).zip(&requests) {
-        let text = match &tasks {
-            Some(tasks) => routes::text(&tasks.explain(*request, *rivals), start_s, *format),
-            None => write(&explainer.explain(*request)),
-        };
-        console.show(*format, &text)?;
-        let left = begun.elapsed() / done * (requests.len() as u32 - done);
-        if left > PATIENCE && !std::mem::replace(&mut has_warned, true) {
-            let time = milliseconds(left.as_secs() as f64 * 1e3);
-            let advice = "name those that you need, or give --alternatives 0";
-            console::message(&format!(
-                "warning: the other request nodes may take {time}; {advice}\n"
-            ));
-        }
-    }
-    if explainer.cut_short() > 0 {
-        let searches = count(explainer.cut_short() as u64);
-        let advice = match arguments.exact_limit {
-            Some(_) => "give a longer --exact-limit",
-            None => "name fewer request nodes, or give each search time with --exact-limit",
-        };
-        console::message(&format!(
-            "note: {searches} of the searches for other stitchings ended without a proof; {advice}\n"
-        ));
-    }
+    let kind = strategies.kind_of(&recording.summary);
+    kind.explain(&stored, &question, &mut printer)?;
     Ok(Exit::Done)
 }

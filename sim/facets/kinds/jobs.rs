@@ -1,5 +1,8 @@
 //! Jobs that come and go: from the workload, or from a [source](JobSource) that a facet brings.
 
+mod explain;
+mod recorded;
+
 use std::sync::Arc;
 
 use huddle_check::{CheckResult, Settings};
@@ -8,13 +11,16 @@ use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_problem::run::Run;
+use huddle_record::Summary;
 use huddle_runtime::client::Client;
 use huddle_runtime::jobs::{self, Served};
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_strategies::{ForJobs, JobSource, Table, support};
 
-use super::Kind;
+use super::explain::{ENDS_DIFFERENTLY, ensure};
+use super::{Answers, Kind, Question, StoredRun, Unexplained, repeat};
 use crate::Facets;
+use crate::jobs::results::repeats;
 
 /// Jobs need many more messages than a request, so their events are recorded on fewer nodes.
 const MAX_NODES_WITH_EVENTS: usize = 1_000;
@@ -53,6 +59,10 @@ impl JobsKind {
 impl Kind for JobsKind {
     fn specs(&self) -> Vec<StrategySpec> {
         self.table.specs().cloned().collect()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        summary.has_jobs()
     }
 
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
@@ -121,6 +131,45 @@ impl Kind for JobsKind {
         }
         let make = &self.table.entry(plan)?.maker.make;
         Ok(huddle_check::check_jobs(make, plan, settings, control))
+    }
+
+    fn explain(
+        &self,
+        stored: &StoredRun,
+        question: &Question,
+        answers: &mut dyn Answers,
+    ) -> Result<(), Unexplained> {
+        let summary = &stored.recording.summary;
+        ensure!(
+            !summary.partial,
+            "this run was interrupted; only the jobs of a whole run can be explained"
+        );
+        let plan = match (stored.load)(Some(summary.seed)) {
+            Ok(plan) => plan,
+            Err(cause) => return recorded::explain(stored.folder, &cause, question, answers),
+        };
+        ensure!(
+            plan.run.runtime != RuntimeKind::Live,
+            "jobs are explained by running them again, and a live run never repeats; use a run \
+             with --runtime virtual"
+        );
+        explain::check(&plan, question)?;
+        let outcome = repeat(self, &plan, plan.run.seed)?;
+        if !repeats(stored.recording, &outcome) {
+            return recorded::explain(stored.folder, ENDS_DIFFERENTLY, question, answers);
+        }
+        explain::explain(&plan, &outcome, question, answers)
+    }
+
+    fn explain_scenario(
+        &self,
+        plan: &Plan,
+        question: &Question,
+        answers: &mut dyn Answers,
+    ) -> Result<(), Unexplained> {
+        explain::check(plan, question)?;
+        let outcome = repeat(self, plan, plan.run.seed)?;
+        explain::explain(plan, &outcome, question, answers)
     }
 
     fn default_contenders(&self) -> &'static str {

@@ -9,10 +9,13 @@ use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::Run;
+use huddle_record::Summary;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_strategies::Table;
 
-use super::Kind;
+use super::{Answers, Kind, Question, StoredRun, Unexplained};
+use crate::Facet;
+use crate::missions::Missions;
 
 pub struct MissionKind {
     pub table: Table<Steering>,
@@ -21,6 +24,10 @@ pub struct MissionKind {
 impl Kind for MissionKind {
     fn specs(&self) -> Vec<StrategySpec> {
         self.table.specs().cloned().collect()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        Missions.is_in(summary)
     }
 
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
@@ -66,9 +73,29 @@ impl Kind for MissionKind {
         Err(cannot_be_checked())
     }
 
+    fn explain(&self, _: &StoredRun, _: &Question, _: &mut dyn Answers) -> Result<(), Unexplained> {
+        Err(cannot_be_explained())
+    }
+
+    fn explain_scenario(
+        &self,
+        _: &Plan,
+        _: &Question,
+        _: &mut dyn Answers,
+    ) -> Result<(), Unexplained> {
+        Err(cannot_be_explained())
+    }
+
     fn default_contenders(&self) -> &'static str {
         "exchange,cbba,nearest,central"
     }
+}
+
+fn cannot_be_explained() -> Unexplained {
+    Unexplained::refused(
+        "a mission has no stitching to explain; visits.csv of a run says which robot came to which \
+         task, and report.html replays what each had planned",
+    )
 }
 
 fn cannot_be_checked() -> Unsupported {

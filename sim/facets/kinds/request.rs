@@ -1,5 +1,10 @@
 //! A request, with or without routes: nodes agree on one stitching.
 
+mod explain;
+mod recorded;
+mod routes;
+mod screen;
+
 use std::sync::Arc;
 
 use huddle_agent::{AnyStrategy, Inspect};
@@ -10,11 +15,12 @@ use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Auction, Plan, RuntimeKind, Transport};
 use huddle_problem::run::Run;
+use huddle_record::Summary;
 use huddle_runtime::schedule::Replay;
 use huddle_runtime::{Control, RuntimeError, Unsupported, requests};
 use huddle_strategies::{ForRequests, Table, support, time_limit};
 
-use super::Kind;
+use super::{Answers, Kind, Question, StoredRun, Unexplained};
 
 pub struct RequestKind {
     pub table: Table<ForRequests>,
@@ -48,6 +54,10 @@ impl RequestKind {
 impl Kind for RequestKind {
     fn specs(&self) -> Vec<StrategySpec> {
         self.table.specs().cloned().collect()
+    }
+
+    fn is_in(&self, summary: &Summary) -> bool {
+        summary.request.is_some()
     }
 
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
@@ -117,6 +127,15 @@ impl Kind for RequestKind {
             return Err(Unsupported::CheckOfOwnRecovery);
         }
         Ok(huddle_check::check_all(strategy, plan, settings, control))
+    }
+
+    fn explain(
+        &self,
+        stored: &StoredRun,
+        question: &Question,
+        answers: &mut dyn Answers,
+    ) -> Result<(), Unexplained> {
+        explain::explain(self, stored, question, answers)
     }
 
     fn has_optimum(&self) -> bool {

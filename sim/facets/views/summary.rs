@@ -15,7 +15,7 @@ use super::conditions::judge_conditions;
 use crate::milliseconds;
 
 /// Summarises what became of a request. `messages` are the protocol's own.
-pub(super) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
+pub(crate) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
     let instance = &*outcome.problem;
     let links = outcome.problem.container.link_pairs();
     let holdings = &outcome.holdings;

@@ -1,15 +1,15 @@
 //! The screen of an explanation: who holds a request node, who could not hold it and why, and who
 //! else could have.
 
-use huddle_sim::facets::views::explanation::{
-    Bid, EdgePath, Explanation, Reassignment, RuledOut, Shortfall,
-};
-use huddle_sim::record::Summary;
+use crate::views::explanation::{Bid, EdgePath, Explanation, Reassignment, RuledOut, Shortfall};
+use huddle_record::Summary;
 use itertools::Itertools;
 
-use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
-use crate::table::{aligned, heads};
-use crate::wording::{at_most, count, counted, decimal, list, milliseconds, only_if};
+use huddle_screen::console::{
+    FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name,
+};
+use huddle_screen::table::{aligned, heads};
+use huddle_screen::wording::{at_most, count, counted, decimal, list, milliseconds, only_if};
 
 /// The most bids in a cell; of more, the first and the last ones are shown.
 const MAX_BIDS: usize = 4;

@@ -1,18 +1,18 @@
 //! The screen that explains a task: who does it, and what it would have cost each other robot.
 
-use huddle_sim::facets::routes::explanation::{Cost, Rival, TaskExplanation};
-use huddle_sim::scenario::schema::calendar::clock_text;
+use crate::routes::explanation::{Cost, Rival, TaskExplanation};
+use huddle_scenario::schema::calendar::clock_text;
 use itertools::Itertools;
 
 use super::screen::ruled_out;
-use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, json_line, printable, styled, styled_name};
-use crate::options::Format;
-use crate::table::{aligned, heads};
-use crate::wording::{counted, decimal, milliseconds};
+use crate::kinds::explain::json_line;
+use huddle_screen::console::{FAINT, GOOD, REMARKABLE, STRONG, printable, styled, styled_name};
+use huddle_screen::table::{aligned, heads};
+use huddle_screen::wording::{counted, decimal, milliseconds};
 
 /// The explanation of one task, on routes that begin at `start_s`.
-pub fn text(explanation: &TaskExplanation, start_s: f64, format: Format) -> String {
-    if format == Format::Json {
+pub fn text(explanation: &TaskExplanation, start_s: f64, is_json: bool) -> String {
+    if is_json {
         return json_line(explanation);
     }
     let task = styled_name(STRONG, &explanation.request);

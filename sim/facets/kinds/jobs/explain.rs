@@ -4,24 +4,20 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use huddle_sim::model::ContainerId;
-use huddle_sim::outcome::Outcome;
-use huddle_sim::plan::{Nanos, Plan, SECOND};
-use huddle_sim::refusals::{Moment, refusal_of};
-use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::JobRecord;
-use huddle_sim::workload::refusal::Refusal;
-use huddle_sim::workload::{Rule, Scorer, WhenFull};
+use huddle_problem::model::ContainerId;
+use huddle_problem::outcome::Outcome;
+use huddle_problem::plan::{Nanos, Plan, SECOND};
+use huddle_problem::workload::outcome::JobRecord;
+use huddle_problem::workload::refusal::Refusal;
+use huddle_problem::workload::{Rule, Scorer, WhenFull};
+use huddle_refusals::{Moment, refusal_of};
 use itertools::Itertools;
 use serde_json::json;
 
-use super::Arguments;
-use crate::console::{self, Console, json_line, printable};
-use crate::exit::{Exit, Failure, bail, ensure};
-use crate::options::{Format, refuse_given};
-use crate::own::Strategies;
-use crate::table::{aligned, heads};
-use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if};
+use crate::kinds::explain::{Answers, Question, Unexplained, ensure, json_line};
+use huddle_screen::console::printable;
+use huddle_screen::table::{aligned, heads};
+use huddle_screen::wording::{at_most, count, counted, decimal, milliseconds, only_if};
 
 /// The most kinds of jobs that are named for each node.
 const MAX_LOSSES: usize = 3;
@@ -32,48 +28,34 @@ pub const MAX_JOBS_OF_KIND: usize = 10;
 /// The most tasks of one job on the screen.
 const MAX_TASKS: usize = 20;
 
-/// Runs a scenario whose jobs are to be explained.
-pub fn run(
-    plan: &Plan,
-    arguments: &Arguments,
-    strategies: &Strategies,
-) -> Result<Outcome, Failure> {
-    let Arguments {
-        run,
-        alternatives,
-        exact_limit,
-        ..
-    } = arguments;
-    let Some(workload) = plan.workload() else {
-        bail!(
-            "{} has no workload; run the scenario first, then name the folder of the run",
-            run.display()
-        );
-    };
+/// Refuses a question that no run of the plan could answer.
+pub fn check(plan: &Plan, question: &Question) -> Result<(), Unexplained> {
     let of_requests = [
-        ("--alternatives", alternatives.is_some()),
-        ("--exact-limit", exact_limit.is_some()),
+        ("--alternatives", question.alternatives.is_some()),
+        ("--exact-limit", question.exact_limit.is_some()),
     ];
-    refuse_given(
-        true,
-        &of_requests,
-        "other stitchings are searched for requests, and this run has jobs",
-    )?;
+    for (option, is_given) in of_requests {
+        ensure!(
+            !is_given,
+            "{option} has no effect here: other stitchings are searched for requests, and this run \
+             has jobs"
+        );
+    }
     ensure!(
-        !workload.kinds.is_empty(),
+        plan.workload().is_some_and(|it| !it.kinds.is_empty()),
         "this run has no jobs, so there is nothing to explain"
     );
-    Ok(strategies.run(plan, plan.run.seed, None, &Control::default())?)
+    Ok(())
 }
 
-/// Explains jobs of a [`run`], given by their numbers from 0 as in `jobs.csv`, or by their kind.
+/// Explains jobs of a run, given by their numbers from 0 as in `jobs.csv`, or by their kind.
 pub fn explain(
     plan: &Plan,
     outcome: &Outcome,
-    arguments: &Arguments,
-    console: &mut Console,
-) -> Result<Exit, Failure> {
-    let names = &arguments.requests;
+    question: &Question,
+    answers: &mut dyn Answers,
+) -> Result<(), Unexplained> {
+    let names = question.names;
     let workload = &plan.workload().expect("its jobs have run").with_counts();
     let jobs = &outcome.jobs().jobs;
     let noun = noun(plan);
@@ -110,7 +92,7 @@ pub fn explain(
         if found.len() > MAX_JOBS_OF_KIND {
             let all = count(found.len() as u64);
             let name = printable(name);
-            console::message(&format!(
+            answers.remark(&format!(
                 "warning: {MAX_JOBS_OF_KIND} of the {all} {noun}s of {name} are explained, those \
                  without a place first; name others by their numbers\n"
             ));
@@ -133,15 +115,12 @@ pub fn explain(
             .map(Arc::as_ref);
         let refusal = refusal_of(&outcome.run, outcome.jobs(), job);
         let screen = Screen { moment };
-        console.show(
-            arguments.format,
-            &match kind(&jobs[job]).demands.len() {
-                1 => screen.explain(scorer, stranded, arguments.rivals, arguments.format),
-                _ => screen.explain_tasks(scorer, refusal.as_ref(), arguments.format),
-            },
-        )?;
+        answers.show(&match kind(&jobs[job]).demands.len() {
+            1 => screen.explain(scorer, stranded, question.rivals, question.is_json),
+            _ => screen.explain_tasks(scorer, refusal.as_ref(), question.is_json),
+        })?;
     }
-    Ok(Exit::Done)
+    Ok(())
 }
 
 /// What the run places on nodes.
@@ -208,7 +187,7 @@ impl Screen<'_> {
 
     /// For a job of several tasks: where each went, and how many nodes had capacity for it alone.
     /// `refusal` is that of its kind.
-    fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
+    fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, is_json: bool) -> String {
         let Moment {
             job,
             record,
@@ -248,7 +227,7 @@ impl Screen<'_> {
             let nodes = path.nodes.iter().map(|node| container.name(*node));
             (ends, nodes.collect_vec())
         });
-        if format == Format::Json {
+        if is_json {
             let paths =
                 paths.map(|([from, to], path)| json!({"from": from, "to": to, "path": path}));
             let tasks = tasks.map(
@@ -307,7 +286,7 @@ impl Screen<'_> {
         scorer: &Scorer,
         stranded: Option<&Refusal>,
         rivals: usize,
-        format: Format,
+        is_json: bool,
     ) -> String {
         let Moment {
             run,
@@ -364,7 +343,7 @@ impl Screen<'_> {
             found.refusal.as_ref().map(Refusal::to_string)
         };
 
-        if format == Format::Json {
+        if is_json {
             let bids = best.map(|(node, credits, losses)| {
                 let losses = losses
                     .map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind}))
