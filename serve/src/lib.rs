@@ -21,6 +21,7 @@
 #![forbid(unsafe_code)]
 
 mod guard;
+mod live;
 mod metrics;
 mod refusal;
 mod rerun;

@@ -258,11 +258,7 @@ async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Response {
         return Ok(html(served(&sheet, &json!({}))));
     };
     let body = include_str!("page/live.html");
-    let script = if run.begun.summary.has_jobs() {
-        include_str!("page/live-jobs.js")
-    } else {
-        include_str!("page/live-request.js")
-    };
+    let script = run.view.script();
     let data = json!({"about": run.about, "isLive": true, "version": 0});
     let live = Live {
         body,

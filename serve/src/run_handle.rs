@@ -9,27 +9,23 @@ use std::thread::{self, JoinHandle};
 use std::time::Instant;
 
 use huddle_sim::Registry;
-use huddle_sim::facets::views::chart::headline::Headline;
-use huddle_sim::facets::views::explanation::Unstitched;
-use huddle_sim::facets::views::page::history::History;
-use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind, Work};
-use huddle_sim::record::{Recording, TimeSeriesRecord};
+use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
+use huddle_sim::record::Recording;
 use huddle_sim::recorder::{Recorder, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::run::Run;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::follow::{Follower, JobsSnapshot};
+use huddle_sim::runtime::follow::Follower;
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use tokio::sync::watch;
 
-use super::micros;
+use super::live::{self, LiveView};
 use super::refusal::Refusal;
 use super::run_list;
-use super::run_status::{Ending, Now, Phase, RunStatus};
-use super::scene::Scene;
+use super::run_status::{Phase, RunStatus};
 
 /// A command to a run.
 #[derive(Clone, Debug, Deserialize)]
@@ -60,8 +56,9 @@ pub struct RunHandle {
     pub folder: PathBuf,
     /// When it ended, by the wall clock.
     pub ended_at: OnceLock<Instant>,
-    status: watch::Sender<Arc<RunStatus>>,
-    history: Arc<History>,
+    /// How it is shown.
+    pub view: Box<dyn LiveView>,
+    status: live::Status,
     follower: Arc<Follower>,
     control: Control,
     thread: Mutex<Option<JoinHandle<()>>>,
@@ -85,51 +82,23 @@ impl RunHandle {
         let level = registry.kind(&plan).default_level(&mut plan);
         let resolved = registry.resolve(&plan, plan.run.seed)?;
         let begun = begun(&resolved);
-        let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
-        let followed = status.clone();
-        let history = Arc::new(if plan.workload().is_none() {
-            History::new(&begun)
+        let view = live::view(&plan, &begun);
+        // Such a run has no samples at which it could pause.
+        let (is_paused, pace) = if view.only_moves() {
+            (false, None)
         } else {
-            History::default()
-        });
-        let problem = Arc::clone(&plan.instance);
-        let stage = Arc::new(begun.jobs.replay.stage.clone());
-        let follower = Arc::new(match plan.workload() {
-            Some(_) => Follower::of_jobs(is_paused, move |snapshot, is_held| {
-                let scene = Scene::new(&stage, snapshot);
-                followed.send_modify(|status| Arc::make_mut(status).show(scene, is_held));
-            }),
-            None => {
-                let history = Arc::clone(&history);
-                Follower::new(is_paused, move |snapshot| {
-                    let series = snapshot
-                        .time_series
-                        .map(|series| TimeSeriesRecord::of(&problem, &series));
-                    let earlier = followed.borrow().now.as_ref().and_then(|now| now.agreement);
-                    let agreement = series
-                        .as_ref()
-                        .and_then(|series| series.agreement.last().copied());
-                    let now = Now {
-                        at: micros(snapshot.at),
-                        agreement: agreement.or(earlier),
-                        sent: snapshot.traffic.sent,
-                    };
-                    let data =
-                        series.map(|series| history.data(&series, now.at as f64 / 1e3, None));
-                    followed.send_modify(|status| {
-                        Arc::make_mut(status).update(now, data, snapshot.is_held);
-                    });
-                })
-            }
-        });
+            (is_paused, pace)
+        };
+        let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
+        let follower = Arc::new(view.follower(is_paused, status.clone()));
         follower.set_pace(pace);
-        let about = describe(id, &plan);
+        let about = describe(id, &plan, view.only_moves());
         let folder = folder(&plan);
         let control = Control::followed(follower.clone());
         let handle = Arc::new(Self {
             about,
             begun,
-            history,
+            view,
             folder,
             ended_at: OnceLock::new(),
             status,
@@ -176,61 +145,17 @@ impl RunHandle {
         let judge = Arc::new(Judge::new(&run.plan).until(self.control.cancel_flag()));
         let mut finished =
             Recorder::new(registry, &self.control, output, level).run(run, &judge)?;
-        let outcome = &finished.outcome;
-        let mut series = None;
-        if let Some(request) = &outcome.request {
-            let series =
-                series.insert(TimeSeriesRecord::of(&request.problem, &request.time_series));
-            let now = Now {
-                at: micros(outcome.ended_at),
-                agreement: request.agreement,
-                sent: outcome.messages,
-            };
-            let data = self.history.data(series, now.at as f64 / 1e3, None);
-            self.update(|status| {
-                status.now = Some(now);
-                status.set_history(data);
-            });
-        } else if let Some(scene) = &self.status().scene {
-            // Time may have passed since the last change of a job.
-            let snapshot = JobsSnapshot {
-                at: scene.snapshot.at.max(finished.outcome.ended_at),
-                ..scene.snapshot.clone()
-            };
-            self.update(|status| status.show(Scene::new(&scene.stage, snapshot), false));
-        }
+        self.view.show_end(&finished.outcome, &self.status);
         self.update(|status| status.phase = Phase::Recording);
         finished.charts = !self.control.is_cancelled();
         let saved = finished.save()?;
-        let summary = &saved.summary;
-        // Only the summary says which view is the final one.
-        let data = series.as_ref().map(|series| {
-            self.history
-                .data(series, summary.ended_at_ms, Some(summary))
-        });
-        let ending = series.map(|series| Ending {
-            summary,
-            headline: Headline::of(&Recording {
-                summary: summary.clone(),
-                time_series: Some(series),
-                ..Recording::default()
-            }),
-            final_paths: self.history.final_paths(summary),
-            unstitched: Unstitched::new(&saved.problem, summary)
-                .recorded(&summary.request().unstitched),
-        });
-        self.update(|status| {
-            if let Some(data) = data {
-                status.set_history(data);
-            }
-            status.save(summary, ending, run_list::id(output, &saved.folder));
-        });
+        let id = run_list::id(output, &saved.folder);
+        self.view.show_saved(&saved, id, &self.status);
         Ok(())
     }
 
     fn update(&self, change: impl FnOnce(&mut RunStatus)) {
-        self.status
-            .send_modify(|status| change(Arc::make_mut(status)));
+        live::update(&self.status, change);
     }
 
     /// The status of the run, now and after every change.
@@ -305,15 +230,8 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has no jobs, but only a mission or the protocol beside them. That is computed at
-/// once, so there is nothing to follow before the end.
-pub fn only_moves(plan: &Plan) -> bool {
-    matches!(plan.work, Work::Mission)
-        || plan.side_protocol().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
-}
-
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.
-fn describe(id: &str, plan: &Plan) -> Json {
+fn describe(id: &str, plan: &Plan, only_moves: bool) -> Json {
     json!({
         "id": id,
         "scenario": plan.name,
@@ -322,9 +240,9 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "seed": plan.run.seed.to_string(),
         "strategy": plan.bidding.strategy,
         "runtime": plan.run.runtime.name(),
-        "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves(plan),
+        "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves,
         "has_jobs": plan.workload().is_some(),
-        "only_moves": only_moves(plan),
+        "only_moves": only_moves,
     })
 }
 

@@ -153,12 +153,6 @@ impl Runs {
     }
 
     fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, StartError> {
-        // Such a run has no samples at which it could pause.
-        let (is_paused, pace) = if run_handle::only_moves(&plan) {
-            (false, None)
-        } else {
-            (is_paused, pace)
-        };
         let Handles {
             runs,
             started,

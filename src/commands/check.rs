@@ -240,7 +240,8 @@ pub fn check(
         let found = result.stats.states;
         let is_measured = peak > memory_before && found >= MIN_MEASURED_STATES;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
-        let saved = &save(&arguments.output, plan, result)?;
+        let can_replay = strategies.kind(plan).can_replay(plan).is_ok();
+        let saved = &save(&arguments.output, plan, result, can_replay)?;
         let options = &shell::options(&overrides);
         let mut exit = exit(result, arguments.random_schedules.is_some());
         let mut judgement = Judgement::default();
@@ -263,6 +264,7 @@ pub fn check(
             seconds,
             bytes_per_state,
             saved,
+            can_replay,
         };
         match console.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
@@ -326,7 +328,12 @@ fn exit(result: &CheckResult, search_suffices: bool) -> Exit {
 }
 
 /// Writes the schedules of a counterexample, and returns their files.
-fn save(output: &Path, plan: &Plan, result: &CheckResult) -> Result<Vec<PathBuf>, Failure> {
+fn save(
+    output: &Path,
+    plan: &Plan,
+    result: &CheckResult,
+    can_replay: bool,
+) -> Result<Vec<PathBuf>, Failure> {
     if result.schedules.is_empty() {
         return Ok(Vec::new());
     }
@@ -353,7 +360,7 @@ fn save(output: &Path, plan: &Plan, result: &CheckResult) -> Result<Vec<PathBuf>
         let deliveries = schedule.deliveries();
         let replay =
             "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
-        let replay = only_if(plan.side_protocol().is_none(), replay);
+        let replay = only_if(can_replay, replay);
         let remark = format!(
             "A schedule found by `huddle check`: {conclusion}. {deliveries} deliveries.{replay}"
         );

@@ -310,10 +310,7 @@ impl Session<'_> {
                 progress.count(&label, runs, count);
                 if count > 1 {
                     repetition.add(&summary);
-                    if !options.no_charts
-                        && !summary.has_jobs()
-                        && !summary.partial
-                        && all_series.len() < MAX_TIME_SERIES
+                    if !options.no_charts && !summary.partial && all_series.len() < MAX_TIME_SERIES
                     {
                         let time_series =
                             TimeSeriesRecord::read(&folder, &summary).map_err(Failure::system)?;

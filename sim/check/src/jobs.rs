@@ -61,7 +61,10 @@ pub fn check(
     control: &Control,
 ) -> CheckResult {
     let workload = plan.workload().expect("the plan has a workload");
-    check_against(workload, make, plan, settings, control)
+    CheckResult {
+        claims: crate::Claims::of_jobs(workload.seed.unwrap_or(settings.seed), settings.faults),
+        ..check_against(workload, make, plan, settings, control)
+    }
 }
 
 /// As [`check`], where nodes are judged by the workload that is `expected`.

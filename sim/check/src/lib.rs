@@ -24,6 +24,7 @@
 #![forbid(unsafe_code)]
 
 mod agents;
+mod claims;
 mod convergence;
 mod cycle;
 mod endings;
@@ -56,6 +57,7 @@ use huddle_protocol::AnyStrategy;
 use huddle_runtime::Control;
 use huddle_runtime::schedule::Replay;
 
+pub use claims::Claims;
 pub use faults::FaultBudget;
 pub use prices::{HeldPrice, PricedOutcome};
 
@@ -268,6 +270,8 @@ impl FinalViews {
 pub struct CheckResult {
     /// A proof, the kind of counterexample, or neither.
     pub conclusion: Conclusion,
+    /// What it stands for.
+    pub claims: Claims,
     /// The size of the state graph.
     pub stats: SearchStats,
     /// The search with random schedules, if there was one.
@@ -311,6 +315,7 @@ pub fn check_all(
     };
     CheckResult {
         has_parts,
+        claims: Claims::of_views(plan, settings),
         ..result
     }
 }

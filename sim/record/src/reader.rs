@@ -26,17 +26,19 @@ impl Recording {
         let mut recording = Self::read_outline(folder)?;
         let summary = &recording.summary;
         let graph = recording.graph.as_ref();
-        let has_request = summary.request.is_some();
-        let mut bids = BidSelection::new(
-            summary.nodes,
-            summary.request_nodes_named(),
-            BidRecord::MAX_BIDS,
-        );
-        let mut traffic = TrafficSelection::new(
-            summary.nodes,
-            TrafficRecord::MAX_MESSAGES,
-            TrafficRecord::MAX_CHANGES,
-        );
+        let mut of_views = summary.request.as_ref().map(|_| {
+            let bids = BidSelection::new(
+                summary.nodes,
+                summary.request_nodes_named(),
+                BidRecord::MAX_BIDS,
+            );
+            let traffic = TrafficSelection::new(
+                summary.nodes,
+                TrafficRecord::MAX_MESSAGES,
+                TrafficRecord::MAX_CHANGES,
+            );
+            (bids, traffic)
+        });
         let mut deliveries = Deliveries::new(graph);
         let mut sent = 0;
         let events = read_events(folder, &mut |row| {
@@ -49,16 +51,17 @@ impl Recording {
             if !is_heartbeat || row.at as f64 / MILLISECOND as f64 <= summary.ended_at_ms {
                 deliveries.take(row);
             }
-            if has_request && !is_heartbeat {
-                bids.take_event(row).and_then(|()| traffic.take(row))
-            } else {
-                Ok(())
+            match &mut of_views {
+                Some((bids, traffic)) if !is_heartbeat => {
+                    bids.take_event(row).and_then(|()| traffic.take(row))
+                }
+                _ => Ok(()),
             }
         })?;
         if let Some(path) = events {
             if summary.event_nodes.is_none() {
                 // The summary of jobs leaves out fruitless retries after the last change.
-                let sent = if has_request {
+                let sent = if of_views.is_some() {
                     sent
                 } else {
                     sent.min(summary.messages)
@@ -66,8 +69,10 @@ impl Recording {
                 summary.check_count(&path, "messages", sent, summary.messages)?;
             }
             recording.deliveries = deliveries.profile;
-            recording.bids = has_request.then(|| bids.finish(graph));
-            recording.traffic = has_request.then(|| traffic.finish());
+            if let Some((bids, traffic)) = of_views {
+                recording.bids = Some(bids.finish(graph));
+                recording.traffic = Some(traffic.finish());
+            }
         }
         let path = folder.join(Self::REASONS_FILE_NAME);
         recording.reasons = if_present(&path, read_json)?.unwrap_or_default();

@@ -28,9 +28,6 @@ pub fn convergence_for_print(
     width_mm: f64,
     font_points: f64,
 ) -> Result<Option<String>, ChartError> {
-    if recording.summary.has_jobs() {
-        return Ok(None);
-    }
     let width = (width_mm * figure::UNITS_PER_MM * style::LABEL.size / font_points).floor();
     convergence::compose(recording, width, panels)
         .map(|scene| svg(&scene, CONVERGENCE.name()))

@@ -72,7 +72,7 @@ impl Judgement {
             ..Self::default()
         };
         // Checks of jobs and of protocols beside them prove invariants, and have no single outcome.
-        if plan.jobs().is_some() {
+        if !registry.kind(plan).has_optimum() {
             return judgement;
         }
 

@@ -7,8 +7,7 @@ use huddle_sim::model::Stitching;
 use huddle_sim::outcome::Holdings;
 use huddle_sim::plan::Plan;
 use huddle_sim::runtime::explore::{
-    CheckResult, Conclusion, FaultBudget, FinalViews, LinkOrder, RandomSearch, SearchStats,
-    Settings,
+    CheckResult, Conclusion, FinalViews, LinkOrder, RandomSearch, SearchStats, Settings,
 };
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -37,6 +36,8 @@ pub struct Screen<'a> {
     pub bytes_per_state: Option<u64>,
     /// The files with the schedules of the counterexample.
     pub saved: &'a [PathBuf],
+    /// Whether `huddle run` takes these files.
+    pub can_replay: bool,
     /// What is wrong with the outcome, if nodes always agree on one.
     pub judgement: &'a Judgement,
     /// What holders pay in that outcome.
@@ -155,7 +156,6 @@ impl Screen<'_> {
             return styled(WRONG, format!("failed: {objection}"));
         }
         let result = self.result;
-        let faults = self.settings.faults;
         let may_lose_nodes = self.may_lose_nodes();
         let what = match result.conclusion {
             Conclusion::Converges if self.payments.are_paid() && may_lose_nodes => {
@@ -171,22 +171,7 @@ impl Screen<'_> {
                 "every run ends, with one outcome for each set of surviving nodes"
             }
             Conclusion::Converges => "every run ends, with the same outcome",
-            Conclusion::Holds if self.plan.instance.routes.is_some() => {
-                "every run ends, with feasible routes; no task is held twice, and none is left \
-                 out that a robot could add"
-            }
-            Conclusion::Holds if self.plan.jobs().is_none() => {
-                "every run ends, with a valid outcome"
-            }
-            Conclusion::Holds if faults.crashes > 0 => {
-                "every job is placed whole and once (once on each side of a partition), or not \
-                 at all; a single crash loses no job that was handed over; no node exceeds its \
-                 capacity"
-            }
-            Conclusion::Holds => {
-                "every job is placed whole and once, or not at all; no node exceeds its \
-                 capacity"
-            }
+            Conclusion::Holds => result.claims.invariants,
             Conclusion::Disagreement if result.has_parts => {
                 "a run ends while a request node is held twice"
             }
@@ -229,53 +214,6 @@ impl Screen<'_> {
             "{states}, {transitions} transitions in {} s, {rate} states/s{size}",
             decimal(self.seconds_exploring(), 2)
         )
-    }
-
-    fn covered(&self) -> String {
-        let FaultBudget {
-            losses,
-            crashes,
-            restarts,
-            false_alarms,
-        } = self.settings.faults;
-        let has_jobs = self.plan.workload().is_some() && self.plan.side_protocol().is_none();
-        let jobs = format!(
-            "the jobs and entries of seed {}, all arriving at the start; messages in any order",
-            self.seed()
-        );
-        let order = match self.settings.order {
-            _ if has_jobs => &jobs,
-            LinkOrder::Any => "messages in any order, also on the same link; any gossip interval",
-            LinkOrder::Fifo => {
-                "messages in any order, but in sending order on each link; any gossip interval"
-            }
-        };
-        let lost = if has_jobs {
-            at_most(losses, ["message", "messages"], " lost or very late")
-        } else {
-            at_most(
-                losses,
-                ["loss", "losses"],
-                " of messages or acknowledgements",
-            )
-        };
-        let after_crash = match (restarts, crashes) {
-            (false, _) if has_jobs => " without restart; faults only in the first half of a lease",
-            (false, _) => " without restart",
-            _ if has_jobs => {
-                " with or without a restart within two leases; faults only in the first half of a \
-                 lease"
-            }
-            (true, 1) => ", followed by a restart without memory",
-            (true, _) => ", each followed by a restart without memory",
-        };
-        let crashed = at_most(crashes, ["crash", "crashes"], after_crash);
-        let alarms = at_most(
-            false_alarms,
-            ["false alarm", "false alarms"],
-            " of a failure detector",
-        );
-        format!("{order}{lost}{crashed}{alarms}")
     }
 
     /// The views at an end, and the nodes that have them.
@@ -381,7 +319,7 @@ impl fmt::Display for Screen<'_> {
                 &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"),
             )?;
         }
-        row("covers", &self.covered())?;
+        row("covers", &self.result.claims.covered)?;
         for end in &self.result.outcomes {
             row("outcome", &self.outcome(end))?;
             for violation in broken_conditions(self.plan, end) {
@@ -427,7 +365,7 @@ impl fmt::Display for Screen<'_> {
             row("schedule", &format!("{steps}, in {}", file.display()))?;
             let scenario = shell::path(self.file);
             let file = shell::path(file);
-            if self.plan.side_protocol().is_none() {
+            if self.can_replay {
                 row(
                     "replay",
                     &format!("huddle run {scenario}{} --schedule {file}", self.options),
@@ -457,13 +395,4 @@ impl fmt::Display for Screen<'_> {
 /// The name of what was checked: the protocol beside the jobs, if there is one.
 pub fn strategy(plan: &Plan) -> &str {
     plan.side_protocol().unwrap_or(&plan.bidding.strategy)
-}
-
-/// A limit of faults, as a further clause; empty if there are none.
-fn at_most(number: u8, [one, many]: [&str; 2], rest: &str) -> String {
-    match number {
-        0 => String::new(),
-        1 => format!("; at most 1 {one}{rest}"),
-        _ => format!("; at most {number} {many}{rest}"),
-    }
 }
