@@ -2,7 +2,9 @@
 
 use huddle_problem::parameter::WorkKinds;
 
-use crate::{ForJobs, ForRequests, Table, ascending, central, contract_net, prices, requests, routes};
+use crate::{
+    ForJobs, ForRequests, Table, ascending, central, contract_net, prices, requests, routes,
+};
 
 /// Those for a request.
 pub fn for_requests() -> Table<ForRequests> {

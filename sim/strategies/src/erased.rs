@@ -53,13 +53,15 @@ impl ForRequests {
     }
 
     /// The same with a fast path. Runs are then somewhat faster and can use [`Hints`], but the
-    /// program takes much longer to build.
+    /// program takes much longer to build, so only a release build has it.
     pub(crate) fn fast<S: Hints>(make: fn(&Arc<Instance>, &Bidding) -> S) -> Self {
         let mut erased = Self::new(make);
-        erased.fast_path = Some(Box::new(move |run, observer, control| {
-            let strategy = make(&run.as_bid, &run.plan.bidding);
-            virtual_time::run_resolved(&strategy, run, observer, control)
-        }));
+        if cfg!(fast_paths) {
+            erased.fast_path = Some(Box::new(move |run, observer, control| {
+                let strategy = make(&run.as_bid, &run.plan.bidding);
+                virtual_time::run_resolved(&strategy, run, observer, control)
+            }));
+        }
         erased
     }
 }
@@ -93,9 +95,11 @@ impl ForJobs {
         make: fn(&JobSetup<'_>) -> P,
     ) -> Self {
         let mut erased = Self::new(supports, make);
-        erased.fast_path = Some(Box::new(move |run, clients, observer, control| {
-            jobs::simulate(&make, run, clients, observer, control)
-        }));
+        if cfg!(fast_paths) {
+            erased.fast_path = Some(Box::new(move |run, clients, observer, control| {
+                jobs::simulate(&make, run, clients, observer, control)
+            }));
+        }
         erased
     }
 }

@@ -171,7 +171,11 @@ mod tests {
         }
     }
 
-    fn after_a_turn<const N: usize>(slots: u64, mut margins: [Gain; N], held: &[usize]) -> [Gain; N] {
+    fn after_a_turn<const N: usize>(
+        slots: u64,
+        mut margins: [Gain; N],
+        held: &[usize],
+    ) -> [Gain; N] {
         let held = (0..N).map(|lot| held.contains(&lot)).collect_vec();
         bidder(slots, [1; N]).raise(&mut margins, &held, 10);
         margins
