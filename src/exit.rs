@@ -3,8 +3,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use huddle_problem::faults::FaultError;
 use huddle_sim::diagnostic::Diagnostics;
-use huddle_sim::faults::FaultError;
 use huddle_sim::recorder::in_a_name;
 use huddle_sim::results::experiment::{JournalError, RunError};
 use huddle_sim::runtime::{AgentFailure, RuntimeError};

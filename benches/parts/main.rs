@@ -21,7 +21,7 @@ use huddle_sim::agent::strategy::coalition::{CoalitionAgent, CoalitionMessage};
 use huddle_sim::agent::{Input, Outbox, Protocol, Strategy};
 use huddle_sim::model::{ContainerBuilder, Local};
 use huddle_sim::plan::{Bidding, Network, SECOND};
-use huddle_sim::runtime::strategies;
+use huddle_strategies::requests as strategies;
 
 use setting::Problem;
 

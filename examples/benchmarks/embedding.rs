@@ -6,6 +6,7 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use huddle_problem::wording::count;
 use huddle_sim::Registry;
 use huddle_sim::plan::{Plan, SECOND};
 use huddle_sim::record::jobs::EmbeddingSummary;
@@ -13,7 +14,6 @@ use huddle_sim::record::{Measured, Summary};
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides};
-use huddle_sim::wording::count;
 use itertools::Itertools;
 
 use crate::cpu::timed;

@@ -15,13 +15,13 @@
 
 mod facet;
 mod facets;
-pub mod frameworks;
-pub mod handovers;
+pub mod framework;
 pub mod invariant;
 pub mod jobs;
 pub mod kinds;
 pub mod market;
 pub mod missions;
+pub mod mobility;
 pub mod page;
 pub mod paths;
 mod registry;
@@ -47,9 +47,9 @@ pub const BUILT_IN: &[&dyn Facet] = &[
     &missions::Missions,
     &paths::Paths,
     &market::Market,
-    &frameworks::Frameworks,
+    &framework::Frameworks,
     &jobs::Jobs,
-    &handovers::Handovers,
+    &mobility::MobilityFacet,
 ];
 
 /// A time as results have it.

@@ -33,27 +33,22 @@ pub mod recorder;
 pub use huddle_agent as agent;
 pub use huddle_chart as chart;
 pub use huddle_facets as facets;
-pub use huddle_facets::{Registry, frameworks as framework, handovers as mobility, missions};
+pub use huddle_facets::{Registry, framework, missions, mobility};
 pub use huddle_learning as learning;
 pub use huddle_problem::{
-    diagnostic, event, faults, metric, model, outcome, parameter, plan, random, run, sections,
-    wording, workload,
+    diagnostic, event, metric, model, outcome, parameter, plan, random, run, workload,
 };
 pub use huddle_profile as profile;
 pub use huddle_record as record;
-pub use huddle_refusals as refusals;
 pub use huddle_report as report;
 pub use huddle_results as results;
 pub use huddle_scenario as scenario;
 pub use huddle_screen as screen;
 pub use huddle_solver as solver;
 
-/// What drives a run: simulated time, live actors, the model checker and the oracle.
+/// What drives a run: simulated time, live actors and the model checker.
 pub mod runtime {
-    pub use huddle_central as central;
     pub use huddle_check as explore;
     pub use huddle_runtime::*;
-    pub use huddle_strategies::{
-        Describe, JobSource, RecordsPrices, requests as strategies, unused,
-    };
+    pub use huddle_strategies::{Describe, RecordsPrices};
 }

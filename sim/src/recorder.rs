@@ -16,14 +16,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use huddle_problem::run::Run;
-
 use crate::Registry;
 use crate::event::Observer;
 use crate::plan::RecordLevel;
 use crate::record::{EventFormat, Measured, RunFolder};
 use crate::results::expectation::Judge;
 use crate::results::{RunWriter, Scope};
+use crate::run::Run;
 use crate::runtime::{Control, RuntimeError};
 
 use memory::MemoryWatch;

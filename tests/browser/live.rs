@@ -1,6 +1,6 @@
 //! The live page of a request is true to its run, while that goes on and after its end.
 
-use huddle_sim::wording::percent;
+use huddle_problem::wording::percent;
 use serde_json::json;
 
 use crate::browser::Browser;

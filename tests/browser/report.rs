@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use huddle_sim::wording;
+use huddle_problem::wording;
 use serde_json::json;
 
 use crate::accessible::assert_accessible;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_sim::wording::milliseconds;
+use huddle_problem::wording::milliseconds;
 use serde_json::{Value as Json, json};
 
 use crate::accessible::assert_accessible;

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
+use huddle_problem::faults::FaultError;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, EventKind};
-use huddle_sim::faults::FaultError;
 use huddle_sim::model::{ContainerId, Value};
 use huddle_sim::plan::faults::{Fault, FaultEvent};
 use huddle_sim::plan::{Distribution, Latency, MILLISECOND, Nanos, Plan, SECOND, Transport};

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use huddle_central::{self as central, Snapshot};
 use huddle_sim::plan::SECOND;
 use huddle_sim::record::Summary;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::central::{self, Snapshot};
 use huddle_sim::scenario::{Overrides, load_text};
 use huddle_sim::workload::outcome::JobState;
 

@@ -12,9 +12,9 @@ use huddle_sim::agent::strategy::coalition::{BidId, Retained};
 use huddle_sim::model::{Composition, ContainerId, Instance, Ordering, RequestId, Value};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Plan, Start};
-use huddle_sim::runtime::strategies;
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
+use huddle_strategies::requests as strategies;
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{cases, from_environment, plan_of_text, varied_latency};

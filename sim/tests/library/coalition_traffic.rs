@@ -2,7 +2,7 @@
 
 use huddle_sim::agent::Protocol;
 use huddle_sim::outcome::{Outcome, Verdict};
-use huddle_sim::runtime::strategies;
+use huddle_strategies::requests as strategies;
 
 use crate::support::{outcome_of_seed, plan_of_text};
 

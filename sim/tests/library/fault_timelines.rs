@@ -6,7 +6,7 @@ use huddle_sim::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use huddle_sim::plan::{Distribution, Plan, SECOND};
 use huddle_sim::workload::{Resource, Workload};
 
-use huddle_sim::faults::{FaultError, FaultTimeline, Step, annotations, cut_off};
+use huddle_problem::faults::{FaultError, FaultTimeline, Step, annotations, cut_off};
 
 fn path(nodes: usize) -> Plan {
     let mut builder = ContainerBuilder::default();

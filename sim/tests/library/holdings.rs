@@ -14,7 +14,8 @@ use huddle_sim::model::{ContainerId, EdgeId, Instance, Local, RequestId, Stitchi
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::{Bidding, Nanos, Plan};
 use huddle_sim::record::{RequestSummary, Summary};
-use huddle_sim::runtime::{Control, strategies};
+use huddle_sim::runtime::Control;
+use huddle_strategies::requests as strategies;
 use itertools::Itertools;
 
 use crate::support::{Dice, cases, outcome, plan_of_text, run, summed_up};

@@ -17,7 +17,7 @@ use huddle_sim::plan::{
     Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings,
     SECOND, Start,
 };
-use huddle_sim::runtime::strategies;
+use huddle_strategies::requests as strategies;
 
 use self::rally::Rally;
 use huddle_sim::runtime::live::run;

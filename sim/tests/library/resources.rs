@@ -12,9 +12,9 @@ use huddle_sim::model::{
     Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Tender, Value, WHOLE,
 };
 use huddle_sim::plan::{Limits as RunLimits, MILLISECOND, Nanos, Plan, SECOND};
-use huddle_sim::runtime::strategies;
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact};
+use huddle_strategies::requests as strategies;
 
 use crate::support::{cases, varied_latency};
 

@@ -6,9 +6,9 @@ use huddle_samples::instances::{self, Mix};
 use huddle_sim::event::Event;
 use huddle_sim::plan::faults::{Fault, FaultEvent};
 
+use huddle_problem::faults::FaultError;
 use huddle_sim::Registry;
 use huddle_sim::event::Observer;
-use huddle_sim::faults::FaultError;
 use huddle_sim::plan::Plan;
 use huddle_sim::runtime::{Control, RuntimeError};
 

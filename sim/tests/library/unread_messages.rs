@@ -14,7 +14,7 @@ use huddle_sim::agent::{Input, Outbox, Protocol, Timer};
 use huddle_sim::model::Container;
 use huddle_sim::model::{ContainerId, Value};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Network, Start};
-use huddle_sim::runtime::strategies;
+use huddle_strategies::requests as strategies;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::faults::FaultTimeline;
 use huddle_sim::event::{Event, EventKind, MessageKind, TrafficClass};
-use huddle_sim::faults::FaultTimeline;
 use huddle_sim::model::{ContainerId, Stitching};
 use huddle_sim::outcome::{RequestOutcome, Sample, ViewHistory};
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};

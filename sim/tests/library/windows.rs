@@ -13,11 +13,11 @@ use huddle_sim::model::{
 };
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
-use huddle_sim::runtime::strategies;
 use huddle_sim::runtime::virtual_time::{Windows, obstacle};
 use huddle_sim::runtime::{Control, Peers, ThreadPeers};
 use huddle_sim::scenario::attributes::{Overlay, lay};
 use huddle_sim::scenario::generate::{self, Topology, generate};
+use huddle_strategies::requests as strategies;
 use proptest::prelude::*;
 
 /// A problem with too many nodes to sample after every change.

@@ -15,7 +15,7 @@ use huddle_sim::event::EventKind;
 use huddle_sim::model::{Capacity, Container, ContainerId, Instance, Ordering, Value};
 use huddle_sim::plan::{Bidding, MILLISECOND, Nanos, Network, Start};
 use huddle_sim::random::{Purpose, stream};
-use huddle_sim::runtime::strategies;
+use huddle_strategies::requests as strategies;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 

@@ -1,8 +1,8 @@
 //! The promises of `exchange`, judged by the checker of routes and by the model checker.
 
 use huddle_samples::missions::{Benchmark, Robot, Task};
-use huddle_sim::faults::FaultBudget;
 use huddle_sim::plan::MILLISECOND;
+use huddle_sim::runtime::explore::FaultBudget;
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Handovers: entities that move, and attach to the cluster heads that the nodes elect.
+//! Mobility: entities that move, and attach to the cluster heads that the nodes elect.
 //!
 //! The crate in the folder `simulation` runs them, and is compiled with optimisations.
 
@@ -34,7 +34,7 @@ use crate::page::{Module, PageData, micros, modules};
 use crate::{Facet, Facets, Files, Outline, Presentation, Purpose, Results, Shown};
 
 /// The facet.
-pub struct Handovers;
+pub struct MobilityFacet;
 
 /// The entities of a run, and what became of them.
 fn moved<'a>(plan: &'a Plan, outcome: &'a Outcome) -> Option<(&'a Mobility, &'a MobilityOutcome)> {
@@ -46,7 +46,7 @@ fn has_no_jobs(summary: &Summary) -> bool {
     summary.jobs().counts.arrived == 0
 }
 
-impl Facet for Handovers {
+impl Facet for MobilityFacet {
     fn name(&self) -> &'static str {
         "mobility"
     }
@@ -81,7 +81,7 @@ impl Facet for Handovers {
     }
 }
 
-impl Results for Handovers {
+impl Results for MobilityFacet {
     fn metrics(&self) -> Option<&'static Section> {
         Some(&metrics::METRICS)
     }
@@ -123,7 +123,7 @@ impl Results for Handovers {
     }
 }
 
-impl Presentation for Handovers {
+impl Presentation for MobilityFacet {
     fn size(&self, plan: &Plan) -> Option<String> {
         Some(counted(mobility_of(plan)?.entities.len() as u64, "entity"))
     }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use huddle_frameworks::framework::*;
+use huddle_framework::framework::*;
 use huddle_problem::model::Demand;
 use huddle_problem::plan::Plan;
 use huddle_problem::workload::{FreeCapacity, Kind, Source, Workload};

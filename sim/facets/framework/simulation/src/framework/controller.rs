@@ -1,7 +1,7 @@
 //! Autoscaling controllers: how many hosts a framework should hold, given the state of its queue.
 //!
 //! ```
-//! use huddle_frameworks::framework::{Controller, Queue};
+//! use huddle_framework::framework::{Controller, Queue};
 //!
 //! /// Two hosts for each job that waits.
 //! #[derive(Debug)]

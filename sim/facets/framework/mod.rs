@@ -12,8 +12,8 @@ mod screen;
 use std::io;
 use std::path::Path;
 
-use huddle_frameworks::FrameworkHosts;
-pub use huddle_frameworks::framework::*;
+use huddle_framework::FrameworkHosts;
+pub use huddle_framework::framework::*;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, RecordLevel};

@@ -6,7 +6,7 @@ use huddle_problem::workload::Workload;
 use huddle_scenario::schema::prelude::*;
 use huddle_scenario::schema::{time_limit, workload};
 
-use super::{Handovers, clusters, entities};
+use super::{MobilityFacet, clusters, entities};
 use crate::{AddedKey, Keys};
 
 const KEYS: &[AddedKey] = &[
@@ -27,7 +27,7 @@ const KEYS: &[AddedKey] = &[
     },
 ];
 
-impl Keys for Handovers {
+impl Keys for MobilityFacet {
     fn keys(&self) -> &'static [AddedKey] {
         KEYS
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use huddle_frameworks::framework::{
+use huddle_framework::framework::{
     Framework, FrameworkOutcome, QueuedExecution, QueuedJob, RatioStatistics,
 };
 use huddle_problem::outcome::Verdict;
