@@ -25,6 +25,15 @@ mapping: {a: a}
 conditions: [diff: {nodes: [x, y, z]}, gte: {node: x, attribute: rank, value: 0}]
 ";
 
+/// Two robots, and three tasks of which one is out of reach.
+const ROUTES: &str = "\
+container: {nodes: {a: {type: r, x: 0, y: 0, speed: 9, zone: a}, b: {type: r, x: 9, y: 0, speed: 9, \
+                      zone: b}}, edges: [[a, b]]}
+request: {nodes: {x: {type: t, x: 1, y: 5}, y: {type: t, x: 8, y: 5}, z: {type: t, x: 99, y: 5}}}
+mapping: {t: r}
+routes: {discount: 0.9, max_length: 20}
+";
+
 /// More jobs than fit.
 const JOBS: &str = "\
 container: {nodes: {a: {cpu: 2, zone: a}, b: {cpu: 1, zone: b}}, edges: [[a, b]]}
@@ -101,7 +110,7 @@ struct Kind {
     files: Files,
 }
 
-static KINDS: LazyLock<[Kind; 6]> = LazyLock::new(|| {
+static KINDS: LazyLock<[Kind; 8]> = LazyLock::new(|| {
     let scenario = |text: &str| format!("version: 1\nname: s\n{text}");
     let imported = Place::with(&[("objects.yaml", OBJECTS)])
         .run("import objects.yaml --name s")
@@ -119,6 +128,8 @@ static KINDS: LazyLock<[Kind; 6]> = LazyLock::new(|| {
         Kind::new("frameworks", &scenario(FRAMEWORKS)),
         Kind::new("entities", &scenario(ENTITIES)),
         Kind::new("cluster", &imported),
+        Kind::new("mission", &scenario(&format!("{ROUTES}mission: {{}}\n"))),
+        Kind::new("routes", &scenario(ROUTES)),
     ]
 });
 
@@ -462,10 +473,10 @@ fn options_of_run() {
         ),
     ];
     try_all("run", &*KINDS, &table);
-    for kind in &KINDS[1..] {
+    for kind in &KINDS[1..7] {
         let divided = kind.did("run s.yaml --processes 2");
         assert_eq!(divided.code, Some(2), "{}", kind.name);
-        assert!(divided.error.contains("only the run of a single request"));
+        assert!(divided.error.contains("huddle sweep --shard"));
     }
     for alone in [
         "--connect-timeout 1s",

@@ -1,6 +1,7 @@
 //! The generated pages and tables are what the program says now. `just reference` updates them.
 
 mod command_line;
+mod kinds;
 mod metrics;
 mod support;
 
@@ -74,4 +75,9 @@ fn the_tables_of_metrics_are_current() {
 #[test]
 fn the_tables_of_what_is_supported_are_current() {
     expect_part("docs/reference/support.md", "support", &support::tables());
+}
+
+#[test]
+fn no_kind_of_work_ignores_a_key_and_the_table_of_kinds_is_current() {
+    expect_part("docs/reference/support.md", "kinds", &kinds::tables());
 }

@@ -4,6 +4,7 @@
 //! that accepts a feature but does not enforce it ends with an invalid stitching.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use huddle_sim::Registry;
@@ -128,8 +129,8 @@ const WAYS: &[(&str, &str, &str)] = &[
 
 const RUN: &str = "run --no-charts";
 
-const YES: &str = "yes";
-const REFUSED: &str = "–";
+pub const YES: &str = "yes";
+pub const REFUSED: &str = "–";
 const VIOLATED: &str = "may violate";
 
 pub fn tables() -> String {
@@ -247,10 +248,14 @@ fn accepts(scenario: &str, strategy: &str, command: &str) -> &'static str {
 fn output(scenario: &str, command: &str) -> Option<String> {
     let folder = tempfile::tempdir().expect("a folder can be made");
     fs::write(folder.path().join("probe.yaml"), scenario).expect("a file can be written");
+    huddle(folder.path(), &format!("{command} probe.yaml"))
+}
+
+/// The same for a command line in a folder that has `probe.yaml`.
+pub fn huddle(folder: &Path, command: &str) -> Option<String> {
     let ended = Command::new(env!("CARGO_BIN_EXE_huddle"))
         .args(command.split(' '))
-        .arg("probe.yaml")
-        .current_dir(folder.path())
+        .current_dir(folder)
         .output()
         .expect("the program starts");
     let error = String::from_utf8_lossy(&ended.stderr);
@@ -259,6 +264,9 @@ fn output(scenario: &str, command: &str) -> Option<String> {
     match ended.status.code() {
         Some(0 | 1) => Some(String::from_utf8_lossy(&ended.stdout).into_owned()),
         Some(2) if !error.contains("unknown key") && !error.contains("Usage") => None,
-        _ => panic!("`huddle {command}` fails on\n{scenario}\n{error}"),
+        _ => {
+            let scenario = fs::read_to_string(folder.join("probe.yaml")).unwrap_or_default();
+            panic!("`huddle {command}` fails on\n{scenario}\n{error}")
+        }
     }
 }
