@@ -3,9 +3,10 @@
 //!
 //! 1. Each node has a *standing bid* on all that it can take. A bid opens at the reserve, or at 0, or
 //!    at the node's value if that is lower. It only rises, and never above that value.
-//! 2. Standing bids are gossiped. A node's view is the best stitching of those that it knows.
-//! 3. A node's *profit* from a bundle is its values less its bids. After each pause, a node whose view
-//!    does not give it its most profitable bundle raises its bids on what it lacks of that.
+//! 2. Standing bids are gossiped. After each pause, a node takes a *turn*: the best stitching of those
+//!    that it knows becomes its view.
+//! 3. A node's *profit* from a bundle is its values less its bids. If its view does not give it its most
+//!    profitable bundle, it raises its bids on what it lacks of that.
 //!
 //! ```text
 //!             A   B    One lot, and an increment of 2. Of equal bids, that of A wins.

@@ -30,6 +30,9 @@ pub struct AscendingAgent {
     node: ContainerId,
     bidder: Arc<Bidder>,
     pub(super) table: Table,
+    /// The bids that it knew at its last turn, which its view is made of. Nobody would search anew
+    /// for each message.
+    decided: StandingBids,
     neighbours: usize,
     pub(super) started: bool,
     /// Whether the next message goes to all neighbours, even if it is empty.
@@ -45,6 +48,7 @@ impl Protocol for Ascending {
 
     fn agent(&self, local: &Local, _incarnation: u16) -> AscendingAgent {
         let mut table = Table::new(self.entries());
+        let decided = table.known().clone();
         for link in self.problem.links.offered_by(local) {
             table.publish(self.pairs.len() + link, Credits::ZERO);
         }
@@ -52,6 +56,7 @@ impl Protocol for Ascending {
             node: local.id,
             bidder: Arc::new(Bidder::new(&self.problem, local.host())),
             table,
+            decided,
             neighbours: local.links.len(),
             started: false,
             must_wake: false,
@@ -138,11 +143,11 @@ impl Strategy for Ascending {
 
     fn fingerprint(&self, agent: &AscendingAgent) -> u64 {
         // Even a view that stays empty is decided once, since it has a gap.
-        agent.table.known().fingerprint() ^ u64::from(agent.started)
+        agent.decided.fingerprint() ^ u64::from(agent.started)
     }
 
     fn snapshot(&self, agent: &AscendingAgent) -> StandingBids {
-        agent.table.known().clone()
+        agent.decided.clone()
     }
 
     /// At rest, every node has proven that it holds its best bundle. So the gap of the search, which
@@ -153,10 +158,10 @@ impl Strategy for Ascending {
 
     fn footprint(&self, agent: &AscendingAgent) -> Footprint {
         let known = agent.table.known();
-        let table = self.entries() * size_of::<StandingBid>();
+        let tables = 2 * self.entries() * size_of::<StandingBid>();
         Footprint {
             bids: (0..self.pairs.len()).filter_map(|it| known.get(it)).count(),
-            bytes: size_of_val(agent) + size_of_val(&*agent.bidder.lots) + table,
+            bytes: size_of_val(agent) + size_of_val(&*agent.bidder.lots) + tables,
             ..Footprint::default()
         }
     }
@@ -185,7 +190,7 @@ impl AscendingAgent {
         least: Nanos,
         effects: &mut impl Effects<Vec<Quote>>,
     ) {
-        if !self.turn_pending && !self.bidder.lots.is_empty() {
+        if !self.turn_pending {
             self.turn_pending = true;
             effects.wake_after((now + least).next_multiple_of(strategy.pause) - now, TURN);
         }
@@ -198,7 +203,12 @@ impl AscendingAgent {
         effects: &mut impl Effects<Vec<Quote>>,
     ) {
         self.turn_pending = false;
-        let view = strategy.view(self.table.known());
+        self.decided = self.table.known().clone();
+        if self.bidder.lots.is_empty() {
+            // Nothing that it does depends on its view, so the search is left to whoever looks.
+            return;
+        }
+        let view = strategy.view(&self.decided);
         self.note_prices(strategy, &view.stitching, effects);
 
         let bidder = Arc::clone(&self.bidder);

@@ -1,5 +1,6 @@
 //! Describes states and messages for the model checker. Versions of bids are left out, since only
-//! the recording reads them.
+//! the recording reads them. So is the view: no step reads it, and it is that of the table unless a
+//! turn is pending.
 
 use huddle_model::ContainerId;
 
