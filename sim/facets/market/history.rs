@@ -14,6 +14,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::run::Pricing;
 use huddle_problem::wording::count;
 
+use super::last_bids::StandingBids;
 use crate::FacetObserver;
 
 /// The most rows that are kept.
@@ -48,6 +49,8 @@ pub struct History {
     pub rows: Vec<Row>,
     /// How often a price or its holder has changed.
     pub changes: u64,
+    /// `None` unless the prices are standing bids.
+    pub standing_bids: Option<StandingBids>,
     standing: BTreeMap<RequestId, Standing>,
     /// The last price at which each node has held each request node.
     last_prices: BTreeMap<(ContainerId, RequestId), Credits>,
@@ -61,6 +64,7 @@ impl History {
     pub fn new(pricing: Pricing) -> Self {
         Self {
             last_bids: (pricing == Pricing::Subsidised).then(BTreeMap::new),
+            standing_bids: (pricing == Pricing::StandingBids).then(BTreeMap::new),
             ..Self::default()
         }
     }
@@ -138,7 +142,12 @@ impl History {
 impl Observer for History {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
         match event.kind {
-            EventKind::Bid { credits, .. } => {
+            EventKind::Bid {
+                request, credits, ..
+            } => {
+                if let Some(bids) = &mut self.standing_bids {
+                    bids.insert((request, event.node), (credits, event.at));
+                }
                 if let Some(bids) = &mut self.last_bids {
                     bids.insert(event.node, credits);
                 }

@@ -1,7 +1,7 @@
 //! The market: what nodes pay for what they hold, and how prices came about.
 //!
 //! ```text
-//! events ──▶ history (prices, values) ──▶ prices.csv ──▶ chart, replay, explain
+//! events ──▶ history (prices, values) ──▶ prices.csv, last_bids.csv ──▶ chart, replay, explain
 //!                                 │ last prices
 //!                                 ▼
 //! outcome ──▶ holders ──▶ vcg, final prices ──▶ limits ──▶ payments ──▶ payments.csv, screen, chart
@@ -13,6 +13,7 @@
 mod final_prices;
 mod history;
 mod holder;
+mod last_bids;
 mod limits;
 mod metrics;
 mod page;
@@ -110,17 +111,23 @@ impl Results for Market {
         if let Some(payments) = summary.sections.get::<Payments>() {
             payments.write(files.folder)?;
         }
-        match outcome.sections.get::<History>() {
-            Some(history) if files.level >= RecordLevel::Metrics => {
-                table::write(files.folder, &outcome.request().problem, history)
-            }
-            _ => Ok(()),
+        let history = outcome.sections.get::<History>();
+        let Some(history) = history.filter(|_| files.level >= RecordLevel::Metrics) else {
+            return Ok(());
+        };
+        if let Some(bids) = &history.standing_bids {
+            last_bids::write(files.folder, outcome, bids)?;
         }
+        table::write(files.folder, &outcome.request().problem, history)
     }
 
     fn read(&self, folder: &Path, recording: &mut Recording) -> Result<(), ReadError> {
-        if let Some(table) = table::read(folder, recording.summary.format_version)? {
+        let version = recording.summary.format_version;
+        if let Some(table) = table::read(folder, version)? {
             recording.sections.insert(table);
+        }
+        if let Some(bids) = last_bids::read(folder, version)? {
+            recording.sections.insert(bids);
         }
         Ok(())
     }

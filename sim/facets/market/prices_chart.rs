@@ -4,12 +4,12 @@
 use std::ops::RangeInclusive;
 
 use huddle_problem::wording::amount;
-use huddle_record::Recording;
+use huddle_record::{LastBid, LastBids, Recording};
 use itertools::Itertools;
 
 use super::{PriceRow, PriceTable};
 use crate::axis::Axis;
-use crate::geometry::{Area, Point, greatest, range};
+use crate::geometry::{Area, Point, greatest, point, range};
 use crate::legend::Legend;
 use crate::plot::{Plot, wide_panel};
 use crate::scene::Scene;
@@ -26,6 +26,9 @@ pub(super) const MAX_LINES: usize = 60;
 
 /// The most other values that get a panel.
 const MAX_VALUES: usize = 6;
+
+/// The most losers of one request node that get a cross.
+const MAX_LOSERS: usize = 30;
 
 /// A line has at most one step in each of so many parts of the run.
 const RESOLUTION: f64 = 1_500.0;
@@ -58,25 +61,38 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             credits(high)
         ),
     };
-    let reading = "Each line is a request node. A dot is a bid by which it changes hands.";
+    let last_bids = recording.sections.get::<LastBids>();
+    let reading = if last_bids.is_some() {
+        "Each line is a request node, at the bid of its holder. At a dot it changes hands, and at a \
+         cross another bidder has stopped."
+    } else {
+        "Each line is a request node. A dot is a bid by which it changes hands."
+    };
+    let losers = last_bids.map_or_else(Vec::new, |bids| losers(table, bids));
     let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
     draw_legend(&mut scene, table);
 
     let cut = match (finals, range(rows().filter_map(|row| row.price))) {
-        (Some(finals), Some(all)) if has_converged(summary) => cut_axis(finals, all),
+        (Some(finals), Some(all)) if has_converged(summary) && last_bids.is_none() => {
+            cut_axis(finals, all)
+        }
         _ => None,
     };
     if finals.is_some() {
         let area = wide_panel(&mut scene, "Price, in credits", 300.0);
         let (low, high) = cut.unwrap_or((f64::MIN, f64::MAX));
         let shown = |row: &PriceRow| row.price.map(|price| price.clamp(low, high));
-        let plot = draw_lines(&mut scene, area, table, end_ms, shown);
+        let bids = losers.iter().map(|(_, loser)| loser.bid).collect_vec();
+        let plot = draw_lines(&mut scene, area, table, end_ms, &bids, shown);
+        draw_crosses(&mut scene, &plot, &losers);
         draw_changes_of_holder(&mut scene, &plot, table, low..=high);
         draw_distance(&mut scene, table, end_ms);
     }
     for (column, name) in table.value_names.iter().enumerate().take(MAX_VALUES) {
         let area = wide_panel(&mut scene, name, 130.0);
-        draw_lines(&mut scene, area, table, end_ms, |row| row.values[column]);
+        draw_lines(&mut scene, area, table, end_ms, &[], |row| {
+            row.values[column]
+        });
     }
 
     let mut notes = Vec::new();
@@ -94,12 +110,50 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     if table.value_names.len() > MAX_VALUES {
         notes.push("prices.csv has further values.".to_owned());
     }
-    if rows().any(|row| row.price.is_some() && row.holder.is_none()) {
+    if last_bids.is_some() {
+        let why = "A black cross stands for several request nodes; last_bids.csv names the \
+                   bidders. No bid falls, but a price can: a lower bid may fit the other holders \
+                   better. A request node that nobody holds is at its reserve, or at 0.";
+        notes.push(why.to_owned());
+    } else if rows().any(|row| row.price.is_some() && row.holder.is_none()) {
         let why = "A price falls when its request node is put on offer again, as at the start of a \
                    phase with another increment.";
         notes.push(why.to_owned());
     }
     Some(heading::end(scene, notes))
+}
+
+/// The highest last bids of nodes on the named request nodes that they do not hold, each with the
+/// position of its request node.
+fn losers<'b>(table: &PriceTable, bids: &'b LastBids) -> Vec<(usize, &'b LastBid)> {
+    let mut losers = Vec::new();
+    for (position, request) in table.requests.keys().enumerate().take(MAX_NAMED) {
+        let lost = bids
+            .0
+            .iter()
+            .filter(|it| it.request == *request && !it.holds);
+        let highest = lost.sorted_by(|one, other| other.bid.total_cmp(&one.bid));
+        losers.extend(highest.take(MAX_LOSERS).map(|loser| (position, loser)));
+    }
+    losers
+}
+
+/// Marks where losers have stopped. A cross that stands for several request nodes is black.
+fn draw_crosses(scene: &mut Scene, plot: &Plot, losers: &[(usize, &LastBid)]) {
+    for (position, loser) in losers {
+        let is_shared = losers.iter().any(|(other_position, other)| {
+            other_position != position && (other.time_ms, other.bid) == (loser.time_ms, loser.bid)
+        });
+        let color = if is_shared {
+            style::INK
+        } else {
+            color(*position)
+        };
+        let centre = plot.at(loser.time_ms, loser.bid);
+        for arm in [point(4.0, 4.0), point(4.0, -4.0)] {
+            scene.line([centre - arm, centre + arm], 1.2, color);
+        }
+    }
 }
 
 /// The lowest and the highest price to draw, if the others would flatten the final ones. That
@@ -146,12 +200,13 @@ pub(super) fn thinned<T>(samples: impl Iterator<Item = (f64, T)>, end_ms: f64) -
     kept
 }
 
-/// Draws one column of the table, with a line for each request node.
+/// Draws one column of the table, with a line for each request node. The axis also spans `others`.
 fn draw_lines(
     scene: &mut Scene,
     area: Area,
     table: &PriceTable,
     end_ms: f64,
+    others: &[f64],
     cell: impl Fn(&PriceRow) -> Option<f64>,
 ) -> Plot {
     let line = |rows: &Vec<PriceRow>| {
@@ -167,6 +222,7 @@ fn draw_lines(
         .map(line)
         .collect_vec();
     let values = lines.iter().flatten().map(|(_, value)| *value);
+    let values = values.chain(others.iter().copied());
     let plot = Plot::new(scene, area, Axis::time(end_ms), Axis::rounded(values, 5));
     scene.height = plot.draw_axis_below(scene);
     for (position, line) in lines.iter().enumerate().rev() {

@@ -8,6 +8,7 @@ pub mod headline;
 pub mod holders;
 pub mod markers;
 pub mod message_rate;
+mod rising_bids;
 pub mod stability;
 pub mod stitching;
 pub mod view_colors;

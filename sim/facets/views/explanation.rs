@@ -643,13 +643,11 @@ impl<'a> Explainer<'a> {
             None
         };
         let mut why = self.why(request, node, &swap, alternative);
-        if let Some(prices) = self.recording.sections.get::<PriceTable>() {
-            let name = self.instance.container.name(node);
-            let bids = auction::bids(self.recording, request, name);
-            let request = self.instance.request.name(request);
-            if let Some(fate) = auction::fate(prices, request, name, &bids) {
-                why = format!("{fate}; {why}");
-            }
+        let name = self.instance.container.name(node);
+        let bids = auction::bids(self.recording, request, name);
+        let wanted = self.instance.request.name(request);
+        if let Some(fate) = auction::fate(self.recording, wanted, name, &bids) {
+            why = format!("{fate}; {why}");
         }
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();
         let Holder {

@@ -131,6 +131,8 @@ pub enum Pricing {
     /// They may open with a subsidy, which never shows in a payment. Nodes announce a bid before
     /// each price at which they hold a request node, and pay no more than that.
     Subsidised,
+    /// Each node has a bid on all that it can take, which only rises. A price is that of the holder.
+    StandingBids,
 }
 
 /// How many hops from its entry a job is announced.

@@ -52,3 +52,30 @@ impl PriceTable {
         self.requests.get(request)?.last()?.price
     }
 }
+
+/// `last_bids.csv` as it was read back. A recording has this section if its prices are standing bids.
+#[derive(Clone, Debug, Default)]
+pub struct LastBids(pub Vec<LastBid>);
+
+/// Where the standing bid of one node on one request node has stopped.
+#[derive(Clone, Debug, Deserialize)]
+pub struct LastBid {
+    /// The name of the request node.
+    pub request: String,
+    /// The name of the bidder.
+    pub node: String,
+    /// In credits.
+    pub bid: f64,
+    /// When it was made, in milliseconds since the start of the run.
+    pub time_ms: f64,
+    /// Whether the node holds the request node in the end.
+    pub holds: bool,
+}
+
+impl LastBids {
+    /// The last bid of a node on a request node, by their names.
+    pub fn find(&self, request: &str, node: &str) -> Option<&LastBid> {
+        let mut all = self.0.iter();
+        all.find(|it| it.request == request && it.node == node)
+    }
+}

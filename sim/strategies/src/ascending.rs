@@ -6,7 +6,7 @@ use huddle_agent::strategy::Ascending;
 use huddle_problem::model::{Container, ContainerId, Instance, parameter};
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Bidding, MILLISECOND, Nanos, Plan};
-use huddle_problem::run::{Characteristics, Run};
+use huddle_problem::run::{Characteristics, Pricing, Run};
 use huddle_problem::wording::count;
 use huddle_runtime::Unsupported;
 
@@ -79,6 +79,7 @@ impl Describe for EnglishAuction {
         let pause_ms = pause(plan) as f64 / MILLISECOND as f64;
         derived.push((field("pause"), format!("{pause_ms}ms")));
         Characteristics {
+            pricing: Pricing::StandingBids,
             derived,
             unused: unused(plan, "", ["bidding.auction"]),
             ..Characteristics::default()

@@ -3,7 +3,7 @@
 //! ```text
 //! maps      the container at a few moments, each node in the colour of its view
 //! views     the shares of these views over time, and the agreement
-//! welfare   of the leading view, beside the optimum
+//! welfare   of the leading view, beside the optimum; below it, any rising bids
 //! messages  sent per interval
 //! ```
 
@@ -18,6 +18,7 @@ use super::captions::{CAPTIONS, Caption};
 use super::headline::Headline;
 use super::markers::Markers;
 use super::message_rate::MessageRate;
+use super::rising_bids::RisingBids;
 use super::view_colors::{Frame, ViewColors};
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
@@ -62,6 +63,9 @@ pub fn compose(recording: &Recording, width: f64, panels: &[Panel]) -> Option<Sc
     }
     if is_shown(Panel::Welfare) {
         chart.draw_welfare(has_local_views);
+        if let Some(bids) = RisingBids::of(recording) {
+            chart.draw_rising_bids(&bids);
+        }
     }
     if is_shown(Panel::Messages) {
         chart.draw_messages();
@@ -330,6 +334,14 @@ impl<'a> Composer<'a> {
                 }
             })
             .collect()
+    }
+
+    fn draw_rising_bids(&mut self, bids: &RisingBids) {
+        self.write_heading(RisingBids::HEADING);
+        let plot = self.begin_plot(80.0, bids.axis());
+        let plot = self.draw_grid(plot);
+        bids.draw(&mut self.scene, &plot, self.end_ms);
+        self.plots.push(plot);
     }
 
     fn draw_messages(&mut self) {

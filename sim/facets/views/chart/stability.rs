@@ -10,6 +10,7 @@ use itertools::Itertools;
 use super::headline::{Headline, has_converged, is_failure};
 use super::holders::{Band, bands, reassigned, shares, unseen_reassignments};
 use super::markers::Markers;
+use super::rising_bids::RisingBids;
 use super::view_colors::{FINAL, OTHER};
 use crate::axis::Axis;
 use crate::font::Face;
@@ -50,6 +51,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let end_ms = series.end_ms(summary.ended_at_ms);
     let reassignments = reassignments_in_words(summary, series);
     let bands = "Each band is a request node, with its holder in the leading view.";
+    let rising_bids = RisingBids::of(recording);
     // How a run failed matters more than how often its holders changed.
     let (title, reading) = if is_failure(summary) {
         (
@@ -58,8 +60,11 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         )
     } else if summary.sections.get::<PriceSummary>().is_some() {
         let title = format!("An auction that came to rest. {reassignments}");
-        let reading =
-            "Request nodes change hands with every bid; the prices chart shows the progress.";
+        let reading = if rising_bids.is_some() {
+            "Request nodes change hands for as long as bids rise."
+        } else {
+            "Request nodes change hands with every bid; the prices chart shows the progress."
+        };
         (title, format!("{reading} {bands}"))
     } else {
         (reassignments, bands.to_owned())
@@ -110,6 +115,15 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         ..above
     });
     markers.draw_lines(&mut scene, &all_rows);
+    if let Some(bids) = rising_bids {
+        let area = Area {
+            left,
+            ..wide_panel(&mut scene, RisingBids::HEADING, 80.0)
+        };
+        let plot = Plot::new(&mut scene, area, Axis::time(end_ms), bids.axis());
+        bids.draw(&mut scene, &plot, end_ms);
+        markers.draw_lines(&mut scene, &plot);
+    }
     draw_reassignments(&mut scene, series, &markers, end_ms, left);
     let notes = markers
         .notes()

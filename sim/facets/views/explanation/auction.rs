@@ -4,7 +4,7 @@ use huddle_problem::model::{RequestId, Value};
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Pricing;
 use huddle_problem::wording::decimal;
-use huddle_record::{PriceTable, Recording};
+use huddle_record::{LastBids, PriceTable, Recording};
 use itertools::{Itertools, izip};
 use serde::Serialize;
 
@@ -39,11 +39,16 @@ pub fn bids(recording: &Recording, request: RequestId, bidder: &str) -> Vec<Bid>
     .collect()
 }
 
-/// In a few words, at which price a node that does not hold a request node has given up on it.
+/// In a few words, at which bid or price a node that does not hold a request node has given up on it.
 ///
 /// A bid that is outdated when it is made has no row among the prices, so `bids` are those of the
 /// node, as far as they were recorded.
-pub fn fate(prices: &PriceTable, request: &str, node: &str, bids: &[Bid]) -> Option<String> {
+pub fn fate(recording: &Recording, request: &str, node: &str, bids: &[Bid]) -> Option<String> {
+    if let Some(last_bids) = recording.sections.get::<LastBids>() {
+        let last = last_bids.find(request, node)?;
+        return Some(format!("stopped at a bid of {}", decimal(last.bid, 6)));
+    }
+    let prices = recording.sections.get::<PriceTable>()?;
     let rows = prices.requests.get(request)?;
     let last_price = prices.final_price(request)?;
     let end = decimal(last_price, 6);
