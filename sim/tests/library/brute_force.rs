@@ -12,12 +12,14 @@ mod yaml;
 
 use std::ops::Range;
 
-use huddle_sim::model::{ContainerId, Credits, Stitching};
+use huddle_sim::facets::market::Payments;
+use huddle_sim::model::{ContainerId, Credits, Gap, Stitching};
 use huddle_sim::outcome::Verdict;
+use huddle_sim::record::Summary;
 use huddle_sim::solver::{Limits, by_name};
 use itertools::Itertools;
 
-use crate::support::{cases, from_environment, outcome, plan_of_text};
+use crate::support::{cases, from_environment, outcome, plan_of_text, summed_up};
 use judge::Value;
 use network::Paths;
 use problem::{Necessity, Problem};
@@ -27,6 +29,8 @@ use problem::{Necessity, Problem};
 enum Contender {
     /// A strategy, given the tasks as a request.
     Strategy(&'static str),
+    /// The strategy `ascending`, whose messages are lost and reordered, and whose holders pay.
+    Auction,
     /// A solver, given the same request.
     Solver(&'static str),
     /// The strategy `central`, given the tasks as one job.
@@ -37,6 +41,10 @@ impl Contender {
     fn scenario(self, problem: &Problem) -> String {
         match self {
             Self::Strategy(name) => yaml::request(problem, name),
+            Self::Auction => {
+                let network = "network: {loss: 0.2, reordering: {share: 0.3, delay: 30ms}, ";
+                yaml::request(problem, "ascending, payment: price").replace("network: {", network)
+            }
             Self::Solver(_) => yaml::request(problem, "coalition"),
             Self::Scheduler => yaml::job(problem),
         }
@@ -46,13 +54,20 @@ impl Contender {
     fn place(self, problem: &Problem) -> Result<(Vec<Option<usize>>, Option<Credits>), String> {
         let plan = plan_of_text("random", &self.scenario(problem));
         match self {
-            Self::Strategy(_) => {
+            Self::Strategy(_) | Self::Auction => {
                 let outcome = outcome(&plan, None);
                 let found = &outcome.request().components[0];
                 if outcome.verdict != Verdict::Converged || found.agreement != Some(1.0) {
                     return Err("the nodes do not agree".to_owned());
                 }
-                Ok((hosts_of(problem, &found.stitching)?, Some(found.welfare)))
+                let hosts = hosts_of(problem, &found.stitching)?;
+                if matches!(self, Self::Auction) {
+                    check_payments(problem, &hosts, &summed_up(&plan, &outcome))?;
+                    if outcome.request().gap != Some(Gap::default()) {
+                        return Err("the optimum is not proven".to_owned());
+                    }
+                }
+                Ok((hosts, Some(found.welfare)))
             }
             Self::Solver(name) => {
                 let solver = by_name(name).expect("there is such a solver");
@@ -88,6 +103,7 @@ impl Contender {
             let is_stitched = without[position].take().is_some();
             if is_stitched
                 && task.necessity == Necessity::Optional
+                && task.reserve.is_none()
                 && problem.value(&without) == Some(value)
             {
                 return Err(format!("in {hosts:?}, t{position} adds nothing"));
@@ -107,6 +123,34 @@ impl Contender {
         }
         format!("{self:?}: {error}\n{}", self.scenario(&problem))
     }
+}
+
+/// Fails unless each holder pays its own prices: at least its opening bids, and at most its values.
+fn check_payments(
+    problem: &Problem,
+    hosts: &[Option<usize>],
+    summary: &Summary,
+) -> Result<(), String> {
+    let payments: Payments = summary.sections.get().expect("a rule is set");
+    for host in hosts.iter().flatten().unique() {
+        let mut accounts = payments.payments.iter();
+        let Some(account) = accounts.find(|it| it.node == format!("h{host}")) else {
+            return Err(format!("h{host} has no payment: {:?}", summary.warnings));
+        };
+        let mut opening = 0;
+        let mut value = 0;
+        for position in hosts.iter().positions(|it| *it == Some(*host)) {
+            let task = &problem.tasks[position];
+            let own = problem.bid(task, *host).ok_or("a holder cannot bid")?;
+            opening += own.min(task.reserve.unwrap_or(0));
+            value += own;
+        }
+        // A limit would hide a price above the value.
+        if account.limit.is_some() || !(opening as f64..=value as f64).contains(&account.payment) {
+            return Err(format!("{account:?} is not within {opening} and {value}"));
+        }
+    }
+    Ok(())
 }
 
 /// The host of each task in a stitching. Fails unless its paths are the cheapest for these hosts.
@@ -176,6 +220,11 @@ fn random_requests_are_stitched_as_well_as_brute_force_can() {
 #[test]
 fn random_requests_with_paths_are_stitched_as_well_as_brute_force_can() {
     judge_all(seeds(500), Problem::with_paths, &OF_REQUESTS);
+}
+
+#[test]
+fn an_english_auction_ends_as_well_as_brute_force_can_and_nobody_pays_more_than_its_value() {
+    judge_all(seeds(2_000), Problem::with_reserves, &[Contender::Auction]);
 }
 
 /// In this problem, two optional nodes share one violation of a soft `same`, and only one of them

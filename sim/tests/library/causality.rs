@@ -402,16 +402,19 @@ fn plans_with_other_link(seed: u64, strategy: &str) -> ([Plan; 2], [ContainerId;
 
 #[test]
 fn news_about_a_link_needs_a_messenger() {
-    try_all(&["coalition", "cbba", "contract_net"], |seed, strategy| {
-        let (plans, ends) = plans_with_other_link(seed, strategy);
-        difference_before_news(plans, &ends, 0, seed)
-    });
+    try_all(
+        &["coalition", "ascending", "cbba", "contract_net"],
+        |seed, strategy| {
+            let (plans, ends) = plans_with_other_link(seed, strategy);
+            difference_before_news(plans, &ends, 0, seed)
+        },
+    );
 }
 
 /// Views are in no event, so a node that decided by a table of all links would pass the test above.
 #[test]
 fn no_view_depends_on_a_link_before_a_message_can_have_come_from_it() {
-    try_all(&["coalition", "cbba"], |seed, strategy| {
+    try_all(&["coalition", "ascending", "cbba"], |seed, strategy| {
         let (plans, ends) = plans_with_other_link(seed, strategy);
         let container = &plans[0].instance.container;
         let mut informed_at = vec![Nanos::MAX; container.len()];

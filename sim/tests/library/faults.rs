@@ -70,7 +70,7 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
 #[test]
 fn every_strategy_keeps_its_invariants_under_faults() {
     for seed in 0..60 {
-        for strategy in ["cbba", "classic", "classic_sync", "coalition"] {
+        for strategy in ["ascending", "cbba", "classic", "classic_sync", "coalition"] {
             let Case { mut plan, .. } = case(70_000 + seed);
             plan.bidding.strategy = strategy.to_owned();
             plan.bidding.auction = Auction::English;

@@ -1,6 +1,7 @@
 //! Tests of the library as a whole. They are one program, so that it is linked once and all cores
 //! stay busy.
 
+mod ascending;
 mod benchmarks;
 mod bless;
 mod brute_force;

@@ -306,7 +306,14 @@ fn what_a_node_cannot_keep_by_itself_is_refused() {
 
 #[test]
 fn a_node_acts_on_its_bids_but_the_welfare_is_the_true_one() {
-    for strategy in ["prices", "coalition", "contract_net", "cbba", "classic"] {
+    for strategy in [
+        "prices",
+        "ascending",
+        "coalition",
+        "contract_net",
+        "cbba",
+        "classic",
+    ] {
         let text = format!(
             "version: 1
 name: liar

@@ -283,7 +283,7 @@ fn a_run_that_is_cancelled_when_a_checkpoint_is_due_can_be_resumed() {
 
 #[test]
 fn paths_are_the_same_in_several_processes_also_after_a_link_fails() {
-    for strategy in ["coalition", "cbba"] {
+    for strategy in ["coalition", "ascending", "cbba"] {
         let set = [
             ("bidding.strategy", strategy),
             ("events", "[{at: 1s, link_down: [core, vault]}]"),

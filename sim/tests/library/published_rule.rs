@@ -4,9 +4,10 @@ use std::fs;
 
 use huddle_samples::real_data;
 use huddle_sim::record::Summary;
+use huddle_sim::solver::exhaustive;
 use serde_json::{Value, json};
 
-use crate::support::{plan_of_text, plan_with, run, shipped_file, stitches};
+use crate::support::{outcome, plan_of_text, plan_with, run, shipped_file, stitches};
 
 /// The lines of `bidding.jsonl` on which the tool's result changes from run to run. It values a group
 /// from the first of its nodes, in a set that Python orders by memory addresses.
@@ -16,8 +17,8 @@ fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// A problem of `bidding.jsonl` as a scenario.
-fn scenario(problem: &Value) -> String {
+/// A problem of `bidding.jsonl` as a scenario with this strategy.
+fn scenario(problem: &Value, strategy: &Value) -> String {
     let thresholds = items(&problem["conditions"]["attributes"]).map(|condition| {
         assert_eq!(condition[0], "lg");
         let node = &condition[1][0];
@@ -40,7 +41,7 @@ fn scenario(problem: &Value) -> String {
         "request": {"nodes": serde_json::Map::from_iter(request)},
         "mapping": problem["mapping"],
         "conditions": Vec::from_iter(thresholds.chain(compositions)),
-        "bidding": {"strategy": {"classic_sync": {"start": problem["start"]}}},
+        "bidding": {"strategy": strategy},
     })
     .to_string()
 }
@@ -52,7 +53,8 @@ fn the_walk_ends_with_the_stitching_of_the_tool_on_random_problems() {
     assert_eq!(text.lines().count(), 200);
     for (line, number) in text.lines().zip(1..) {
         let problem: Value = serde_json::from_str(line).unwrap();
-        let summary = run(&plan_of_text("random", &scenario(&problem)));
+        let walk = json!({"classic_sync": {"start": problem["start"]}});
+        let summary = run(&plan_of_text("random", &scenario(&problem, &walk)));
         assert_eq!(summary.verdict, "converged", "line {number}");
         if BY_ACCIDENT.contains(&number) {
             continue;
@@ -66,6 +68,27 @@ fn the_walk_ends_with_the_stitching_of_the_tool_on_random_problems() {
         assert_eq!(
             request.complete && request.valid == Some(true),
             problem["complete_and_valid"],
+            "line {number}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs HUDDLE_DATA"]
+fn an_ascending_auction_ends_at_the_optimum_of_the_same_problems() {
+    let text = fs::read_to_string(real_data("graph_stitcher").join("bidding.jsonl")).unwrap();
+    assert_eq!(text.lines().count(), 200);
+    for (line, number) in text.lines().zip(1..) {
+        let problem: Value = serde_json::from_str(line).unwrap();
+        let plan = plan_of_text("random", &scenario(&problem, &json!("ascending")));
+        let outcome = outcome(&plan, None);
+        assert!(outcome.request().converged_at.is_some(), "line {number}");
+        let found = outcome.stitching();
+        assert!(plan.instance.violations(found).is_empty(), "line {number}");
+        assert_eq!(
+            plan.instance.objective(found),
+            plan.instance
+                .objective(exhaustive::best(&plan.instance).stitching()),
             "line {number}"
         );
     }

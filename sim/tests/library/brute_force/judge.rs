@@ -44,18 +44,24 @@ impl Problem {
     }
 
     fn value_without_paths(&self, hosts: &[Option<usize>]) -> Option<Value> {
+        let can_stay_out = |it: &Task| it.necessity == Necessity::Optional && it.reserve.is_none();
         let mut tasks = self.tasks.iter().zip(hosts);
-        let is_complete =
-            tasks.all(|(task, host)| host.is_some() || task.necessity == Necessity::Optional);
+        let is_complete = tasks.all(|(task, host)| host.is_some() || can_stay_out(task));
         if self.is_together && !is_complete && hosts.iter().any(Option::is_some) {
             return None;
         }
         let mut value = Value::default();
-        for (task, host) in self.tasks.iter().zip(hosts) {
+        for (position, (task, host)) in self.tasks.iter().zip(hosts).enumerate() {
             if let Some(host) = host {
+                let bid = self.bid(task, *host)?;
+                if task.reserve.is_some_and(|reserve| bid < reserve)
+                    && !self.groups().iter().any(|it| it.contains(&position))
+                {
+                    return None;
+                }
                 value.required += usize::from(task.necessity == Necessity::Required);
                 value.non_optional += usize::from(task.necessity != Necessity::Optional);
-                value.welfare += self.bid(task, *host)?;
+                value.welfare += bid - task.reserve.unwrap_or(0);
             }
         }
         if !(0..self.hosts.len()).all(|host| self.has_capacity(host, hosts)) {
@@ -103,7 +109,8 @@ impl Problem {
         }
     }
 
-    fn bid(&self, task: &Task, host: usize) -> Option<i64> {
+    /// What a task is worth to a host; `None` if that cannot take it.
+    pub fn bid(&self, task: &Task, host: usize) -> Option<i64> {
         let score = task.scores.get(host).copied().flatten().unwrap_or(1);
         let base = score + self.suitability(task, host)?;
         let cpu = self.cpu(task, host)?;

@@ -53,6 +53,8 @@ pub struct Task {
     pub is_heavy: bool,
     pub size: i64,
     pub necessity: Necessity,
+    /// A task that has one is optional.
+    pub reserve: Option<i64>,
     /// By host; empty if it has no scores.
     pub scores: Vec<Option<i64>>,
     pub only: Option<Vec<usize>>,
@@ -187,6 +189,46 @@ impl Problem {
         problem
     }
 
+    /// The request of a seed, with paths if that is odd, and with reserves on some tasks.
+    pub fn with_reserves(seed: u64) -> Self {
+        let source = &mut stream(seed, Purpose::Sampling, 2);
+        let mut problem = [Self::request, Self::with_paths][seed as usize % 2](seed);
+        let mut is_reserved = (0..problem.tasks.len())
+            .map(|_| source.random_bool(0.3))
+            .collect_vec();
+        // A group has reserves on all its tasks or on none.
+        let groups = problem.groups();
+        for _ in &groups {
+            for group in &groups {
+                if group.iter().any(|task| is_reserved[*task]) {
+                    for task in group {
+                        is_reserved[*task] = true;
+                    }
+                }
+            }
+        }
+        if groups.iter().flatten().any(|task| is_reserved[*task]) {
+            // No `spread` may reach beyond such a group.
+            let is_spread = |it: &Composition| matches!(it.relation, Relation::Spread { .. });
+            problem.compositions.retain(|it| !is_spread(it));
+        }
+        for (task, is_reserved) in problem.tasks.iter_mut().zip(is_reserved) {
+            if is_reserved {
+                task.necessity = Necessity::Optional;
+                task.reserve = Some(source.random_range(-4..=4));
+            }
+        }
+        problem
+    }
+
+    /// The tasks of each condition that places all of them or none.
+    pub fn groups(&self) -> Vec<Vec<usize>> {
+        let gathered = self.compositions.iter();
+        let gathered = gathered.filter(|it| it.relation == Relation::Gather && it.weight.is_none());
+        let all = self.is_together.then(|| (0..self.tasks.len()).collect());
+        gathered.map(|it| it.tasks.clone()).chain(all).collect()
+    }
+
     /// The job of a seed: its request, without what only requests have.
     pub fn job(seed: u64) -> Self {
         let mut problem = Self::request(seed);
@@ -224,7 +266,9 @@ impl Problem {
                 add(&|it| it.remove_task(position));
             }
             add(&|it| it.tasks[position].is_heavy = false);
-            add(&|it| it.tasks[position].necessity = Necessity::Normal);
+            if self.tasks[position].reserve.is_none() {
+                add(&|it| it.tasks[position].necessity = Necessity::Normal);
+            }
             add(&|it| it.tasks[position].scores.clear());
             add(&|it| it.tasks[position].only = None);
             add(&|it| it.tasks[position].cpu = Cpu::Fixed(0));
@@ -333,6 +377,7 @@ fn task(hosts: usize, source: &mut ChaCha8Rng) -> Task {
             1 => Necessity::Optional,
             _ => Necessity::Normal,
         },
+        reserve: None,
         scores,
         only,
         cpu,

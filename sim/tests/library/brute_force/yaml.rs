@@ -150,8 +150,12 @@ fn task(task: &Task) -> String {
     text += match task.necessity {
         Necessity::Required => ", required: true",
         Necessity::Normal => "",
+        Necessity::Optional if task.reserve.is_some() => "",
         Necessity::Optional => ", optional: true",
     };
+    if let Some(reserve) = task.reserve {
+        text += &format!(", reserve: {reserve}");
+    }
     if !task.scores.is_empty() {
         text += &format!(", scores: {}", table(&task.scores));
     }
