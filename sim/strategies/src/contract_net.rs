@@ -188,7 +188,11 @@ impl Describe for Auctions {
         let workload = plan.workload().expect("the plan has jobs");
         let lease = lease(plan);
         let hops = ContractNet::reach(&plan.bidding.parameters);
-        let key = "bidding.strategy.contract_net.lease";
+        let mut derived = Vec::new();
+        if plan.transport() == Transport::Reliable {
+            let key = "bidding.strategy.contract_net.lease";
+            derived.push((key.to_owned(), (lease / SECOND).to_string()));
+        }
         Characteristics {
             quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
             lease: Some(lease),
@@ -199,7 +203,7 @@ impl Describe for Auctions {
             }),
             promises_recovery: true,
             quorums: quorums(plan, workload),
-            derived: vec![(key.to_owned(), (lease / SECOND).to_string())],
+            derived,
             warnings: extended_lease_warning(plan).into_iter().collect(),
             ..Characteristics::default()
         }
