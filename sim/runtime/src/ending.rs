@@ -10,6 +10,7 @@ use huddle_problem::wording::{counted, milliseconds};
 use huddle_protocol::Footprint;
 use serde::{Deserialize, Serialize};
 
+use super::environment::Environment;
 use super::timing::slow_hop;
 use super::traffic::Traffic;
 
@@ -27,14 +28,14 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the
-    /// summary tells of the time limit, since they may all be done by then.
-    pub fn warnings(
+    /// Says which limit has ended the run, and whether a long `backlog` is left.
+    pub(crate) fn warnings(
         self,
         traffic: &Traffic,
         backlog: Nanos,
-        plan: &Plan,
+        environment: &Environment,
     ) -> impl Iterator<Item = String> {
+        let plan = &environment.plan;
         let most = plan.run.until.messages;
         let is_cut_short = matches!(self, Self::Limit | Self::Undelivered);
         let is_out_of_messages = self == Self::Undelivered || traffic.delivered >= most;
@@ -44,7 +45,7 @@ impl Ending {
         } else if is_out_of_messages {
             Some(stopped_at(&counted(most, "message"), "messages"))
         } else {
-            plan.jobs().is_none().then(|| time_limit_warning(plan))
+            environment.end_rule.time_limit_warning(plan)
         };
         let limit = limit.filter(|_| is_cut_short);
         let has_events = plan.work.has_views() && !plan.faults.is_empty();

@@ -10,6 +10,7 @@ use huddle_protocol::Inspect;
 use crate::durations::Durations;
 use crate::jobs::JobTable;
 use crate::nodes::Key;
+use crate::quiescence::{EndRule, Silence};
 use crate::timing::timing;
 use crate::tracker::{ViewChange, ViewTracker};
 use crate::world::SharedWorld;
@@ -30,9 +31,8 @@ pub struct Environment {
     pub reports_steps: bool,
     /// Whether nodes report their longest timers, since the protocol states no quiet period.
     pub reports_timers: bool,
-    /// Whether the run is over once nothing is pending. Otherwise nodes may retry for ever, and it is
-    /// over once nothing changes any more.
-    pub falls_silent: bool,
+    /// What keeps the run going.
+    pub end_rule: &'static dyn EndRule,
     /// Whether it goes on however quiet it is, until its world or a limit ends it.
     pub outlasts_silence: bool,
     pub slots: Slots,
@@ -64,7 +64,7 @@ impl Environment {
             observed: FixedBitSet::new(),
             reports_steps: false,
             reports_timers: false,
-            falls_silent: true,
+            end_rule: &Silence,
             outlasts_silence: matches!(run.plan.work, Work::Role),
             slots: Slots::default(),
             jobs: None,

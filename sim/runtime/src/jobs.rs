@@ -15,6 +15,7 @@
 //! | `JobLog` | what nodes and clients have reported |
 
 mod arrivals;
+mod end_rule;
 mod links;
 mod log;
 mod setup;
@@ -110,7 +111,7 @@ fn prepare<P: JobProtocol>(
     let mut environment = Environment::new(run);
     // A job can arrive anywhere, so no node waits to be woken by a message.
     environment.plan.bidding.start = Start::All(Distribution::Constant(0));
-    environment.falls_silent = false;
+    environment.end_rule = &end_rule::NoChange;
     environment.reports_timers = run.protocol.quiet_period.is_none();
 
     let workload = plan.workload().expect("the plan has a workload");

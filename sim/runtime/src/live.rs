@@ -115,8 +115,10 @@ pub(crate) fn drive<S: Protocol>(
     if !network.injected {
         network.latency = Latency::Sampled(Distribution::Constant(0));
     }
-    let has_jobs = environment.jobs.is_some();
-    let horizons = has_jobs.then(|| (0..nodes).map(|_| AtomicU64::new(0)).collect());
+    let horizons = environment
+        .jobs
+        .is_some()
+        .then(|| (0..nodes).map(|_| AtomicU64::new(0)).collect());
     let run = Arc::new(Run {
         strategy,
         driven,

@@ -1,5 +1,6 @@
 //! When a run is over. Nodes do not know that there is an end: they send heartbeats and retry
-//! waiting jobs for ever. So the simulator decides, by one rule in simulated time and in live runs.
+//! waiting jobs for ever. So the simulator decides, alike in simulated time and in live runs.
+//! Each kind of work has an [`EndRule`].
 //!
 //! ```text
 //! ──── something is pending ────┤ idle: heartbeats and fruitless retries ├──▶ time
@@ -12,15 +13,17 @@
 //! | request | a fault, start, timer or message to come, apart from heartbeats | any of these, or a new state |
 //! | jobs | a fault or an arrival to come, or a task that will end | a fault, or a new state of a job |
 //!
-//! The [quiet period](quiet_period) is long enough to detect any fault and to retry any waiting
+//! The [quiet period](EndRule::quiet_period) is long enough to detect any fault and to retry any waiting
 //! job. If a protocol for jobs states none, the run also waits for the long timers that its nodes
 //! set. A run in which no event at all is pending is over at once.
 
-use huddle_problem::plan::{Limits, Nanos};
+use huddle_problem::plan::{Limits, Nanos, Plan};
+use huddle_problem::run::Run;
 use serde::{Deserialize, Serialize};
 
+use crate::ending::time_limit_warning;
 use crate::environment::Environment;
-use crate::timing::quiet_period;
+use crate::timing::time_to_detect;
 use crate::traffic::Traffic;
 use huddle_problem::faults::FaultTimeline;
 
@@ -85,9 +88,60 @@ impl Standing {
     }
 }
 
-/// The rule for the end of one run.
+/// What keeps a run of one kind of work going.
+pub trait EndRule: Sync {
+    /// For how long nothing must change before the run is over. No node knows this time.
+    fn quiet_period(&self, run: &Run) -> Nanos;
+
+    /// Whether something is still to come that the run must wait for.
+    fn is_pending(&self, run: &Standing) -> bool;
+
+    /// The time of the last change so far.
+    fn changed_at(&self, run: &Standing) -> Nanos;
+
+    /// The traffic that counts if the run ends after its quiet period.
+    fn counted_traffic(&self, run: &Standing) -> Traffic;
+
+    /// Whether a run that is idle when it reaches a limit is over, and not cut short.
+    fn may_end_at_limit(&self) -> bool;
+
+    /// What is said of a run that has reached its time limit.
+    fn time_limit_warning(&self, plan: &Plan) -> Option<String>;
+}
+
+/// A run is over once its nodes are silent, and have had the time to detect any fault.
+pub struct Silence;
+
+impl EndRule for Silence {
+    fn quiet_period(&self, run: &Run) -> Nanos {
+        let stated = run.protocol.quiet_period;
+        stated.unwrap_or_else(|| time_to_detect(&run.plan))
+    }
+
+    fn is_pending(&self, run: &Standing) -> bool {
+        run.activity.timers > 0 || run.traffic.in_flight() > 0
+    }
+
+    fn changed_at(&self, run: &Standing) -> Nanos {
+        run.activity.last_step
+    }
+
+    fn counted_traffic(&self, run: &Standing) -> Traffic {
+        run.traffic
+    }
+
+    fn may_end_at_limit(&self) -> bool {
+        true
+    }
+
+    fn time_limit_warning(&self, plan: &Plan) -> Option<String> {
+        Some(time_limit_warning(plan))
+    }
+}
+
+/// Decides on the end of one run.
 pub struct Quiescence {
-    falls_silent: bool,
+    rule: &'static dyn EndRule,
     /// `Nanos::MAX` if the run goes on until its time limit.
     pub quiet_period: Nanos,
     /// The time of the last fault of a node or a link, if there is any.
@@ -104,10 +158,10 @@ impl Quiescence {
         let quiet_period = if environment.outlasts_silence {
             Nanos::MAX
         } else {
-            quiet_period(&environment.run)
+            environment.end_rule.quiet_period(&environment.run)
         };
         Self {
-            falls_silent: environment.falls_silent,
+            rule: environment.end_rule,
             quiet_period,
             last_fault: timeline
                 .filter(|_| !plan.faults.is_empty())
@@ -133,21 +187,7 @@ impl Quiescence {
 
     /// Whether the run only waits to see that nothing changes any more.
     fn is_idle(&self, run: &Standing) -> bool {
-        let is_pending = if self.falls_silent {
-            run.activity.timers > 0 || run.traffic.in_flight() > 0
-        } else {
-            run.has_work_left()
-        };
-        !is_pending && self.quiet_period < Nanos::MAX
-    }
-
-    /// The time of the last change so far.
-    fn changed_at(&self, run: &Standing) -> Nanos {
-        if self.falls_silent {
-            run.activity.last_step
-        } else {
-            run.activity.last_change.map_or(0, |(at, _)| at)
-        }
+        !self.rule.is_pending(run) && self.quiet_period < Nanos::MAX
     }
 
     /// The moment after which the run is over, unless something changes until then. `None` while
@@ -156,7 +196,7 @@ impl Quiescence {
         if !self.is_idle(run) {
             return None;
         }
-        let since = self.changed_at(run).max(self.last_fault.unwrap_or(0));
+        let since = self.rule.changed_at(run).max(self.last_fault.unwrap_or(0));
         let quiet_at = since.saturating_add(self.quiet_period);
         let deadline = quiet_at.saturating_add(self.wait_for_timers(quiet_at));
         // Once all faults have been detected, an idle request only waits in case of a false alarm.
@@ -164,7 +204,7 @@ impl Quiescence {
         let detected_at = self
             .last_fault
             .map_or(0, |at| at.saturating_add(self.quiet_period));
-        if self.falls_silent && detected_at <= self.limits.time {
+        if self.rule.may_end_at_limit() && detected_at <= self.limits.time {
             return Some(deadline.min(self.limits.time));
         }
         Some(deadline)
@@ -184,8 +224,8 @@ impl Quiescence {
         if delivered < limit {
             return limit - delivered;
         }
-        let counted = self.counted_traffic(run).delivered;
-        let has_room = counted < limit || self.falls_silent && counted == limit;
+        let counted = self.rule.counted_traffic(run).delivered;
+        let has_room = counted < limit || self.rule.may_end_at_limit() && counted == limit;
         // Messages without latency could keep time from ever reaching the deadline.
         let has_allowance = delivered - counted < limit.max(Limits::default().messages);
         // One at a time, so that the run stops at its next change.
@@ -204,20 +244,11 @@ impl Quiescence {
         lost + run.traffic.all_in_flight() >= self.limits.messages
     }
 
-    /// The traffic that counts if the run ends after its quiet period: without fruitless retries.
-    fn counted_traffic(&self, run: &Standing) -> Traffic {
-        if self.falls_silent {
-            return run.traffic;
-        }
-        let until_change = run.activity.last_change.map(|(_, traffic)| traffic);
-        until_change.unwrap_or_default()
-    }
-
     /// The time and the traffic that are reported for a run that is over. If it `has_waited` for a
     /// quiet period, they are those of its last change; otherwise its nodes have fallen silent.
     pub fn end(&self, run: &Standing, has_waited: bool) -> (Nanos, Traffic) {
         let (at, traffic) = if has_waited {
-            (self.changed_at(run), self.counted_traffic(run))
+            (self.rule.changed_at(run), self.rule.counted_traffic(run))
         } else {
             (run.activity.last_step, run.traffic)
         };

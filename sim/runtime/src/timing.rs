@@ -128,16 +128,8 @@ fn heartbeat_delay(plan: &Plan) -> Nanos {
     long_round_trip(plan).saturating_add(sending(plan, long_message(plan)))
 }
 
-/// For how long nothing must change before a run is over: long enough to detect any fault, and to
-/// retry any waiting job. No node knows this time.
-pub fn quiet_period(run: &Run) -> Nanos {
-    let plan = &run.plan;
-    if let Some(stated) = run.protocol.quiet_period {
-        return stated;
-    }
-    if plan.jobs().is_some() {
-        return lease(run).saturating_mul(QUIET_LEASES);
-    }
+/// A time in which the reliable transport detects any fault.
+pub(crate) fn time_to_detect(plan: &Plan) -> Nanos {
     let timing = timing(plan);
     // After the longest silence, a node has missed a neighbour that failed, or heard one again that
     // it gave up by mistake. It looks once in an interval, and the last heartbeats of a node that
@@ -153,9 +145,6 @@ pub fn quiet_period(run: &Run) -> Nanos {
 pub const ROUND_TRIPS_PER_LEASE: u64 = 256;
 /// The lease of a protocol for jobs that states none.
 const DEFAULT_LEASE: Nanos = 10 * SECOND;
-/// The quiet period of a protocol for jobs that states none, in leases.
-const QUIET_LEASES: u64 = 8;
-
 /// Whether links or nodes are so slow that queues can add much to the time of a message.
 pub fn has_queues(plan: &Plan) -> bool {
     let travel_time = longest_travel_time(plan);

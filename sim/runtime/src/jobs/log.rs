@@ -12,6 +12,7 @@ use huddle_problem::workload::outcome::{AuctionMessage, JobsOutcome};
 use huddle_protocol::{JobEvent, JobId};
 
 use super::JobTable;
+use super::end_rule::NoChange;
 use super::links::LinkCounts;
 use super::trace::{AuctionTrace, Traced};
 use crate::control::Control;
@@ -19,7 +20,7 @@ use crate::ending::{Ended, Ending};
 use crate::environment::Environment;
 use crate::follow::{JobsSnapshot, PausePoint};
 use crate::job_tracker::JobTracker;
-use crate::timing::quiet_period;
+use crate::quiescence::EndRule;
 use huddle_problem::run::Run;
 
 const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still \
@@ -94,7 +95,7 @@ impl JobLog {
         let running = table.running.iter();
         tracker.begin_with(running.filter_map(|job| Some((job.id, &job.running.as_ref()?.place))));
         Self {
-            links: LinkCounts::new(container, quiet_period(run), tracker.period),
+            links: LinkCounts::new(container, NoChange.quiet_period(run), tracker.period),
             tracker,
             traced: table.traced,
             trace: AuctionTrace::default(),

@@ -161,7 +161,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
         }
         let footprints = status.footprints;
         let mut warnings = self.run.strategy.warnings();
-        warnings.extend(ending.warnings(&traffic, footprints.backlog, &self.run.environment.plan));
+        warnings.extend(ending.warnings(&traffic, footprints.backlog, &self.run.environment));
         let ended = Ended {
             run: Arc::clone(&self.run.environment.run),
             ending,

@@ -554,7 +554,7 @@ impl Engine<'_> {
                  the same."
             ));
         }
-        warnings.extend(ending.warnings(&self.traffic, footprints.backlog, plan));
+        warnings.extend(ending.warnings(&self.traffic, footprints.backlog, self.environment));
         let ended = Ended {
             run: Arc::clone(&self.environment.run),
             ending,
