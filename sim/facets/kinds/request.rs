@@ -17,7 +17,7 @@ use huddle_problem::plan::{Auction, Plan, RuntimeKind, Transport};
 use huddle_problem::run::Run;
 use huddle_record::Summary;
 use huddle_runtime::schedule::Replay;
-use huddle_runtime::{Control, RuntimeError, Unsupported, requests};
+use huddle_runtime::{Control, RuntimeError, Unsupported, detector_settings, requests};
 use huddle_strategies::{ForRequests, Table, support, time_limit};
 
 use super::{Answers, Kind, Question, StoredRun, Unexplained};
@@ -70,6 +70,7 @@ impl Kind for RequestKind {
     fn resolve(&self, plan: &Plan, seed: u64) -> Result<Run, RuntimeError> {
         let entry = self.table.entry(plan)?;
         let mut run = entry.resolve(plan, seed)?;
+        run.protocol.derived.extend(detector_settings(plan));
         if time_limit::is_open(plan) {
             run.plan.run.until.time =
                 time_limit::default(plan, entry.description.always_ends(plan));

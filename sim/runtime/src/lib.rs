@@ -56,6 +56,6 @@ pub use control::{Control, Progress, Watcher};
 pub use ending::time_limit_warning;
 pub use error::{AgentFailure, RuntimeError};
 pub use peers::{Checkpointed, PeerError, Peers, ThreadPeers};
-pub use settings::derived_settings;
+pub use settings::{derived_settings, detector_settings};
 pub use traffic::Traffic;
 pub use unsupported::Unsupported;

@@ -44,16 +44,30 @@ fn settings_of_runtime(plan: &Plan, protocol: &Characteristics) -> Vec<(String, 
     if plan.network.retransmit_after.is_none() {
         set("network.retransmit_after", duration(timing.initial_timeout));
     }
-    if plan.jobs().is_none() {
-        let detector = plan.faults.detector;
-        if detector.interval.is_none() {
-            set("network.detector.interval", duration(timing.probe_interval));
-        }
-        if detector.lost_after.is_none() {
-            set("network.detector.lost_after", duration(timing.lost_after));
-        }
-    }
     settings
+}
+
+/// The same for the failure detector of the reliable transport, in the runs that depend on it.
+pub fn detector_settings(plan: &Plan) -> Vec<(String, String)> {
+    if plan.transport() == Transport::Raw {
+        return Vec::new();
+    }
+    let (given, timing) = (plan.faults.detector, timing(plan));
+    let fields = [
+        (
+            "network.detector.interval",
+            given.interval,
+            timing.probe_interval,
+        ),
+        (
+            "network.detector.lost_after",
+            given.lost_after,
+            timing.lost_after,
+        ),
+    ];
+    let open = fields.into_iter().filter(|(_, given, _)| given.is_none());
+    open.map(|(field, _, used)| (field.to_owned(), duration(used)))
+        .collect()
 }
 
 /// A duration in the words of a scenario, without rounding.

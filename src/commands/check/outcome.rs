@@ -138,7 +138,7 @@ impl Judgement {
 
 /// The rules that the holdings of some component violate, in words.
 pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
-    if plan.side_protocol().is_some() {
+    if !is_stitching(plan) {
         return Vec::new();
     }
     end.holdings(&plan.instance)
@@ -161,9 +161,14 @@ pub fn broken_conditions(plan: &Plan, end: &FinalViews) -> Vec<String> {
 pub fn is_invalid_by_split(plan: &Plan, end: &FinalViews) -> bool {
     let problem = &plan.instance;
     let is_valid = |holdings: &Holdings| holdings.violations(problem).is_empty();
-    plan.side_protocol().is_none()
+    is_stitching(plan)
         && end.holdings(problem).iter().all(is_valid)
         && !is_valid(&Holdings::of(problem, end.survivors()))
+}
+
+/// Whether the views at the end of a check are stitchings, and not those of a protocol beside jobs.
+fn is_stitching(plan: &Plan) -> bool {
+    plan.side_protocol().is_none()
 }
 
 fn is_vacuous(plan: &Plan, end: &FinalViews) -> bool {

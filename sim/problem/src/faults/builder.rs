@@ -440,7 +440,8 @@ impl<'a> Builder<'a> {
         }
         // Nothing happens after the time limit, so a request is judged by what is there then.
         let limit = plan.run.until.time;
-        let is_cut_short = limit < timeline.last && plan.work.is_one_request();
+        let is_judged_by_its_end = plan.work.is_one_request();
+        let is_cut_short = limit < timeline.last && is_judged_by_its_end;
         let is_any_up = || container.nodes().any(|node| !timeline.is_down(node, limit));
         let end = if is_cut_short && is_any_up() {
             limit
@@ -458,7 +459,7 @@ impl<'a> Builder<'a> {
         let (judged, left) = surviving_problem(last, is_alive, carries);
         // What becomes of jobs and standing roles can be said even if no node is left. If that depends on
         // the seed, it is a result and not a mistake.
-        let is_mistake = plan.work.is_one_request() && plan.faults.churn.is_empty();
+        let is_mistake = is_judged_by_its_end && plan.faults.churn.is_empty();
         if judged.all().is_empty() && !container.is_empty() && is_mistake {
             return Err(FaultError::NoSurvivor);
         }

@@ -290,7 +290,7 @@ impl Events {
             None => None,
         };
         let memory = event.memory;
-        let has_request = at.document().has("request");
+        let drains = at.kind.reads("events.drain");
         let each = |fault: &dyn Fn(ContainerId) -> Fault| {
             Some(read_nodes(&at)?.into_iter().map(fault).collect_vec())
         };
@@ -304,7 +304,7 @@ impl Events {
             "upgrade" => {
                 return Upgrade::read(&at)
                     .zip(event.at)
-                    .map(|(upgrade, at)| self.upgrade(upgrade, at, has_request));
+                    .map(|(upgrade, at)| self.upgrade(upgrade, at, drains));
             }
             "link_down" => link().map(|(from, to)| vec![Fault::LinkDown(from, to)])?,
             "link_up" => link().map(|(from, to)| vec![Fault::LinkUp(from, to)])?,
@@ -320,10 +320,7 @@ impl Events {
                     })
                     .collect()
             }
-            _ if has_request => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
-            _ => at
-                .on_key()
-                .fail("the scenario has no `request` to change", None)?,
+            _ => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
         };
         self.refuse_idle(&at, &faults);
         event.at.map(|at| {
@@ -376,7 +373,7 @@ impl Events {
             takes,
         }: Upgrade,
         mut time: Nanos,
-        has_request: bool,
+        drains: bool,
     ) {
         for group in nodes.chunks(at_once as usize) {
             let events = |at: Nanos, fault: fn(ContainerId) -> Fault, lasts: Nanos| {
@@ -388,7 +385,7 @@ impl Events {
             };
             self.faults
                 .events
-                .extend(events(time, Fault::Drain, notice + takes).filter(|_| !has_request));
+                .extend(events(time, Fault::Drain, notice + takes).filter(|_| drains));
             self.faults
                 .events
                 .extend(events(time.saturating_add(notice), Fault::Leave, takes));

@@ -89,6 +89,11 @@ pub trait Reading: Sync {
         false
     }
 
+    /// Whether its paths are found on links that earlier work has filled in part.
+    fn meets_used_links(&self) -> bool {
+        false
+    }
+
     /// The verdicts that its runs can have; the first is that of a successful run.
     fn verdicts(&self) -> &'static [Verdict] {
         &[Verdict::Completed, Verdict::Exhausted]

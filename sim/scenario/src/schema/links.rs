@@ -239,7 +239,6 @@ pub fn offer(scenario: &Cursor, terms: &LinkTerms, plan: &mut Plan) -> Option<()
         refuse_default_latency(scenario, plan, reader);
     }
 
-    let has_jobs = plan.workload().is_some();
     let attributes = terms.cost.iter().flat_map(|cost| cost.attributes());
     let container = &mut Arc::make_mut(&mut plan.instance).container;
     let of_edges = scenario.optional("network", |at| at.optional("latency", latency::of_edges));
@@ -267,7 +266,7 @@ pub fn offer(scenario: &Cursor, terms: &LinkTerms, plan: &mut Plan) -> Option<()
         );
     }
     match (scenario.get("link_cost"), &terms.cost) {
-        (Some(at), Some(cost)) => check_costs(&at, cost, container, &edges, has_jobs),
+        (Some(at), Some(cost)) => check_costs(&at, cost, container, &edges),
         _ => Some(()),
     }
 }
@@ -319,7 +318,6 @@ fn check_costs(
     cost: &LinkCost,
     container: &Container,
     edges: &[RequestEdge],
-    has_jobs: bool,
 ) -> Option<()> {
     let describe = |link: &LinkOffer, start: ContainerId| {
         let from = quoted(container.name(start));
@@ -339,7 +337,7 @@ fn check_costs(
             let mut result = edge.cost_on(link, start);
             if let Err(why) = result {
                 undefined.get_or_insert((link, start, why));
-            } else if has_jobs && cost.reads_free() {
+            } else if at.kind.meets_used_links() && cost.reads_free() {
                 nearly_full.free.clone_from(&edge.demand);
                 when = " when that is nearly full";
                 result = edge.cost_on(&nearly_full, start);

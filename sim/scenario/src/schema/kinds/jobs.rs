@@ -53,6 +53,10 @@ impl Reading for Jobs {
         "central"
     }
 
+    fn meets_used_links(&self) -> bool {
+        true
+    }
+
     fn has_metric(&self, metric: Option<&Metric>, _: &Plan) -> bool {
         metric.is_some_and(|metric| metric.section.is_none_or(|section| section.is_of_jobs))
     }
