@@ -138,7 +138,7 @@ const PROBES: &[(&str, &str)] = &[
     ),
     (
         "network.overlay",
-        "network.overlay={topology: random, degree: 2}",
+        "network.overlay={topology: random_regular, degree: 2}",
     ),
     ("network.transport", "network.transport=reliable"),
     (
