@@ -74,8 +74,10 @@ fn overview(huddle: &Command) -> String {
 
 /// Ends the short help with the first example of the long one, and that with the exit codes.
 fn with_endings(command: Command) -> Command {
-    let long = command.get_after_long_help().map(ToString::to_string);
-    let long = long.expect("each command has examples");
+    let long = command.get_after_long_help();
+    // The examples have no colours. Without `ansi`, every start of the program would search all of
+    // them for colours to strip, which is slow unless clap is optimised.
+    let long = long.expect("each command has examples").ansi().to_string();
     let mut lines = long.lines().map(str::trim);
     let example = lines.find(|line| line.starts_with("huddle "));
     let example = example.expect("each command has examples");
