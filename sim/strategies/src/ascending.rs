@@ -105,6 +105,8 @@ fn pause(plan: &Plan) -> Nanos {
     let crossing = usual_hop
         .saturating_mul(diameter(container).saturating_sub(1).into())
         .saturating_add(prices::hop_time(plan))
+        // With constant latencies, the last bids would otherwise arrive just as the turn is taken.
+        .saturating_add(1)
         .min(*parameter::DURATIONS.end())
         .next_multiple_of(MILLISECOND);
     parameter::whole(&plan.bidding.parameters, "pause", crossing)
