@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
+use huddle_samples::effort::quick_or_thorough;
 use serde_json::Value;
 
 use crate::place::{Ended, Place};
@@ -120,7 +121,7 @@ fn pods_run_where_the_scheduler_of_kubernetes_puts_them() {
 fn the_same_pods_wait_in_random_clusters_as_under_the_scheduler_of_kubernetes() {
     let stored = fs::read_to_string(tests().join("random_clusters.jsonl")).expect("its answers");
     let mut different = Vec::new();
-    for line in stored.lines() {
+    for line in stored.lines().step_by(quick_or_thorough(4, 1)) {
         let case: Value = serde_json::from_str(line).expect("it is JSON");
         let objects =
             serde_json::json!({"apiVersion": "v1", "kind": "List", "items": case["objects"]});

@@ -3,8 +3,13 @@
 
 use std::fs;
 
-use crate::page::{Item, Page, book, pages_below, workspace};
+use huddle_samples::effort::is_thorough;
+
+use crate::page::{Item, Page, book, is_updating, pages_below, workspace};
 use crate::reader::{Commands, NEEDS_PYTHON, Reader};
+
+/// The studies of these guides take longer than the commands of all others together.
+const SLOW_GUIDES: [&str; 2] = ["docs/tutorials/missions.md", "docs/how-to/robots.md"];
 
 fn readme() -> Page {
     Page::read(&workspace().join("README.md"))
@@ -45,6 +50,11 @@ fn the_readme_the_tutorials_and_the_how_to_guides_can_be_followed() {
         if let Some(start) = start_of_python(page) {
             page.items.truncate(start);
         }
+    }
+    if !is_thorough() && !is_updating() {
+        let is_slow = |page: &mut Page| SLOW_GUIDES.iter().any(|it| page.path.ends_with(it));
+        let slow: Vec<Page> = pages.extract_if(.., is_slow).collect();
+        follow_all(&slow, Commands::Parse);
     }
     follow_all(&pages, Commands::Run);
 }

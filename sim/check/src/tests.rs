@@ -9,6 +9,7 @@ use huddle_problem::model::{
 };
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, AnyValue, Strategy};
+use huddle_samples::effort::scaled;
 use huddle_samples::instances::{self, Mix};
 use itertools::{Itertools, iproduct};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -169,7 +170,7 @@ fn states_with_equal_descriptions_behave_alike() {
 #[test]
 fn gossip_of_differences_is_described_soundly_and_converges() {
     let mut compared = 0;
-    for seed in 0..8 {
+    for seed in 0..scaled(8) {
         let mut plan = tiny(seed);
         let key = "whole_set_bytes".to_owned();
         plan.bidding.parameters.insert(key, Value::Integer(0));
@@ -200,7 +201,7 @@ const WITHOUT_END: FaultBudget = FaultBudget {
 #[test]
 fn states_with_equal_descriptions_behave_alike_under_losses_and_crashes() {
     let mut compared = [0, 0];
-    for seed in 0..12 {
+    for seed in 0..scaled(12) {
         let plan = tiny(seed);
         let lasting = FaultBudget {
             restarts: false,

@@ -1,5 +1,6 @@
 //! Small plans, outcomes and names for tests, and random problems.
 
+pub mod effort;
 pub mod graphs;
 pub mod instances;
 pub mod missions;

@@ -5,6 +5,7 @@ use huddle_problem::model::{
 use super::evolutionary::Evolution;
 use super::repair::Repair;
 use super::*;
+use huddle_samples::effort::scaled;
 use huddle_samples::instances::{Mix, feasible, random};
 
 fn mixes() -> [Mix; 5] {
@@ -25,7 +26,7 @@ fn general() -> Vec<Solver> {
 #[test]
 fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() {
     for mix in mixes() {
-        for seed in 0..40 {
+        for seed in 0..scaled(40) {
             let instance = random(seed, &mix);
             for solver in general() {
                 let solved = solver.solve(&instance, seed, Limits::steps(100_000));
@@ -60,7 +61,7 @@ fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() 
 #[test]
 fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
     let mixes = [Mix::everything(), Mix::further(), Mix::pairs()];
-    for (seed, mix) in (0..180).zip(mixes.iter().cycle()) {
+    for (seed, mix) in (0..scaled(180)).zip(mixes.iter().cycle()) {
         let instance = random(seed, mix);
         let best = exhaustive::best(&instance);
         for solver in general() {
@@ -91,7 +92,7 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
 
 #[test]
 fn the_same_seed_gives_the_same_result_and_another_seed_another() {
-    let instances: Vec<Instance> = (0..20)
+    let instances: Vec<Instance> = (0..scaled(20))
         .map(|seed| random(seed, &Mix::everything()))
         .collect();
     for solver in general() {
@@ -208,7 +209,7 @@ fn a_stitching_is_optimal_only_if_no_other_part_can_have_a_better_one() {
 #[test]
 fn no_solver_stitches_an_optional_request_node_that_adds_nothing() {
     let mut optional = 0;
-    for seed in 0..100 {
+    for seed in 0..scaled(100) {
         let instance = random(seed, &Mix::pairs());
         for solver in general() {
             let solved = solver.solve(&instance, seed, Limits::NONE);
@@ -225,7 +226,10 @@ fn no_solver_stitches_an_optional_request_node_that_adds_nothing() {
             }
         }
     }
-    assert!(optional > 50, "only {optional} optional ones are stitched");
+    assert!(
+        optional > scaled(50),
+        "only {optional} optional ones are stitched"
+    );
 }
 
 #[test]

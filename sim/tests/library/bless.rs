@@ -6,7 +6,7 @@ use huddle_sim::record::Summary;
 use huddle_sim::results::expectation::{Tally, bless};
 use huddle_sim::results::summarise;
 
-use crate::support::{outcome, plan_of_text, stem, with_a_request};
+use crate::support::{outcome, plan_of_text, quick_or_thorough, stem, with_a_request};
 
 /// A line below `expect:` with a wrong value, and whether the right value was exact.
 fn broken(line: &str, nodes: &[String]) -> Option<(String, bool)> {
@@ -71,7 +71,8 @@ fn unmet(summary: &Summary) -> usize {
 #[test]
 fn blessing_restores_each_wrong_expectation_and_changes_no_other_line() {
     let mut tried = 0;
-    for path in with_a_request() {
+    let stride = quick_or_thorough(5, 1);
+    for path in with_a_request().step_by(stride) {
         let text = std::fs::read_to_string(&path).expect("the file can be read");
         let name = stem(&path);
         let plan = plan_of_text(name, &text);
@@ -124,7 +125,7 @@ fn blessing_restores_each_wrong_expectation_and_changes_no_other_line() {
             tried += 1;
         }
     }
-    assert!(tried > 100, "only {tried} lines were tried");
+    assert!(tried > 100 / stride, "only {tried} lines were tried");
 }
 
 #[test]

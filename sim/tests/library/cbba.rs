@@ -263,7 +263,7 @@ fn larger_graphs_end_in_the_greedy_assignment_under_scarce_capacity() {
         missing: 0.0,
         ..plain()
     };
-    for seed in 4_000_000..4_000_000 + from_environment("HUDDLE_INSTANCES", 20) {
+    for seed in 4_000_000..4_000_000 + cases("HUDDLE_INSTANCES", 20) {
         check(seed, &mix, |instance, outcome, case| {
             for (part, nodes) in outcome
                 .request()

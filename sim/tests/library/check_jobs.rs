@@ -7,6 +7,8 @@ use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{CheckResult, Conclusion, FaultBudget, Settings};
 use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, WhenFull, Workload};
 
+use crate::support::{quick_or_thorough, scaled};
+
 /// Nodes with one core each.
 fn container(nodes: usize, links: &[(usize, usize)]) -> Container {
     let mut builder = ContainerBuilder::default();
@@ -120,7 +122,7 @@ fn lost_messages_break_no_promise() {
         let found = check_plan(pair, Settings::DEFAULT_STATES, faults).conclusion;
         assert_eq!(found, Conclusion::Holds);
         // Any heartbeat may be the one that is lost, so three nodes have too many states.
-        let found = check_up_to(100_000, parts, jobs, faults).conclusion;
+        let found = check_up_to(scaled(100_000), parts, jobs, faults).conclusion;
         assert!(
             matches!(found, Conclusion::Holds | Conclusion::Undecided),
             "{found:?}"
@@ -137,7 +139,7 @@ fn no_crash_among_the_first_states_breaks_a_promise() {
             ..FaultBudget::default()
         };
         // Nodes that greet each other have too many states to explore all.
-        let found = check_up_to(50_000, parts, 1, faults).conclusion;
+        let found = check_up_to(scaled(50_000), parts, 1, faults).conclusion;
         assert!(
             matches!(found, Conclusion::Holds | Conclusion::Undecided),
             "{found:?}"
@@ -201,7 +203,7 @@ workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interv
 
 #[test]
 fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
-    for at_most_once in [false, true] {
+    for &at_most_once in quick_or_thorough(&[false][..], &[false, true]) {
         let mut plan = plan(container(3, &[(0, 1), (1, 2)]), 1, 1);
         plan.workload_mut().kinds[0].at_most_once = at_most_once;
         plan.workload_mut().lifetime = None;

@@ -17,13 +17,14 @@ use huddle_sim::solver::exhaustive;
 use itertools::Itertools;
 
 use crate::support::{
-    Dice, copy_nodes, from_environment, outcome_of_seed, plan_with, shipped_file, varied_latency,
+    Dice, cases, copy_nodes, from_environment, outcome_of_seed, plan_with, shipped_file,
+    varied_latency,
 };
 
 const ORDERS: u64 = 5;
 
 fn instances_tried() -> u64 {
-    from_environment("HUDDLE_INSTANCES", 60)
+    cases("HUDDLE_INSTANCES", 60)
 }
 
 fn run(instance: &Instance, strategy: &str, order: u64) -> Outcome {
@@ -64,7 +65,8 @@ struct Rates {
 
 fn rates(strategy: &str) -> Rates {
     let mut rates = Rates::default();
-    for seed in 0..instances_tried() {
+    // With fewer instances, the rates would depend too much on chance.
+    for seed in 0..from_environment("HUDDLE_INSTANCES", 60) {
         let instance = instances::feasible(seed, &Mix::small());
         let best = exhaustive::best(&instance);
         let mut outcomes: BTreeSet<Stitching> = BTreeSet::new();

@@ -17,7 +17,9 @@ use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 use huddle_strategies::requests as strategies;
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
-use crate::support::{cases, from_environment, plan_of_text, varied_latency};
+use crate::support::{
+    cases, from_environment, plan_of_text, quick_or_thorough, scaled, varied_latency,
+};
 
 /// A plan in which every `order` gives another message order, with different gossip intervals,
 /// auctions and starts.
@@ -168,7 +170,7 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
 
 fn check_random(mix: &Mix, first_seed: u64, instances: u64, orders: u64) {
     let instances = cases("HUDDLE_INSTANCES", instances);
-    let orders = from_environment("HUDDLE_ORDERS", orders);
+    let orders = from_environment("HUDDLE_ORDERS", quick_or_thorough(orders.min(3), orders));
     for seed in first_seed..first_seed + instances {
         check(seed, &instances::random(seed, mix), orders);
     }
@@ -180,7 +182,7 @@ fn every_message_order_ends_in_the_best_complete_stitching() {
         check(
             seed,
             &instances::feasible(seed, &Mix::small()),
-            from_environment("HUDDLE_ORDERS", 20),
+            from_environment("HUDDLE_ORDERS", scaled(20)),
         );
     }
 }
@@ -372,10 +374,10 @@ fn all_tied(seed: u64, requests: u32, nodes: u32) -> Instance {
 #[test]
 fn every_message_order_ends_in_the_best_stitching_with_many_ties_over_two_attributes() {
     // Five ties over each attribute can be spent in 252 orders, each against up to eight values.
-    for seed in 5_000_000..5_000_000 + from_environment("HUDDLE_INSTANCES", 40) {
+    for seed in 5_000_000..5_000_000 + cases("HUDDLE_INSTANCES", 40) {
         check(seed, &all_tied(seed, 6, 7), 2);
     }
-    for seed in 6_000_000..6_000_000 + from_environment("HUDDLE_INSTANCES", 40) {
+    for seed in 6_000_000..6_000_000 + cases("HUDDLE_INSTANCES", 40) {
         check_join(seed, all_tied(seed, 6, 40));
     }
 }
@@ -402,7 +404,8 @@ fn outnumbered(seed: u64) -> Instance {
 #[test]
 fn every_message_order_ends_in_the_best_stitching_with_many_outside_ties() {
     let mut complete = 0;
-    for seed in 9_000_000..9_000_000 + from_environment("HUDDLE_INSTANCES", 60) {
+    let instances = from_environment("HUDDLE_INSTANCES", quick_or_thorough(6, 60));
+    for seed in 9_000_000..9_000_000 + instances {
         let instance = outnumbered(seed);
         let solved = exact::solve(&instance, Limits::default());
         for order in 0..2 {
@@ -420,7 +423,10 @@ fn every_message_order_ends_in_the_best_stitching_with_many_outside_ties() {
             complete += usize::from(outcome.stitching().is_complete());
         }
     }
-    assert!(complete > 20, "only {complete} runs ended complete");
+    assert!(
+        complete as u64 > instances / 3,
+        "only {complete} runs ended complete"
+    );
 }
 
 /// The names `n0`, `n1` and so on.

@@ -4,7 +4,7 @@ use huddle_sim::agent::Protocol;
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_strategies::requests as strategies;
 
-use crate::support::{outcome_of_seed, plan_of_text};
+use crate::support::{outcome_of_seed, plan_of_text, scaled};
 
 /// Assigns 24 tasks to 40 hosts. Each node ends with far more bids than are sent whole.
 fn assignment(parameters: &str, network: &str, seed: u64) -> Outcome {
@@ -31,7 +31,7 @@ network: {{latency: {{uniform: [5ms, 40ms]}}, {network}}}
 
 #[test]
 fn differences_take_a_fifth_of_the_bytes_of_whole_sets_and_end_alike() {
-    for seed in 0..3 {
+    for seed in 0..scaled(3) {
         let whole = assignment("whole_set_bytes: 1000000", "", seed);
         let differences = assignment("", "", seed);
         assert_eq!(differences.stitching(), whole.stitching());

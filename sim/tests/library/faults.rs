@@ -18,7 +18,7 @@ use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
 use crate::support::{
-    cases, from_environment, outcome_of_seed, plan_of_text, shipped_file, summed_up,
+    cases, from_environment, outcome_of_seed, plan_of_text, scaled, shipped_file, summed_up,
 };
 
 /// Runs a plan and checks the invariants that the strategy guarantees.
@@ -69,7 +69,7 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
 
 #[test]
 fn every_strategy_keeps_its_invariants_under_faults() {
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         for strategy in ["ascending", "cbba", "classic", "classic_sync", "coalition"] {
             let Case { mut plan, .. } = case(70_000 + seed);
             plan.bidding.strategy = strategy.to_owned();

@@ -18,7 +18,9 @@ use huddle_sim::runtime::Control;
 use huddle_strategies::requests as strategies;
 use itertools::Itertools;
 
-use crate::support::{Dice, cases, outcome, plan_of_text, run, summed_up};
+use crate::support::{
+    Dice, from_environment, outcome, plan_of_text, quick_or_thorough, run, summed_up,
+};
 
 type Agents = Arc<Mutex<BTreeMap<ContainerId, AnyValue>>>;
 
@@ -323,7 +325,7 @@ fn run_watched(plan: &Plan, is_local: bool) -> (Summary, BTreeMap<usize, Stitchi
 #[test]
 fn a_judge_that_reads_only_the_view_of_each_node_finds_the_same_outcome() {
     let mut seen = BTreeSet::new();
-    for seed in 0..cases("HUDDLE_PROBLEMS", 2_000) {
+    for seed in 0..from_environment("HUDDLE_PROBLEMS", quick_or_thorough(150, 2_000)) {
         let case = Case::random(seed);
         let is_local = seed % 4 == 0;
         let (summary, mut views) = run_watched(&plan_of_text("holdings", &case.text), is_local);

@@ -17,7 +17,7 @@ use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{Auction, AuctionStep, JobRecord, JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, Workload};
 
-use crate::support::Dice;
+use crate::support::{Dice, cases, scaled};
 
 /// A connected random graph; nodes have cores, a zone and a rank, which is what they bid.
 fn container(dice: &mut Dice, nodes: usize) -> Container {
@@ -328,7 +328,7 @@ fn jobs_that_want_the_same_capacity_at_once_never_get_more_than_there_is_and_lea
 {
     let mut refused = 0;
     let mut finished = 0;
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let mut dice = Dice {
             seed,
             thrown: 2 << 20,
@@ -360,7 +360,7 @@ fn jobs_that_want_the_same_capacity_at_once_never_get_more_than_there_is_and_lea
         finished += summary.jobs().counts.finished;
     }
     assert!(
-        refused > 100 && finished > 1_000,
+        refused > scaled(100) && finished > scaled(1_000),
         "jobs met {refused} times, and {finished} ran"
     );
 }
@@ -407,10 +407,7 @@ fn broken(plan: &Plan, seed: u64) -> (JobsOutcome, Vec<String>) {
 
 /// How many random schedules to try: `HUDDLE_SCHEDULES`, or a few.
 fn schedules() -> u64 {
-    std::env::var("HUDDLE_SCHEDULES")
-        .ok()
-        .and_then(|number| number.parse().ok())
-        .unwrap_or(100)
+    cases("HUDDLE_SCHEDULES", 100)
 }
 
 #[test]

@@ -7,7 +7,7 @@ use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Limits, Plan, SECOND, Start};
 
 use crate::support::mistakes::{Case, cases, long_path};
-use crate::support::outcome_of_seed;
+use crate::support::{outcome_of_seed, quick_or_thorough};
 
 fn run(instance: &Instance, strategy: &str, start: Start) -> Outcome {
     let mut plan = Plan::new("case", instance.clone());
@@ -29,8 +29,11 @@ fn coalition_finds_the_correct_outcome_from_every_start_node() {
     } in cases()
     {
         let nodes: Vec<ContainerId> = instance.container.nodes().collect();
+        // Unless tests are thorough, a large container starts from only some of its nodes.
+        let stride = quick_or_thorough(nodes.len().div_ceil(10).max(1), 1);
         let starts = nodes
             .into_iter()
+            .step_by(stride)
             .map(|node| Start::Nodes(vec![node]))
             .chain([Start::default()]);
         for start in starts {

@@ -17,7 +17,9 @@ use huddle_sim::runtime::{
 };
 
 use crate::support::faulty::{Case, case};
-use crate::support::{cases, from_environment, plan_with, shipped, shipped_file, stem};
+use crate::support::{
+    cases, from_environment, is_thorough, plan_with, quick_or_thorough, shipped, shipped_file, stem,
+};
 
 /// For `ten-thousand`: still enough nodes for windows.
 const FEWER_NODES: [(&str, &str); 2] = [
@@ -51,7 +53,7 @@ fn run_alone(plan: &Plan, seed: u64) -> (String, Vec<Event>) {
 /// records.
 fn compare(plan: &Plan, seed: u64, name: &str) {
     let alone = run_alone(plan, seed);
-    for count in 1..=3 {
+    for count in quick_or_thorough(2..=2, 1..=3) {
         let all = ThreadPeers::run(count, |process| {
             let is_first = process.own() == 0;
             run(
@@ -81,6 +83,7 @@ fn shipped_scenarios_end_alike_with_several_processes() {
     for path in shipped().iter().filter(|path| stem(path).contains(&part)) {
         let plan = match stem(path) {
             "ten-thousand" => plan_with(path, &FEWER_NODES),
+            "robot-fleet" if !is_thorough() => continue,
             _ => plan_with(path, &[]),
         };
         if plan.run.runtime == RuntimeKind::Virtual && plan.work.has_views() {
@@ -162,7 +165,8 @@ impl Peers for Mortal {
 fn nodes_that_are_not_watched_count_with_several_processes_too() {
     // The first run ends before most nodes agree, and so before any sample has looked at all of
     // them.
-    for (time, verdict) in [("15ms", "Exhausted"), ("1s", "Converged")] {
+    let runs = [("15ms", "Exhausted"), ("1s", "Converged")];
+    for (time, verdict) in runs.into_iter().take(quick_or_thorough(1, 2)) {
         let settings = [
             ("container.generate.nodes", "17000"),
             ("request", "{nodes: {front: {type: task}}}"),

@@ -16,6 +16,8 @@ use huddle_sim::workload::{
     Kind, Listed, Relation, Resource, Rule, Source, Until, WHOLE, Workload,
 };
 
+use crate::support::cases;
+
 const STRATEGIES: [&str; 2] = ["central", "contract_net"];
 
 /// Random numbers that do not change with the library.
@@ -468,11 +470,7 @@ fn kinds_that_run_already_arrive_at_the_start_whenever_the_others_do() {
 
 #[test]
 fn when_a_zone_is_lost_with_the_home_of_its_jobs_only_those_that_ran_there_move() {
-    for seed in 0..std::env::var("HUDDLE_SCHEDULES")
-        .ok()
-        .and_then(|number| number.parse().ok())
-        .unwrap_or(100)
-    {
+    for seed in 0..cases("HUDDLE_SCHEDULES", 100) {
         let lost = seed as usize % 3;
         let kinds = vec![
             kind(

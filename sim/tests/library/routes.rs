@@ -22,8 +22,8 @@ use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::solver::{Limits, Solved, Status, by_name};
 
 use crate::support::{
-    cases, from_environment, outcome, outcome_of_seed, plan_of_text, plan_with, run, shipped_file,
-    summed_up,
+    cases, from_environment, outcome, outcome_of_seed, plan_of_text, plan_with, quick_or_thorough,
+    run, shipped_file, summed_up,
 };
 
 /// Welfare is rounded to millionths for each route, and times to nanoseconds.
@@ -84,10 +84,16 @@ fn cbba_and_ssi_end_with_the_routes_of_sequential_greedy_on_any_network() {
         "network: {latency: {uniform: [1ms, 9ms]}, burst: {enter: 0.1, leave: 0.3}}",
     ];
     let mut with_rising_gains = 0;
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 150) {
+    let missions = cases("HUDDLE_INSTANCES", 150);
+    for seed in 0..missions.max(150) {
         let mission = Mission::varied(seed, 2 + seed as usize % 5, 1 + seed as usize % 14);
+        let gains_rise = has_rising_gains(&mission);
+        // Such missions are rare, so even the quick test has all of them.
+        if seed >= missions && !gains_rise {
+            continue;
+        }
         let greedy = mission.routes_of(solve("greedy", &plan(&mission, "")).stitching());
-        with_rising_gains += usize::from(has_rising_gains(&mission));
+        with_rising_gains += usize::from(gains_rise);
         for (number, network) in (0..).zip(networks) {
             let strategy = if (seed + number) % 3 == 0 {
                 "ssi"
@@ -242,7 +248,10 @@ fn rebroadcasts_let_cbba_agree_over_a_radio_that_loses_messages() {
 #[test]
 fn exact_claims_no_optimum_for_many_tasks_or_at_a_limit() {
     let exact = by_name("exact").expect("it is there");
-    for (tasks, limits) in [(200, Limits::NONE), (10, Limits::steps(2))] {
+    for (tasks, limits) in [
+        (quick_or_thorough(60, 200), Limits::NONE),
+        (10, Limits::steps(2)),
+    ] {
         let mut mission = Mission::random(1, 3, tasks);
         mission.discount = 0.9;
         let plan = plan(&mission, "");

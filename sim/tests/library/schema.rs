@@ -21,7 +21,7 @@ use huddle_sim::scenario::format::shape::Section;
 use huddle_sim::scenario::{Overrides, format, load_text};
 use serde_json::Value;
 
-use crate::support::{files, from_environment, shipped, stem, workspace};
+use crate::support::{files, from_environment, quick_or_thorough, shipped, stem, workspace};
 use mutation::{Mutation, mutations, places};
 use validator::{Validator, validates_against_the_meta_schema};
 use visit::{described, met};
@@ -195,6 +195,13 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
             }
         }
     }
+    // Unless tests are thorough, only some of these places are changed.
+    let stride = if step == 1 {
+        1
+    } else {
+        quick_or_thorough(8, 1)
+    };
+    let chosen: Vec<_> = chosen.into_iter().step_by(stride).collect();
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (tried, refused) = std::thread::scope(|scope| {
         let part = |first| {
@@ -218,7 +225,7 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     });
     println!("{tried} mutations, of which the schema refuses {refused}");
     assert!(
-        tried > 2_000 && refused > tried / 2,
+        tried > 2_000 / stride && refused > tried / 2,
         "{tried} mutations, {refused} refused"
     );
     let missed: Vec<_> = described

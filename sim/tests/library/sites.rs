@@ -8,8 +8,11 @@ use huddle_sim::plan::SECOND;
 use huddle_sim::workload::outcome::JobsOutcome;
 
 use crate::outages::{TRIANGLE, run};
+use crate::support::scaled;
 
-const SEEDS: std::ops::Range<u64> = 0..20;
+fn seeds() -> std::ops::Range<u64> {
+    0..scaled(20)
+}
 
 /// Two plants of three nodes, which a gateway joins.
 const PLANTS: &str = "
@@ -54,7 +57,7 @@ workload:
   jobs: {{control: {{demand: {{cpu: 1}}, where: {{site: east}}, at_most_once: true, {start}}}}}
 events: [{{at: 1min, {fault}, lasts: 10min}}]"
             );
-            for seed in SEEDS {
+            for seed in seeds() {
                 let (summary, outcome) = run(&text, seed);
                 let found = (summary.jobs().counts.running, stays(&outcome).len());
                 assert_eq!(found, (1, 1), "seed {seed}: {start}, {fault}");
@@ -77,7 +80,7 @@ workload:
       {replicas: 3, demand: {cpu: 1}, at_most_once: true, where: [{spread: {attribute: zone, skew: 1}}]}
 bidding: {strategy: contract_net}
 events: [{at: 1min, crash: {zone: a}, lasts: 5min}]";
-    for seed in SEEDS {
+    for seed in seeds() {
         let (summary, outcome) = run(text, seed);
         assert_eq!(summary.jobs().counts.running, 3, "seed {seed}");
         let [stopped] = &outcome.interrupted[..] else {
@@ -103,7 +106,7 @@ events:
   - {{at: 55s, partition: {{site: east}}, lasts: 5min}}"
     );
     // The node that has slept through the move finds two members that have forgotten it.
-    for seed in SEEDS {
+    for seed in seeds() {
         let (_, outcome) = run(&text, seed);
         let stays = stays(&outcome);
         let has_moved_once = matches!(stays[..], [_, (node, 30)] if !EAST.contains(&node));
@@ -130,7 +133,7 @@ workload:
       running: [east-0, east-1]
 events: [{{at: 1min, partition: {{site: east}}, lasts: 10min}}, {{at: 2min, {fault}: east-1}}]"
                 );
-                for seed in SEEDS {
+                for seed in seeds() {
                     let (_, outcome) = run(&text, seed);
                     let stays = stays(&outcome);
                     let is_replaced = matches!(stays[..], [_, _, (_, 120..=160)]);
@@ -186,7 +189,7 @@ events:
   - {{at: 1min, {outage}: {{site: west}}}}
   - {{at: 150s, drain: east-1}}"
             );
-            for seed in SEEDS {
+            for seed in seeds() {
                 let (_, outcome) = run(&text, seed);
                 let stays = stays(&outcome);
                 let is_replaced = matches!(stays[..], [_, _, (3, 150..=210)]);
@@ -207,7 +210,7 @@ workload:
   jobs: {{control: {{demand: {{cpu: 1}}, at_most_once: true, running: [east-0]}}}}
 events: [{{at: 10s, crash: [west-1, west-2]}}, {{at: 1min, drain: east-0}}]"
     );
-    for seed in SEEDS {
+    for seed in seeds() {
         let (_, outcome) = run(&text, seed);
         let stays = stays(&outcome);
         assert!(matches!(stays[..], [_, (0..4, 60..=70)]), "{stays:?}");
@@ -235,7 +238,7 @@ fn a_job_of_a_group_is_announced_from_where_it_ran_wherever_its_coordinator_is()
     for (event, latest) in [("drain: n0", 63), ("crash: n0", 80)] {
         let others = "n2: ssd, n8: ssd, n15: ssd, n22: ssd";
         let text = ring(24, others, ", {diff: {}}", event);
-        for seed in SEEDS {
+        for seed in seeds() {
             let (_, outcome) = run(&text, seed);
             let stays = stays(&outcome);
             let is_near = matches!(stays[..], [_, (2 | 22, second)] if second <= latest);
@@ -272,7 +275,7 @@ workload:
   jobs: {store: {replicas: 2, demand: {cpu: 1}, entry: n0, where: [{diff: {}}]}}
 bidding: {strategy: contract_net}
 events: [{at: 1min, crash: [n1, n2, n3], lasts: 5s}]";
-    for seed in SEEDS {
+    for seed in seeds() {
         let (summary, _) = run(text, seed);
         let counts = &summary.jobs().counts;
         assert_eq!((counts.running, counts.waiting), (1, 1), "seed {seed}");
@@ -342,7 +345,7 @@ events: [{at: 10s, crash: middle, lasts: 600s}]";
 #[test]
 fn of_two_replacements_the_one_that_has_run_longer_stays() {
     for busy in ["left", "right"] {
-        for seed in SEEDS {
+        for seed in seeds() {
             let (_, outcome) = run(&TWO_REPLACEMENTS.replace("BUSY", busy), seed);
             let ended = outcome.jobs[0].ended;
             assert!(ended.is_some_and(|at| at < 630 * SECOND), "seed {seed}");
@@ -362,7 +365,7 @@ events: [{{at: 5s, partition: [A], lasts: 26s}}, {{at: {second}s, crash: A, last
 #[test]
 fn a_job_is_at_risk_only_for_half_a_lease_after_a_cut_has_healed() {
     let lost = |second| {
-        let runs = SEEDS.map(|seed| run(&crash_after_cut(second), seed).0);
+        let runs = seeds().map(|seed| run(&crash_after_cut(second), seed).0);
         runs.map(|it| it.jobs().counts.lost).sum::<u64>()
     };
     assert!(lost(32) > 0);

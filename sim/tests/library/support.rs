@@ -9,6 +9,7 @@ use std::hash::Hasher;
 use std::io;
 use std::path::{Path, PathBuf};
 
+pub use huddle_samples::effort::{is_thorough, quick_or_thorough, scaled};
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId};
@@ -56,13 +57,7 @@ pub fn from_environment(name: &str, default: u64) -> u64 {
 /// How many random cases a test tries: as many as this variable says, or else a fifth of `thorough`,
 /// and all of them if `HUDDLE_THOROUGH` is set.
 pub fn cases(name: &str, thorough: u64) -> u64 {
-    let is_thorough = std::env::var_os("HUDDLE_THOROUGH").is_some();
-    let default = if is_thorough {
-        thorough
-    } else {
-        thorough.div_ceil(5)
-    };
-    from_environment(name, default)
+    from_environment(name, scaled(thorough))
 }
 
 /// The files with an extension in a folder, in alphabetical order.
@@ -131,12 +126,16 @@ fn is_mission(path: &Path) -> bool {
 }
 
 /// The shipped scenarios that have a request. `robot-fleet` takes seconds, so it is left to the tests
-/// of routes, which run it once.
+/// of routes, which run it once. So does `ten-thousand`, which only thorough tests get.
 pub fn with_a_request() -> impl Iterator<Item = PathBuf> {
     let has_one = |path: &PathBuf| {
         !has_workload(path) && !has_entities(path) && !has_frameworks(path) && !is_mission(path)
     };
-    let is_quick = |path: &PathBuf| stem(path) != "robot-fleet";
+    let is_quick = |path: &PathBuf| match stem(path) {
+        "robot-fleet" => false,
+        "ten-thousand" => is_thorough(),
+        _ => true,
+    };
     shipped().into_iter().filter(has_one).filter(is_quick)
 }
 

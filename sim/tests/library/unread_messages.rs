@@ -18,6 +18,8 @@ use huddle_strategies::requests as strategies;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
+use crate::support::scaled;
+
 type Message = <Coalition as Protocol>::Message;
 
 /// All agents and their unread messages.
@@ -176,7 +178,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
 #[test]
 fn superseded_messages_do_not_change_the_set_that_nodes_hold_at_quiescence() {
     let mut superseded = 0;
-    for seed in 0..400 {
+    for seed in 0..scaled(400) {
         for mix in [Mix::small(), Mix::coupled(), Mix::everything()] {
             superseded += (0..6)
                 .map(|order| check(9_000_000 + seed, &mix, order))
@@ -184,7 +186,7 @@ fn superseded_messages_do_not_change_the_set_that_nodes_hold_at_quiescence() {
         }
     }
     assert!(
-        superseded > 10_000,
+        superseded > scaled(10_000),
         "only {superseded} messages were superseded"
     );
 }

@@ -20,6 +20,8 @@ use huddle_sim::scenario::generate::{self, Topology, generate};
 use huddle_strategies::requests as strategies;
 use proptest::prelude::*;
 
+use crate::support::{is_thorough, quick_or_thorough};
+
 /// A problem with too many nodes to sample after every change.
 fn mix(nodes: u32) -> Mix {
     Mix {
@@ -233,7 +235,7 @@ fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(Strin
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(48))]
+    #![proptest_config(ProptestConfig::with_cases(quick_or_thorough(8, 48)))]
 
     #[test]
     fn windows_change_neither_the_outcome_nor_the_events(
@@ -304,7 +306,7 @@ proptest! {
 
 #[test]
 fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
-    let mut plan = Plan::new("large", large(20_000));
+    let mut plan = Plan::new("large", large(quick_or_thorough(16_500, 20_000)));
     plan.network.latency = Latency::Sampled(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     assert_eq!(obstacle(&plan), None);
     let divided = |threads, processes| {
@@ -321,8 +323,13 @@ fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
             },
         )
     };
-    let [one_by_one, alone] = divided(1, 1);
-    assert!(one_by_one == alone && alone == divided(3, 1)[1] && alone == divided(1, 3)[1]);
+    // Each run takes seconds, so the quick test divides it in only one way.
+    let (threads, processes) = quick_or_thorough((2, 2), (1, 1));
+    let [one_by_one, alone] = divided(threads, processes);
+    assert!(one_by_one == alone);
+    if is_thorough() {
+        assert!(alone == divided(3, 1)[1] && alone == divided(1, 3)[1]);
+    }
     assert!(alone.0.contains("verdict: Converged"), "{}", alone.0);
     assert!(alone.1.len() > 100, "the events of 100 nodes are observed");
 }

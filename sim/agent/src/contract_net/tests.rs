@@ -13,6 +13,7 @@ mod world;
 use std::time::Instant;
 
 use case::{Mode, draw};
+use huddle_samples::effort::scaled;
 use world::World;
 
 use super::{FirstQuorum, Job, Rule};
@@ -59,7 +60,7 @@ fn no_job_is_lost_whatever_fails() {
         return;
     }
     let first = number("HUDDLE_FIRST_SCHEDULE", 0);
-    let schedules = number("HUDDLE_SCHEDULES", 1_000);
+    let schedules = number("HUDDLE_SCHEDULES", scaled(1_000));
     let only = std::env::var("HUDDLE_MODE").ok();
     let modes: Vec<Mode> = Mode::ALL
         .into_iter()

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use huddle_record::{Measured, Recording};
 use huddle_runtime::Control;
+use huddle_samples::effort::scaled;
 use huddle_samples::instances::{self, Mix};
 use huddle_scenario as scenario;
 use huddle_solver::exhaustive;
@@ -35,7 +36,7 @@ fn settings() -> Settings {
 
 #[test]
 fn every_container_node_of_the_part_is_explained_once() {
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let plan = Plan::new("random", instances::random(seed, &Mix::everything()));
         let recording = run(&plan, seed);
         let explainer = Explainer::new(
@@ -66,7 +67,7 @@ fn every_container_node_of_the_part_is_explained_once() {
 fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
     let mut compared = 0;
     let mut left_out = 0;
-    for seed in 0..120 {
+    for seed in 0..scaled(120) {
         let plan = Plan::new("random", instances::random(900 + seed, &Mix::coupled()));
         let recording = run(&plan, seed);
         let explainer =
@@ -107,12 +108,12 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
                     "seed {seed}"
                 );
                 compared += 1;
-                left_out += usize::from(!found.holds);
+                left_out += u64::from(!found.holds);
             }
         }
     }
     assert!(
-        compared > 500 && left_out > 20,
+        compared > scaled(500) && left_out > scaled(20),
         "{compared} compared, {left_out} left out"
     );
 }
@@ -121,7 +122,7 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
 fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_welfare() {
     let mut valid = 0;
     let mut broken = 0;
-    for seed in 0..150 {
+    for seed in 0..scaled(150) {
         let plan = Plan::new(
             "random",
             instances::random(4_000 + seed, &Mix::everything()),
@@ -165,7 +166,7 @@ fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_we
         }
     }
     assert!(
-        valid > 200 && broken > 200,
+        valid > scaled(200) && broken > scaled(200),
         "{valid} valid, {broken} broken"
     );
 }

@@ -2,6 +2,7 @@ use std::fs;
 
 use huddle_problem::event::{EventKind, JobChange, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
+use huddle_samples::effort::quick_or_thorough;
 use proptest::prelude::*;
 
 use super::*;
@@ -245,7 +246,8 @@ fn a_damaged_byte_is_an_error_or_changes_no_bid() {
     let bytes = write(folder.path(), EventFormat::Parquet, &events);
     let whole = read(folder.path()).unwrap();
     let mut refused = 0;
-    for position in 0..bytes.len() {
+    let stride = quick_or_thorough(5, 1);
+    for position in (0..bytes.len()).step_by(stride) {
         let mut damaged = bytes.clone();
         damaged[position] ^= [0x01, 0x80, 0xff][position % 3];
         fs::write(&path, damaged).unwrap();
@@ -257,7 +259,8 @@ fn a_damaged_byte_is_an_error_or_changes_no_bid() {
             }
         }
     }
-    assert!(refused > bytes.len() / 2, "{refused} of {}", bytes.len());
+    let tried = bytes.len().div_ceil(stride);
+    assert!(refused > tried / 2, "{refused} of {tried}");
 }
 
 #[cfg(target_os = "linux")]

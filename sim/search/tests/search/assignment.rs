@@ -5,14 +5,15 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use huddle_model::{Composition, interruption};
+use huddle_samples::effort::{quick_or_thorough, scaled};
 
 use crate::case::{Case, Dice, Task, capacity, credits};
 
 #[test]
-fn a_linear_assignment_of_600_tasks_finds_the_planted_optimum() {
+fn a_linear_assignment_of_hundreds_of_tasks_finds_the_planted_optimum() {
     // No pair is worth more than the potentials of its task and its node, and the planted pairs are
     // worth just that. By duality, they are optimal.
-    let size = 600;
+    let size = quick_or_thorough(200, 600);
     let dice = &mut Dice(7);
     let of_nodes: Vec<i64> = (0..size).map(|_| dice.below(100_000) as i64).collect();
     let mut case = Case {
@@ -101,7 +102,7 @@ fn tight_problems_with_a_planted_solution_are_completed() {
         (10, 40, false, 0),
         (20, 60, false, 3),
     ] {
-        for seed in 100..103 {
+        for seed in 100..100 + scaled(3) {
             let solution = planted(nodes, tasks, demands_differ, slack, seed).solve();
             assert!(
                 solution.nodes.iter().all(Option::is_some),

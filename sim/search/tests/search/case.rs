@@ -201,8 +201,10 @@ pub fn capacity(amount: u64) -> FreeCapacity {
     capacity
 }
 
-/// The number of cases: `HUDDLE_INSTANCES`, or else the default.
-pub fn instances(default: u64) -> u64 {
+/// The number of cases: `HUDDLE_INSTANCES`, or else a fifth of `thorough`, and all of them if
+/// `HUDDLE_THOROUGH` is set.
+pub fn instances(thorough: u64) -> u64 {
+    let default = huddle_samples::effort::scaled(thorough);
     std::env::var("HUDDLE_INSTANCES").map_or(default, |text| text.parse().expect("a number"))
 }
 

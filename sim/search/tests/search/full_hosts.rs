@@ -1,5 +1,6 @@
 //! Many request nodes on hosts that have hardly more capacity than these need.
 
+use huddle_samples::effort::quick_or_thorough;
 use itertools::Itertools;
 
 use crate::case::{Case, Dice, Task, capacity};
@@ -74,7 +75,7 @@ fn large_requests_come_within_a_percent_of_the_fractional_optimum() {
 
 #[test]
 fn large_requests_without_copies_come_within_a_percent_of_their_bound() {
-    for tasks in [900, 9_000] {
+    for tasks in [900, quick_or_thorough(1_800, 9_000)] {
         let dice = &mut Dice(tasks as u64);
         let solution = Ranked::new(tasks, 9, 101, dice).case(9, dice).solve();
         assert!(!solution.nodes.contains(&None));

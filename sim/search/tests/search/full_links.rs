@@ -214,7 +214,8 @@ fn cheapest_on_ring(case: &Case, edge: usize, free: &[u64]) -> Option<u64> {
 #[test]
 fn on_rings_no_bound_and_no_proof_contradicts_brute_force() {
     let mut impossible = 0;
-    let count = instances(60);
+    // With fewer, the share of impossible ones would say little.
+    let count = instances(60).max(60);
     for seed in 0..count {
         let dice = &mut Dice(seed);
         let mut case = planted(&ring(8), 24, 1, 0, seed);

@@ -1,6 +1,7 @@
 use huddle_problem::model::{ContainerId, Stitching};
 
 use super::*;
+use huddle_samples::effort::scaled;
 use huddle_samples::instances::{Mix, random};
 
 /// Whether a stitching meets a demand, without lifting.
@@ -224,7 +225,7 @@ fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_de
         ..Mix::further()
     };
     let mut checked = 0;
-    for instance in (0..2_000).map(|seed| random(seed, &mix)) {
+    for instance in (0..scaled(2_000)).map(|seed| random(seed, &mix)) {
         let Feasibility::Conflict(conflict) = find(&instance, Limits::NONE) else {
             continue;
         };
@@ -252,9 +253,9 @@ fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_de
                 .flat_map(|size| demands(&instance).into_iter().combinations(size));
             assert!(smaller.all(|smaller| is_met(&smaller)), "{conflict:?}");
         }
-        checked += usize::from(!Lifting::new(&instance).is_monotone());
+        checked += u64::from(!Lifting::new(&instance).is_monotone());
     }
-    assert!(checked > 30, "{checked}");
+    assert!(checked > scaled(30), "{checked}");
 }
 
 #[test]

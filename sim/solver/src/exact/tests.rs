@@ -10,6 +10,7 @@ use huddle_problem::random::{Purpose, draw};
 
 use super::*;
 use crate::{Budget, exhaustive};
+use huddle_samples::effort::scaled;
 use huddle_samples::instances::{Mix, random};
 
 /// Compares the exact solution of every part with brute force.
@@ -44,7 +45,7 @@ fn check_all(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn the_optimum_equals_brute_force_stitch_by_stitch() {
-    check_all(0..350);
+    check_all(0..scaled(350));
 }
 
 #[test]

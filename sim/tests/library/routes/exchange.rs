@@ -26,7 +26,7 @@ fn it_comes_to_rest_on_any_network_and_no_task_is_lost_or_held_twice() {
         ", start: r1",
         ", start: {uniform: [0s, 1s]}",
     ];
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 60) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 60) {
         let mission = Mission::varied(seed, 2 + seed as usize % 6, 1 + seed as usize % 17);
         for (number, network) in ["", RAW, LOSSY, bursts, slow].into_iter().enumerate() {
             let bidding = biddings[(seed as usize + number) % biddings.len()];
@@ -102,7 +102,7 @@ fn whenever_a_run_is_cut_short_every_task_is_on_a_route() {
 
 #[test]
 fn the_tasks_of_a_robot_that_crashes_go_to_the_others() {
-    for seed in 0..from_environment("HUDDLE_INSTANCES", 15) {
+    for seed in 0..cases("HUDDLE_INSTANCES", 15) {
         let mut mission = Mission::varied(seed, 4, 8);
         let events = format!("{LOSSY}\nevents: [{{at: {}ms, crash: r3}}]", 40 * seed + 10);
         let plan = plan_under("exchange", &mission, &events);
