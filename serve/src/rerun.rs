@@ -90,7 +90,7 @@ fn is_run_of(row: &StoredRun, metrics: &[String], recording: &Recording) -> bool
     let mut pairs = row.values.iter().zip(again.values);
     again.verdict == row.verdict
         && pairs.all(|(before, now)| {
-            // Reading JSON can change the last bit of a number.
+            // Earlier releases may have changed the last bit of a number in a table.
             let pair = before.zip(now);
             pair.is_none_or(|(before, now)| (before - now).abs() <= 1e-9 * before.abs())
         })

@@ -342,8 +342,7 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
     let outcome = registry
         .run(&plan, seed, None, &Control::tracing(job))
         .map_err(Refusal::invalid)?;
-    // Reading JSON can change the last bit of a number, so the new summary is written and read,
-    // too.
+    // The new summary is compared as it would be stored.
     let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
     let again: Summary = serde_json::from_str(&again).map_err(Refusal::system)?;
     if again.jobs != recording.summary.jobs || again.sections != recording.summary.sections {

@@ -45,6 +45,30 @@ fn no_page_is_written_without_charts_or_for_damaged_runs() {
 }
 
 #[test]
+fn damaged_payments_are_not_taken_for_absent_ones() {
+    let scenario = format!("{TWO_GROUPS}\nbidding: {{payment: first_price}}\n");
+    let place = Place::with(&[("two.yaml", &scenario)]);
+    place.run("run --no-charts two.yaml");
+    let file = place.path(FOLDER).join("summary.json");
+    let written = fs::read_to_string(&file).unwrap();
+    let without_rule = written.replace("\"payment_rule\"", "\"rule\"");
+    let with_text = written.replace("\"revenue_gap\": 0.0", "\"revenue_gap\": \"none\"");
+    for (damaged, reason) in [
+        (without_rule, "missing field `payment_rule`"),
+        (with_text, "`revenue_gap`: invalid type"),
+    ] {
+        fs::write(&file, damaged).unwrap();
+        let ended = place.run("report output/two-groups");
+        let error = ended.error.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(ended.code, Some(2), "{ended:?}");
+        assert!(
+            error.contains("summary.json") && error.contains(reason),
+            "{error}"
+        );
+    }
+}
+
+#[test]
 fn files_of_another_run_are_refused() {
     let jobs = include_str!("../../scenarios/jobs/zones-fail.yaml");
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("jobs.yaml", jobs)]);

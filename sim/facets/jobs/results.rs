@@ -160,7 +160,7 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
         again.allocated.clone_from(&before.allocated);
         again.kbit_per_s.clone_from(&before.kbit_per_s);
     }
-    // Fractions may change a little when they are written and read.
+    // It is compared as it would be stored.
     let again =
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
     again.is_ok_and(|again| again == *before)

@@ -65,8 +65,12 @@ impl Facet for Market {
     }
 
     fn is_in(&self, summary: &Summary) -> bool {
-        summary.sections.has("revenue") || summary.sections.has("price_changes")
+        has_payments(summary) || summary.sections.has("price_changes")
     }
+}
+
+fn has_payments(summary: &Summary) -> bool {
+    summary.sections.has("revenue") || summary.sections.has("payment_rule")
 }
 
 impl Keys for Market {
@@ -122,7 +126,14 @@ impl Results for Market {
     }
 
     fn read(&self, folder: &Path, recording: &mut Recording) -> Result<(), ReadError> {
-        let version = recording.summary.format_version;
+        let summary = &recording.summary;
+        if has_payments(summary) {
+            summary.section::<Payments>(folder)?;
+        }
+        if summary.sections.has("price_changes") {
+            summary.section::<PriceSummary>(folder)?;
+        }
+        let version = summary.format_version;
         if let Some(table) = table::read(folder, version)? {
             recording.sections.insert(table);
         }

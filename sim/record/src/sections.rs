@@ -1,10 +1,9 @@
 //! The keys of `summary.json` that facets add, whose types this crate does not know.
 
 use indexmap::IndexMap;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use serde_json::value::{RawValue, to_raw_value};
 
 /// Further keys of a summary, in the order in which they were added.
 ///
@@ -39,11 +38,8 @@ impl SummarySections {
     /// # Panics
     /// When it is not written as a JSON object.
     pub fn add(&mut self, section: &impl Serialize) {
-        let section = to_raw_value(section).and_then(|text| Ordered::parse(&text));
-        let Ok(Ordered::Object(keys)) = section else {
-            panic!("a section of a summary is a JSON object");
-        };
-        self.0.extend(keys);
+        let added = Self::of(section).expect("a section of a summary is a JSON object");
+        self.0.extend(added.0);
     }
 
     /// Whether there is such a key.
@@ -51,48 +47,47 @@ impl SummarySections {
         self.0.contains_key(key)
     }
 
-    /// The keys as the fields of a struct; `None` unless it finds all that it needs.
+    /// The keys as the fields of a struct; `None` if the run had no such section.
+    ///
+    /// This is for summaries that were just made, or whose facets have read their folder, and so have
+    /// checked their keys with [`Summary::section`](crate::Summary::section). For any other, use
+    /// [`parse`](Self::parse), which tells what is damaged.
     pub fn get<T: DeserializeOwned>(&self) -> Option<T> {
         self.parse().ok()
     }
 
-    /// As [`get`](Self::get).
+    /// The keys as the fields of a struct.
     ///
     /// # Errors
     /// The first field that is missing or has another type.
     pub fn parse<T: DeserializeOwned>(&self) -> serde_json::Result<T> {
-        serde_json::from_str(&serde_json::to_string(self)?)
+        let text = serde_json::to_string_pretty(self)?;
+        serde_json::from_str(&text).map_err(|error| name_key(&error, &text))
     }
 
     /// Removes the keys that a section with a type of its own writes.
-    pub(crate) fn remove_keys_of(&mut self, section: &impl Serialize) {
-        if let Ok(Value::Object(keys)) = serde_json::to_value(section) {
-            self.0.retain(|key, _| !keys.contains_key(key));
-        }
+    pub(crate) fn remove_keys_of(&mut self, section: &impl Serialize) -> serde_json::Result<()> {
+        let typed = Self::of(section)?;
+        self.0.retain(|key, _| !typed.has(key));
+        Ok(())
+    }
+
+    /// The fields of a struct. They go through text, since that keeps their order.
+    fn of(section: &impl Serialize) -> serde_json::Result<Self> {
+        serde_json::from_str(&serde_json::to_string(section)?)
     }
 }
 
-impl Ordered {
-    fn parse(json: &RawValue) -> serde_json::Result<Self> {
-        let text = json.get();
-        if text.starts_with('{') {
-            let mut object = IndexMap::new();
-            for (key, value) in serde_json::from_str::<IndexMap<String, &RawValue>>(text)? {
-                object.insert(key, Self::parse(value)?);
-            }
-            return Ok(Self::Object(object));
-        }
-        if text.starts_with('[') {
-            let items: Vec<&RawValue> = serde_json::from_str(text)?;
-            let items: Result<_, _> = items.into_iter().map(Self::parse).collect();
-            return items.map(Self::Array);
-        }
-        let value: Value = serde_json::from_str(text)?;
-        match text.parse::<f64>() {
-            // Unlike the standard library, the JSON parser may miss the last bit of a fraction.
-            Ok(exact) if value.is_f64() => Ok(Self::Scalar(exact.into())),
-            _ => Ok(Self::Scalar(value)),
-        }
+/// Replaces the position in an error, which is not one in any file, with the key of that line.
+fn name_key(error: &serde_json::Error, indented: &str) -> serde_json::Error {
+    let position = format!(" at line {} column {}", error.line(), error.column());
+    let message = error.to_string().replace(&position, "");
+    // A missing key is noticed at the closing brace, which belongs to no key.
+    let lines = indented.lines().take(error.line());
+    let outermost = lines.filter(|line| line.starts_with("  \"") || *line == "}");
+    match outermost.last().and_then(|line| line.split('"').nth(1)) {
+        Some(key) => serde_json::Error::custom(format!("`{key}`: {message}")),
+        None => serde_json::Error::custom(message),
     }
 }
 
@@ -113,6 +108,27 @@ mod tests {
             serde_json::to_string_pretty(&sections).unwrap(),
             serde_json::to_string_pretty(&section).unwrap()
         );
+    }
+
+    #[test]
+    fn an_error_names_the_damaged_key() {
+        #[derive(Debug, Deserialize)]
+        #[expect(dead_code, reason = "it is never read successfully")]
+        struct Tolls {
+            roads: Vec<u32>,
+            total: f64,
+        }
+
+        let error = |written| {
+            let mut sections = SummarySections::default();
+            sections.add(&written);
+            sections.parse::<Tolls>().unwrap_err().to_string()
+        };
+        assert_eq!(
+            error(json!({"roads": [1, "two"], "total": 3})),
+            "`roads`: invalid type: string \"two\", expected u32"
+        );
+        assert_eq!(error(json!({"roads": [1]})), "missing field `total`");
     }
 
     #[test]

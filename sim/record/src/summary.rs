@@ -110,8 +110,12 @@ impl<'de> Deserialize<'de> for Summary {
         // A flattened section is `None` if it is damaged, and it leaves its keys to the other
         // sections in any case. Each of its keys that is still there afterwards shows damage.
         let sections = &mut summary.sections;
-        sections.remove_keys_of(&summary.request);
-        sections.remove_keys_of(&summary.jobs);
+        if let Some(request) = &summary.request {
+            sections.remove_keys_of(request).map_err(D::Error::custom)?;
+        }
+        if let Some(jobs) = &summary.jobs {
+            sections.remove_keys_of(jobs).map_err(D::Error::custom)?;
+        }
         if sections.has("stitching") || sections.has("request_nodes") {
             let error = sections.parse::<RequestSummary>().err();
             return Err(D::Error::custom(damage("a request", error)));
