@@ -105,7 +105,7 @@ jobs schedules="100000":
 
 # Compare runs of several processes with those of one: just processes 10000 random runs
 processes schedules="300":
-    HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test library processes::
+    HUDDLE_THOROUGH=1 HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test library processes::
 
 # Update docs/explanation/benchmarks.md, or some of its sections, with the published data in HUDDLE_DATA: just benchmarks assignment
 benchmarks *sections:
