@@ -7,8 +7,8 @@
 #
 # Look at: the chart `convergence`, where the messages never stop; the bids in report.html.
 # Try: `--strategy classic_sync`: the walk of graph_stitcher does not end either, and the tool overflows its stack.
-# `--strategy coalition` converges after a dozen messages. With varying latencies,
-# `--seeds 20 --set network.latency="{uniform: [5ms, 20ms]}"`, runs fall silent by chance.
+# `--strategy coalition` converges after a dozen messages. So does `--strategy ascending`, later, with bids that only rise.
+# With varying latencies, `--seeds 20 --set network.latency="{uniform: [5ms, 20ms]}"`, runs fall silent by chance.
 version: 1
 name: never-settles
 description: two copies on two hosts; the published rule never stops bidding

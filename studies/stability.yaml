@@ -1,13 +1,14 @@
-# Shows: how often the published rule fails, and which conditions make it fail, beside the default strategy.
+# Shows: how often the published rule fails, and which conditions make it fail, beside two that settle.
 #
 # Three parts of a service go to 8 random nodes in 3 racks, and a node bids 1 + its rank. Each kind of condition between
 # two parts is run on the same 100 problems: as the published walk (`classic_sync`), and with real delays (`classic`).
+# Under `ascending`, bids react to each other too, but only rise.
 #
 # Look at: `huddle sweep studies/stability.yaml`, then output/stability/sweep/study.svg and variants.csv.
 # Try: `--exact-limit 10s` to see which runs are optimal. `--seeds 20` to see whether the order of messages matters.
 version: 1
 name: stability
-description: the published rule and the default strategy under each kind of condition, on 100 random problems
+description: the published rule, the default strategy and the English auction under each kind of condition, on 100 random problems
 scenario: ../scenarios/strategies/triangle.yaml
 set:
   container:
@@ -28,6 +29,6 @@ vary:
     - [diff: {nodes: [first, second]}]
     - [share: {nodes: [first, second], attribute: rack}]
     - [nshare: {nodes: [first, second], attribute: rack}]
-  contender: [coalition, classic_sync, classic]
+  contender: [coalition, ascending, classic_sync, classic]
 problems: 100
 seeds: 1
