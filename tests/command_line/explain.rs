@@ -533,6 +533,30 @@ fn a_node_whose_only_bid_was_outdated_has_dropped_out_at_the_price_that_stood() 
 }
 
 #[test]
+fn a_loser_of_an_english_auction_has_stopped_at_its_last_bid_even_if_no_events_were_recorded() {
+    // B must take y, so it bids on x in vain until that is no more profitable.
+    let explained = explained_auction("--strategy ascending --record metrics");
+    let why = explained[0]["rivals"][0]["why"].as_str().unwrap();
+    assert!(why.starts_with("stopped at a bid of 99;"), "{why}");
+}
+
+#[test]
+fn the_last_bids_of_an_english_auction_are_those_after_a_crash() {
+    let scenario = AUCTION.replace("prices", "ascending") + "events: [{at: 5s, crash: B}]";
+    let scores = ",x\nA,10\nB,100\n";
+    let place = Place::with(&[("auction.yaml", &scenario), ("scores.csv", scores)]);
+    place.run("run --no-charts auction.yaml");
+    let file = place.path("output/auction/seed0-ascending-virtual/last_bids.csv");
+    let table = std::fs::read_to_string(file).unwrap();
+    let rows: Vec<&str> = table.lines().skip(1).collect();
+    assert_eq!(rows.len(), 1, "{table}");
+    assert!(
+        rows[0].starts_with("x,A,0,") && rows[0].ends_with(",true"),
+        "{table}"
+    );
+}
+
+#[test]
 fn an_empty_cell_is_not_blamed_on_only_alone() {
     let ruled_out = &explained_auction("")[1]["ruled_out"][0];
     assert_eq!(ruled_out["reason"], "excluded by `only` or `scores`");

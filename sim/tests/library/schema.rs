@@ -112,6 +112,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
                 (Some(default), _) => default.to_string(),
                 (None, ParameterKind::Integer(least, _)) => least.to_string(),
                 (None, ParameterKind::Number(_, most)) => most.to_string(),
+                (None, ParameterKind::Duration) => "50ms".to_owned(),
                 (None, _) => "lisbon".to_owned(),
             };
             (
