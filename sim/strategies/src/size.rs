@@ -12,6 +12,7 @@ const MAX_ENTRIES: u64 = 4_000_000;
 const MAX_ENTRIES_OF_EDGES: u64 = 5_000_000;
 const MAX_NODES_WITH_ALL_BIDS: u64 = 1_000;
 const MAX_BIDS_AND_LINKS: u64 = 20_000;
+const MAX_BIDS_ON_EDGES: u64 = 20_000_000;
 
 /// For a strategy whose nodes each keep an entry for every request node.
 pub(crate) fn tables_fit(plan: &Plan) -> Result<(), Unsupported> {
@@ -38,10 +39,14 @@ pub(crate) fn all_bids_fit(plan: &Plan) -> Result<(), Unsupported> {
     let container = &plan.instance.container;
     let nodes = container.len() as u64;
     at_most(plan, MAX_NODES_WITH_ALL_BIDS, nodes, "container nodes")?;
+    let bids = nodes * request_nodes(plan);
     let what = "pairs of a container node and a request node";
-    at_most(plan, MAX_BIDS_AND_LINKS, nodes * request_nodes(plan), what)?;
+    at_most(plan, MAX_BIDS_AND_LINKS, bids, what)?;
     let links = container.link_offers().len() as u64;
-    at_most(plan, MAX_BIDS_AND_LINKS, links, "links for paths")
+    at_most(plan, MAX_BIDS_AND_LINKS, links, "links for paths")?;
+    // In a dense container, nearly all of them are in flight on every edge at once.
+    let what = "pairs of an edge of the container and a bid or link that crosses it";
+    at_most(plan, MAX_BIDS_ON_EDGES, edges(plan) * (bids + links), what)
 }
 
 fn edges(plan: &Plan) -> u64 {
