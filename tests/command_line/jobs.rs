@@ -558,17 +558,6 @@ fn a_run_says_if_waiting_jobs_were_forgotten_or_no_server_knew_the_running_ones(
     assert!(is_told("running: [a]") && !is_told("lifetime: 1s"));
 }
 
-#[test]
-fn a_run_of_jobs_says_once_that_it_uses_one_thread() {
-    for (rest, options) in [("run: {threads: 2}", ""), ("", "--threads-per-run 2")] {
-        let screen = beside_a_server("", "order: listed", rest, options);
-        assert!(
-            screen.contains("one thread simulates jobs") && !screen.contains("instead of 2"),
-            "{screen}"
-        );
-    }
-}
-
 /// The scheduler is drained and crashes much later. The job that runs is lost, and the four that
 /// wait are forgotten.
 const FORGOTTEN: &str = "{version: 1, name: it, resources: {cpu: {}},

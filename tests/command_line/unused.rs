@@ -124,7 +124,6 @@ fn an_event_that_ends_no_outage_is_refused() {
 #[test]
 fn a_setting_that_the_strategy_does_not_read_is_named() {
     let warnings = |text, options: &str| summary(text, options)["notices"].to_string();
-    let net = "--set bidding.strategy.contract_net";
     for (text, options, expected) in [
         (
             JOBS,
@@ -135,16 +134,6 @@ fn a_setting_that_the_strategy_does_not_read_is_named() {
             JOBS,
             "--set workload.guards.over=zone",
             "does not use `workload.guards`",
-        ),
-        (
-            JOBS,
-            &format!("{net}.decision_budget=9 {net}.reach=1"),
-            "for jobs does not use `decision_budget`.",
-        ),
-        (
-            REQUEST,
-            &format!("{net}.decision_budget=9 {net}.reach=1"),
-            "for a request does not use `reach`.",
         ),
         (
             REQUEST,
@@ -164,6 +153,28 @@ fn a_setting_that_the_strategy_does_not_read_is_named() {
         );
     }
     assert_eq!(warnings(REQUEST, "--set bidding.gossip_interval=1s"), "[]");
+}
+
+#[test]
+fn a_setting_for_another_kind_of_work_is_refused() {
+    let net = "--set bidding.strategy.contract_net";
+    for (text, options, expected) in [
+        (
+            JOBS,
+            &*format!("{net}.decision_budget=9"),
+            "`decision_budget` for jobs",
+        ),
+        (REQUEST, &format!("{net}.reach=1"), "`reach` for a request"),
+        (JOBS, "--threads-per-run 2", "one thread simulates jobs"),
+    ] {
+        let ended = Place::with(&[("it.yaml", text)]).run(&format!("run it.yaml {options}"));
+        assert!(
+            ended.code == Some(2) && ended.error.contains(expected),
+            "{ended:?}"
+        );
+    }
+    // Defaults ask for nothing that does not happen.
+    summary(JOBS, "--threads-per-run 1 --set bidding.payment=none");
 }
 
 const REQUEST: &str = "{version: 1, name: it, container: {nodes: {A: {type: a, zone: east, cpu: \

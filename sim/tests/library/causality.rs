@@ -23,15 +23,14 @@ use itertools::Itertools;
 use crate::support::faulty::{case, more_events};
 use crate::support::{Dice, cases, copy_nodes, from_environment, outcome_of_seed, plan_of_text};
 
-/// All strategies that send messages. Plain `central` is an oracle.
-const FOR_REQUESTS: [&str; 7] = [
+/// Strategies that send messages and take events. Plain `central` is an oracle.
+const FOR_REQUESTS: [&str; 6] = [
     "coalition",
     "prices",
     "cbba",
     "classic",
     "classic_sync",
     "q_routing",
-    "contract_net",
 ];
 const FOR_JOBS: [&str; 4] = [
     "contract_net",

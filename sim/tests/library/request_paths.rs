@@ -62,7 +62,7 @@ fn every_strategy_finds_the_paths_or_names_those_that_do() {
         plan.bidding.strategy.clone_from(&spec.name);
         if let Err(refusal) = registry.can_run(&plan) {
             let refusal = refusal.to_string();
-            let able = "these can: `cbba`, `coalition`, `contract_net`";
+            let able = "these can: `ascending`, `cbba`, `coalition`, `contract_net`";
             assert!(refusal.ends_with(able), "{refusal}");
             continue;
         }
@@ -221,7 +221,8 @@ fn the_invariants_fail_if_a_link_is_overloaded_or_a_path_too_slow() {
         let stitching = &mut outcome.request_mut().components[0].leading_view;
         stitching.set_paths(Paths::from([(0, path.clone()), (1, path)]));
         let invariants = summed_up(&plan, &outcome).invariants;
-        invariants.iter().map(|it| it.ok).collect_vec()
+        let checked = invariants.iter().filter(|it| it.ok.is_some());
+        checked.map(|it| it.ok).collect_vec()
     };
     assert_eq!(verdicts(&[0, 2], &[0]), [Some(false), Some(true)]);
     assert_eq!(verdicts(&[0, 1, 2], &[1, 2]), [Some(true), Some(false)]);

@@ -18,7 +18,7 @@ workload:
   warm_up: 10ms
   when_full: refuse
   seed: 3
-bidding: {strategy: {contract_net: {reach: 2, attempts: 3}}}
+bidding: {strategy: {contract_net: {reach: 2, attempts: 3, lease: 20}}}
 credits: free.cpu + cpu
 events:
   - {at: 100ms, drain: {zone: n, cpu: [4]}, lasts: 1s}
