@@ -322,6 +322,7 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
     let seed = recording.summary.seed;
     let overrides = Overrides {
         seed: Some(seed),
+        is_stored: true,
         ..Overrides::default()
     };
     let plan = scenario::load(

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use huddle_sim::facets::kinds::{Answers, Question, StoredRun, Unexplained};
 use huddle_sim::results::RunWriter;
+use huddle_sim::scenario::Overrides;
 
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure, ensure};
-use crate::load::{load_one, run_folder};
+use crate::load::{load, load_one, run_folder};
 use crate::options::{Format, assignment, duration};
 use crate::own::Strategies;
 
@@ -135,8 +136,13 @@ pub fn explain(
     let recording = strategies.facets().read(&folder).map_err(Failure::input)?;
     let scenario = folder.join(RunWriter::SCENARIO_FILE_NAME);
     let load = |seed| {
-        load_one(&scenario, seed, Vec::new(), strategies)
-            .map_err(|failure| format!("the scenario of this run cannot be read:\n{failure}"))
+        let overrides = Overrides {
+            seed,
+            is_stored: true,
+            ..Overrides::default()
+        };
+        load(&scenario, &overrides, strategies)
+            .map_err(|found| format!("the scenario of this run cannot be read:\n{found}"))
     };
     let stored = StoredRun {
         folder: &folder,

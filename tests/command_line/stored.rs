@@ -370,6 +370,25 @@ fn the_folders_and_the_journal_of_0_2_0_open() {
 }
 
 #[test]
+fn a_stored_run_is_explained_in_full_although_its_scenario_has_keys_that_are_now_refused() {
+    let place = files_of("0.2.0");
+    let folder = "output/jobs/seed0-contract_net-virtual";
+    let explain = format!("explain {folder} 0");
+    let plain = done(&place, &explain);
+    let scenario = format!("{folder}/scenario.yaml");
+    let unread = "bidding: {strategy: {contract_net: {decision_budget: 5}}}\nrun: {threads: 2}";
+    edit(
+        &place,
+        &scenario,
+        "bidding: {strategy: contract_net}",
+        unread,
+    );
+    assert_eq!(place.run(&format!("validate {scenario}")).code, Some(2));
+    let again = done(&place, &explain);
+    assert_eq!((again.output, again.error), (plain.output, String::new()));
+}
+
+#[test]
 fn formats_of_a_later_release_are_refused_by_every_reader() {
     let place = released();
     // Such a file may have other keys and types.

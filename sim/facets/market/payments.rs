@@ -37,7 +37,7 @@ impl Bidders {
     pub fn read(at: &Cursor, plan: &Plan) -> Option<Self> {
         let has = |section: &str, key: &str| at.get(section).is_some_and(|it| it.has(key));
         let is_asked_for = apply_to(plan) || has("expect", "revenue") || has("expect", "utility");
-        if !is_asked_for || !at.has("request") {
+        if !is_asked_for || !at.work_reads("bidding.payment") {
             return None;
         }
         let expected = at.get("expect").and_then(|it| it.node.get("utility"));

@@ -50,6 +50,8 @@ pub struct Context<'t> {
     defaults: RefCell<HashMap<&'static str, Rc<Node>>>,
     /// How much a container may generate.
     pub limits: Limits,
+    /// See [`Overrides::is_stored`](crate::Overrides::is_stored).
+    pub(crate) is_stored: bool,
     /// Compiles regular expressions, within a limit for all of them.
     pub patterns: Patterns,
 }

@@ -91,6 +91,7 @@ pub fn load_text(
     let edits = overrides.edits();
     let mut context = Context::new(file, text, edits.iter().map(|edit| edit.label.clone()));
     context.limits = overrides.generated;
+    context.is_stored = overrides.is_stored;
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
     if let Some(name) = strategy_file::name_mut(&mut root) {
         *name = strategy_file::resolve(name, context.folder());

@@ -45,6 +45,9 @@ pub struct Overrides {
     pub repeat: Option<u32>,
     /// How large a container may be generated.
     pub generated: Limits,
+    /// Whether the scenario was stored with a run. An earlier release may have accepted keys that its
+    /// kind of work does not read; these are then left out instead of refused.
+    pub is_stored: bool,
 }
 
 /// One edit.

@@ -189,8 +189,9 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
             "run it with `huddle sweep`",
         );
     }
-    let at = at.fields(specs.format.scenario)?;
-    kinds::refuse_unread(&at);
+    let pruned = kinds::refuse_unread(&at);
+    let root = pruned.as_ref().unwrap_or(root);
+    let at = Cursor { node: root, ..at }.fields(specs.format.scenario)?;
     at.required("version", read_version);
     let name = at.required("name", read_name);
     let description = at.field("description");
@@ -235,6 +236,7 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
     Arc::make_mut(&mut plan.instance).container = built?.container;
     let scenario = Cursor {
         form: Form::Section(specs.format.scenario),
+        kind,
         ..Cursor::root(root, context)
     };
     links::offer(&scenario, &link_terms, &mut plan)?;

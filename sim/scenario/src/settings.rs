@@ -43,17 +43,18 @@ pub fn of_strategy(
 ) -> Result<Bidding, Diagnostics> {
     let context = Context::new(Path::new(""), "", [label.to_owned()]);
     let kind = kinds::named(spec.takes);
-    let mut bidding_keys = BIDDING_KEYS.to_vec();
-    bidding_keys.retain(|key| kind.reads(&format!("bidding.{key}")));
     let (parameters, others): (Vec<_>, Vec<_>) = entries(settings, &context)
         .into_iter()
         .partition(|(key, _)| spec.parameter(&key.text).is_some());
     let (mut keys, unknown): (Vec<_>, Vec<_>) = others
         .into_iter()
-        .partition(|(key, _)| bidding_keys.contains(&&*key.text));
+        .partition(|(key, _)| BIDDING_KEYS.contains(&&*key.text));
     for (Key { text: field, .. }, _) in unknown {
         let known = spec.parameters.iter().map(|parameter| parameter.name);
-        let hint = context.hint(&field, known.chain(bidding_keys.iter().copied()));
+        let of_section = BIDDING_KEYS
+            .into_iter()
+            .filter(|key| kind.reads(&format!("bidding.{key}")));
+        let hint = context.hint(&field, known.chain(of_section));
         let message = format!(
             "the strategy {} has no setting {} for {}",
             quoted(&spec.name),
@@ -74,6 +75,7 @@ pub fn of_strategy(
         ..Cursor::root(&document, &context)
     };
     at.refuse_duplicate_keys();
+    kinds::refuse_unread(&at);
     let read = bidding::read(&at).unwrap_or_default();
     let [auction, interval, payment, start] = BIDDING_KEYS.map(|key| {
         if at.get("bidding").is_some_and(|at| at.has(key)) {

@@ -277,11 +277,11 @@ fn what_a_mission_cannot_do_is_refused_with_the_reason() {
             "mission: {}\nbidding: {bid: credits / 2}",
             "a bid has no effect",
         ),
-        (task, "bidding: {strategy: nearest}", "needs a `mission`"),
+        (task, "bidding: {strategy: nearest}", "is for a mission"),
         (
             task,
             "mission: {}\nbidding: {strategy: coalition}",
-            "these can: `cbba`, `central`",
+            "`cbba`, `central`",
         ),
         (
             task,
@@ -291,12 +291,27 @@ fn what_a_mission_cannot_do_is_refused_with_the_reason() {
         (
             task,
             "mission: {}\nexpect: {welfare: {at_least: 1}}",
-            "does not apply to a `mission`",
+            "does not apply to a mission",
         ),
         (
             task,
             "mission: {}\nbidding: {payment: first_price}",
-            "a mission has no payments",
+            "`bidding.payment` does not apply to a mission",
+        ),
+        (
+            task,
+            "mission: {}\nexpect: {revenue: 0}",
+            "`revenue` does not apply",
+        ),
+        (
+            task,
+            "mission: {}\nsolvers: {repair: {}}",
+            "`repair` does not apply",
+        ),
+        (
+            task,
+            "mission: {}\nbidding: {start: 1s}",
+            "all robots start at once",
         ),
         (
             task,

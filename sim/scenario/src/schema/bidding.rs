@@ -202,12 +202,17 @@ fn read_parameters(at: &Cursor, what: &str, spec: &StrategySpec) -> Option<Param
                     .is_empty()
                     .then(|| format!("{owner} takes no parameters"))
             });
-            let mut message = format!("{owner} has no parameter {}", quoted(entry.key()));
+            let message = format!("{owner} has no parameter {}", quoted(entry.key()));
             let mut namesakes = at.strategies.iter().filter(|it| it.name == spec.name);
-            if namesakes.any(|other| other.parameter(entry.key()).is_some()) {
-                message += &format!(" for {}", spec.takes.noun());
+            if namesakes.all(|other| other.parameter(entry.key()).is_none()) {
+                return entry.on_key().fail(message, hint);
             }
-            return entry.on_key().fail(message, hint);
+            // The parameter is that of a strategy of the same name for other work.
+            if !at.context.is_stored {
+                let message = format!("{message} for {}", spec.takes.noun());
+                entry.on_key().refuse(message, &*spec.summary);
+            }
+            return None;
         };
         Some((entry.key().to_owned(), read_parameter(entry, parameter)?))
     })

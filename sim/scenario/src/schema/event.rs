@@ -176,6 +176,9 @@ pub fn read(at: &Cursor, start: Option<RequestChange>) -> Option<Faults> {
     let limit = super::time_limit(at);
     let mut cut_off = Vec::new();
     for entry in at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)) {
+        if super::kinds::is_unread_event(&entry) {
+            continue;
+        }
         let listed = events.faults.events.len();
         let sampled = events.faults.churn.len();
         events.read(&entry);
@@ -290,7 +293,7 @@ impl Events {
             None => None,
         };
         let memory = event.memory;
-        let drains = at.kind.reads("events.drain");
+        let drains = at.work_reads("events.drain");
         let each = |fault: &dyn Fn(ContainerId) -> Fault| {
             Some(read_nodes(&at)?.into_iter().map(fault).collect_vec())
         };

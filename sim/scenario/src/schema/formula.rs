@@ -195,7 +195,7 @@ pub(super) fn misspelt<'n>(
 fn read_request_attributes<'a>(at: &Cursor<'a>) -> Vec<&'a str> {
     let resources = at.resources.unwrap_or_default();
     let mut names: Vec<&str> = resources.iter().map(|resource| &*resource.name).collect();
-    if at.kind.reads("request") {
+    if at.work_reads("request") {
         names.push(RESERVE_ATTRIBUTE);
     }
     if at.document().has("routes") {

@@ -13,7 +13,7 @@ use huddle_problem::parameter::WorkKinds;
 use huddle_problem::plan::Plan;
 
 use super::prelude::*;
-use super::{FORM, keys_of_jobs};
+use super::{FORM, duration, keys_of_jobs};
 use crate::{Specs, tree};
 
 /// The keys that every kind reads.
@@ -136,38 +136,85 @@ pub(crate) fn of_scenario(root: &Node, specs: &Specs) -> &'static dyn Reading {
 
 /// Refuses each key of the core that a scenario sets, and that its kind of work does not read. The keys
 /// of a facet are up to that facet.
-pub(super) fn refuse_unread(scenario: &Cursor) {
-    for entry in scenario.each_entry() {
+///
+/// If there are any, returns the scenario without them, so that they cause no further errors.
+pub(crate) fn refuse_unread(scenario: &Cursor) -> Option<Node> {
+    let mut unread = Vec::new();
+    for entry in entries(scenario) {
         let name = entry.key();
-        refuse_if_unread(&entry, name, FORM.key(name));
+        if refuse_if_unread(&entry, name, FORM.key(name)) {
+            unread.push((None, name));
+        }
         if !SHARED_SECTIONS.contains(&name) {
             continue;
         }
-        let declared = FORM.under(name);
-        let (sections, declared) = if entry.is_list() {
-            (entry.items().collect(), declared.item())
-        } else {
-            (vec![entry], declared)
-        };
-        for section in &sections {
-            for inner in section.each_entry() {
-                let key = format!("{name}.{}", inner.key());
-                refuse_if_unread(&inner, &key, declared.key(inner.key()));
+        // An event that lacked its action would be another mistake, so the reader skips it.
+        for event in entry.is_list().then(|| entry.items()).into_iter().flatten() {
+            for inner in entries(&event) {
+                let declared = FORM.under(name).item().key(inner.key());
+                refuse_if_unread(&inner, &format!("{name}.{}", inner.key()), declared);
+            }
+        }
+        for inner in entries(&entry) {
+            let declared = FORM.under(name).key(inner.key());
+            if refuse_if_unread(&inner, &format!("{name}.{}", inner.key()), declared) {
+                unread.push((Some(name), declared?.name));
             }
         }
     }
+    (!unread.is_empty()).then(|| without(scenario.node, None, &unread))
 }
 
-fn refuse_if_unread(at: &Cursor, key: &str, declared: Option<&Key>) {
+/// Whether an event has a key that its kind of work does not read.
+pub(super) fn is_unread_event(event: &Cursor) -> bool {
+    entries(event).any(|entry| {
+        let is_declared = FORM.under("events").item().key(entry.key()).is_some();
+        is_declared && !event.kind.reads(&format!("events.{}", entry.key()))
+    })
+}
+
+/// The entries of a mapping. If the value is none, that is for its reader to say.
+fn entries<'a>(at: &'a Cursor) -> impl Iterator<Item = Cursor<'a>> {
+    at.is_mapping()
+        .then(|| at.each_entry())
+        .into_iter()
+        .flatten()
+}
+
+fn refuse_if_unread(at: &Cursor, key: &str, declared: Option<&Key>) -> bool {
     let Some(declared) = declared.filter(|_| !at.kind.reads(key)) else {
-        return;
+        return false;
     };
     // To spell out the default asks for nothing that does not happen.
-    let default = declared.default.and_then(|it| tree::parse(it, 0).ok());
-    if default.is_some_and(|default| default.content == at.node.content) {
-        return;
+    if is_default(at.node, declared) {
+        return false;
     }
-    let message = format!("`{key}` does not apply to {}", at.kind.name().noun());
-    at.on_key()
-        .refuse(message, at.kind.hint(key).map(str::to_owned));
+    if !at.context.is_stored {
+        let message = format!("`{key}` does not apply to {}", at.kind.name().noun());
+        at.on_key()
+            .refuse(message, at.kind.hint(key).map(str::to_owned));
+    }
+    true
+}
+
+fn is_default(value: &Node, declared: &Key) -> bool {
+    let Some(default) = declared.default.and_then(|it| tree::parse(it, 0).ok()) else {
+        return false;
+    };
+    let durations = duration::of(&default).zip(duration::of(value));
+    default.content == value.content || durations.is_some_and(|(one, other)| one == other)
+}
+
+/// A scenario, or its section `within`, without some keys; each is given with its section.
+fn without(node: &Node, within: Option<&str>, keys: &[(Option<&str>, &str)]) -> Node {
+    let mut node = node.clone();
+    if let Content::Map(entries) = &mut node.content {
+        entries.retain(|(key, _)| !keys.contains(&(within, &key.text)));
+        for (key, section) in entries.iter_mut().filter(|_| within.is_none()) {
+            if SHARED_SECTIONS.contains(&&*key.text) {
+                *section = without(section, Some(&key.text), keys);
+            }
+        }
+    }
+    node
 }

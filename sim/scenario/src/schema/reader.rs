@@ -106,6 +106,11 @@ impl<'a> Cursor<'a> {
         }
     }
 
+    /// Whether the work of the scenario reads a key of the core, such as `bidding.payment`.
+    pub fn work_reads(&self, key: &str) -> bool {
+        self.kind.reads(key)
+    }
+
     /// The strategies for the work of the scenario.
     pub(crate) fn own_strategies(
         &self,

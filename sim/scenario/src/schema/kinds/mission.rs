@@ -5,14 +5,16 @@ use huddle_problem::metric::Metric;
 use huddle_problem::parameter::WorkKinds;
 use huddle_problem::plan::{Plan, Work};
 
-use super::Reading;
 use super::request::{Request, read_sections};
+use super::{Reading, entries};
 use crate::Specs;
 use crate::schema::prelude::*;
 use crate::schema::request::reserves;
 
 const ONLY_PLANNED_ROUTES_PAY: &str =
     "without `mission`, robots agree on routes before they set off, and can pay for them";
+
+const NO_PATHS: &str = "its tasks have no edges, so nothing needs a path";
 
 pub struct Mission;
 
@@ -36,7 +38,7 @@ impl Reading for Mission {
 
     fn hint(&self, key: &str) -> Option<&'static str> {
         Some(match key {
-            "link_cost" => "its tasks have no edges, so nothing needs a path",
+            "link_cost" => NO_PATHS,
             "validate" => "a mission has no finished stitching to validate",
             "bidding.auction" => "robots announce their plans at once",
             "bidding.start" => "all robots start at once; a late one has an event `join`",
@@ -70,6 +72,7 @@ impl Reading for Mission {
             work: Work::Mission,
             ..plan
         };
+        refuse_idle_parts(at);
         read_sections(at, specs, plan, |at, plan| {
             let mut tasks = plan.instance.request.nodes.iter();
             if let Some(task) = tasks.find(|task| task.reserve().is_some()) {
@@ -82,5 +85,28 @@ impl Reading for Mission {
 
     fn check(&self, scenario: &Cursor, plan: &mut Plan) -> Option<()> {
         Request.check(scenario, plan)
+    }
+}
+
+/// Refuses what a mission has no use for in the sections that it reads.
+fn refuse_idle_parts(scenario: &Cursor) {
+    for solver in scenario.get("solvers").iter().flat_map(entries) {
+        if solver.key() != "local_search" {
+            let message = format!(
+                "the solver {} does not apply to a mission",
+                quoted(solver.key())
+            );
+            solver
+                .on_key()
+                .refuse(message, "`central` plans with `local_search`");
+        }
+    }
+    for resource in scenario.get("resources").iter().flat_map(entries) {
+        if let Some(of) = resource
+            .get("of")
+            .filter(|of| of.node.text() == Some("edges"))
+        {
+            of.refuse("resources of edges do not apply to a mission", NO_PATHS);
+        }
     }
 }
