@@ -49,15 +49,24 @@ pub fn resolve(
     overrides: &Overrides,
     registry: &Registry,
 ) -> Result<Run, Diagnostics> {
-    registry.resolve(plan, plan.run.seed).map_err(|error| {
-        let field = match &error {
-            RuntimeError::Unsupported(reason) => reason.field(),
-            RuntimeError::Faults(_) => "events",
-            _ => "bidding.strategy",
-        };
-        let refusal = (field, error.to_string());
-        scenario::refuse(file, overrides, &registry.specs(), refusal)
-    })
+    let resolved = registry.resolve(plan, plan.run.seed);
+    resolved.map_err(|error| located(&error, file, overrides, registry))
+}
+
+/// Points at the field of a file for which its plan cannot be resolved.
+pub fn located(
+    error: &RuntimeError,
+    file: &Path,
+    overrides: &Overrides,
+    registry: &Registry,
+) -> Diagnostics {
+    let field = match error {
+        RuntimeError::Unsupported(reason) => reason.field(),
+        RuntimeError::Faults(_) => "events",
+        _ => "bidding.strategy",
+    };
+    let refusal = (field, error.to_string());
+    scenario::refuse(file, overrides, &registry.specs(), refusal)
 }
 
 /// The plan of a file, with this seed and these values in place of its own.

@@ -96,13 +96,13 @@ pub struct Changes {
 pub struct RunChanges {
     #[command(flatten)]
     changes: Changes,
-    /// What drives the nodes
+    /// What drives nodes
     #[arg(long, value_parser = choice([
         ("virtual", "Deterministic discrete-event simulation", RuntimeKind::Virtual),
         ("live", "Concurrent actors in wall-clock time", RuntimeKind::Live),
     ]))]
     pub runtime: Option<RuntimeKind>,
-    /// How many threads share one virtual run
+    /// How many threads share one virtual run of a request
     #[arg(long, hide_short_help = true, value_name = "NUMBER", value_parser = positive())]
     pub threads_per_run: Option<u32>,
     /// Run with this many consecutive seeds

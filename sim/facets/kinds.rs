@@ -117,6 +117,11 @@ pub trait Kind: Send + Sync {
     /// What is compared if the user names nothing, as for `--with`.
     fn default_contenders(&self) -> &'static str;
 
+    /// Whether a comparison also records its first two variants, to show them side by side.
+    fn is_compared_side_by_side(&self) -> bool {
+        false
+    }
+
     /// The level at which a plan is recorded if the user does not choose one. It may add a warning to
     /// the plan.
     fn default_level(&self, plan: &mut Plan) -> RecordLevel {

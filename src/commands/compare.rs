@@ -282,19 +282,8 @@ impl Arguments {
         strategies: &Strategies,
     ) -> Result<Vec<Factor>, Failure> {
         let plans = plans.iter().map(|(_, plan)| plan);
-        let kind = match plans
-            .clone()
-            .map(|plan| plan.work.kind())
-            .sorted()
-            .dedup()
-            .collect_vec()[..]
-        {
-            [only] => strategies.kind_named(only),
-            ref several => bail!(
-                "some of these scenarios have {}; compare them separately",
-                several.iter().map(|it| it.noun()).join(", others ")
-            ),
-        };
+        let kinds = plans.clone().map(|plan| plan.work.kind());
+        let kinds = kinds.sorted().dedup().collect_vec();
         let refusal = |plan| Facets::refusal(plan, Purpose::ComparingStrategies);
         if self.vary.is_empty()
             && let Some(why) = plans.clone().find_map(refusal)
@@ -303,23 +292,32 @@ impl Arguments {
         }
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
-            with = contenders(kind.default_contenders(), strategies)
+            // Those of a mission include strategies for planned routes, but not the other way round.
+            let last = strategies.kind_named(kinds[kinds.len() - 1]);
+            with = contenders(last.default_contenders(), strategies)
                 .map_err(Failure::Input)?
                 .0;
             let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
             if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
                 with.retain(|one| one.name() != "classic");
             }
-            let can_run = |one: &Contender| {
-                plans
-                    .clone()
-                    .all(|plan| one.check(plan, strategies).is_ok())
-            };
+            let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, strategies));
             // If none can, they all stay, and are refused with their reasons.
             if with.iter().any(can_run) {
                 with.retain(can_run);
+            } else if kinds.len() > 1 {
+                let kinds = kinds.iter().map(|it| it.noun()).join(", others ");
+                bail!("some of these scenarios have {kinds}; compare them separately");
             }
         }
+        let has_optimum = kinds
+            .iter()
+            .all(|it| strategies.kind_named(*it).has_optimum());
+        refuse_given(
+            has_optimum && plans.clone().all(|plan| plan.instance.routes.is_some()),
+            &[("--conflict-limit", self.conflict_limit.is_some())],
+            "with `routes` every task is optional, so no demands conflict",
+        )?;
         for plan in plans {
             report_all(
                 with.iter()
@@ -339,10 +337,7 @@ impl Arguments {
         if !with.is_empty() {
             factors.insert(0, contenders);
         }
-        self.refuse_unused(
-            kind.has_optimum(),
-            factors.iter().any(Factor::has_exhaustive),
-        )?;
+        self.refuse_unused(has_optimum, factors.iter().any(Factor::has_exhaustive))?;
         Ok(factors)
     }
 
@@ -444,7 +439,7 @@ impl Arguments {
         if let Some(graph) = graph.flatten().filter(|_| !self.results.no_charts) {
             draw_candidates(&results.summary, &graph, folder.path()).map_err(Failure::system)?;
         }
-        if plan.jobs().is_some()
+        if pipeline.registry.kind(plan).is_compared_side_by_side()
             && variants > 1
             && !pipeline.is_interrupted()
             && !self.results.no_charts

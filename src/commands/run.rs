@@ -19,7 +19,7 @@ use huddle_sim::results::experiment::{Recipe, Repetition};
 use huddle_sim::run::Run;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::schedule::Replay;
-use huddle_sim::scenario::source;
+use huddle_sim::scenario::{Overrides, source};
 use itertools::izip;
 use parking_lot::Mutex;
 
@@ -28,7 +28,7 @@ use crate::console::Console;
 use crate::destination::open_in_browser;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
-use crate::load::{load_all, refuse_clashes, resolve_all};
+use crate::load::{load_all, located, refuse_clashes, resolve_all};
 use crate::options::{ResultOptions, RunChanges, choice, positive};
 use crate::own::Strategies;
 use crate::pipeline::{Pipeline, last_seed};
@@ -171,7 +171,7 @@ pub fn run(
         levels.push(arguments.record.unwrap_or_else(by_default));
     }
     let first_runs = match &arguments.schedule {
-        Some(file) => vec![resolve_replay(file, &mut plans, strategies)?],
+        Some(file) => vec![resolve_replay(file, &mut plans, &overrides, strategies)?],
         None => resolve_all(&plans, &overrides, strategies)?,
     };
     let mut pipeline = Pipeline::start(strategies, console.shows_progress())?;
@@ -399,9 +399,10 @@ impl Session<'_> {
 fn resolve_replay(
     file: &Path,
     plans: &mut [(PathBuf, Plan)],
+    overrides: &Overrides,
     strategies: &Strategies,
 ) -> Result<Run, Failure> {
-    let [(_, plan)] = plans else {
+    let [(scenario, plan)] = plans else {
         bail!("--schedule works with a single scenario file")
     };
     let kind = strategies.kind(plan);
@@ -425,5 +426,6 @@ fn resolve_replay(
             error.trim_start_matches("error: ")
         ))
     })?;
-    Ok(strategies.resolve_replay(plan, schedule)?)
+    let resolved = strategies.resolve_replay(plan, schedule);
+    Ok(resolved.map_err(|error| located(&error, scenario, overrides, strategies))?)
 }

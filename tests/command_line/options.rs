@@ -2,13 +2,14 @@
 //! refused with a reason.
 //!
 //! The options come from `--help`, so a new one fails these tests until it has a row in the table
-//! of its command.
+//! of its command. Unless tests are thorough, each row is only tried on one kind, in turns.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
+use huddle_samples::effort::{is_thorough, quick_or_thorough};
 use serde_json::{Value as Json, json};
 
 use crate::check::unstable_pair;
@@ -372,7 +373,7 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
     );
     let mut known = BTreeMap::new();
     let mut wrong = Vec::new();
-    for &(row, effect) in table {
+    for (position, &(row, effect)) in table.iter().enumerate() {
         let (given, option) = split(row);
         let line = match given.rsplit_once(';') {
             Some((before, given)) => format!("{before}; {command} {given}"),
@@ -380,14 +381,15 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
         };
         let mut changed = Vec::new();
         let mut kept = Vec::new();
-        for kind in kinds {
+        let one = std::slice::from_ref(&kinds[position % kinds.len()]);
+        for kind in quick_or_thorough(one, kinds) {
             let what = format!("{}: {line} {option}", kind.name);
             let with = kind.did(&format!("{line} {option}"));
             if effect == OmitsCharts && kind.name != kinds[0].name {
                 let has_chart = with
                     .files
                     .keys()
-                    .any(|file| file.extension() == Some("svg".as_ref()));
+                    .any(|file| file.extension() == Some("png".as_ref()));
                 assert!(with.code == Some(0) && !has_chart, "{what}");
             } else if !with.is_refusal(&what) {
                 let without = known
@@ -401,10 +403,12 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
                 .push(kind.name);
             }
         }
+        // The kinds that were tried may all refuse the option, or have nothing that it applies to.
+        let may_be_none = !is_thorough() && kinds.len() > 1;
         let is_right = match effect {
-            Changes | OmitsCharts => !changed.is_empty() && kept.is_empty(),
-            ChangesSome => !changed.is_empty(),
-            Keeps => changed.is_empty() && !kept.is_empty(),
+            Changes | OmitsCharts => (may_be_none || !changed.is_empty()) && kept.is_empty(),
+            ChangesSome => may_be_none || !changed.is_empty(),
+            Keeps => changed.is_empty() && (may_be_none || !kept.is_empty()),
             Refused => changed.is_empty() && kept.is_empty(),
         };
         wrong.extend(
@@ -569,6 +573,19 @@ fn options_of_compare() {
         Changes,
     ));
     try_all("compare", &*KINDS, &table);
+}
+
+#[test]
+fn planned_routes_and_a_mission_are_compared_in_one_command() {
+    let routes = format!("version: 1\nname: planned\n{ROUTES}");
+    let mission = format!("version: 1\nname: driven\n{ROUTES}mission: {{}}\n");
+    let place = Place::with(&[("a.yaml", &routes), ("b.yaml", &mission)]);
+    let ended = place.run("compare a.yaml b.yaml --seeds 1 --no-charts --format json");
+    assert_eq!(
+        (ended.code, ended.json_lines().len()),
+        (Some(0), 2),
+        "{ended:?}"
+    );
 }
 
 #[test]

@@ -27,6 +27,20 @@ pub struct Question<'a> {
     pub is_json: bool,
 }
 
+impl Question<'_> {
+    /// Refuses the options about searches for other stitchings, where there are none for this reason.
+    pub(super) fn refuse_searches(&self, reason: &str) -> Result<(), Unexplained> {
+        let option = match (self.alternatives, self.exact_limit) {
+            (Some(_), _) => "--alternatives",
+            (_, Some(_)) => "--exact-limit",
+            _ => return Ok(()),
+        };
+        Err(Unexplained::Refused(format!(
+            "{option} has no effect here: {reason}"
+        )))
+    }
+}
+
 /// A run that was recorded earlier.
 pub struct StoredRun<'a> {
     /// Its folder.

@@ -176,6 +176,10 @@ impl Kind for JobsKind {
         "central,contract_net:reach=1..3"
     }
 
+    fn is_compared_side_by_side(&self) -> bool {
+        true
+    }
+
     fn default_level(&self, plan: &mut Plan) -> RecordLevel {
         if plan.instance.container.len() > MAX_NODES_WITH_EVENTS {
             RecordLevel::Metrics

@@ -30,17 +30,8 @@ const MAX_TASKS: usize = 20;
 
 /// Refuses a question that no run of the plan could answer.
 pub fn check(plan: &Plan, question: &Question) -> Result<(), Unexplained> {
-    let of_requests = [
-        ("--alternatives", question.alternatives.is_some()),
-        ("--exact-limit", question.exact_limit.is_some()),
-    ];
-    for (option, is_given) in of_requests {
-        ensure!(
-            !is_given,
-            "{option} has no effect here: other stitchings are searched for requests, and this run \
-             has jobs"
-        );
-    }
+    question
+        .refuse_searches("other stitchings are searched for requests, and this run has jobs")?;
     ensure!(
         plan.workload().is_some_and(|it| !it.kinds.is_empty()),
         "this run has no jobs, so there is nothing to explain"

@@ -55,6 +55,9 @@ pub fn explain(
         "`q_routing` finds a route, and no node competes for a step; report.html of the run shows \
          what each step is worth"
     );
+    if recording.summary.has_routes() {
+        question.refuse_searches("a task is explained by what it would add to each route")?;
+    }
     let settings = Settings {
         rivals: question.rivals,
         alternatives: question.alternatives.unwrap_or(5),

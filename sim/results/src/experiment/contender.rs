@@ -119,6 +119,21 @@ impl Contender {
         &self.name
     }
 
+    /// Whether it can run a plan.
+    pub fn can_run(&self, plan: &Plan, registry: &Registry) -> bool {
+        match self.check(plan, registry) {
+            Ok((bidding, None)) => {
+                let plan = Plan {
+                    bidding,
+                    ..plan.clone()
+                };
+                registry.can_run(&plan).is_ok()
+            }
+            Ok((_, Some(_))) => true,
+            Err(_) => false,
+        }
+    }
+
     /// The strategy; `None` for a solver.
     pub fn strategy<'s>(&self, all: &'s [StrategySpec]) -> Option<&'s StrategySpec> {
         all.iter().find(|spec| spec.name == self.base)
@@ -132,7 +147,7 @@ impl Contender {
     /// the scenario names.
     ///
     /// # Errors
-    /// One diagnostic for each setting that does not fit, or why it cannot run the plan.
+    /// One diagnostic for each setting that does not fit.
     pub fn check(&self, plan: &Plan, registry: &Registry) -> Result<Setup, Diagnostics> {
         let Self {
             base,
@@ -204,13 +219,6 @@ impl Contender {
         if !settings.is_empty() {
             bidding =
                 settings::of_strategy(&source, spec, settings, bidding, &plan.instance.container)?;
-        }
-        let contested = Plan {
-            bidding: bidding.clone(),
-            ..plan.clone()
-        };
-        if let Err(reason) = registry.can_run(&contested) {
-            return refuse(reason.to_string(), None);
         }
         Ok((bidding, None))
     }

@@ -208,7 +208,10 @@ impl<'a> Runner<'a> {
         let mut is_any_raw = false;
         let mut keeps_at = false;
         for (variant, problem) in self.checked_tasks().collect_vec() {
-            let plan = self.task(variant, problem)?.plan;
+            let Task { plan, solver, .. } = self.task(variant, problem)?;
+            if let (None, Err(reason)) = (solver, self.registry.can_run(&plan)) {
+                return Err(self.refusal(reason.field(), &reason.to_string(), ""));
+            }
             let [first, own] = [&self.first, &plan].map(|plan| plan.work.kind());
             if own != first {
                 let (first, own) = (first.noun(), own.noun());
@@ -360,7 +363,12 @@ impl<'a> Runner<'a> {
         let file = self.study.scenarios.first().cloned().unwrap_or_default();
         Diagnostics::new(vec![Diagnostic {
             field: field.to_owned(),
-            ..Diagnostic::new(&file, None, message, Some(hint.to_owned()))
+            ..Diagnostic::new(
+                &file,
+                None,
+                message,
+                (!hint.is_empty()).then(|| hint.to_owned()),
+            )
         }])
     }
 
