@@ -65,6 +65,7 @@ use crate::score::{Level, Score};
 
 pub use problem::{Bid, Item, Problem};
 pub use routing::{Blocked, find_paths};
+pub use score::gcd;
 
 /// A budget that takes about a fifth of a second.
 pub const DEFAULT_BUDGET: u64 = 20_000_000;

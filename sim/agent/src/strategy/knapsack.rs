@@ -7,13 +7,14 @@
 use huddle_model::{
     Composition, CompositionCondition, Demand, Enforce, FreeCapacity, Host, RequestId, Tender,
 };
+use huddle_search::gcd;
 use serde::{Deserialize, Serialize};
 
 /// Millionths of a credit. A sum over many items can exceed 64 bits.
 pub type Gain = i128;
 
 /// What an item takes of one limit.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Load {
     /// The position of the limit.
     pub limit: usize,
@@ -21,7 +22,7 @@ pub struct Load {
 }
 
 /// What an item takes of a node.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Size {
     /// At most one for each limit.
     pub loads: Vec<Load>,
@@ -122,10 +123,22 @@ impl Knapsack {
         }
     }
 
+    /// Lowers each limit to a multiple of what all its loads have in common. No set takes more than
+    /// that, but the bound would count on the rest.
+    pub fn tighten(&mut self) {
+        let mut divisors = vec![0; self.limits.len()];
+        for load in self.sizes.iter().flat_map(|size| &size.loads) {
+            divisors[load.limit] = gcd(divisors[load.limit], load.amount);
+        }
+        for (limit, divisor) in self.limits.iter_mut().zip(divisors) {
+            *limit -= limit.checked_rem(divisor).unwrap_or(0);
+        }
+    }
+
     /// The set with the highest sum of `gains`, as far as so many steps find it. It is `known` unless
     /// another one is better.
     pub fn pack(&self, gains: &[Gain], known: Packing, steps: usize) -> Packing {
-        self.search(gains, known, steps, 0.0).best
+        self.search(gains, known, steps, false).best
     }
 
     /// The same for sets that gain more than `least`. If none is found, the best has no items.
@@ -134,13 +147,14 @@ impl Knapsack {
             items: Vec::new(),
             gain: least,
         };
-        // Gains are whole numbers. Without a tolerance, a bound that is rounded up would keep all
-        // equally good sets in the search, and it would rarely be complete.
-        self.search(gains, known, steps, 0.5)
+        self.search(gains, known, steps, true)
     }
 
-    /// Leaves out the branches whose bounds exceed the best set by no more than `tolerance`.
-    fn search(&self, gains: &[Gain], known: Packing, steps: usize, tolerance: f64) -> Search {
+    /// If it `must_prove` its result, it takes more time in each step to leave more branches out.
+    fn search(&self, gains: &[Gain], known: Packing, steps: usize, must_prove: bool) -> Search {
+        // Gains are whole numbers. Without a tolerance, a bound that is rounded up would keep all
+        // equally good sets in the search, and it would rarely be complete.
+        let tolerance = if must_prove { 0.5 } else { 0.0 };
         let ranking = Ranking::new(self, gains);
         let mut best = known;
         let mut free = self.limits.clone();
@@ -148,6 +162,8 @@ impl Knapsack {
         let mut current = Packing::default();
         // The places in the ranking of the items that are packed.
         let mut places: Vec<usize> = Vec::new();
+        // The places of the items that this branch goes without, although they would fit.
+        let mut left_out: Vec<usize> = Vec::new();
         let mut next = 0;
         // The first descent is the greedy packing, which is always completed.
         for _ in 0..=steps + ranking.items.len() {
@@ -155,7 +171,13 @@ impl Knapsack {
                 && ranking.bound(next, space) > (best.gain - current.gain) as f64 + tolerance;
             if is_promising {
                 let Ranked { item, weight, .. } = ranking.items[next];
-                if self.fits(item, &current.items, &free) {
+                // A set with this item is no better than the one that has its like instead. Without
+                // this, all subsets of replicas would be tried.
+                let is_dominated = left_out.iter().any(|place| {
+                    let other = ranking.items[*place].item;
+                    gains[other] >= gains[item] && self.sizes[other] == self.sizes[item]
+                });
+                if !is_dominated && self.fits(item, &current.items, &free) {
                     for load in &self.sizes[item].loads {
                         free[load.limit] -= load.amount;
                     }
@@ -186,6 +208,10 @@ impl Knapsack {
             current.items.pop();
             current.gain -= gains[item];
             next = place + 1;
+            if must_prove {
+                left_out.retain(|earlier| *earlier < place);
+                left_out.push(place);
+            }
         }
         Search {
             best,

@@ -87,10 +87,9 @@ impl Bidder {
         let ids = problem.ids_of(host.id).iter();
         let lots = ids.map(|id| Lot::new(problem, *id)).collect_vec();
         let items = lots.iter().map(|lot| &*problem.items[lot.item].requests);
-        Self {
-            knapsack: Knapsack::new(problem.tender(), host, items),
-            lots,
-        }
+        let mut knapsack = Knapsack::new(problem.tender(), host, items);
+        knapsack.tighten();
+        Self { lots, knapsack }
     }
 
     /// The profit of the best bundle that is found at these margins, one for each lot.
@@ -111,7 +110,7 @@ impl Bidder {
         let mut best = search.best;
         if best.gain == profit && !search.is_complete {
             // A better bundle may have any of the other lots. To stop here could cost the optimum,
-            // while bidding on all of them costs only money, and makes the next search easier.
+            // while bidding on all of them costs only money.
             for lot in lots.filter(is_lacking) {
                 margins[lot] = (margins[lot] - increment).max(0);
             }
@@ -151,6 +150,8 @@ fn level(margins: &mut [Gain], mut lots: Vec<usize>, amount: Gain) {
 
 #[cfg(test)]
 mod tests {
+    use huddle_model::random::combine;
+
     use super::*;
     use crate::strategy::knapsack::{Load, Size};
 
@@ -195,13 +196,53 @@ mod tests {
         assert_eq!(after_a_turn(3, [3, 1, 0], &[]), [0, 0, 0]);
     }
 
+    /// The bound counts on a part of a replica, so only a search shows that nothing is better.
+    #[test]
+    fn a_node_proves_that_other_replicas_are_no_better_than_its_own() {
+        let held = (0..40).map(|lot| lot < 8 || lot >= 34).collect_vec();
+        let sizes = (0..40).map(|lot| if lot < 20 { 2 } else { 5 });
+        let mut margins = [[100; 20], [240; 20]].concat();
+        margins[10..20].fill(40);
+        let before = margins.clone();
+        bidder(46, sizes).raise(&mut margins, &held, 10);
+        assert_eq!(margins, before);
+    }
+
     /// Even sizes cannot fill an odd limit, but the bound never shows that.
     #[test]
     fn a_node_that_cannot_prove_its_bundle_the_best_bids_on_all_that_it_lacks() {
-        let held = (0..40).map(|lot| lot < 20).collect_vec();
-        let mut margins = [100; 40];
-        bidder(41, [2; 40]).raise(&mut margins, &held, 10);
-        assert_eq!(margins[..20], [100; 20]);
-        assert_eq!(margins[20..], [90; 20]);
+        let sizes = (1..=40).map(|lot| 2 * lot);
+        let held = (0..40).map(|lot| lot < 28).collect_vec();
+        let mut margins = sizes
+            .clone()
+            .map(|size| 100 * Gain::from(size))
+            .collect_vec();
+        let before = margins.clone();
+        bidder(28 * 29 + 1, sizes).raise(&mut margins, &held, 10);
+        assert_eq!(margins[..28], before[..28]);
+        assert_eq!(margins[39], before[39] - 10);
+    }
+
+    #[test]
+    fn the_best_bundle_is_that_of_brute_force() {
+        for seed in 0..300 {
+            let mut thrown = 0;
+            let mut below = |most: u64| {
+                thrown += 1;
+                combine(seed, thrown) % most
+            };
+            let sizes = (0..10).map(|_| 2 * (1 + below(3))).collect_vec();
+            let margins = (0..10).map(|_| Gain::from(below(6))).collect_vec();
+            let limit = below(25);
+            let fitting = (0..10)
+                .powerset()
+                .filter(|set| set.iter().map(|it| sizes[*it]).sum::<u64>() <= limit);
+            let best = fitting
+                .map(|set| set.iter().map(|it| margins[*it]).sum())
+                .max();
+            let mut bidder = bidder(limit, sizes);
+            bidder.knapsack.tighten();
+            assert_eq!(Some(bidder.highest_profit(&margins)), best, "seed {seed}");
+        }
     }
 }
