@@ -54,7 +54,7 @@ pub fn charges(
     holders: &[Holder],
 ) -> Result<Vec<Charge>, &'static str> {
     const NO_PRICE: &str = "a node holds a request node for which it has recorded no price";
-    let floors = Floors::new(as_bid, history.is_some_and(History::has_subsidies));
+    let floors = Floors::new(as_bid, history);
 
     // The request nodes of a `same` group have one price, of which each has an arbitrary share.
     let is_same = |composition: &Composition| *composition == Composition::Same;
@@ -88,16 +88,20 @@ struct Floors<'a> {
     /// Whether a price below all bids is known to be a subsidy. A strategy of one's own may mean
     /// it, as with a posted price.
     has_subsidies: bool,
-    has_costs: bool,
+    /// Whether a payment may be negative: only if some bid is.
+    has_negative_bids: bool,
 }
 
 impl<'a> Floors<'a> {
-    fn new(as_bid: &'a Instance, has_subsidies: bool) -> Self {
+    fn new(as_bid: &'a Instance, history: Option<&History>) -> Self {
         let mut requests = as_bid.request.requested();
+        // A standing bid opens at a negative reserve, also where the node's value is above 0.
+        let has_standing_bids = history.is_some_and(|it| it.standing_bids.is_some());
         Self {
             as_bid,
-            has_subsidies,
-            has_costs: requests.any(|it| highest_cost(as_bid, &[it]) < Credits::ZERO),
+            has_subsidies: history.is_some_and(History::has_subsidies),
+            has_negative_bids: has_standing_bids
+                || requests.any(|it| highest_cost(as_bid, &[it]) < Credits::ZERO),
         }
     }
 
@@ -114,7 +118,7 @@ impl<'a> Floors<'a> {
         } else {
             None
         };
-        if self.has_costs {
+        if self.has_negative_bids {
             return floor;
         }
         floor.max(Some(Credits::ZERO))

@@ -115,6 +115,9 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
                    bidders. No bid falls, but a price can: a lower bid may fit the other holders \
                    better. A request node that nobody holds is at its reserve, or at 0.";
         notes.push(why.to_owned());
+        if !summary.disruptions.is_empty() {
+            notes.push("After a fault or a change, all bids open anew.".to_owned());
+        }
     } else if rows().any(|row| row.price.is_some() && row.holder.is_none()) {
         let why = "A price falls when its request node is put on offer again, as at the start of a \
                    phase with another increment.";

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_agent::strategy::Ascending;
 use huddle_problem::model::{Container, ContainerId, Instance, parameter};
-use huddle_problem::plan::faults::Fault;
+use huddle_problem::plan::faults::{ChurnKind, Fault};
 use huddle_problem::plan::{Bidding, MILLISECOND, Nanos, Plan};
 use huddle_problem::run::{Characteristics, Pricing, Run};
 use huddle_problem::wording::count;
@@ -50,8 +50,9 @@ impl Describe for EnglishAuction {
         true
     }
 
-    fn always_ends(&self, _: &Plan) -> bool {
-        true
+    fn always_ends(&self, plan: &Plan) -> bool {
+        // A later problem may need any number of turns with an increment that was meant for the first.
+        !changes_problem(plan) || !plan.bidding.parameters.contains_key("increment")
     }
 
     fn complete(&self, plan: &mut Plan) {
@@ -65,14 +66,7 @@ impl Describe for EnglishAuction {
         let field = |name| format!("bidding.strategy.{}.{name}", Ascending::NAME);
         let mut derived = Vec::new();
         // Each problem gets an increment that suits its own credits, so none stands for all.
-        let changes_problem =
-            |fault: &Fault| matches!(fault, Fault::Request(_) | Fault::Attributes { .. });
-        if !plan
-            .faults
-            .events
-            .iter()
-            .any(|it| changes_problem(&it.fault))
-        {
+        if !changes_problem(plan) {
             let increment = at_the_start(plan).increment();
             derived.push((field("increment"), increment.to_string()));
         }
@@ -85,6 +79,13 @@ impl Describe for EnglishAuction {
             ..Characteristics::default()
         }
     }
+}
+
+fn changes_problem(plan: &Plan) -> bool {
+    let mut listed = plan.faults.events.iter();
+    let mut sampled = plan.faults.churn.iter();
+    listed.any(|it| matches!(it.fault, Fault::Request(_) | Fault::Attributes { .. }))
+        || sampled.any(|it| matches!(it.kind, ChurnKind::Attribute { .. }))
 }
 
 /// The strategy for the problem with which a plan begins.

@@ -81,6 +81,34 @@ fn costs_are_bid_down_only_from_a_reserve() {
 }
 
 #[test]
+fn a_holder_pays_its_standing_bid_also_where_that_is_negative_and_its_value_is_not() {
+    let plan = one_lot(&[70.0], "reserve: -30", "");
+    assert_eq!(payments(&run(&plan)).revenue, Some(-30.0));
+}
+
+#[test]
+fn capacity_that_no_replica_fits_into_changes_no_price() {
+    let revenue = |cpu: u32| {
+        let node = |value| format!("{{type: h, cpu: {cpu}, v: {value}}}");
+        let text = format!(
+            "version: 1
+name: replicas
+container: {{nodes: {{A: {}, B: {}, C: {}}}, edges: [[A, B], [B, C]]}}
+request: {{nodes: {{web: {{type: t, replicas: 18, demand: {{cpu: 2}}}}}}}}
+mapping: {{t: h}}
+resources: {{cpu: {{}}}}
+credits: v
+bidding: {{strategy: ascending, payment: price}}",
+            node(100),
+            node(50),
+            node(10)
+        );
+        payments(&run(&plan_of_text("replicas", &text))).revenue
+    };
+    assert_eq!(revenue(15), revenue(14));
+}
+
+#[test]
 fn no_event_shows_the_value_of_a_winner_that_is_two_increments_ahead() {
     let events = |values: &[f64]| {
         let plan = one_lot(values, "", "increment: 5, pause: 30ms");
