@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 /// The metrics of runs with a request.
 pub static METRICS: Section = Section {
     subject: "a request",
-    applies: |plan| plan.work.has_views(),
     groups: GROUPS,
     ..Section::DEFAULT
 };

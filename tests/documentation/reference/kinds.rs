@@ -109,7 +109,7 @@ const PROBES: &[(&str, &str)] = &[
         "routes",
         "request: bidding.strategy=cbba; routes={discount: 0.5, max_length: 11}",
     ),
-    ("solvers", "solvers={repair: {noise: 0.5}}"),
+    ("solvers", "solvers={local_search: {}}"),
     ("validate", "validate={max_incoming_edges: {host: 1}}"),
     ("expect", "expect={messages: 0}"),
     (
@@ -192,7 +192,7 @@ const PROBES: &[(&str, &str)] = &[
     ),
     (
         "events.upgrade",
-        "network.transport=raw; events=[{at: 0ms, upgrade: {nodes: [A], takes: 1s}}]",
+        "network.transport=raw; events=[{at: 0ms, upgrade: {nodes: [A], notice: 1ms, takes: 1s}}]",
     ),
     (
         "events.link_down",
@@ -216,7 +216,7 @@ const PROBES: &[(&str, &str)] = &[
     ),
     (
         "events.request",
-        "events=[{at: 1s, crash: D}]; events=[{at: 1s, crash: D}, {at: 1s, request: {nodes: {p: {type: task, x: 0, y: 9}}}}]",
+        "events=[{at: 1s, crash: D}]; events=[{at: 1s, crash: D}, {at: 1s, request: {nodes: {p: {type: task, x: 0, y: 10}}}}]",
     ),
     ("run.runtime", "run.until.time=20ms; run.runtime=live"),
     (
@@ -261,7 +261,11 @@ pub fn tables() -> String {
     for (key, changes) in PROBES {
         let mut row = vec![format!("`{key}`")];
         for (kind, parts) in KINDS {
-            let cell = try_key(&scenario(parts), key, &changes_for(kind, changes));
+            let mut cell = try_key(&scenario(parts), key, &changes_for(kind, changes));
+            if kind.contains("routes") && row[1] == YES {
+                // Routes are a mode of a request, so they accept all that it reads.
+                cell = cell.or(Some("unused"));
+            }
             ignored.extend(cell.is_none().then(|| format!("{kind}: {key}")));
             row.push(cell.unwrap_or_default().to_owned());
         }
