@@ -199,7 +199,7 @@ mod tests {
     /// The bound counts on a part of a replica, so only a search shows that nothing is better.
     #[test]
     fn a_node_proves_that_other_replicas_are_no_better_than_its_own() {
-        let held = (0..40).map(|lot| lot < 8 || lot >= 34).collect_vec();
+        let held = (0..40).map(|lot| !(8..34).contains(&lot)).collect_vec();
         let sizes = (0..40).map(|lot| if lot < 20 { 2 } else { 5 });
         let mut margins = [[100; 20], [240; 20]].concat();
         margins[10..20].fill(40);
