@@ -23,14 +23,15 @@ use itertools::Itertools;
 use crate::support::faulty::{case, more_events};
 use crate::support::{Dice, cases, copy_nodes, from_environment, outcome_of_seed, plan_of_text};
 
-/// Strategies that send messages and take events. Plain `central` is an oracle.
-const FOR_REQUESTS: [&str; 6] = [
+/// All strategies that send messages. Plain `central` is an oracle.
+const FOR_REQUESTS: [&str; 7] = [
     "coalition",
     "prices",
     "cbba",
     "classic",
     "classic_sync",
     "q_routing",
+    "contract_net",
 ];
 const FOR_JOBS: [&str; 4] = [
     "contract_net",
@@ -65,13 +66,15 @@ fn try_all(strategies: &[&str], differs: impl Fn(u64, &str) -> Option<String>) {
     assert!(failures.is_empty(), "{}", report.join("\n"));
 }
 
-/// All events of a run; `None` if its faults leave no node, or `prices` refuses its conditions.
+/// All events of a run; `None` if its faults leave no node, `prices` refuses its conditions, or
+/// `contract_net` its events.
 fn log(plan: &Plan, seed: u64) -> Option<Vec<Event>> {
     let mut events = Vec::new();
     match Registry::default().run(plan, seed, Some(&mut events), &Control::default()) {
         Ok(_) => Some(events),
         Err(RuntimeError::Faults(FaultError::NoSurvivor)) => None,
         Err(error) if error.to_string().contains("`prices` cannot enforce") => None,
+        Err(error) if error.to_string().contains("does not support `events`") => None,
         Err(error) => panic!("case {seed}: {error}"),
     }
 }
