@@ -16,6 +16,7 @@
 //! the latest.
 
 mod cuts;
+mod decided;
 mod holders;
 mod outcome;
 mod samples;
@@ -28,7 +29,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use huddle_problem::model::{Components, Container, ContainerId, Instance, Stitching};
-use huddle_problem::outcome::{Holdings, MessageHistogram, Sample, TimeSeries};
+use huddle_problem::outcome::{Holdings, MessageHistogram, TimeSeries};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
 use huddle_protocol::{Decision, Inspect};
@@ -36,9 +37,10 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use self::cuts::Cuts;
+use self::decided::DecidedView;
 use self::holders::Holders;
 pub use self::samples::GRID;
-use self::samples::Samples;
+use self::samples::{Samples, TakenSample};
 use self::view_log::ViewLog;
 use self::views::Views;
 use crate::error::RuntimeError;
@@ -99,7 +101,7 @@ pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> Result<Decision, Run
 #[derive(Clone, Default)]
 struct TrackedNode {
     /// Its view when it was last sampled; `None` if it is down.
-    view: Option<Arc<Decision>>,
+    view: Option<Arc<DecidedView>>,
     fingerprint: u64,
     /// When its state last changed.
     changed_at: Nanos,
@@ -156,7 +158,7 @@ pub struct ViewTracker {
     changed_unwatched: Vec<ContainerId>,
     /// Whether a node has gone or come back, or a watched view has changed, since the last sample.
     has_news: bool,
-    decisions: FxHashMap<u64, Arc<Decision>>,
+    decisions: FxHashMap<u64, Arc<DecidedView>>,
     /// The search steps of all decisions so far.
     steps: u64,
     /// The request nodes of all new views since the interval last grew.
@@ -180,19 +182,18 @@ impl ViewTracker {
         let container = &instance.container;
         let bound = (container.len() > MAX_WATCHED)
             .then(|| (u64::MAX / container.len() as u64).saturating_mul(WATCHED));
-        let empty = empty_view(instance);
-        let mut views = Views::new(instance);
+        let empty = Arc::new(DecidedView::empty(instance));
+        let components = nearest_components(container, &judged);
+        let last_component = components.iter().max().map_or(0, |last| *last as usize);
+        let mut views = Views::new(instance, last_component + 1);
         let mut log = ViewLog::default();
         let mut nodes = Vec::with_capacity(container.len());
         let mut live = 0;
-        for (node, component) in container
-            .nodes()
-            .zip(nearest_components(container, &judged))
-        {
+        for (node, component) in container.nodes().zip(components) {
             let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
             if is_watched {
                 live += 1;
-                views.count(&empty.stitching, component, 1);
+                views.count(&empty, component, 1);
                 log.push(0, node, Some(Arc::clone(&empty)));
             }
             nodes.push(TrackedNode {
@@ -224,7 +225,7 @@ impl ViewTracker {
             steps: 0,
             judged_in_interval: 0,
             faults_seen: 0,
-            holders: Holders::new(instance.request.len()),
+            holders: Holders::new(instance),
             samples: Samples::new(container.len()),
             log,
             messages: MessageHistogram::default(),
@@ -325,7 +326,8 @@ impl ViewTracker {
                 }
             }
             ViewChange::Back(fingerprint) if !is_up => {
-                self.set_view(at, node, Some(empty_view(&self.instance)));
+                let empty = Arc::new(DecidedView::empty(&self.instance));
+                self.set_view(at, node, Some(empty));
                 self.live += u32::from(is_watched);
                 self.faults_seen += 1;
                 self.has_news = true;
@@ -364,11 +366,10 @@ impl ViewTracker {
     }
 
     /// Sets the view of a node; `None` if it is down. Returns whether the view changed.
-    fn set_view(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
+    fn set_view(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<DecidedView>>) -> bool {
         let tracked = &mut self.nodes[node.index()];
         let before = std::mem::replace(&mut tracked.view, view);
-        let before = before.as_ref().map(|view| &view.stitching);
-        let after = tracked.stitching();
+        let (before, after) = (before.as_ref(), tracked.view.as_ref());
         let is_changed = before != after;
         if is_changed && tracked.is_watched {
             if let Some(after) = after {
@@ -404,7 +405,7 @@ impl ViewTracker {
 
     /// The holder of each request node in the leading view, as of the last sample.
     pub fn holders(&self) -> &[Option<ContainerId>] {
-        self.holders.leading.entries()
+        self.holders.leading.stitching.entries()
     }
 
     /// Number of view changes that samples have found.
@@ -427,7 +428,7 @@ impl ViewTracker {
         TimeSeries {
             interval: self.samples.resolution(),
             watched: (watched < self.nodes.len()).then_some(watched),
-            samples: samples.cloned().collect(),
+            samples: samples.map(TakenSample::judged).collect(),
             views: self.log.history(until, |at| self.problem_at(at)),
             routes: match self.instance.routes {
                 Some(_) => self.log.route_changes(until),
@@ -451,7 +452,6 @@ impl ViewTracker {
         let changes = self.changes_by(at);
         if changes > self.changes_seen {
             self.changes_seen = changes;
-            self.holders.problem_changed();
             self.has_news = true;
         }
         let problems = self.problems_ended_by(at);
@@ -460,34 +460,24 @@ impl ViewTracker {
             self.log_all_views(at);
         }
         let problem = Arc::clone(self.problem_at(at));
+        self.holders.judge_by(&problem);
         if !self.views_are_local {
             let leading = self.views.leading();
-            self.holders.update(leading.map(|view| &view.stitching));
-            if leading.is_some_and(|view| view.nodes > self.live / 2) {
+            self.holders.update(leading.map(|held| held.view));
+            if leading.is_some_and(|held| held.nodes > self.live / 2) {
                 self.look_at_all(at, SAMPLE_STEPS, decide)?;
             }
         } else if self.has_news {
             let holdings = Holdings::of(&problem, self.views_of(problem.container.nodes()));
-            self.holders.show(&problem, &holdings);
+            self.holders.show(&holdings);
         }
-        let judgement = self.holders.judge(&problem);
-        let leading = &self.holders.leading;
-        let paths = || leading.paths().values();
-        let holders = leading.stitches().map(|(_, holder)| holder);
-        let are_up = holders
-            .chain(paths().flat_map(|path| path.nodes.iter().copied()))
-            .all(|node| self.nodes[node.index()].is_up())
-            && !paths().any(|path| self.cuts.interrupt(path, at));
         let agreement = f64::from(self.views.agreeing()) / f64::from(self.live.max(1));
-        let sample = Sample {
+        let sample = TakenSample {
             at,
             agreement: (!self.views_are_local).then_some(agreement),
             views: self.views.distinct(),
-            holders: self.holders().to_vec(),
-            paths: self.holders.leading.paths().clone(),
-            welfare: judgement.welfare,
-            is_valid: judgement.is_valid && are_up,
-            reassignments: self.holders.reassignments.clone(),
+            leading: Arc::clone(&self.holders.leading),
+            is_up: self.is_up(&self.holders.leading.stitching, at),
             messages: traffic.sent,
             bytes: traffic.bytes,
             in_flight: traffic.in_flight(),
@@ -495,6 +485,15 @@ impl ViewTracker {
         let is_news = std::mem::take(&mut self.has_news);
         self.samples.push(sample, traffic.peak_in_flight, is_news);
         Ok(())
+    }
+
+    /// Whether all nodes and links that a stitching uses are up.
+    fn is_up(&self, stitching: &Stitching, at: Nanos) -> bool {
+        let paths = || stitching.paths().values();
+        let holders = stitching.stitches().map(|(_, holder)| holder);
+        let mut nodes = holders.chain(paths().flat_map(|path| path.nodes.iter().copied()));
+        (self.faults_seen == 0 || nodes.all(|node| self.nodes[node.index()].is_up()))
+            && !paths().any(|path| self.cuts.interrupt(path, at))
     }
 
     /// Logs the views of the watched nodes again, since they may be worth something else in a new
@@ -549,14 +548,17 @@ impl ViewTracker {
                 let decision = decide(&states[position..])?;
                 spent += decision.steps;
                 self.judged_in_interval += decision.stitching.entries().len();
-                self.decisions.insert(fingerprint, Arc::new(decision));
+                let last = self.nodes[node.index()].view.as_ref();
+                let last = last.expect("nodes that are down are not sampled");
+                let view = last.followed_by(decision, &self.instance);
+                self.decisions.insert(fingerprint, Arc::new(view));
             }
-            let decision = Arc::clone(&self.decisions[&fingerprint]);
+            let view = Arc::clone(&self.decisions[&fingerprint]);
             let tracked = &mut self.nodes[node.index()];
-            tracked.is_unsure = decision.is_budget_exhausted();
+            tracked.is_unsure = view.is_unsure;
             tracked.is_changed = false;
             let is_judged = tracked.is_judged;
-            if self.set_view(at, node, Some(decision)) && is_judged {
+            if self.set_view(at, node, Some(view)) && is_judged {
                 self.last_view_change = self
                     .last_view_change
                     .max(self.nodes[node.index()].changed_at);
@@ -622,9 +624,4 @@ fn nearest_components(container: &Container, judged: &Components) -> Vec<u32> {
         .into_iter()
         .map(|component| component.unwrap_or(without_survivors) as u32)
         .collect()
-}
-
-/// The view of a node that has not started yet.
-fn empty_view(instance: &Instance) -> Arc<Decision> {
-    Arc::new(Decision::of(Stitching::empty(instance.request.len())))
 }

@@ -190,14 +190,24 @@ impl Instance {
             let routes = self.scheduled(stitching).into_iter();
             return routes.map(|(_, route)| self.welfare_of_route(&route)).sum();
         }
-        let bids = stitching.stitches().filter_map(|(request, node)| {
-            let reserve = self.request.reserve(request).unwrap_or_default();
-            Some(self.value(node, request).ok()? - reserve)
-        });
-        let costs = self
+        let stitches = stitching.stitches();
+        let bids = stitches.map(|(request, node)| self.welfare_of_stitch(request, node));
+        bids.sum::<Credits>() - self.costs(stitching)
+    }
+
+    /// What one stitch adds to the [welfare](Self::welfare) of a problem without routes.
+    pub fn welfare_of_stitch(&self, request: RequestId, node: ContainerId) -> Credits {
+        let reserve = self.request.reserve(request).unwrap_or_default();
+        let value = self.value(node, request);
+        value.map_or(Credits::ZERO, |value| value - reserve)
+    }
+
+    /// What the paths of a stitching and its breaches of soft compositions take from its welfare.
+    pub fn costs(&self, stitching: &Stitching) -> Credits {
+        let breaches = self
             .composition_conditions()
             .map(|(_, condition)| condition.cost(stitching, &self.container));
-        bids.sum::<Credits>() - costs.sum() - self.cost_of_paths(stitching)
+        breaches.sum::<Credits>() + self.cost_of_paths(stitching)
     }
 
     /// The value of a stitching, by which it is better or worse than another.

@@ -117,7 +117,7 @@ impl ViewTracker {
             is_checked,
             components,
             hops: traffic.hops,
-            reassignments: self.holders.reassignments.iter().sum(),
+            reassignments: self.holders.leading.reassignments.iter().sum(),
             agreement,
             converged_at,
             quiescent_at: (ending == Ending::Quiescent).then_some(at),
@@ -155,27 +155,27 @@ impl ViewTracker {
 
     /// What each component believes.
     fn beliefs(&self) -> Vec<Belief> {
-        let mut views = Views::new(&self.instance);
+        let mut views = Views::new(&self.instance, self.judged.all().len());
         let is_alike = |one: &TrackedNode, other: &TrackedNode| {
             (one.is_judged, one.component, &one.view)
                 == (other.is_judged, other.component, &other.view)
         };
         for alike in self.nodes.chunk_by(is_alike) {
             if alike[0].is_judged
-                && let Some(view) = alike[0].stitching()
+                && let Some(view) = &alike[0].view
             {
                 views.count(view, alike[0].component, alike.len() as i32);
             }
         }
         let leading = views.most_common_by_component();
         let belief = |(component, members): (u32, &Vec<ContainerId>)| {
-            let (view, agreeing) = leading.get(&component).copied().unzip();
+            let held = leading.get(&component);
             Belief {
-                leading_view: view.map_or_else(
+                leading_view: held.map_or_else(
                     || Stitching::empty(self.instance.request.len()),
-                    |view| view.stitching.clone(),
+                    |held| held.view.stitching.clone(),
                 ),
-                agreeing: agreeing.unwrap_or(0) as usize,
+                agreeing: held.map_or(0, |held| held.nodes as usize),
                 live: self.views_of(members.iter().copied()).count(),
             }
         };

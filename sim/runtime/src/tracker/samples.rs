@@ -1,13 +1,49 @@
 //! The samples of a run, downsampled so that their number stays bounded.
 
+use std::sync::Arc;
+
 use huddle_problem::outcome::{Sample, TimeSeries};
 use huddle_problem::plan::Nanos;
 
+use super::holders::Leading;
 use crate::time_series::longer_span;
 
 /// Large containers are sampled when time passes a multiple of this, or of this times a power of
 /// two. Since it is a power of two itself, the windows of large runs fit between two samples.
 pub const GRID: Nanos = 1 << 18;
+
+/// A [`Sample`] whose leading view is not judged yet.
+pub struct TakenSample {
+    pub at: Nanos,
+    pub agreement: Option<f64>,
+    pub views: usize,
+    pub leading: Arc<Leading>,
+    /// Whether all nodes and links that the leading view uses are up.
+    pub is_up: bool,
+    pub messages: u64,
+    pub bytes: u64,
+    pub in_flight: u64,
+}
+
+impl TakenSample {
+    pub fn judged(&self) -> Sample {
+        let leading = &self.leading;
+        let judgement = leading.judgement();
+        Sample {
+            at: self.at,
+            agreement: self.agreement,
+            views: self.views,
+            holders: leading.stitching.entries().to_vec(),
+            paths: leading.stitching.paths().clone(),
+            welfare: judgement.welfare,
+            is_valid: judgement.is_valid && self.is_up,
+            reassignments: leading.reassignments.clone(),
+            messages: self.messages,
+            bytes: self.bytes,
+            in_flight: self.in_flight,
+        }
+    }
+}
 
 pub struct Samples {
     /// Whether the container is so small that it is sampled at every moment at which a state
@@ -18,7 +54,7 @@ pub struct Samples {
     /// Only the last sample in each span of this length is kept; 0 keeps all. Reassignments and the
     /// time of convergence do not depend on it.
     kept_every: Nanos,
-    samples: Vec<Sample>,
+    samples: Vec<TakenSample>,
     /// Whether the last sample shows the same views as the one before, so that the next one can
     /// replace it. Most changes of a node's state leave its view as it is.
     is_last_redundant: bool,
@@ -38,7 +74,7 @@ impl Samples {
     }
 
     /// The samples in time order.
-    pub fn all(&self) -> &[Sample] {
+    pub fn all(&self) -> &[TakenSample] {
         &self.samples
     }
 
@@ -58,7 +94,7 @@ impl Samples {
 
     /// Adds a sample. `peak` is the most messages that were in flight since the last one, and
     /// `is_news` says whether a view or the problem has changed since then.
-    pub fn push(&mut self, mut sample: Sample, peak: u64, is_news: bool) {
+    pub fn push(&mut self, mut sample: TakenSample, peak: u64, is_news: bool) {
         if self.is_exact {
             sample.in_flight = sample.in_flight.max(peak);
         }
@@ -75,7 +111,7 @@ impl Samples {
 
     /// Adds a sample, in place of an earlier one in the same span. The very first one stays.
     /// Returns whether one was replaced.
-    fn keep(&mut self, mut sample: Sample) -> bool {
+    fn keep(&mut self, mut sample: TakenSample) -> bool {
         let span = |at: Nanos| at.checked_div(self.kept_every);
         let is_same_span = match &self.samples[..] {
             [_, .., last] => self.kept_every > 0 && span(last.at) == span(sample.at),
@@ -90,7 +126,7 @@ impl Samples {
 
     /// Removes the last sample in favour of a new one, which inherits its peak of messages in
     /// flight.
-    fn replace_last(&mut self, new: &mut Sample) {
+    fn replace_last(&mut self, new: &mut TakenSample) {
         if let Some(last) = self.samples.pop()
             && self.is_exact
         {

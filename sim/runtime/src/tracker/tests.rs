@@ -61,7 +61,10 @@ fn alternating(instance: &Instance, state: u64) -> Result<Decision, RuntimeError
 fn a_long_view_log_stays_bounded_and_keeps_the_first_and_the_last_view_of_each_node() {
     let instance = Arc::new(instances::random(1, &Mix::small()));
     let mut log = ViewLog::default();
-    let views = [0, 1].map(|state| Arc::new(alternating(&instance, state).unwrap()));
+    let empty = DecidedView::empty(&instance);
+    let views = [0, 1].map(|state| {
+        Arc::new(empty.followed_by(alternating(&instance, state).unwrap(), &instance))
+    });
     let steps = ViewHistory::MAX_CHANGES as u64;
     for (step, node) in (0..=steps).cartesian_product(0..3) {
         log.push(
@@ -81,6 +84,29 @@ fn a_long_view_log_stays_bounded_and_keeps_the_first_and_the_last_view_of_each_n
             .collect();
         assert_eq!((own[0].at, own[0].view), (0, Some(1)));
         assert_eq!(own[own.len() - 1].view, Some(2));
+    }
+}
+
+#[test]
+fn views_that_follow_from_others_compare_as_their_stitchings_do() {
+    for seed in 0..200 {
+        let instance = instances::random(seed, &Mix::small());
+        let (nodes, requests) = (instance.container.len() as u64, instance.request.len());
+        let mut views = vec![DecidedView::empty(&instance)];
+        for step in 0..12 {
+            let draw = |purpose: u64| mix(seed << 16 | step << 8 | purpose);
+            let last = views.last().unwrap();
+            let mut stitching = last.stitching.clone();
+            let holder = (draw(0) % 4 > 0).then(|| ContainerId((draw(1) % nodes) as u32));
+            stitching.set(RequestId::at(draw(2) as usize % requests), holder);
+            views.push(last.followed_by(Decision::of(stitching), &instance));
+        }
+        let rank = |view: &DecidedView| view.stitching.rank(instance.objective(&view.stitching));
+        for (one, other) in views.iter().cartesian_product(&views) {
+            assert_eq!(one == other, one.stitching == other.stitching, "{seed}");
+            assert_eq!(one.is_empty(), one.stitching.stitched() == 0, "{seed}");
+            assert_eq!(one.compare(other, &instance), rank(one).cmp(&rank(other)));
+        }
     }
 }
 

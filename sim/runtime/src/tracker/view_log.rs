@@ -1,16 +1,17 @@
 //! Every change of a sampled node's view, from which charts colour the nodes.
 
 use std::cmp::Reverse;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use huddle_problem::model::{ContainerId, Instance, Paths, RequestId, Stitching};
+use huddle_problem::model::{ContainerId, Instance, RequestId};
 use huddle_problem::outcome::{NodeView, RouteChange, View, ViewHistory};
 use huddle_problem::plan::Nanos;
-use huddle_protocol::Decision;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
+use super::decided::DecidedView;
 use super::holders::{Judgement, judge};
 
 /// The history describes views until they have this many request nodes together.
@@ -23,7 +24,7 @@ const MIN_DESCRIBED_VIEWS: usize = 16;
 struct Entry {
     at: Nanos,
     node: ContainerId,
-    view: Option<Arc<Decision>>,
+    view: Option<Arc<DecidedView>>,
 }
 
 #[derive(Default)]
@@ -46,7 +47,7 @@ struct Usage {
 }
 
 impl ViewLog {
-    pub fn push(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<Decision>>) {
+    pub fn push(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<DecidedView>>) {
         // In a live run, a sample can be a moment behind a crash that is already logged.
         let at = self.entries.last().map_or(at, |last| at.max(last.at));
         self.entries.push(Entry { at, node, view });
@@ -55,7 +56,8 @@ impl ViewLog {
     /// Ends a sample. Its entries come in an order that depends on how the run is divided among
     /// threads, so they are sorted.
     pub fn end_sample(&mut self, at: Nanos) {
-        let first = self.entries.partition_point(|entry| entry.at < at);
+        let earlier = self.entries.iter().rposition(|entry| entry.at < at);
+        let first = earlier.map_or(0, |last| last + 1);
         self.entries[first..].sort_by_key(|entry| (entry.at, entry.node));
         if self.entries.len() > ViewHistory::MAX_CHANGES {
             self.downsample();
@@ -110,8 +112,8 @@ impl ViewLog {
     ) -> ViewHistory {
         let mut views: IndexMap<(Key, Option<Judgement>), Usage, FxBuildHasher> =
             IndexMap::default();
-        let no_paths = Paths::new();
-        views.insert(((&[], &[], &no_paths), None), Usage::default());
+        let empty = DecidedView::empty(problem_at(0));
+        views.insert((Key(&empty), None), Usage::default());
         // With one problem, equal views are worth the same, and only those that are described need
         // to be judged.
         let has_one_problem = std::ptr::eq(problem_at(0), problem_at(until));
@@ -120,8 +122,8 @@ impl ViewLog {
         let mut changes: Vec<NodeView> = Vec::new();
         for Entry { at, node, view } in self.entries.iter().take_while(|entry| entry.at <= until) {
             let number = view.as_ref().map(|view| {
-                let key = key(&view.stitching);
-                let judgement = (!has_one_problem && !key.0.is_empty()).then(|| {
+                let key = Key(view);
+                let judgement = (!has_one_problem && !view.is_empty()).then(|| {
                     let problem = problem_at(*at);
                     *judgements
                         .entry((key, std::ptr::from_ref(problem)))
@@ -171,14 +173,11 @@ impl ViewLog {
             (Reverse(views[*number].held_for), *number)
         });
         let describe = |number: usize| {
-            let (((entries, order, paths), _), usage) = views
+            let ((Key(view), _), usage) = views
                 .get_index(number)
                 .expect("it is a position in the map");
-            let mut entries = entries.to_vec();
-            entries.resize(requests, None);
-            let mut stitching = Stitching::from(entries);
-            stitching.set_order(order.to_vec());
-            stitching.set_paths((*paths).clone());
+            let mut stitching = view.stitching.clone();
+            stitching.resize(requests);
             let Judgement { welfare, is_valid } = judge(problem_at(usage.adopted_at), &stitching);
             View {
                 number: number as u32,
@@ -197,15 +196,25 @@ impl ViewLog {
     }
 }
 
-/// The holders of a view, their order on routes, and its paths. Request nodes behind the last stitch
-/// are left out, so that a view keeps its number if the request grows.
-type Key<'a> = (&'a [Option<ContainerId>], &'a [RequestId], &'a Paths);
+/// A view in which unstitched request nodes do not count, so that it keeps its number if the request
+/// grows.
+#[derive(Clone, Copy)]
+struct Key<'a>(&'a DecidedView);
 
-fn key(stitching: &Stitching) -> Key<'_> {
-    let entries = stitching.entries();
-    let length = entries
-        .iter()
-        .rposition(Option::is_some)
-        .map_or(0, |last| last + 1);
-    (&entries[..length], stitching.order(), stitching.paths())
+impl PartialEq for Key<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        let (own, others) = (&self.0.stitching, &other.0.stitching);
+        self.0 == other.0
+            || own.stitches().eq(others.stitches())
+                && own.order() == others.order()
+                && own.paths() == others.paths()
+    }
+}
+
+impl Eq for Key<'_> {}
+
+impl Hash for Key<'_> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+    }
 }

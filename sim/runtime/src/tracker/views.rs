@@ -1,110 +1,115 @@
-//! The views that nodes hold now. Each view is stored once, with the number of its holders per
-//! component.
+//! The views that nodes hold now, each with the number of its holders.
 
+use std::collections::hash_map::Entry;
+use std::hash::Hash;
 use std::sync::Arc;
 
-use huddle_problem::model::{Instance, Objective, Stitching};
+use huddle_problem::model::Instance;
 use rustc_hash::FxHashMap;
 
-pub struct HeldView {
-    pub stitching: Stitching,
-    /// In the problem at the end of the run.
-    pub objective: Objective,
-    /// How many nodes hold this view.
-    pub nodes: u32,
-    is_empty: bool,
-    /// The same count for each component in which any node holds it.
-    by_component: FxHashMap<u32, u32>,
-}
+use super::decided::DecidedView;
 
-impl HeldView {
-    /// Of equally common views, the one with the lowest rank leads.
-    fn rank(&self) -> impl Ord + use<> {
-        self.stitching.rank(self.objective)
-    }
+/// A view, and how many nodes hold it.
+#[derive(Clone, Copy)]
+pub struct HeldView<'a> {
+    pub view: &'a Arc<DecidedView>,
+    pub nodes: u32,
 }
 
 pub struct Views {
     instance: Arc<Instance>,
-    held: FxHashMap<Stitching, HeldView>,
+    /// In the whole container.
+    holders: FxHashMap<Arc<DecidedView>, u32>,
+    /// In each component. With only one, this would say the same.
+    by_component: Option<FxHashMap<(u32, Arc<DecidedView>), u32>>,
 }
 
 impl Views {
-    /// No node holds a view yet.
-    pub fn new(instance: &Arc<Instance>) -> Self {
+    /// No node holds a view yet. Components are numbered from 0.
+    pub fn new(instance: &Arc<Instance>, components: usize) -> Self {
         Self {
             instance: Arc::clone(instance),
-            held: FxHashMap::default(),
+            holders: FxHashMap::default(),
+            by_component: (components > 1).then(FxHashMap::default),
         }
     }
 
-    /// Changes the number of nodes that hold a view in a component. A view that no node holds any
-    /// more is dropped.
-    pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) {
-        let view = match self.held.get_mut(stitching) {
-            Some(view) => view,
-            None => self.held.entry(stitching.clone()).or_insert(HeldView {
-                stitching: stitching.clone(),
-                objective: self.instance.objective(stitching),
-                nodes: 0,
-                is_empty: stitching.stitched() == 0,
-                by_component: FxHashMap::default(),
-            }),
-        };
-        view.nodes = view.nodes.strict_add_signed(change);
-        let count = view
-            .by_component
-            .remove(&component)
-            .unwrap_or(0)
-            .strict_add_signed(change);
-        if count > 0 {
-            view.by_component.insert(component, count);
-        } else if view.nodes == 0 {
-            self.held.remove(stitching);
+    /// Changes the number of nodes that hold a view in a component.
+    pub fn count(&mut self, view: &Arc<DecidedView>, component: u32, change: i32) {
+        count(&mut self.holders, Arc::clone(view), change);
+        if let Some(by_component) = &mut self.by_component {
+            count(by_component, (component, Arc::clone(view)), change);
         }
     }
 
     /// The number of different views.
     pub fn distinct(&self) -> usize {
-        self.held.len()
+        self.holders.len()
     }
 
-    /// The most common view that stitches anything.
-    pub fn leading(&self) -> Option<&HeldView> {
-        let most = self.non_empty().map(|view| view.nodes).max()?;
-        self.non_empty()
-            .filter(|view| view.nodes == most)
-            .min_by_key(|view| view.rank())
+    /// The most common view that stitches anything; of several, the best.
+    pub fn leading(&self) -> Option<HeldView<'_>> {
+        let non_empty = || self.in_container().filter(|held| !held.view.is_empty());
+        let most = non_empty().map(|held| held.nodes).max()?;
+        non_empty()
+            .filter(|held| held.nodes == most)
+            .min_by(|one, other| one.view.compare(other.view, &self.instance))
     }
 
     /// The number of nodes that hold the leading view of their component.
     pub fn agreeing(&self) -> u32 {
+        let Some(by_component) = &self.by_component else {
+            let non_empty = self.in_container().filter(|held| !held.view.is_empty());
+            return non_empty.map(|held| held.nodes).max().unwrap_or(0);
+        };
         let mut most: FxHashMap<u32, u32> = FxHashMap::default();
-        for view in self.non_empty() {
-            for (&component, &count) in &view.by_component {
-                let most = most.entry(component).or_default();
-                *most = count.max(*most);
+        for ((component, view), nodes) in by_component {
+            if !view.is_empty() {
+                let most = most.entry(*component).or_default();
+                *most = (*nodes).max(*most);
             }
         }
         most.values().sum()
     }
 
-    /// For each component in which any node is up, its most common view and how many nodes hold
-    /// it. This may be the empty view: a run can end without a stitching.
-    pub fn most_common_by_component(&self) -> FxHashMap<u32, (&HeldView, u32)> {
+    /// For each component in which any node is up, its most common view. This may be the empty
+    /// view: a run can end without a stitching.
+    pub fn most_common_by_component(&self) -> FxHashMap<u32, HeldView<'_>> {
+        let all: Vec<_> = match &self.by_component {
+            Some(by_component) => by_component
+                .iter()
+                .map(|((component, view), &nodes)| (*component, HeldView { view, nodes }))
+                .collect(),
+            None => self.in_container().map(|held| (0, held)).collect(),
+        };
         let mut most_common = FxHashMap::default();
-        for view in self.held.values() {
-            for (&component, &count) in &view.by_component {
-                let best = most_common.entry(component).or_insert((view, count));
-                if count > best.1 || (count == best.1 && view.rank() < best.0.rank()) {
-                    *best = (view, count);
-                }
+        for (component, held) in all {
+            let best = most_common.entry(component).or_insert(held);
+            let is_better = || held.view.compare(best.view, &self.instance).is_lt();
+            if held.nodes > best.nodes || held.nodes == best.nodes && is_better() {
+                *best = held;
             }
         }
         most_common
     }
 
-    fn non_empty(&self) -> impl Iterator<Item = &HeldView> {
-        self.held.values().filter(|view| !view.is_empty)
+    fn in_container(&self) -> impl Iterator<Item = HeldView<'_>> {
+        let held = self.holders.iter();
+        held.map(|(view, &nodes)| HeldView { view, nodes })
+    }
+}
+
+/// Changes a count. What nobody holds any more is dropped.
+fn count<K: Hash + Eq>(counts: &mut FxHashMap<K, u32>, key: K, change: i32) {
+    match counts.entry(key) {
+        Entry::Vacant(entry) => {
+            entry.insert(0_u32.strict_add_signed(change));
+        }
+        Entry::Occupied(mut entry) => {
+            *entry.get_mut() = entry.get().strict_add_signed(change);
+            if *entry.get() == 0 {
+                entry.remove();
+            }
+        }
     }
 }
