@@ -193,6 +193,7 @@ impl Scenario {
             &settings.output,
             level,
         );
+        recorder.is_level_default = settings.level.is_none();
         recorder.charts = false;
         recorder.is_deferred = settings.is_deferred;
         recorder.name = settings

@@ -67,6 +67,7 @@ fn record(rerun: &Rerun, seed: u64) -> Result<Recording, Refusal> {
     let control = Control::default();
     let recorder = Recorder {
         charts: false,
+        is_level_default: true,
         ..Recorder::new(
             &registry,
             &control,

@@ -44,6 +44,8 @@ pub struct Recorder<'a> {
     pub output: &'a Path,
     /// How much is recorded.
     pub level: RecordLevel,
+    /// Whether nobody has chosen that level. Events are then left out if there are more than 500,000.
+    pub is_level_default: bool,
     /// The format of recorded events.
     pub events: EventFormat,
     /// The nodes whose events are recorded; `None` for all nodes.
@@ -72,6 +74,7 @@ impl<'a> Recorder<'a> {
             name: None,
             output,
             level,
+            is_level_default: false,
             events,
             scope: None,
             charts: true,
@@ -99,18 +102,15 @@ impl<'a> Recorder<'a> {
             is_private: self.is_deferred,
             name,
             level: self.level,
+            is_level_default: self.is_level_default,
             format: self.events,
             scope: self.scope,
             plan,
             protocol: run.protocol.clone(),
         };
-        let mut sink = Sink {
-            destination,
-            events: Vec::new(),
-            folder: None,
-        };
+        let mut sink = Sink::new(destination);
         if !self.is_deferred {
-            sink.open()?;
+            sink.begin_folder()?;
         }
         let observer = has_events.then_some(&mut sink as &mut dyn Observer);
 

@@ -83,8 +83,8 @@ pub struct Arguments {
     files: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
-    /// How much to record [default: events, or metrics if the container has more than 20,000 nodes,
-    /// or 1,000 for jobs]
+    /// How much to record [default: events, or metrics if there are more than 500,000 events, or more
+    /// than 20,000 container nodes, or 1,000 for jobs]
     #[arg(long, hide_short_help = true, value_name = "LEVEL", value_parser = choice([
         ("summary", "summary.json, graph.json and the stitching chart", RecordLevel::Summary),
         ("metrics", "Also timeline.csv, or the tables of jobs", RecordLevel::Metrics),
@@ -354,6 +354,7 @@ impl Session<'_> {
     ) -> Result<SavedRun, Failure> {
         let Arguments {
             results,
+            record,
             record_format,
             record_node,
             record_sample,
@@ -365,6 +366,7 @@ impl Session<'_> {
             let stem = file.file_stem().unwrap_or_default();
             name_of_replay(&stem.to_string_lossy())
         });
+        recorder.is_level_default = record.is_none();
         recorder.events = record_format.unwrap_or_default();
         if !record_node.is_empty() || record_sample.is_some() {
             let container = &run.plan.instance.container;

@@ -272,6 +272,46 @@ fn events_of_a_large_container_are_not_recorded_by_default() {
 }
 
 #[test]
+fn very_many_events_are_recorded_only_on_request_but_always_checked() {
+    let auction = "
+version: 1
+name: long
+container:
+  generate: {topology: random_regular, nodes: 100, degree: 4}
+  attributes: {type: {constant: bidder}, x: {uniform: [0, 700]}, y: {uniform: [0, 700]}}
+request:
+  nodes: {item: {type: item, replicas: 100}}
+  attributes: {x: {uniform: [0, 700]}, y: {uniform: [0, 700]}}
+mapping: {item: bidder}
+capacity: 1
+credits: 1000 - distance(x, y, request.x, request.y)
+bidding: {strategy: prices}
+network: {latency: {uniform: [1ms, 10ms]}}
+";
+    let place = Place::with(&[("long.yaml", auction)]);
+    let folder = place.path("output/long/seed0-prices-virtual");
+    let summary = || -> serde_json::Value {
+        serde_json::from_slice(&fs::read(folder.join("summary.json")).unwrap()).unwrap()
+    };
+    place.run("run --no-charts long.yaml");
+    let by_default = summary();
+    // Each message is sent and delivered.
+    assert!(by_default["messages"].as_u64().unwrap() > 250_000);
+    assert!(
+        by_default["warnings"]
+            .to_string()
+            .contains("more than 500,000")
+    );
+    assert!(!folder.join("events.parquet").exists());
+    assert!(folder.join("timeline.csv").exists());
+
+    place.run("run --no-charts --record events long.yaml");
+    assert!(folder.join("events.parquet").exists());
+    assert!(!summary()["warnings"].to_string().contains("500,000"));
+    assert_eq!(summary()["invariants"], by_default["invariants"]);
+}
+
+#[test]
 fn events_can_be_recorded_for_some_nodes_which_the_summary_names() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let rows = |output: &str| -> Vec<String> {

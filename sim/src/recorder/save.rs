@@ -58,9 +58,13 @@ impl FinishedRun {
     pub fn summary(&mut self) -> &Summary {
         let Self { outcome, judge, .. } = &*self;
         let run = &outcome.run;
-        let summarise = || summarise_by(judge, &run.plan, run.seed, outcome, self.measured.clone());
         if self.summary.is_none() {
-            self.summary = Some(summarise());
+            let measured = self.measured.clone();
+            let mut summary = summarise_by(judge, &run.plan, run.seed, outcome, measured);
+            summary
+                .warnings
+                .extend(self.sink.warning.map(str::to_owned));
+            self.summary = Some(summary);
         }
         self.summary.as_ref().expect("it was just made")
     }
@@ -112,7 +116,7 @@ impl FinishedRun {
     /// # Errors
     /// What the system refused; an earlier folder then stays.
     pub fn save(mut self) -> io::Result<SavedRun> {
-        self.sink.open()?;
+        self.sink.begin_writer()?;
         self.summary();
         let optimum = self.optimum();
         let Self {
@@ -123,7 +127,7 @@ impl FinishedRun {
             charts,
             ..
         } = self;
-        let (mut folder, mut writer) = sink.folder.expect("it was just opened");
+        let (mut folder, mut writer) = sink.folder.zip(sink.writer).expect("both were just begun");
         let summary = summary.expect("it was just made");
         let plan = &outcome.run.plan;
         writer.optimum = optimum;

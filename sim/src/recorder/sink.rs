@@ -1,5 +1,5 @@
-//! Where the events of a run go: into its folder, or into memory for as long as they are few and nobody
-//! has asked for a folder.
+//! Where the events of a run go. They stay in memory while they are few. Beyond that, they stream into
+//! its folder if they were asked for, and are dropped otherwise.
 
 use std::fs::DirBuilder;
 use std::io;
@@ -13,8 +13,12 @@ use crate::record::{EventFormat, RunFolder};
 use crate::results::{RunWriter, Scope};
 use crate::run::Characteristics;
 
-/// With more events, which take some tens of megabytes, a run needs its folder.
+/// This many take some tens of megabytes. More take longer to write, and to read back for the page,
+/// than most runs take.
 const MAX_EVENTS_IN_MEMORY: usize = 500_000;
+
+const TOO_MANY: &str = "Events are not recorded, as there are more than 500,000; `--record events` \
+                        records them.";
 
 /// Gives the plan whose text is stored with a run.
 pub type StoredPlan = Arc<dyn Fn() -> io::Result<Plan> + Send + Sync>;
@@ -26,6 +30,8 @@ pub(super) struct Destination {
     pub is_private: bool,
     pub name: String,
     pub level: RecordLevel,
+    /// Whether the level falls to that of metrics if there are many events.
+    pub is_level_default: bool,
     pub format: EventFormat,
     pub scope: Option<Scope>,
     pub plan: StoredPlan,
@@ -34,16 +40,29 @@ pub(super) struct Destination {
 
 pub(super) struct Sink {
     pub destination: Destination,
-    /// The events so far, unless there is a folder.
+    /// The events so far, unless there is a writer.
     pub events: Vec<Event>,
-    pub folder: Option<(RunFolder, RunWriter)>,
+    pub folder: Option<RunFolder>,
+    pub writer: Option<RunWriter>,
+    /// What the summary must say about the recording.
+    pub warning: Option<&'static str>,
 }
 
 impl Sink {
-    /// Begins the folder, unless that has been done, and moves the events there.
-    pub fn open(&mut self) -> io::Result<()> {
-        if self.folder.is_some() {
-            return Ok(());
+    pub fn new(destination: Destination) -> Self {
+        Self {
+            destination,
+            events: Vec::new(),
+            folder: None,
+            writer: None,
+            warning: None,
+        }
+    }
+
+    /// Begins the folder with the scenario, unless that has been done.
+    pub fn begin_folder(&mut self) -> io::Result<PathBuf> {
+        if let Some(folder) = &self.folder {
+            return Ok(folder.path().to_owned());
         }
         let to = &self.destination;
         if to.is_private {
@@ -55,30 +74,52 @@ impl Sink {
         let plan = (to.plan)()?;
         let folder = RunFolder::create(&to.output, &plan.name, &to.name)?;
         RunWriter::write_scenario(folder.path(), &plan, &to.protocol)?;
-        let mut writer = RunWriter::begin(folder.path(), to.level, to.format)?;
+        Ok(self.folder.insert(folder).path().to_owned())
+    }
+
+    /// Moves the events into the folder, unless that has been done.
+    pub fn begin_writer(&mut self) -> io::Result<()> {
+        if self.writer.is_some() {
+            return Ok(());
+        }
+        let folder = self.begin_folder()?;
+        let to = &self.destination;
+        let mut writer = RunWriter::begin(&folder, to.level, to.format)?;
         writer.scope.clone_from(&to.scope);
         for event in std::mem::take(&mut self.events) {
             writer.observe(&event)?;
         }
-        self.folder = Some((folder, writer));
+        self.writer = Some(writer);
         Ok(())
     }
 }
 
 impl Observer for Sink {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        if let Some((_, writer)) = &mut self.folder {
+        if let Some(writer) = &mut self.writer {
             return writer.observe(event);
         }
-        self.events.push(*event);
-        if self.events.len() > MAX_EVENTS_IN_MEMORY {
-            self.open()?;
+        let to = &mut self.destination;
+        let is_covered = to.scope.as_ref().is_none_or(|scope| scope.covers(event));
+        if to.level < RecordLevel::Events || !is_covered {
+            return Ok(());
         }
+        self.events.push(*event);
+        if self.events.len() <= MAX_EVENTS_IN_MEMORY {
+            return Ok(());
+        }
+        if !to.is_level_default {
+            return self.begin_writer();
+        }
+        // The first events alone would look like a whole run.
+        to.level = RecordLevel::Metrics;
+        self.events = Vec::new();
+        self.warning = Some(TOO_MANY);
         Ok(())
     }
 
     fn wants(&self, node: ContainerId) -> bool {
-        let writer = self.folder.as_ref().map(|(_, writer)| writer);
-        writer.is_none_or(|writer| writer.wants(node))
+        let scope = self.destination.scope.as_ref();
+        scope.is_none_or(|scope| scope.contains(node))
     }
 }
