@@ -36,6 +36,7 @@
 //! assert_eq!(better, Some(vec![vec![0], vec![1]]));
 //! ```
 
+mod extent;
 mod moves;
 mod plan;
 

@@ -69,7 +69,7 @@ impl Moves {
             .iter()
             .filter(|it| plan.holder(it.task).is_none());
         for site in free.sorted_by(|one, other| other.credits.total_cmp(&one.credits)) {
-            plan.insert(site.task, None);
+            plan.insert(site.task, None, std::iter::empty());
             if plan.is_feasible() {
                 plan.keep();
             }
@@ -162,7 +162,9 @@ impl Moves {
             // The best insertion alone would never open some routes.
             let is_overlooked = plan.robots() > 1 && self.random.unit() < BLINK_RATE;
             let passed_over = is_overlooked.then(|| self.random.below(plan.robots()));
-            plan.insert(self.sites[site].task, passed_over);
+            self.find_neighbours(site);
+            let nearby = self.neighbours[site].iter().map(|it| self.sites[*it].task);
+            plan.insert(self.sites[site].task, passed_over, nearby);
         }
     }
 

@@ -1,7 +1,13 @@
 //! The routes that the planner works on. Changes are tentative until they are kept.
 
-use crate::route::{Bidder, Insertion, OpenRoute, RouteObjective, Score};
-use crate::time::SECOND;
+use std::cmp::Reverse;
+
+use super::extent::Extent;
+use crate::route::{Bidder, Insertion, OpenRoute, Place, RouteObjective, Score, Task};
+use crate::time::{Nanos, SECOND};
+
+/// Under `makespan`, the time of a detour counts by this share if it does not delay the latest end.
+const DETOUR_WEIGHT: f64 = 0.5;
 
 /// One route for each bidder.
 pub struct Plan<'a> {
@@ -19,6 +25,18 @@ struct Tour {
     tasks: Vec<usize>,
     route: OpenRoute,
     score: Score,
+    extent: Extent,
+}
+
+/// The best insertion of a task into the route of one robot.
+#[derive(Clone, Copy)]
+struct Candidate {
+    /// What robots are compared by. Of equal ones, the lowest wins.
+    rank: Score,
+    robot: usize,
+    /// That of the task.
+    place: Place,
+    insertion: Insertion,
 }
 
 impl Tour {
@@ -27,6 +45,7 @@ impl Tour {
         let route = OpenRoute::new(objective, bidder.robot, tasks.iter().map(task));
         Self {
             score: route.score(),
+            extent: Extent::of(route.route()),
             tasks,
             route,
         }
@@ -103,11 +122,20 @@ impl<'a> Plan<'a> {
     }
 
     /// Inserts a task where it adds the most, if it adds anything. `passed_over` is a robot that
-    /// does not get it.
-    pub fn insert(&mut self, task: usize, passed_over: Option<usize>) {
-        let Some((robot, insertion)) = self.best_insertion(task, passed_over) else {
+    /// does not get it. `nearby` are other tasks, the nearest first; they only save time.
+    pub fn insert(
+        &mut self,
+        task: usize,
+        passed_over: Option<usize>,
+        mut nearby: impl Iterator<Item = usize>,
+    ) {
+        let favourite = nearby.find_map(|other| self.holders[other]).unwrap_or(0);
+        let Some(best) = self.best_candidate(task, favourite, passed_over) else {
             return;
         };
+        let Candidate {
+            robot, insertion, ..
+        } = best;
         if !self.is_changed(robot) {
             self.replaced.push((robot, self.tours[robot].clone()));
         }
@@ -116,48 +144,105 @@ impl<'a> Plan<'a> {
         tour.tasks.insert(insertion.position, task);
         tour.route.insert(insertion.position, valued);
         tour.score = tour.route.score();
+        tour.extent = Extent::of(tour.route.route());
         self.holders[task] = Some(robot);
     }
 
-    fn best_insertion(
+    /// The `favourite` robot is tried first. If its insertion is good, most other routes are too far
+    /// away to beat it, and none of their positions is tried.
+    fn best_candidate(
         &self,
         task: usize,
+        favourite: usize,
         passed_over: Option<usize>,
-    ) -> Option<(usize, Insertion)> {
-        let is_min_max = self.objective == RouteObjective::Makespan;
+    ) -> Option<Candidate> {
         let latest = self.scores().map(|it| it.makespan).max().unwrap_or(0);
-        let mut best = None;
-        let mut best_rank = Score::NOTHING;
-        for (robot, (bidder, tour)) in self.bidders.iter().zip(&self.tours).enumerate() {
-            let Some(valued) = bidder.tasks[task] else {
-                continue;
-            };
-            if passed_over == Some(robot) || !bidder.holds(tour.tasks.iter().copied().chain([task]))
+        let mut best: Option<Candidate> = None;
+        for robot in (favourite..self.robots()).chain(0..favourite) {
+            if passed_over == Some(robot)
+                || best
+                    .as_ref()
+                    .is_some_and(|best| self.is_too_far(task, robot, best))
             {
                 continue;
             }
-            let floor = if is_min_max {
-                Score::NOTHING
-            } else {
-                best_rank
-            };
-            let Some(insertion) = tour.route.best_insertion(valued, floor) else {
-                continue;
-            };
-            let mut rank = insertion.bid;
-            if is_min_max {
-                // The robot that ends first would take every task, however far away. So the time
-                // that a task takes counts by half, and what exceeds the latest end in full.
-                let detour = rank.distance as f64 * 1e-6 / bidder.robot.speed;
-                let effort = (detour * SECOND as f64 / 2.0) as u64;
-                rank.makespan = rank.makespan.saturating_sub(latest).saturating_add(effort);
-            }
-            if rank > best_rank {
-                best_rank = rank;
-                best = Some((robot, insertion));
+            let floor = best.map_or(Score::NOTHING, |best| self.floor(best.rank, latest));
+            let order = |it: &Candidate| (it.rank, Reverse(it.robot));
+            if let Some(candidate) = self.candidate(task, robot, floor, latest)
+                && best.is_none_or(|best| order(&candidate) > order(&best))
+            {
+                best = Some(candidate);
             }
         }
         best
+    }
+
+    /// Whether the detour of a robot to a task alone ranks it below a rival.
+    #[inline]
+    fn is_too_far(&self, task: usize, robot: usize, rival: &Candidate) -> bool {
+        let bidder = &self.bidders[robot];
+        let is_worth_more = |task: Task| task.credits - task.threshold > rival.rank.credits;
+        let detour = match self.objective {
+            RouteObjective::Reward if bidder.tasks[task].is_some_and(is_worth_more) => {
+                return false;
+            }
+            RouteObjective::Reward | RouteObjective::Distance => rival.rank.distance as f64 * 1e-6,
+            RouteObjective::Makespan => {
+                let time = rival.rank.makespan as f64 + 1.0;
+                time * (1.0 / (DETOUR_WEIGHT * SECOND as f64)) * bidder.robot.speed
+            }
+        };
+        // Ranks are rounded to millionths.
+        let extent = &self.tours[robot].extent;
+        extent.needs_longer_detour(rival.place, detour + 1e-6)
+    }
+
+    /// A bid must be above this to reach a rank.
+    fn floor(&self, rank: Score, latest: Nanos) -> Score {
+        match self.objective {
+            RouteObjective::Reward | RouteObjective::Distance => Score {
+                distance: rank.distance.saturating_add(1),
+                ..rank
+            },
+            RouteObjective::Makespan => Score {
+                makespan: latest.saturating_add(rank.makespan),
+                distance: u64::MAX,
+                ..rank
+            },
+        }
+    }
+
+    /// The best insertion for one robot, if its bid is above `floor`. `latest` is the end of the last
+    /// route.
+    fn candidate(
+        &self,
+        task: usize,
+        robot: usize,
+        floor: Score,
+        latest: Nanos,
+    ) -> Option<Candidate> {
+        let bidder = &self.bidders[robot];
+        let tour = &self.tours[robot];
+        let valued = bidder.tasks[task]?;
+        let insertion = tour.route.best_insertion(valued, floor)?;
+        if !bidder.holds(tour.tasks.iter().copied().chain([task])) {
+            return None;
+        }
+
+        let mut rank = insertion.bid;
+        if self.objective == RouteObjective::Makespan {
+            // The robot that ends first would take every task, however far away. So the time that a
+            // task takes counts in part, and what exceeds the latest end in full.
+            let detour = rank.distance as f64 * 1e-6 / bidder.robot.speed;
+            let effort = (detour * SECOND as f64 * DETOUR_WEIGHT) as u64;
+            rank.makespan = rank.makespan.saturating_sub(latest).saturating_add(effort);
+        }
+        Some(Candidate {
+            rank,
+            robot,
+            place: valued.place,
+            insertion,
+        })
     }
 
     /// Makes the changes final.
@@ -185,5 +270,68 @@ impl<'a> Plan<'a> {
             self.holders[*task] = Some(robot);
         }
         std::mem::replace(&mut self.tours[robot], tour)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use itertools::Itertools;
+
+    use super::super::Random;
+    use super::*;
+    use crate::route::Robot;
+    use crate::{Credits, RequestId};
+
+    /// Robots and tasks on a coarse grid, so that insertions tie.
+    fn fleet(random: &mut Random) -> Vec<Bidder> {
+        let place = |random: &mut Random| {
+            let [x, y, z] = [12, 12, 2].map(|size| random.below(size) as f64);
+            Place { x, y, z }
+        };
+        let task = |request| Task {
+            request: RequestId(request),
+            place: place(random),
+            earliest: [0, 0, 0, 10 * SECOND][random.below(4)],
+            latest: (random.below(4) == 0).then_some(20 * SECOND),
+            duration: random.below(2) as Nanos * SECOND,
+            credits: Credits::ONE,
+            threshold: Credits::ZERO,
+        };
+        let tasks = (0..30).map(task).collect_vec();
+        let decay = [0.0, 0.01][random.below(2)];
+        let bidder = |_| {
+            let robot = Robot {
+                end: (random.below(2) == 0).then(|| place(random)),
+                has_set_off: random.below(2) == 0,
+                decay,
+                ..Robot::new(place(random), 1.0 + random.below(2) as f64)
+            };
+            let valued = |task: &Task| Task {
+                credits: Credits::ONE.times(1 + random.below(2)),
+                ..*task
+            };
+            Bidder::unlimited(robot, tasks.iter().map(valued))
+        };
+        (0..6).map(bidder).collect()
+    }
+
+    #[test]
+    fn passing_over_far_routes_changes_no_insertion() {
+        use RouteObjective::{Distance, Makespan, Reward};
+        for (seed, objective) in (0..100).cartesian_product([Reward, Distance, Makespan]) {
+            let random = &mut Random { seed, drawn: 0 };
+            let bidders = fleet(random);
+            let mut plan = Plan::new(objective, &bidders, &vec![Vec::new(); bidders.len()]);
+            for task in 0..bidders[0].tasks.len() {
+                let latest = plan.scores().sum::<Score>().makespan;
+                let best = (0..plan.robots())
+                    .filter_map(|robot| plan.candidate(task, robot, Score::NOTHING, latest))
+                    .min_by_key(|it| Reverse(it.rank));
+                let found = plan.best_candidate(task, random.below(plan.robots()), None);
+                let [found, best] = [found, best].map(|it| it.map(|it| (it.robot, it.insertion)));
+                assert_eq!(found, best, "seed {seed}, {objective:?}, task {task}");
+                plan.insert(task, None, std::iter::empty());
+            }
+        }
     }
 }
