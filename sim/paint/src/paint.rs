@@ -1,17 +1,16 @@
-//! Paints a scene as SVG text or as a PNG file, with the backends of plotters.
+//! Paints a scene as SVG text, with the backend of plotters, or as a PNG file.
 //!
 //! plotters only knows whole units. A point of the picture is `SCALE` units, so marks are placed to
-//! half a point. plotters draws slanted lines and circles with hard edges into a bitmap. So a PNG
-//! is painted twice as large and then averaged. Horizontal and vertical edges are on whole pixels,
-//! and stay sharp.
+//! half a point. In both formats, horizontal and vertical edges are on whole units, and stay sharp.
+
+mod bitmap;
 
 use std::convert::Infallible;
 use std::fs::File;
-use std::io::BufWriter;
+use std::io::{BufWriter, Write};
 use std::path::Path;
 
-use ab_glyph::{Font, OutlinedGlyph, ScaleFont};
-use plotters::backend::{BitMapBackend, SVGBackend};
+use plotters::backend::SVGBackend;
 use plotters::style::Color as _;
 use plotters_backend::text_anchor::{HPos, Pos, VPos};
 use plotters_backend::{
@@ -19,17 +18,22 @@ use plotters_backend::{
     FontStyle,
 };
 
-use crate::font::{self, ASCENT, Face, MIDDLE, UNITS_PER_EM};
+use crate::font::{self, ASCENT, Face, MIDDLE};
 use crate::geometry::{Area, Point, point};
 use crate::scene::{Mark, Scene, Text};
-use crate::style;
+use crate::style::{self, Color};
 
 /// Units of an SVG in a point, and pixels of a PNG.
 pub const SCALE: f64 = 2.0;
-/// Bytes of a pixel: red, green, blue.
-const CHANNELS: usize = 3;
-/// Bytes of a row that are shrunk together.
-const BLOCK: usize = 32 * CHANNELS;
+
+/// The resolution of a PNG file for print: what journals ask of drawings with text.
+const PIXELS_PER_MM: f64 = 600.0 / 25.4;
+
+/// Wider files for print get a lower resolution.
+const MAX_PIXELS_ACROSS: f64 = 8_000.0;
+
+/// What a PNG file for print names as the program that has written it.
+pub const SOFTWARE: &str = "huddle figure";
 
 /// Why a scene could not be painted.
 #[derive(Debug, thiserror::Error)]
@@ -40,9 +44,6 @@ pub enum PaintError {
     /// The SVG backend refused a mark.
     #[error(transparent)]
     Svg(#[from] DrawingErrorKind<std::io::Error>),
-    /// The bitmap backend refused a mark.
-    #[error(transparent)]
-    Bitmap(DrawingErrorKind<<BitMapBackend<'static> as DrawingBackend>::ErrorType>),
     /// The bitmap cannot be encoded.
     #[error(transparent)]
     Png(#[from] png::EncodingError),
@@ -55,11 +56,7 @@ pub enum PaintError {
 pub fn svg(scene: &Scene) -> Result<String, PaintError> {
     let mut document = String::new();
     let (wide, high) = size(scene);
-    paint(
-        scene,
-        1,
-        SVGBackend::with_string(&mut document, (wide, high)),
-    )?;
+    paint(scene, SVGBackend::with_string(&mut document, (wide, high)))?;
     let body = document.split_once('>').map_or("", |(_, body)| body);
     let width = scene.width;
     let height = scene.height.ceil();
@@ -80,46 +77,30 @@ pub fn svg(scene: &Scene) -> Result<String, PaintError> {
 /// When the file cannot be written.
 pub fn png(scene: &Scene, path: &Path) -> Result<(), PaintError> {
     let (wide, high) = size(scene);
-    let mut large = vec![0; 4 * wide as usize * high as usize * CHANNELS];
-    paint(
-        scene,
-        2,
-        BitMapBackend::with_buffer(&mut large, (2 * wide, 2 * high)),
-    )
-    .map_err(PaintError::Bitmap)?;
-    let mut encoder = png::Encoder::new(BufWriter::new(File::create(path)?), wide, high);
-    encoder.set_color(png::ColorType::Rgb);
-    // This only compares each row with the one above, which most equal. Trying every filter takes
-    // several times as long.
-    encoder.set_compression(png::Compression::Fastest);
-    let mut picture = encoder.write_header()?;
-    picture.write_image_data(&halved(&large, 2 * wide as usize * CHANNELS))?;
-    Ok(picture.finish()?)
+    let mut file = BufWriter::new(File::create(path)?);
+    bitmap::write(scene, SCALE, png::Info::with_size(wide, high), &mut file)?;
+    Ok(file.flush()?)
 }
 
-/// Shrinks a bitmap with rows of so many bytes: each pixel is the mean of four.
-fn halved(large: &[u8], row: usize) -> Vec<u8> {
-    let mut small = Vec::with_capacity(large.len() / 4);
-    for rows in large.chunks_exact(2 * row) {
-        let (upper, lower) = rows.split_at(row);
-        for (upper, lower) in upper.chunks(BLOCK).zip(lower.chunks(BLOCK)) {
-            // Most of a chart is plain, and comparing is much faster than averaging.
-            if upper == lower && upper[CHANNELS..] == upper[..upper.len() - CHANNELS] {
-                small.extend_from_slice(&upper[..upper.len() / 2]);
-                continue;
-            }
-            for pixel in (0..upper.len()).step_by(2 * CHANNELS) {
-                for at in pixel..pixel + CHANNELS {
-                    let sum = upper[at] as u16
-                        + upper[at + CHANNELS] as u16
-                        + lower[at] as u16
-                        + lower[at + CHANNELS] as u16;
-                    small.push(((sum + 2) / 4) as u8);
-                }
-            }
-        }
-    }
-    small
+/// The scene as a PNG file that is printed at this width in millimetres.
+///
+/// # Errors
+/// When the scene has no area.
+pub fn png_for_print(scene: &Scene, width_mm: f64) -> Result<Vec<u8>, PaintError> {
+    let wide = (width_mm * PIXELS_PER_MM).round().min(MAX_PIXELS_ACROSS);
+    let scale = wide / scene.width;
+    let mut header = png::Info::with_size(wide as u32, (scene.height * scale).round() as u32);
+    let per_metre = (wide / width_mm * 1e3).round() as u32;
+    header.pixel_dims = Some(png::PixelDimensions {
+        xppu: per_metre,
+        yppu: per_metre,
+        unit: png::Unit::Meter,
+    });
+    let software = png::text_metadata::TEXtChunk::new("Software", SOFTWARE);
+    header.uncompressed_latin1_text.push(software);
+    let mut file = Vec::new();
+    bitmap::write(scene, scale, header, &mut file)?;
+    Ok(file)
 }
 
 fn size(scene: &Scene) -> (u32, u32) {
@@ -129,22 +110,19 @@ fn size(scene: &Scene) -> (u32, u32) {
     )
 }
 
-/// Paints a scene, with `finer` times [`SCALE`] units per point.
-fn paint<Backend: DrawingBackend>(
+fn paint(
     scene: &Scene,
-    finer: i32,
-    mut backend: Backend,
-) -> Result<(), DrawingErrorKind<Backend::ErrorType>> {
-    let units = SCALE * f64::from(finer);
-    let place = |at: &Point| ((at.x * units).round() as i32, (at.y * units).round() as i32);
-    let length = |points: f64| (points * units).round().max(1.0) as u32;
-    // Rectangles are on whole pixels, and at least one pixel wide and high.
-    let fill = |backend: &mut Backend, area: &Area, color: &style::Color| {
-        let [left, top, right, bottom] = [area.left, area.top, area.right, area.bottom]
-            .map(|edge| (edge * SCALE).round() as i32 * finer);
+    mut backend: SVGBackend<'_>,
+) -> Result<(), DrawingErrorKind<std::io::Error>> {
+    let place = |at: &Point| ((at.x * SCALE).round() as i32, (at.y * SCALE).round() as i32);
+    let length = |points: f64| (points * SCALE).round().max(1.0) as u32;
+    // Rectangles are at least one unit wide and high.
+    let fill = |backend: &mut SVGBackend<'_>, area: &Area, color: &Color| {
+        let (left, top) = place(&point(area.left, area.top));
+        let (right, bottom) = place(&point(area.right, area.bottom));
         backend.draw_rect(
             (left, top),
-            (right.max(left + finer), bottom.max(top + finer)),
+            (right.max(left + 1), bottom.max(top + 1)),
             color,
             true,
         )
@@ -156,20 +134,14 @@ fn paint<Backend: DrawingBackend>(
         &style::PAPER,
     )?;
     for mark in &scene.marks {
+        if let Some((areas, color)) = rectangles(mark, SCALE) {
+            for area in areas {
+                fill(&mut backend, &area, &color)?;
+            }
+            continue;
+        }
         match mark {
             Mark::Filled(area, color) => fill(&mut backend, area, color)?,
-            // Horizontal and vertical lines are filled as rectangles, which are sharp in both
-            // formats.
-            Mark::Line {
-                points,
-                width,
-                color,
-            } if points.windows(2).all(is_axis_aligned) => {
-                let half = (width * SCALE).round().max(1.0) / SCALE / 2.0;
-                for piece in points.windows(2) {
-                    fill(&mut backend, &Area::of(piece).grown(half), color)?;
-                }
-            }
             Mark::Line {
                 points,
                 width,
@@ -197,7 +169,7 @@ fn paint<Backend: DrawingBackend>(
                 backend.draw_text(
                     text,
                     &Face {
-                        size: face.size * units,
+                        size: face.size * SCALE,
                         ..*face
                     },
                     place(&top),
@@ -208,12 +180,28 @@ fn paint<Backend: DrawingBackend>(
     backend.present()
 }
 
+/// The pieces of a line as rectangles, if all are horizontal or vertical. At `scale` units for each
+/// point, these are a whole number of units thick.
+fn rectangles(mark: &Mark, scale: f64) -> Option<(Vec<Area>, Color)> {
+    let Mark::Line {
+        points,
+        width,
+        color,
+    } = mark
+    else {
+        return None;
+    };
+    let half = (width * scale).round().max(1.0) / scale / 2.0;
+    let pieces = points.windows(2);
+    let areas = pieces.map(|piece| is_axis_aligned(piece).then(|| Area::of(piece).grown(half)));
+    Some((areas.collect::<Option<_>>()?, *color))
+}
+
 fn is_axis_aligned(piece: &[Point]) -> bool {
     piece[0].x == piece[1].x || piece[0].y == piece[1].y
 }
 
-/// Cuts a line where it turns back, since plotters draws the corner of a sharp turn into a bitmap
-/// as a long spike.
+/// Cuts a line where it turns back, since the corner of a sharp turn would be a spike.
 fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
     let mut pieces = Vec::new();
     let mut first = 0;
@@ -268,54 +256,20 @@ impl BackendTextStyle for Face {
         ))
     }
 
+    /// plotters only calls this for backends without real text.
     fn draw<E, DrawFunc: FnMut(i32, i32, BackendColor) -> Result<(), E>>(
         &self,
-        text: &str,
-        (left, top): BackendCoord,
-        mut draw: DrawFunc,
+        _text: &str,
+        _place: BackendCoord,
+        _draw: DrawFunc,
     ) -> Result<Result<(), E>, Infallible> {
-        let font = self.font();
-        let color = self.color.to_backend_color();
-        let mut drawn = Ok(());
-        // The scale of a glyph is the distance from the lowest descender to the highest ascender,
-        // not an em.
-        let scale = (self.size / UNITS_PER_EM) as f32 * font.height_unscaled();
-        for (glyph, pen, outline) in self.outlines(text) {
-            let glyph =
-                glyph.with_scale_and_position(scale, (pen as f32, (self.size * ASCENT) as f32));
-            let outline = OutlinedGlyph::new(glyph, outline, font.as_scaled(scale).scale_factor());
-            let corner = outline.px_bounds().min;
-            let left = left + corner.x as i32;
-            let top = top + corner.y as i32;
-            outline.draw(|x, y, cover| {
-                if cover > 0.0 && drawn.is_ok() {
-                    let alpha = color.alpha * f64::from(cover.min(1.0));
-                    drawn = draw(
-                        left + x as i32,
-                        top + y as i32,
-                        BackendColor { alpha, ..color },
-                    );
-                }
-            });
-        }
-        Ok(drawn)
+        Ok(Ok(()))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_pixel_is_the_mean_of_four_beside_plain_areas_too() {
-        let mut large = [10, 20, 30].repeat(2 * 70);
-        large[33 * CHANNELS] = 110;
-        large[(70 + 69) * CHANNELS + 2] = 230;
-        let mut small = [10, 20, 30].repeat(35);
-        small[16 * CHANNELS] = 35;
-        small[34 * CHANNELS + 2] = 80;
-        assert_eq!(halved(&large, 70 * CHANNELS), small);
-    }
 
     #[test]
     fn a_line_is_cut_only_where_it_turns_back() {
