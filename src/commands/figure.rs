@@ -3,11 +3,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use huddle_sim::facets::Facets;
 use huddle_sim::facets::views::chart::CONVERGENCE;
-use huddle_sim::record::{FormatVersion, Recording, Summary};
-use huddle_sim::report::charts::{Panel, convergence_for_print};
-use huddle_sim::report::figure::Figure;
-use huddle_sim::report::study::{Markup, Paper, PaperError};
+use huddle_sim::record::{FormatVersion, Summary};
+use huddle_sim::report::charts::{self, Panel, convergence_panels};
+use huddle_sim::report::figure::{Figure, FigureError, SOFTWARE, layout_width};
+use huddle_sim::report::page::study::MAX_RUNS;
+use huddle_sim::report::study::{Markup, Paper, PaperError, compose_stored};
+use huddle_sim::results::experiment::{StoredStudy, StudySummary};
 use itertools::Itertools;
 
 use crate::console::{Console, printable};
@@ -18,8 +21,8 @@ use crate::wording::{decimal, only_if};
 
 pub const HELP: &str = "\
 Examples:
-  huddle figure --width 88mm output/edge-city/seed42-*/convergence.svg
-      the convergence chart, laid out anew for one column
+  huddle figure --width 88mm --format png output/edge-city/seed42-*/stitching.svg
+      a chart for one column, as stitching-88mm.png with 600 dots per inch
   huddle figure output/edge-city/seed42-coalition-virtual/*.svg
       every chart of a run, 180 mm wide: both columns of most journals
   huddle figure --width 88mm --metric agreement RUN/convergence.svg
@@ -31,8 +34,9 @@ Examples:
   huddle figure --format latex --rename contender=rule STUDY/study.json
       the table of a study; `contender` is called `rule`
 
-Writes a PDF file beside each chart, and replaces an earlier one. All lines and
-texts are outlines, so the figure is sharp at any size and needs no fonts.
+Writes a file beside each chart, and replaces an earlier one. A chart in the
+folder of its run or study is laid out anew for the width; others are scaled.
+In a PDF, texts are outlines, so it is sharp at any size and needs no fonts.
 A figure stays as it is when its run or study is repeated, so make it again.
 
 The smallest font size is printed: most journals ask for 5 points or more.";
@@ -43,8 +47,12 @@ const WIDTHS: std::ops::RangeInclusive<f64> = 20.0..=2_000.0;
 /// The font size that most journals ask for, in points.
 const MIN_FONT_POINTS: f64 = 5.0;
 
-/// The headings of the convergence chart need this many millimetres for each point of the font.
-const MIN_WIDTH_PER_POINT: f64 = 10.0;
+/// The font size unless another is asked for, in points.
+const FONT_POINTS: f64 = 8.0;
+
+/// The millimetres of width that a chart can have for each point of its font. A narrower one has no
+/// space for its headings, and a wider one would be flatter than the chart of a run.
+const WIDTHS_PER_POINT: std::ops::RangeInclusive<f64> = 10.0..=30.8;
 
 const CUT_LABELS: &str =
     "\n  some labels are cut short; try a larger --width, a smaller --font-size, or --rename";
@@ -68,17 +76,15 @@ pub struct Arguments {
     /// does]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
-    /// The font size in points
-    ///
-    /// Only studies and convergence charts can be laid out in another size.
-    #[arg(long, value_name = "POINTS", default_value_t = 8.0, value_parser = points)]
-    font_size: f64,
+    /// The font size in points [default: 8, if it suits the width]
+    #[arg(long, value_name = "POINTS", value_parser = points)]
+    font_size: Option<f64>,
     /// Rename a field, metric or value of a study
     ///
     /// A share that is shown as a gap, such as "cpu not allocated", is then shown as itself.
     #[arg(long = "rename", value_name = "OLD=NEW", value_parser = renamed)]
     names: Vec<String>,
-    /// What to write; a chart can only become a PDF
+    /// What to write; a chart can only become a PDF or a PNG
     #[arg(long, value_enum, default_value_t = Format::Pdf)]
     format: Format,
 }
@@ -92,11 +98,11 @@ impl Arguments {
             .filter(|file| file.extension() == Some("json".as_ref()))
             .count();
         let is_table = matches!(self.format, Format::Latex | Format::Markdown);
-        let font_size = ("--font-size", self.font_size != 8.0);
+        let font_size = ("--font-size", self.font_size.is_some());
         refuse_given(
             studies == 0 && !self.charts.iter().any(|file| is_convergence(file)),
-            &[("--metric", !self.metric.is_empty()), font_size],
-            "this chart is printed as it is; give a convergence.svg or a study.json",
+            &[("--metric", !self.metric.is_empty())],
+            "this chart is printed with all its panels; give a convergence.svg or a study.json",
         )?;
         refuse_given(
             studies == 0,
@@ -114,12 +120,29 @@ impl Arguments {
             "a table has no size",
         )
     }
+
+    /// The width in the units of a scene for which a chart is laid out.
+    fn layout_width(&self) -> Result<f64, Failure> {
+        let [largest, smallest] = [WIDTHS_PER_POINT.start(), WIDTHS_PER_POINT.end()]
+            .map(|per_point| self.width / per_point);
+        let font_size = self
+            .font_size
+            .unwrap_or(FONT_POINTS.clamp(smallest, largest));
+        ensure!(
+            font_size <= largest,
+            "--width: in a font of {font_size} points, a chart needs {} mm or more; choose a \
+             smaller --font-size",
+            (WIDTHS_PER_POINT.start() * font_size).ceil()
+        );
+        Ok(layout_width(self.width, font_size))
+    }
 }
 
-/// What a study can become.
+/// What a chart or a study can become.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 enum Format {
     Pdf,
+    Png,
     Svg,
     Latex,
     Markdown,
@@ -172,19 +195,16 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
         {
             return of_study(arguments, file, &text).map_err(|error| failed(&error));
         }
-        if arguments.format != Format::Pdf {
+        if !matches!(arguments.format, Format::Pdf | Format::Png) {
             return Err(failed(
-                &"a chart can only become a PDF; give the study.json for other formats",
+                &"a chart can only become a PDF or a PNG; give the study.json for other formats",
             ));
-        }
-        if is_convergence(file) {
-            return of_convergence(arguments, file);
         }
         // The chart of a later release may have marks that would be printed wrongly.
         FormatVersion::of_folder(&file.with_file_name("")).map_err(Failure::input)?;
-        let figure = Figure::new(&text, arguments.width, !arguments.no_title)
+        let scaled = Figure::new(&text, arguments.width, !arguments.no_title)
             .map_err(|error| failed(&error))?;
-        Ok(page(file.with_extension("pdf"), arguments.width, figure))
+        of_chart(arguments, file, scaled)
     };
     let written: Vec<Output> = arguments
         .charts
@@ -229,6 +249,7 @@ fn check_replaces(file: &Path) -> Result<(), Failure> {
     let old = String::from_utf8_lossy(&old);
     let is_own = match file.extension().and_then(|extension| extension.to_str()) {
         Some("pdf") => old.contains("/ExtGState <<\n      /opacity"),
+        Some("png") => old.contains(&format!("Software\0{SOFTWARE}")),
         Some("svg") => old.contains("\" data-heading=\"0\" role="),
         Some("tex") => {
             old.starts_with("\\begin{tabular}") && old.ends_with("\\bottomrule\n\\end{tabular}\n")
@@ -249,60 +270,70 @@ fn is_convergence(file: &Path) -> bool {
         && file.with_file_name(Summary::FILE_NAME).is_file()
 }
 
-/// Lays the convergence chart out anew from its recording. Scaled down to one column, the chart
-/// itself would have a font of 3 points.
-fn of_convergence(arguments: &Arguments, file: &Path) -> Result<Output, Failure> {
-    let mut panels = Vec::new();
-    for name in &arguments.metric {
-        let Some(panel) = Panel::ALL.into_iter().find(|panel| panel.name() == name) else {
-            let known = Panel::ALL.map(Panel::name).join(", ");
-            bail!(
-                "--metric: the convergence chart has no panel `{}`; it has {known}",
-                printable(name)
-            );
-        };
-        panels.push(panel);
-    }
-    let name = std::iter::once(CONVERGENCE.name())
-        .chain(panels.iter().map(|panel| panel.name()))
-        .join("-");
-    if panels.is_empty() {
-        panels.extend(Panel::ALL);
-    }
-    let narrowest = (MIN_WIDTH_PER_POINT * arguments.font_size).ceil();
-    if arguments.width < narrowest {
+/// Lays a chart out anew if what it was drawn from is beside it. Scaled down to one column, it would
+/// have a font of 3 points.
+fn of_chart(arguments: &Arguments, file: &Path, scaled: Figure) -> Result<Output, Failure> {
+    let folder = file.with_file_name("");
+    let mut name = file.file_stem().unwrap_or_default().to_owned();
+    let scene = if folder.join(Summary::FILE_NAME).is_file() {
+        let width = arguments.layout_width()?;
+        let recording = Facets::default()
+            .read_outline(&folder)
+            .map_err(Failure::input)?;
+        if is_convergence(file) && !arguments.metric.is_empty() {
+            let panels: Vec<_> = arguments.metric.iter().map(|it| panel(it)).try_collect()?;
+            name.push(format!("-{}", arguments.metric.join("-")));
+            let Some(scene) = convergence_panels(&recording, &panels, width) else {
+                bail!(
+                    "{}: the run beside it has no timeline.csv to draw it from",
+                    file.display()
+                );
+            };
+            Some(scene)
+        } else {
+            let mut all = charts::of(&recording).into_iter();
+            let chart = all.find(|chart| name == chart.name());
+            chart.and_then(|chart| chart.compose_at(&recording, width))
+        }
+    } else if folder.join(StudySummary::FILE_NAME).is_file() {
+        let width = arguments.layout_width()?;
+        let study =
+            StoredStudy::read(&folder, Facets::default(), MAX_RUNS).map_err(Failure::input)?;
+        compose_stored(study, &name.to_string_lossy(), scaled.title(), width)
+    } else {
+        None
+    };
+    ensure!(
+        scene.is_some() || arguments.font_size.is_none(),
+        "--font-size: {} can only be scaled; leave the option out",
+        file.display()
+    );
+    let figure = scene.map_or(scaled, |scene| {
+        Figure::of(scene, arguments.width, !arguments.no_title)
+    });
+    // The chart has a PNG file of its own.
+    name.push(match arguments.format {
+        Format::Png => format!("-{}mm.png", arguments.width),
+        _ => ".pdf".to_owned(),
+    });
+    page(file.with_file_name(name), arguments, &figure).map_err(Failure::system)
+}
+
+/// The panel of the convergence chart with this name.
+fn panel(name: &str) -> Result<Panel, Failure> {
+    let Some(panel) = Panel::ALL.into_iter().find(|panel| panel.name() == name) else {
+        let known = Panel::ALL.map(Panel::name).join(", ");
         bail!(
-            "--width: in a font of {} points, the convergence chart needs {narrowest} mm or more; \
-             choose a smaller --font-size",
-            arguments.font_size
-        );
-    }
-    let recording = Recording::read_outline(&file.with_file_name("")).map_err(Failure::input)?;
-    let Some(svg) =
-        convergence_for_print(&recording, &panels, arguments.width, arguments.font_size)
-            .map_err(Failure::system)?
-    else {
-        bail!(
-            "{}: the run beside it has no timeline.csv to draw it from",
-            file.display()
+            "--metric: the convergence chart has no panel `{}`; it has {known}",
+            printable(name)
         );
     };
-    let figure =
-        Figure::new(&svg, arguments.width, !arguments.no_title).map_err(Failure::system)?;
-    Ok(page(
-        file.with_file_name(format!("{name}.pdf")),
-        arguments.width,
-        figure,
-    ))
+    Ok(panel)
 }
 
 fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
-    let Arguments {
-        width,
-        font_size,
-        format,
-        ..
-    } = *arguments;
+    let Arguments { width, format, .. } = *arguments;
+    let font_size = arguments.font_size.unwrap_or(FONT_POINTS);
     let paper = Paper::read(text, &arguments.names)?;
     let caveat = |metrics: &[String]| {
         paper.caveat(metrics).map_or(String::new(), |it| {
@@ -337,9 +368,10 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
             content: svg.into(),
             about,
         }),
-        Format::Pdf => {
+        Format::Pdf | Format::Png => {
             let (svg, notes) = panel()?;
-            let page = page(named("pdf"), width, Figure::new(&svg, width, true)?);
+            let file = named(if format == Format::Png { "png" } else { "pdf" });
+            let page = page(file, arguments, &Figure::new(&svg, width, true)?)?;
             Ok(Output {
                 about: page.about + &notes,
                 ..page
@@ -348,8 +380,9 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     }
 }
 
-fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
-    let font_size = figure.min_font_points;
+fn page(file: PathBuf, arguments: &Arguments, figure: &Figure) -> Result<Output, FigureError> {
+    let width = arguments.width;
+    let font_size = figure.min_font_points();
     let advice = match width * MIN_FONT_POINTS / font_size {
         wide if font_size > 0.0 && font_size < MIN_FONT_POINTS => {
             format!("; {MIN_FONT_POINTS} from {} mm on", wide.ceil())
@@ -359,12 +392,16 @@ fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
     let about = format!(
         ": {} × {} mm, font size {} points or more{advice}",
         decimal(width, 1),
-        decimal(figure.height_mm, 1),
+        decimal(figure.height_mm(), 1),
         decimal(font_size, 1)
     );
-    Output {
+    let content = match arguments.format {
+        Format::Png => figure.png()?,
+        _ => figure.pdf(),
+    };
+    Ok(Output {
         file,
-        content: figure.pdf,
+        content,
         about,
-    }
+    })
 }

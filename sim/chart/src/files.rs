@@ -6,6 +6,7 @@ use huddle_record::Recording;
 
 use crate::paint::{self, PaintError};
 use crate::scene::Scene;
+use crate::style;
 
 /// A chart could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -22,12 +23,12 @@ pub struct ChartError {
 #[derive(Clone, Copy, Debug)]
 pub struct Chart {
     name: &'static str,
-    compose: fn(&Recording) -> Option<Scene>,
+    compose: fn(&Recording, f64) -> Option<Scene>,
 }
 
 impl Chart {
-    /// A chart with the name of its files, and the function that composes it.
-    pub const fn new(name: &'static str, compose: fn(&Recording) -> Option<Scene>) -> Self {
+    /// A chart with the name of its files, and the function that composes it at a width.
+    pub const fn new(name: &'static str, compose: fn(&Recording, f64) -> Option<Scene>) -> Self {
         Self { name, compose }
     }
 
@@ -38,7 +39,12 @@ impl Chart {
 
     /// Its marks; `None` if the recording lacks its data.
     pub fn compose(self, recording: &Recording) -> Option<Scene> {
-        (self.compose)(recording)
+        self.compose_at(recording, style::WIDTH)
+    }
+
+    /// The same, laid out for another width, in points.
+    pub fn compose_at(self, recording: &Recording, width: f64) -> Option<Scene> {
+        (self.compose)(recording, width)
     }
 
     /// The chart as an SVG document; `None` if the recording lacks its data.

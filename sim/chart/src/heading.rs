@@ -11,9 +11,14 @@ pub const SUBTITLE: Face = Face::new(12.5).color(style::MUTED);
 /// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to
 /// read the chart.
 pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
-    let mut scene = titled(style::WIDTH, title, style::INK);
-    scene.text_row(which, SUBTITLE);
-    scene.text_row(reading, SUBTITLE);
+    begin_at(style::WIDTH, title, which, reading)
+}
+
+/// The same with another width.
+pub fn begin_at(width: f64, title: &str, which: &str, reading: &str) -> Scene {
+    let mut scene = titled(width, title, style::INK);
+    paragraph(&mut scene, which, SUBTITLE, 1);
+    paragraph(&mut scene, reading, SUBTITLE, 1);
     scene.heading = scene.row(10.0).top;
     scene
 }
@@ -45,8 +50,9 @@ pub fn titled(width: f64, title: &str, color: Color) -> Scene {
     scene
 }
 
-/// Adds a text, broken into at most so many lines.
+/// Adds a text, broken into at most so many lines. A narrow scene gets more, so that as much fits.
 pub fn paragraph(scene: &mut Scene, text: &str, face: Face, max_lines: usize) {
+    let max_lines = max_lines.saturating_mul((style::WIDTH / scene.width).ceil() as usize);
     for line in face.wrap(text, scene.inner_width(), max_lines) {
         scene.text_row(&line, face);
     }

@@ -45,12 +45,6 @@ pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
     }
 }
 
-/// How much wider than the last line of a plot another one is, so that it remains visible under
-/// those drawn later.
-pub fn extra_width(position: usize, lines: usize) -> f64 {
-    (1.2 * (lines - 1 - position) as f64).min(4.0)
-}
-
 impl Plot {
     /// Starts a plot: draws the labels at its left and their grid lines.
     pub fn new(scene: &mut Scene, area: Area, x_axis: Axis, y_axis: Axis) -> Self {

@@ -68,7 +68,7 @@ impl Side {
 }
 
 /// The chart; `None` if nobody holds anything, or there are no payments.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let summary = &recording.summary;
     let payments = summary.sections.get::<Payments>()?;
     let all = &payments.payments;
@@ -91,7 +91,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         side.value,
         credits(side.shown(value))
     );
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title, side.reading);
+    let mut scene = heading::begin_run(summary, width, &title, side.reading);
 
     let bars = rows.iter().flat_map(|account| side.bars(account));
     let amounts = bars.map(|(amount, _)| amount);

@@ -37,7 +37,7 @@ const RESOLUTION: f64 = 1_500.0;
 const MAX_EXCURSION: f64 = 5.0;
 
 /// The chart; `None` if nothing was recorded.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let table = recording.sections.get::<PriceTable>()?;
     let summary = &recording.summary;
     let rows = || table.requests.values().flatten();
@@ -69,7 +69,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         "Each line is a request node. A dot is a bid by which it changes hands."
     };
     let losers = last_bids.map_or_else(Vec::new, |bids| losers(table, bids));
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
+    let mut scene = heading::begin_run(summary, width, &title, reading);
     draw_legend(&mut scene, table);
 
     let cut = match (finals, range(rows().filter_map(|row| row.price))) {

@@ -26,7 +26,11 @@ pub const ALL: &[Chart] = &[
 const MAX_ROWS: usize = 100;
 
 /// The record of a mission, and a scene with its heading.
-fn begin<'a>(recording: &'a Recording, reading: &str) -> Option<(&'a MissionRecord, Scene)> {
+fn begin<'a>(
+    recording: &'a Recording,
+    width: f64,
+    reading: &str,
+) -> Option<(&'a MissionRecord, Scene)> {
     let summary = &recording.summary;
     let title = screen::result(&summary.sections.get()?);
     let which = format!(
@@ -38,7 +42,7 @@ fn begin<'a>(recording: &'a Recording, reading: &str) -> Option<(&'a MissionReco
     );
     Some((
         recording.sections.get()?,
-        heading::begin(&title, &which, reading),
+        heading::begin_at(width, &title, &which, reading),
     ))
 }
 
@@ -95,10 +99,10 @@ fn legend<'a>(scene: &'a mut Scene, mission: &MissionRecord) -> Legend<'a> {
     legend
 }
 
-fn trajectories(recording: &Recording) -> Option<Scene> {
+fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
     let reading =
         "Each robot starts at its square, drives along its line, and does the tasks of its colour.";
-    let (mission, mut scene) = begin(recording, reading)?;
+    let (mission, mut scene) = begin(recording, width, reading)?;
     let plot = begin_plot(&mut scene, mission.places().map(|(x, y)| point(x, y)));
     for (number, robot) in mission.robots.iter().enumerate() {
         let corners = robot.trajectory.iter().map(|[_, x, y, _]| plot.at(*x, *y));
@@ -138,14 +142,14 @@ fn trajectories(recording: &Recording) -> Option<Scene> {
     Some(heading::end(scene, None::<&str>))
 }
 
-fn progress(recording: &Recording) -> Option<Scene> {
+fn progress(recording: &Recording, width: f64) -> Option<Scene> {
     let tasks = &recording.sections.get::<MissionRecord>()?.tasks;
     let reading = if tasks.iter().any(|task| task.robots > 1) {
         "A task is held twice while it is on the routes of more robots than it needs."
     } else {
         "A task is held twice while it is on the routes of several robots."
     };
-    let (mission, mut scene) = begin(recording, reading)?;
+    let (mission, mut scene) = begin(recording, width, reading)?;
     let mut panel = |title: &str, value: fn(&Progress) -> u64, color: Color| {
         let area = wide_panel(&mut scene, title, 150.0);
         let samples = mission
@@ -162,8 +166,8 @@ fn progress(recording: &Recording) -> Option<Scene> {
     Some(heading::end(scene, None::<&str>))
 }
 
-fn visits(recording: &Recording) -> Option<Scene> {
-    let (mission, mut scene) = begin(recording, "What each robot did, and when.")?;
+fn visits(recording: &Recording, width: f64) -> Option<Scene> {
+    let (mission, mut scene) = begin(recording, width, "What each robot did, and when.")?;
     let robots = &mission.robots[..mission.robots.len().min(MAX_ROWS)];
     // The first robot is at the top.
     let names = robots

@@ -23,7 +23,7 @@ const MAX_ROWS: usize = 100;
 const MAX_NAMED_ROWS: usize = 16;
 
 /// The chart; `None` if no robot has a route.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let summary = &recording.summary;
     let request = summary.request();
     let rows = request.schedules.iter().take(MAX_ROWS).collect_vec();
@@ -31,7 +31,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         return None;
     }
     let reading = "What each robot does, from the start of the routes.";
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title(summary), reading);
+    let mut scene = heading::begin_run(summary, width, &title(summary), reading);
 
     let has_names = rows.len() <= MAX_NAMED_ROWS;
     let pitch = if has_names { 46.0 } else { 17.0 };

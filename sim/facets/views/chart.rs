@@ -15,11 +15,9 @@ pub mod view_colors;
 
 use huddle_chart::Chart;
 
-use crate::style;
-
 /// Who agrees with whom over time, with the welfare of the leading view and the messages sent.
-pub const CONVERGENCE: Chart = Chart::new("convergence", |recording| {
-    convergence::compose(recording, style::WIDTH, &Panel::ALL)
+pub const CONVERGENCE: Chart = Chart::new("convergence", |recording, width| {
+    convergence::compose(recording, width, &Panel::ALL)
 });
 
 /// The holder of each request node over time, and the number of reassignments.

@@ -71,6 +71,11 @@ impl Scene {
         self.width - 2.0 * self.margin()
     }
 
+    /// The width of each of several panels side by side.
+    pub fn column_width(&self, columns: usize) -> f64 {
+        (self.inner_width() + style::GAP) / columns as f64 - style::GAP
+    }
+
     /// Adds an empty row between the margins, and returns its area.
     pub fn row(&mut self, height: f64) -> Area {
         let top = self.height.ceil();
@@ -87,7 +92,7 @@ impl Scene {
         height: f64,
         mut draw: impl FnMut(&mut Self, &T, Area),
     ) {
-        let width = style::column_width(columns);
+        let width = self.column_width(columns);
         for items in items.chunks(columns) {
             let row = self.row(height);
             for (column, item) in items.iter().enumerate() {

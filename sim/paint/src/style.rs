@@ -17,11 +17,6 @@ pub const RIGHT: f64 = WIDTH - MARGIN;
 /// Space between panels.
 pub const GAP: f64 = 28.0;
 
-/// The width of each of several panels side by side.
-pub fn column_width(columns: usize) -> f64 {
-    (RIGHT - MARGIN + GAP) / columns as f64 - GAP
-}
-
 /// Headings of panels.
 pub const HEADING: Face = Face::new(12.5).bold();
 /// Names in legends and beside marks.

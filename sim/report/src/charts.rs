@@ -7,31 +7,21 @@ pub(crate) use huddle_chart::files::{svg, write};
 pub use huddle_chart::{Chart, ChartError};
 use huddle_facets::Facets;
 pub use huddle_facets::views::chart::Panel;
-use huddle_facets::views::chart::{CONVERGENCE, convergence};
+use huddle_facets::views::chart::convergence;
 use huddle_record::{Recording, TimeSeriesRecord};
 use huddle_results::experiment::Results;
 
 use super::chart::seeds;
-use super::{figure, paint, style};
+use super::paint;
+use super::scene::Scene;
 
 /// Maximum number of runs in the `seeds` chart; the first seeds are drawn.
 pub const MAX_TIME_SERIES: usize = seeds::MAX_PANELS;
 
-/// Some panels of the convergence chart as an SVG document, laid out for print: at a width of
-/// `width_mm`, its smallest font has `font_points`. `None` if the recording has no time series.
-///
-/// # Errors
-/// When the drawing library refuses a mark, which no known recording causes.
-pub fn convergence_for_print(
-    recording: &Recording,
-    panels: &[Panel],
-    width_mm: f64,
-    font_points: f64,
-) -> Result<Option<String>, ChartError> {
-    let width = (width_mm * figure::UNITS_PER_MM * style::LABEL.size / font_points).floor();
+/// Some panels of the convergence chart, laid out for a width in points. `None` if the recording has
+/// no time series.
+pub fn convergence_panels(recording: &Recording, panels: &[Panel], width: f64) -> Option<Scene> {
     convergence::compose(recording, width, panels)
-        .map(|scene| svg(&scene, CONVERGENCE.name()))
-        .transpose()
 }
 
 /// An animated SVG document of agreement spreading over the container, beside the shares of the

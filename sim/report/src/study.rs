@@ -25,12 +25,21 @@ pub use lines::{Lines, Panel, Places, Point, Series};
 pub use paper::{Markup, Paper, PaperError};
 pub use power_law::PowerLaw;
 pub(crate) use results::which;
-pub use results::{draw_candidates, draw_study};
+pub use results::{compose_stored, draw_candidates, draw_study};
 pub use scaling::{Growth, Measured, Scaling, ScalingPanel};
 
 use super::charts::{self, ChartError};
 use super::heading;
 use super::scene::Scene;
+use super::style;
+
+/// From this width on, in the units of a scene, panels stand in two columns.
+const TWO_COLUMNS: f64 = 560.0;
+
+/// How many panels fit side by side into a width.
+fn columns_in(width: f64) -> usize {
+    if width < TWO_COLUMNS { 1 } else { 2 }
+}
 
 /// The texts around a chart.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -47,8 +56,8 @@ pub struct Words {
 
 impl Words {
     /// A scene with these texts around what `draw` draws.
-    fn around(&self, draw: impl FnOnce(&mut Scene)) -> Scene {
-        let mut scene = heading::begin(&self.title, &self.which, &self.reading);
+    fn around(&self, width: f64, draw: impl FnOnce(&mut Scene)) -> Scene {
+        let mut scene = heading::begin_at(width, &self.title, &self.which, &self.reading);
         draw(&mut scene);
         heading::end(scene, &self.notes)
     }
@@ -56,8 +65,13 @@ impl Words {
 
 /// A chart over many runs.
 pub trait StudyChart {
-    /// The whole picture.
-    fn compose(&self) -> Scene;
+    /// The whole picture, laid out for a width in points.
+    fn compose_at(&self, width: f64) -> Scene;
+
+    /// The whole picture at the usual width.
+    fn compose(&self) -> Scene {
+        self.compose_at(style::WIDTH)
+    }
 
     /// The chart as an SVG document.
     ///

@@ -26,7 +26,7 @@ const REFUSED: Color = style::DARK_GREEN;
 type Count = fn(&Interval) -> u64;
 
 /// The chart; `None` if no job was placed or too expensive.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let series = recording.sections.get::<Series>()?;
     let summary = &recording.summary;
     let totals = summary.sections.get::<Totals>()?;
@@ -51,7 +51,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         totals.payment_rule,
         count(series.0.len())
     );
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title, &reading);
+    let mut scene = heading::begin_run(summary, width, &title, &reading);
     draw_prices(&mut scene, series, end_ms, is_rate);
     draw_load(&mut scene, recording, series, end_ms);
     Some(heading::end(

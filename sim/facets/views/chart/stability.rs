@@ -42,7 +42,7 @@ struct Row<'a> {
 }
 
 /// The chart; `None` without a time series.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let series = recording
         .time_series
         .as_ref()
@@ -69,7 +69,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     } else {
         (reassignments, bands.to_owned())
     };
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title, &reading);
+    let mut scene = heading::begin_run(summary, width, &title, &reading);
     let rows = rows(series, summary, end_ms);
     let holders: Vec<&str> = rows
         .iter()
@@ -79,7 +79,11 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .collect();
     draw_legend(&mut scene, summary);
     let names: Vec<&str> = rows.iter().map(|row| row.request.name.as_str()).collect();
-    let left = style::MARGIN + 8.0 + LABEL.widest(&names).clamp(118.0, 320.0);
+    let of_usual = width / style::WIDTH;
+    let name_width = LABEL
+        .widest(&names)
+        .clamp(118.0 * of_usual, 320.0 * of_usual);
+    let left = scene.margin() + 8.0 + name_width;
     let plot = |area: Area| Plot {
         area: Area {
             left,
@@ -291,7 +295,7 @@ impl Row<'_> {
     /// Writes the name beside the row and, if there is room, the main holders' shares of the time.
     fn write_name(&self, scene: &mut Scene, area: Area, names: &[&str], holders: &[&str]) {
         let mut at = point(area.left - 8.0, area.centre().y);
-        let width = area.left - style::MARGIN - 8.0;
+        let width = area.left - scene.margin() - 8.0;
         if self.is_sliced() && area.height() >= 30.0 {
             let mut main =
                 shares(&self.bands, ALWAYS)

@@ -27,16 +27,18 @@ pub mod traffic;
 use container::{Drawing, Format};
 use traffic::Traffic;
 
-/// The size of the container graph.
-const FORMAT: Format = Format {
-    whole: 1_500,
-    excerpt: 600,
-    neighbours: 40,
-    size: point(style::RIGHT - style::MARGIN - 40.0, 560.0),
-    longest_edge: 130.0,
-    stretch: 1.5,
-    node_scale: 1.0,
-};
+/// The size of the container graph in a scene.
+fn format(scene: &Scene) -> Format {
+    Format {
+        whole: 1_500,
+        excerpt: 600,
+        neighbours: 40,
+        size: point(scene.inner_width() - 40.0, scene.width.min(560.0)),
+        longest_edge: 130.0,
+        stretch: 1.5,
+        node_scale: (scene.width / style::WIDTH).sqrt().min(1.0),
+    }
+}
 
 /// The positions of the container nodes that hold each request node.
 pub struct Stitches(pub Vec<Vec<usize>>);
@@ -88,7 +90,7 @@ pub fn positions(graph: &GraphRecord) -> BTreeMap<&str, usize> {
 }
 
 /// The chart; `None` if the graphs were not recorded.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let graph = recording.graph.as_ref()?;
     let summary = &recording.summary;
     let request = summary.request();
@@ -96,7 +98,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     if matrix::suits(graph, summary, &stitches) {
         let reading = "A row for each holder, and a column for each request node.";
         let title = title(summary, &stitches);
-        let mut scene = heading::begin_run(summary, style::WIDTH, &title, reading);
+        let mut scene = heading::begin_run(summary, width, &title, reading);
         matrix::draw(&mut scene, graph, summary, &stitches);
         return Some(heading::end(scene, held_elsewhere(summary)));
     }
@@ -108,7 +110,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let reading = format!(
         "Request nodes above, the container graph below; dotted lines are stitches{paths}."
     );
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title(summary, &stitches), &reading);
+    let mut scene = heading::begin_run(summary, width, &title(summary, &stitches), &reading);
     let withdrawn = BTreeSet::from_iter(&summary.request().withdrawn);
     let withdrawn = graph
         .request
@@ -143,7 +145,7 @@ pub fn draw(
 ) -> Vec<String> {
     let mut in_use = stitches.holders();
     in_use.extend(traffic.nodes());
-    let drawing = Drawing::new(graph, &in_use, &FORMAT, seed);
+    let drawing = Drawing::new(graph, &in_use, &format(scene), seed);
     let mut rows = request::Rows::reserve(scene, graph, stitches, withdrawn);
     // Leave room for labels below, more if nodes are large.
     let area = scene.row(drawing.height + if drawing.is_small() { 66.0 } else { 50.0 });

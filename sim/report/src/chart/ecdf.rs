@@ -7,13 +7,13 @@ use plotters::style::Color as _;
 
 use crate::axis::Axis;
 use crate::geometry::{Area, greatest, point};
-use crate::plot::{KEY_WIDTH, Plot, SeriesEnd, extra_width, wide_panel};
+use crate::plot::{KEY_WIDTH, Plot, SeriesEnd, wide_panel};
 use crate::scene::Scene;
 use crate::style::{self, LABEL};
 use crate::wording::{count, counted, milliseconds, time_unit};
 use crate::{heading, shape};
 
-/// Maximum width of a name; wider ones are given in full below the chart.
+/// Maximum width of a name in a chart of the usual width; wider ones are given in full below the chart.
 const NAME_WIDTH: f64 = 220.0;
 /// ln(2 / 0.05), from the DKW inequality in [`Distribution::band_margin`].
 const DKW_LOGARITHM: f64 = 3.688_879_454_113_936;
@@ -33,14 +33,21 @@ pub struct Curve {
 
 /// The chart of at most [`style::MAX_SERIES`] curves. `title` is the result, and `which` says which
 /// runs these are.
-pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -> Scene {
+pub fn compose(
+    width: f64,
+    title: &str,
+    which: &str,
+    curves: &[Curve],
+    notes: Vec<String>,
+) -> Scene {
     let reading = "Each curve is the share of all runs that converged within a time, or within a \
                    number of messages.";
-    let mut scene = heading::begin(title, which, reading);
+    let mut scene = heading::begin_at(width, title, which, reading);
+    let name_width = NAME_WIDTH * width / style::WIDTH;
     let names: Vec<&str> = curves.iter().map(|curve| curve.name.as_str()).collect();
     let labels = curves.iter().map(|curve| {
         match (
-            LABEL.shorten_among(&curve.name, &names, NAME_WIDTH),
+            LABEL.shorten_among(&curve.name, &names, name_width),
             curve.converged.len(),
         ) {
             (name, converged) if converged == curve.runs => name,
@@ -57,13 +64,9 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
                 .flat_map(|one| one.values.iter().copied()),
             unit,
         );
-        let area = wide_panel(
-            &mut scene,
-            &format!("{heading}, % of all runs of each"),
-            190.0,
-        );
+        let area = wide_panel(&mut scene, &format!("{heading}, % of runs"), 190.0);
         let area = Area {
-            right: style::RIGHT - KEY_WIDTH - LABEL.widest(&labels),
+            right: width - scene.margin() - KEY_WIDTH - LABEL.widest(&labels),
             ..area
         };
         let plot = Plot::new(&mut scene, area, x_axis.titled(title), Axis::shares());
@@ -75,19 +78,19 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
             .flat_map(|curve| &curve.converged)
             .map(|run| run.0),
     ));
-    let title = format!("simulated time since the start of the run, {sign}");
+    let title = format!("simulated time, {sign}");
     panel("Time to converge", |run| run.0, unit, &title, milliseconds);
     let in_words = |messages: f64| counted(messages as u64, "message");
     panel(
         "Messages until quiescence",
         |run| run.1,
         1.0,
-        "messages sent until the run was quiescent",
+        "messages sent",
         in_words,
     );
     let cut = names
         .iter()
-        .filter(|name| LABEL.width(name) > NAME_WIDTH)
+        .filter(|name| LABEL.width(name) > name_width)
         .map(|name| format!("In full: {name}."));
     heading::end(
         scene,
@@ -133,13 +136,12 @@ fn draw(
     }
     let mut names = Vec::new();
     for (kind, (curve, label)) in curves.iter().zip(labels).enumerate() {
-        let wider = extra_width(kind, curves.len());
         let last = curve.share(f64::INFINITY);
-        scene.line(corners(curve, 0.0), 2.0 + wider, style::kind(kind));
+        scene.line(corners(curve, 0.0), 2.0, style::kind(kind));
         // Marks are at different heights, so that those of equal curves do not hide each other.
         let share = last * (kind + 1) as f64 / (curves.len() + 1) as f64;
         if let Some(value) = curve.quantile(share).filter(|_| curves.len() > 1) {
-            shape::mark_series(scene, kind, plot.at(value, share), 4.5 + wider / 2.0);
+            shape::mark_series(scene, kind, plot.at(value, share), 4.5);
         }
         names.push(SeriesEnd {
             kind,

@@ -9,10 +9,11 @@ use huddle_record::{
 use proptest::prelude::*;
 
 use huddle_facets::routes;
-use huddle_facets::views::chart::{STABILITY, STITCHING};
+use huddle_facets::views::chart::{CONVERGENCE, STABILITY, STITCHING};
 
 use super::*;
 use crate::tests::example::{self, clash};
+use crate::{figure, style};
 
 const CHARTS: [Chart; 5] = [
     CONVERGENCE,
@@ -244,18 +245,11 @@ fn in_one_column_no_text_of_the_convergence_chart_overlaps_another_or_is_below_t
         .collect();
     let singles = Panel::ALL.iter().map(std::slice::from_ref);
     for panels in singles.chain([&Panel::ALL[..]]) {
-        let svg = convergence_for_print(&recording, panels, 88.0, 8.0)
-            .unwrap()
-            .unwrap();
-        let smallest = figure::Figure::new(&svg, 88.0, true)
-            .unwrap()
-            .min_font_points;
+        let width = figure::layout_width(88.0, 8.0);
+        let scene = convergence_panels(&recording, panels, width).unwrap();
+        assert_eq!(clash(&scene), None);
+        let smallest = figure::Figure::of(scene, 88.0, true).min_font_points();
         assert!(smallest > 7.95, "{panels:?}: {smallest}");
-        let ([width, _], _) = size_of_svg(&svg);
-        assert_eq!(
-            clash(&convergence::compose(&recording, width, panels).unwrap()),
-            None
-        );
     }
 }
 

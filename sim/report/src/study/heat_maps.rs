@@ -49,7 +49,7 @@ pub struct HeatMaps {
 }
 
 impl StudyChart for HeatMaps {
-    fn compose(&self) -> Scene {
+    fn compose_at(&self, width: f64) -> Scene {
         let Grid {
             x_axis: (parameter, columns),
             y_axis: (upwards_name, rows),
@@ -58,12 +58,13 @@ impl StudyChart for HeatMaps {
         let y_axis = Axis::names(rows);
         let left = y_axis.label_width(f64::INFINITY);
         let aspect = (rows.len() as f64 / columns.len().max(1) as f64).min(1.5);
-        let height =
-            ((style::column_width(2) - left) * aspect).max(rows.len() as f64 * NOTE.size * 1.6);
-        self.words.around(|scene| {
+        let across = super::columns_in(width);
+        self.words.around(width, |scene| {
+            let height = ((scene.column_width(across) - left) * aspect)
+                .max(rows.len() as f64 * NOTE.size * 1.6);
             scene.grid(
                 &self.maps,
-                2,
+                across,
                 HEADING_HEIGHT + NAME_HEIGHT + height,
                 |scene, map, cell| {
                     let top = map.draw_heading(scene, cell) + NAME_HEIGHT;

@@ -1,12 +1,13 @@
 //! Metrics over one parameter: a panel for each metric, with a line and its 95% band for each
 //! series.
 
+use itertools::Itertools;
 use plotters::style::Color as _;
 
-use super::{StudyChart, Words};
+use super::{StudyChart, Words, columns_in};
 use crate::axis::{Axis, is_far_apart};
-use crate::geometry::{Area, greatest, point, range};
-use crate::plot::{HEADING_HEIGHT, KEY_WIDTH, Plot, SeriesEnd, below_heading, extra_width};
+use crate::geometry::{self, Area, greatest, point, range};
+use crate::plot::{HEADING_HEIGHT, KEY_WIDTH, Plot, SeriesEnd, below_heading};
 use crate::scene::Scene;
 use crate::shape;
 use crate::style::{self, LABEL};
@@ -17,6 +18,10 @@ pub(super) const HEIGHT: f64 = 150.0;
 pub(super) const NAME_WIDTH: f64 = 70.0;
 /// Distance between the marks of series at the same name, if there is space.
 const BESIDE: f64 = 9.0;
+/// Lines that are closer than this hide each other.
+const LINE_WIDTH: f64 = 1.8;
+/// Where lines coincide, each has this length in turn.
+const TURN: f64 = 6.0;
 
 /// The places of the parameter's values.
 #[derive(Clone, PartialEq, Debug)]
@@ -70,11 +75,11 @@ pub struct Lines {
 }
 
 impl StudyChart for Lines {
-    fn compose(&self) -> Scene {
-        self.words.around(|scene| {
+    fn compose_at(&self, width: f64) -> Scene {
+        self.words.around(width, |scene| {
             scene.grid(
                 &self.panels,
-                self.panels.len().clamp(1, 2),
+                self.panels.len().clamp(1, columns_in(width)),
                 HEADING_HEIGHT + HEIGHT,
                 |scene, panel, cell| {
                     let area = below_heading(scene, cell, &panel.name);
@@ -144,15 +149,13 @@ impl Lines {
         for kind in 0..all.len() {
             draw_intervals(scene, &plot, &placed(kind), kind, is_joined);
         }
-        for kind in 0..all.len() {
-            draw_means(
-                scene,
-                &plot,
-                &placed(kind),
-                kind,
-                is_joined.then(|| extra_width(kind, all.len())),
-            );
+        let mean = |(x, found): Placed| Some(point(x, plot.y(found?.mean)));
+        let means = (0..all.len()).map(|kind| placed(kind).into_iter().map(mean).collect());
+        let means = Means(means.collect());
+        if is_joined {
+            means.draw_lines(scene);
         }
+        means.draw_marks(scene);
         if all.len() > 1 {
             let ends = names.into_iter().enumerate().filter_map(|(kind, name)| {
                 let points = &panel.series[kind].points;
@@ -215,18 +218,60 @@ fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize
     }
 }
 
-/// Marks the means of a series. With `wider`, which is its extra width, a line joins them.
-fn draw_means(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, wider: Option<f64>) {
-    let radius = if series.len() > 30 { 1.8 } else { 3.0 } + wider.unwrap_or(0.0) * 0.6;
-    for stretch in series.split(|(_, found)| found.is_none()) {
-        let places = stretch
-            .iter()
-            .filter_map(|(x, found)| Some(point(*x, plot.y(found.as_ref()?.mean))));
-        for place in places.clone() {
-            shape::mark_series(scene, kind, place, radius);
+/// The place of each mean, by series and then by value of the parameter.
+///
+/// All series have lines and marks of one size, since a thicker line would favour its contender.
+/// Where they coincide, the lines take turns and the marks stand side by side.
+struct Means(Vec<Vec<Option<geometry::Point>>>);
+
+impl Means {
+    /// How many series before this one coincide with it at all these values, and how many do in
+    /// all, with itself.
+    fn rank(&self, kind: usize, values: &[usize]) -> (usize, usize) {
+        let coincides = |other: &Vec<Option<geometry::Point>>| {
+            values.iter().all(|&value| {
+                let both = self.0[kind][value].zip(other[value]);
+                both.is_some_and(|(one, other)| (one - other).length() < LINE_WIDTH)
+            })
+        };
+        let sharing = self.0.iter().positions(coincides).collect_vec();
+        let before = sharing.iter().filter(|other| **other < kind).count();
+        (before, sharing.len())
+    }
+
+    fn draw_lines(&self, scene: &mut Scene) {
+        for (kind, places) in self.0.iter().enumerate() {
+            let color = style::kind(kind);
+            for (value, (from, to)) in places.iter().tuple_windows().enumerate() {
+                let Some((from, to)) = from.zip(*to) else {
+                    continue;
+                };
+                let (rank, sharing) = self.rank(kind, &[value, value + 1]);
+                if rank == 0 {
+                    scene.line([from, to], LINE_WIDTH, color);
+                    continue;
+                }
+                // Turns count from the edge of the scene, so that short pieces get theirs too.
+                let end = from.x + (to - from).length();
+                let turns = (from.x / TURN) as usize..=(end / TURN) as usize;
+                for turn in turns.filter(|turn| turn % sharing == rank) {
+                    let ends = [turn, turn + 1].map(|it| (it as f64 * TURN).min(end).max(from.x));
+                    let ends = ends.map(|along| from.towards(to, along - from.x));
+                    scene.line(ends, LINE_WIDTH, color);
+                }
+            }
         }
-        if let Some(wider) = wider {
-            scene.line(places.collect::<Vec<_>>(), 1.8 + wider, style::kind(kind));
+    }
+
+    fn draw_marks(&self, scene: &mut Scene) {
+        for (kind, places) in self.0.iter().enumerate() {
+            let radius = if places.len() > 30 { 1.8 } else { 3.0 };
+            for (value, place) in places.iter().enumerate() {
+                let Some(place) = place else { continue };
+                let (rank, sharing) = self.rank(kind, &[value]);
+                let shift = 1.5 * radius * (rank as f64 - (sharing as f64 - 1.0) / 2.0);
+                shape::mark_series(scene, kind, *place + point(shift, 0.0), radius);
+            }
         }
     }
 }

@@ -24,9 +24,6 @@ use crate::scene::Scene;
 use crate::style::{LABEL, MAX_SERIES};
 use crate::wording::with_half;
 
-/// From this width on, in the units of a scene, panels stand in two columns.
-const TWO_COLUMNS: f64 = 560.0;
-
 /// The space between panels.
 const GUTTER: f64 = 16.0;
 
@@ -255,11 +252,7 @@ impl Paper {
             width,
             ..Scene::default()
         };
-        let across = if width < TWO_COLUMNS {
-            1
-        } else {
-            columns.len().clamp(1, 2)
-        };
+        let across = columns.len().clamp(1, super::columns_in(width));
         let panel_width = (width + GUTTER) / across as f64 - GUTTER;
         for (row, panels) in lines.panels.chunks(across).enumerate() {
             let row_top = if row == 0 { 0.0 } else { scene.height + GUTTER };
@@ -479,9 +472,9 @@ mod tests {
         );
         let figure = Figure::new(&svg, 88.0, true).unwrap();
         assert!(
-            (figure.min_font_points - 8.0).abs() < 0.05,
+            (figure.min_font_points() - 8.0).abs() < 0.05,
             "{}",
-            figure.min_font_points
+            figure.min_font_points()
         );
     }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{
-    Design, Factor, Results, Run, StudySummary, TRAFFIC, VariantSummary,
+    Design, Factor, Results, Run, StoredStudy, Study, StudySummary, TRAFFIC, VariantSummary,
 };
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -16,7 +16,7 @@ use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
 use crate::geometry::{greatest, range};
 use crate::scene::Scene;
-use crate::style::{LABEL, MAX_SERIES};
+use crate::style::{self, LABEL, MAX_SERIES};
 use crate::wording::{count, counted, time_unit};
 
 /// Maximum number of variants in a chart.
@@ -30,13 +30,71 @@ const MAX_VARIANTS: u64 = 10_000;
 /// # Errors
 /// When a file cannot be written.
 pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, ChartError> {
-    let study = match shape(results) {
+    let layout = Layout {
+        width: style::WIDTH,
+        title: None,
+    };
+    Ok([
+        charts::write(study(results, layout), folder, "study")?,
+        charts::write(ecdf(results, layout), folder, "ecdf")?,
+    ]
+    .concat())
+}
+
+/// The chart `study` or `ecdf` of a stored study, laid out for a width in points. It gets its
+/// `title`, since the tests behind that are not read back. `None` for other charts, and if the
+/// study has no recipe.
+pub fn compose_stored(stored: StoredStudy, name: &str, title: &str, width: f64) -> Option<Scene> {
+    let runs = stored.runs.into_iter().map(|run| Run {
+        run: run.run,
+        values: run.values,
+        ..Run::default()
+    });
+    let results = Results {
+        study: Study {
+            metrics: stored.metrics,
+            facets: stored.summary.facets,
+            ..stored.recipe?.shown
+        },
+        summary: stored.summary,
+        runs: runs.collect(),
+    };
+    let layout = Layout {
+        width,
+        title: Some(title),
+    };
+    match name {
+        "study" => study(&results, layout),
+        "ecdf" => ecdf(&results, layout),
+        _ => None,
+    }
+}
+
+/// What differs between a chart and a figure of it.
+#[derive(Clone, Copy)]
+struct Layout<'a> {
+    width: f64,
+    /// In place of the headline of the study.
+    title: Option<&'a str>,
+}
+
+impl Layout<'_> {
+    /// The title of a chart of these metrics.
+    fn title(&self, summary: &StudySummary, keys: &[&str]) -> String {
+        self.title
+            .map_or_else(|| summary.headline(keys), str::to_owned)
+    }
+}
+
+fn study(results: &Results, layout: Layout<'_>) -> Option<Scene> {
+    match shape(results) {
         Some(Shape::Lines { along, series }) => {
             let reading = "Each panel has its own scale; shares of runs range from 0 to 100%.";
             let each = unnamed_field(results, series)
                 .map(|field| format!("Each colour is a value of {field}."));
             let (columns, mut words) = differing(
                 results,
+                layout,
                 &each.iter().map(String::as_str).chain([reading]).join(" "),
             );
             if results.summary.is_random && results.study.runs_each() > 1 {
@@ -69,17 +127,12 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                     words,
                     ..lines(results, (along, series), &columns, &name)
                 }
-                .compose(),
+                .compose_at(layout.width),
             )
         }
-        Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
+        Some(Shape::HeatMaps) => Some(heat_maps(results, layout).compose_at(layout.width)),
         None => None,
-    };
-    Ok([
-        charts::write(study, folder, "study")?,
-        charts::write(ecdf(results), folder, "ecdf")?,
-    ]
-    .concat())
+    }
 }
 
 /// Draws the candidates of the solver `exhaustive`: `candidates.svg`, a grid of them, and
@@ -124,7 +177,7 @@ pub fn which(summary: &StudySummary) -> String {
 }
 
 /// A curve for each variant. If there are too many, they are chosen evenly.
-fn ecdf(results: &Results) -> Option<Scene> {
+fn ecdf(results: &Results, layout: Layout<'_>) -> Option<Scene> {
     let study = &results.study;
     let variants = &results.summary.variants;
     let time = study.position("converged_at_ms")?;
@@ -171,13 +224,22 @@ fn ecdf(results: &Results) -> Option<Scene> {
             "{shown} of {all} drawn, evenly chosen; runs.csv has all."
         ));
     }
-    let title = results
-        .summary
-        .headline(&["converged", "converged_at_ms", "messages"]);
+    let title = layout.title(
+        &results.summary,
+        &["converged", "converged_at_ms", "messages"],
+    );
     curves
         .iter()
         .any(|curve| !curve.converged.is_empty())
-        .then(|| ecdf::compose(&title, &which(&results.summary), &curves, notes))
+        .then(|| {
+            ecdf::compose(
+                layout.width,
+                &title,
+                &which(&results.summary),
+                &curves,
+                notes,
+            )
+        })
 }
 
 pub(super) enum Shape {
@@ -356,16 +418,26 @@ const MAX_PANELS: usize = 18;
 
 /// The metrics that differ between variants, and the texts of their chart, with a note for each of
 /// the others.
-fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
+fn differing<'a>(
+    results: &'a Results,
+    layout: Layout<'_>,
+    reading: &str,
+) -> (Vec<Column<'a>>, Words) {
     let summary = &results.summary;
     let variants = &results.summary.variants;
-    let (mut differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
-        .filter(|(_, key, _)| {
+    let (mut differing, same): (Vec<_>, Vec<_>) = (summary.main_metrics.iter())
+        .filter(|key| {
             variants
                 .iter()
                 .any(|variant| variant.metrics.contains_key(*key))
         })
-        .map(|(_, key, metric)| Column::of(key, metric, variants))
+        .filter_map(|key| {
+            Some(Column::of(
+                key,
+                summary.facets.metrics().find(key)?,
+                variants,
+            ))
+        })
         .partition(|column| column.differs(variants));
     let metrics = same.iter().filter_map(|Column { key, metric, .. }| {
         Some(format!(
@@ -406,7 +478,7 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         .chain(notes(results))
         .collect();
     let keys = differing.iter().map(|column| column.key).collect_vec();
-    let title = summary.headline(&keys);
+    let title = layout.title(summary, &keys);
     // The first panel shows what the title says.
     let leading = summary.leading_metric(&keys);
     differing.sort_by_key(|column| Some(column.key) != leading);
@@ -602,9 +674,10 @@ fn short(name: &str, all: &[String]) -> String {
     short.to_owned()
 }
 
-fn heat_maps(results: &Results) -> HeatMaps {
+fn heat_maps(results: &Results, layout: Layout<'_>) -> HeatMaps {
     let (columns, words) = differing(
         results,
+        layout,
         "Each cell is a pair of values; its colour and number are the mean of its runs.",
     );
     let factors = &results.study.factors;

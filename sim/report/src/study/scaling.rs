@@ -58,10 +58,12 @@ pub struct Scaling {
 }
 
 impl StudyChart for Scaling {
-    fn compose(&self) -> Scene {
+    fn compose_at(&self, width: f64) -> Scene {
         let draw = |scene: &mut Scene, panel: &ScalingPanel, cell| panel.draw(scene, cell, self);
-        self.words
-            .around(|scene| scene.grid(&self.panels, 2, HEADING_HEIGHT + HEIGHT, draw))
+        self.words.around(width, |scene| {
+            let columns = super::columns_in(width);
+            scene.grid(&self.panels, columns, HEADING_HEIGHT + HEIGHT, draw);
+        })
     }
 }
 

@@ -17,8 +17,8 @@ use crate::style::{self, LABEL, NOTE};
 
 /// Maximum number of request nodes drawn.
 pub const MAX_DRAWN: usize = 56;
-/// Maximum number of request nodes in a row.
-const PER_ROW: usize = 14;
+/// Minimum width of a request node with its name.
+const MIN_SLOT: f64 = 65.0;
 /// Height of a row.
 const ROW: f64 = 58.0;
 /// Maximum height of arcs over a row.
@@ -42,8 +42,8 @@ pub struct Rows<'a> {
     rows: usize,
     /// The width that each has for itself.
     slot: f64,
-    /// The height of the first row.
-    y: f64,
+    /// The left end of the first row.
+    start: Point,
 }
 
 impl<'a> Rows<'a> {
@@ -71,7 +71,8 @@ impl<'a> Rows<'a> {
             .chain(others)
             .take(MAX_DRAWN)
             .collect();
-        let rows = order.len().div_ceil(PER_ROW);
+        let per_row = (scene.inner_width() / MIN_SLOT).max(1.0) as usize;
+        let rows = order.len().div_ceil(per_row);
         let arcs = if order.len() > 2 && !graph.request_edges.is_empty() {
             ARCS
         } else {
@@ -88,7 +89,7 @@ impl<'a> Rows<'a> {
             order,
             rows,
             slot: area.width() / slots,
-            y: area.top + arcs + 34.0,
+            start: point(area.left, area.top + arcs + 34.0),
         }
     }
 
@@ -114,10 +115,7 @@ impl<'a> Rows<'a> {
         } else {
             0.0
         };
-        point(
-            style::MARGIN + self.slot * (column + 0.5 + shift),
-            self.y + row * ROW,
-        )
+        self.start + point(self.slot * (column + 0.5 + shift), row * ROW)
     }
 
     /// Draws request edges: as arcs above the names of the nodes in between if both ends are in one

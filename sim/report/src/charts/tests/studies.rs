@@ -21,7 +21,13 @@ fn overlay(times: &[Vec<f64>], runs: usize) -> Scene {
         converged: times.iter().map(|time| (*time, time * 3.0)).collect(),
     };
     let curves: Vec<Curve> = times.iter().enumerate().map(named).collect();
-    ecdf::compose("who converges", "ten runs each", &curves, Vec::new())
+    ecdf::compose(
+        style::WIDTH,
+        "who converges",
+        "ten runs each",
+        &curves,
+        Vec::new(),
+    )
 }
 
 #[test]
