@@ -265,6 +265,34 @@ fn exact_claims_no_optimum_for_many_tasks_or_at_a_limit() {
 }
 
 #[test]
+fn exact_fills_no_table_for_a_proof_that_cannot_end() {
+    let mission = |robots: u32, tasks: u32, capacity| Mission {
+        robots: (0..robots)
+            .map(|x| missions::Robot::at([f64::from(x), 0.0], 1.0))
+            .collect(),
+        tasks: (0..tasks)
+            .map(|x| missions::Task::at([f64::from(x), 1.0], 1.0))
+            .collect(),
+        capacity,
+        ..Mission::default()
+    };
+    // One robot has 2²⁰ sets, two have 3¹⁷ pairs of sets, and three robots with three tasks each can
+    // take more than a million sets of 30 tasks.
+    for (robots, tasks, capacity) in [(1, 20, None), (2, 17, None), (10, 30, Some(3))] {
+        let solved = solve("exact", &plan(&mission(robots, tasks, capacity), ""));
+        assert!(
+            matches!(solved.status(), Status::Bounded(_)),
+            "{tasks} tasks"
+        );
+        assert_eq!(solved.steps, 0, "{tasks} tasks");
+    }
+
+    // Many tasks are no obstacle if few sets of them are feasible.
+    let solved = solve("exact", &plan(&mission(3, 40, Some(1)), ""));
+    assert!(matches!(solved.status(), Status::Optimal { .. }));
+}
+
+#[test]
 fn three_robots_are_proven_to_agree_on_three_tasks_in_every_order_of_messages() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 6) {
         let plan = plan(&Mission::random(seed, 3, 3), "");

@@ -12,7 +12,9 @@
 //! The work grows with the number of feasible sets, which windows, capacities and ranges keep small.
 //! Without them, each further task takes about three times as long. A search that reaches a limit
 //! has no routes of its own: the result is then that of sequential greedy, with a bound
-//! on the welfare.
+//! on the welfare. A `forecast` spares most searches that would end like this.
+
+mod forecast;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -168,6 +170,9 @@ fn search(
     let mut contested: Vec<Set> = vec![0; bidders.len()];
     for position in (1..bidders.len()).rev() {
         contested[position - 1] = contested[position] | bidders[position].servable();
+    }
+    if forecast::is_hopeless(instance, bidders, &contested, meter) {
+        return None;
     }
 
     let mut allocations = vec![Allocation::default()];
