@@ -169,11 +169,21 @@ fn states_with_equal_descriptions_behave_alike() {
 
 #[test]
 fn gossip_of_differences_is_described_soundly_and_converges() {
+    assert_sound_and_convergent("whole_set_bytes", 0);
+}
+
+#[test]
+fn gathering_before_gossip_is_described_soundly_and_converges() {
+    assert_sound_and_convergent("gather_hops", 3);
+}
+
+/// Checks `coalition` with one parameter set.
+fn assert_sound_and_convergent(parameter: &str, value: i64) {
     let mut compared = 0;
     for seed in 0..scaled(8) {
         let mut plan = tiny(seed);
-        let key = "whole_set_bytes".to_owned();
-        plan.bidding.parameters.insert(key, Value::Integer(0));
+        let key = parameter.to_owned();
+        plan.bidding.parameters.insert(key, Value::Integer(value));
         let strategy = coalition(&plan);
         compared += alike(&strategy, &plan, None, 800);
         let settings = Settings {

@@ -32,6 +32,13 @@ fn plan(instance: Instance, order: u64) -> Plan {
             .parameters
             .insert("hold_back".to_owned(), Value::Integer(5));
     }
+    if order % 8 == 1 || order % 3 == 2 {
+        // The shorter deadline passes while bids are gathered.
+        let hops = Value::Integer([30, 30, 30, 3][order as usize % 4]);
+        plan.bidding
+            .parameters
+            .insert("gather_hops".to_owned(), hops);
+    }
     if order % 7 < 4 {
         // Small problems would never send a difference otherwise.
         let bytes = Value::Integer([0, 0, 0, 100][order as usize % 7]);

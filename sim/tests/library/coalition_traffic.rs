@@ -1,4 +1,5 @@
-//! The bytes that `coalition` sends: differences against whole sets, and on slow and lossy links.
+//! What `coalition` sends: differences against whole sets, on slow and lossy links, and if it gathers
+//! bids first.
 
 use huddle_sim::agent::Protocol;
 use huddle_sim::outcome::{Outcome, Verdict};
@@ -8,6 +9,12 @@ use crate::support::{outcome_of_seed, plan_of_text, scaled};
 
 /// Assigns 24 tasks to 40 hosts. Each node ends with far more bids than are sent whole.
 fn assignment(parameters: &str, network: &str, seed: u64) -> Outcome {
+    let outcome = assignment_with_events(parameters, network, "", seed);
+    assert_eq!(outcome.verdict, Verdict::Converged, "{network}");
+    outcome
+}
+
+fn assignment_with_events(parameters: &str, network: &str, events: &str, seed: u64) -> Outcome {
     let text = format!(
         "version: 1
 name: assignment
@@ -22,11 +29,10 @@ capacity: 1
 credits: 200 - distance(x, 0, request.x, 0)
 bidding: {{strategy: {{coalition: {{{parameters}}}}}, start: {{uniform: [0ms, 200ms]}}}}
 network: {{latency: {{uniform: [5ms, 40ms]}}, {network}}}
+events: [{events}]
 "
     );
-    let outcome = outcome_of_seed(&plan_of_text("assignment", &text), seed, None);
-    assert_eq!(outcome.verdict, Verdict::Converged, "{network}");
-    outcome
+    outcome_of_seed(&plan_of_text("assignment", &text), seed, None)
 }
 
 #[test]
@@ -83,6 +89,69 @@ fn links_that_lose_messages_for_good_carry_whole_sets() {
     let whole = "whole_set_bytes: 1000000";
     assert_eq!(bytes("", "raw"), bytes(whole, "raw"));
     assert!(3 * bytes("", "reliable") < bytes(whole, "reliable"));
+}
+
+#[test]
+fn gathering_takes_about_two_messages_in_each_direction_of_a_link_and_ends_alike() {
+    for seed in 0..scaled(3) {
+        let gossiped = assignment("", "", seed);
+        let gathered = assignment("gather_hops: 60", "", seed);
+        assert_eq!(gathered.stitching(), gossiped.stitching());
+        assert!(gathered.messages <= 2 * 40 * 4, "{}", gathered.messages);
+        assert!(gossiped.messages > 4 * gathered.messages);
+    }
+}
+
+#[test]
+fn faults_while_bids_are_gathered_do_not_change_the_outcome() {
+    // The root is n0. Nodes that leave for good do so before any bid has left them.
+    let faults = [
+        ("transport: raw, duplication: 0.3", ""),
+        ("transport: raw, loss: 0.02", ""),
+        ("transport: raw", "{at: 0ms, crash: n0}"),
+        ("transport: raw", "{at: 0ms, crash: n7}"),
+        ("transport: raw", "{at: 0ms, partition: [n3]}"),
+        ("transport: reliable, loss: 0.2", ""),
+        ("transport: reliable", "{at: 250ms, crash: n0}"),
+        ("transport: reliable", "{at: 250ms, crash: n7, lasts: 3s}"),
+        (
+            "transport: reliable",
+            "{at: 250ms, partition: [n0, n1], lasts: 3s}",
+        ),
+    ];
+    for (network, events) in faults {
+        let [gossiped, gathered] = ["", "gather_hops: 60"]
+            .map(|parameters| assignment_with_events(parameters, network, events, 0));
+        assert_eq!(gathered.verdict, Verdict::Converged, "{network} {events}");
+        assert_eq!(
+            gathered.stitching(),
+            gossiped.stitching(),
+            "{network} {events}"
+        );
+    }
+}
+
+#[test]
+fn only_large_sets_in_a_large_container_are_gathered_by_default() {
+    let gathers = |nodes: u32, tasks: u32, parameters: &str| {
+        let text = format!(
+            "version: 1
+name: large
+container: {{generate: {{topology: ring, nodes: {nodes}}}, attributes: {{type: {{constant: host}}}}}}
+request: {{nodes: {{t: {{type: task, replicas: {tasks}}}}}}}
+mapping: {{task: host}}
+capacity: 1
+bidding: {{strategy: {{coalition: {{{parameters}}}}}}}
+"
+        );
+        let plan = plan_of_text("large", &text);
+        let warnings = strategies::coalition(&plan.instance, &plan.bidding).warnings();
+        warnings.iter().any(|it| it.contains("`gather_hops` is 48"))
+    };
+    assert!(gathers(500, 50, ""));
+    assert!(!gathers(500, 50, "gather_hops: 0"));
+    assert!(!gathers(500, 5, ""));
+    assert!(!gathers(499, 50, ""));
 }
 
 #[test]

@@ -99,6 +99,7 @@ prop_compose! {
         latency in latencies(),
         interval in prop::sample::select(vec![0, 50_000, MILLISECOND, 5 * MILLISECOND]),
         hold_back in 0_i64..6,
+        gather_hops in prop::sample::select(vec![0, 0, 6, 60]),
         dutch in prop::option::of(1_u64..200),
         starts_alone in any::<bool>(),
         most_messages in prop::option::of(1_u64..20_000),
@@ -121,6 +122,7 @@ prop_compose! {
         };
         plan.bidding.gossip_interval = interval;
         plan.bidding.parameters.insert("hold_back".to_owned(), Value::Integer(hold_back));
+        plan.bidding.parameters.insert("gather_hops".to_owned(), Value::Integer(gather_hops));
         if let Some(duration) = dutch {
             plan.bidding.auction = Auction::Dutch { duration: duration * MILLISECOND, start: None };
         }

@@ -19,7 +19,8 @@
 //!    made, best first.
 //! 2. `gossip` is the agent. On its first `step`, it adds the node's own bids to its retained set.
 //!    When a gossip interval ends, `flush` merges the sets of neighbours into it, and each
-//!    `channel` sends on what its neighbour lacks.
+//!    `channel` sends on what its neighbour lacks. Where sets are large, `gathering` first
+//!    collects all bids along a spanning tree.
 //! 3. `retain` selects the bids to keep at each merge. For bundles of several items it computes a
 //!    `ceiling`, which the bundle reaches whatever ties take away. Bids that cannot reach it are
 //!    dropped.
@@ -38,12 +39,13 @@ mod ceiling;
 mod channel;
 mod cover;
 mod decide;
+mod gathering;
 mod gossip;
 mod inspect;
 mod problem;
 mod retain;
 
-use huddle_model::bidding::{Auction, Bidding};
+use huddle_model::bidding::{Auction, Bidding, Start};
 use huddle_model::event::EventKind;
 use huddle_model::parameter::{ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_model::time::Nanos;
@@ -57,6 +59,7 @@ use crate::strategy::common::GossipSettings;
 
 pub use channel::CoalitionMessage;
 pub(super) use decide::decide_among;
+pub use gathering::Phase;
 pub use gossip::CoalitionAgent;
 pub use problem::{Bid, BidId, ItemId, Problem};
 pub use retain::Retained;
@@ -78,6 +81,17 @@ const LARGE_CONTAINER: usize = 100_000;
 /// The default `hold_back` of such a container.
 const LARGE_HOLD_BACK: u64 = 24;
 
+/// From this many nodes on, large sets are gathered by default. Gossip ends after few rounds in a
+/// smaller container.
+const GATHERING_CONTAINER: usize = 500;
+
+/// A set is large from this wire size on.
+const LARGE_SET_BYTES: u32 = 32_000;
+
+/// The default `gather_hops`, for each doubling of the nodes. Gathering crosses the container three
+/// times, and paths in a small world have up to about two hops for each doubling.
+const HOPS_PER_DOUBLING: u64 = 6;
+
 /// The `coalition` strategy for one problem.
 #[derive(Debug)]
 pub struct Coalition {
@@ -88,6 +102,12 @@ pub struct Coalition {
     hold_back: u64,
     /// Whether that follows from the size of the container, and not from the scenario.
     holds_back_unasked: bool,
+    /// The deadline for gathering bids, in hops; with 0, nodes gossip from the start.
+    gather_hops: u64,
+    /// Whether that follows from the size of the problem, and not from the scenario.
+    gathers_unasked: bool,
+    /// The node that gathers them.
+    root: ContainerId,
     clock: Option<DutchClock>,
     /// The maximum number of search steps of one decision.
     budget: u64,
@@ -110,6 +130,10 @@ impl Coalition {
                          and more with the default `gossip_interval`";
         let whole = "sets up to this size are sent whole; of larger ones, a message carries only \
                      what the neighbour lacks. By default 1024, or no limit on up to 12 nodes";
+        let gather = "nodes first gather all bids along a spanning tree, and gossip when that is \
+                      done, or after the time of this many hops; 0 turns it off. By default 0, or \
+                      6 for each doubling of the nodes if there are 500 or more, the auction is \
+                      English, and the retained set of all bids has at least 32 kB";
         let integer = |name, summary, least, most, default: i64| {
             ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default)
         };
@@ -123,6 +147,7 @@ impl Coalition {
             parameters: vec![
                 integer("retention_cap", cap, 1, 1_000_000, 4096),
                 ParameterSpec::new("hold_back", ParameterKind::Integer(0, 1_000_000), hold_back),
+                ParameterSpec::new("gather_hops", ParameterKind::Integer(0, 1_000_000), gather),
                 ParameterSpec::new(
                     "whole_set_bytes",
                     ParameterKind::Integer(0, 1_000_000_000),
@@ -143,10 +168,13 @@ impl Coalition {
     /// dropped. All bids are made at once.
     pub(crate) fn without_ceilings(mut problem: Problem, bidding: &Bidding) -> Self {
         problem.remove_ceilings();
-        let bidding = Bidding {
+        let mut bidding = Bidding {
             auction: Auction::English,
             ..bidding.clone()
         };
+        // Finding the default would take a selection from all bids.
+        let gather_hops = "gather_hops".to_owned();
+        bidding.parameters.insert(gather_hops, Value::Integer(0));
         Self {
             // Nothing is gossiped.
             holds_back_unasked: false,
@@ -185,6 +213,20 @@ impl Coalition {
         } else {
             PACKET_BYTES
         };
+        let has_hops = bidding.parameters.contains_key("gather_hops");
+        let gathers_unasked = !has_hops && clock.is_none() && gains_by_gathering(&problem);
+        let gather_hops = if has_hops {
+            parameter("gather_hops")
+        } else if gathers_unasked {
+            HOPS_PER_DOUBLING * u64::from(problem.node_names.len().ilog2())
+        } else {
+            0
+        };
+        // The root must start by itself.
+        let root = match &bidding.start {
+            Start::All(_) => None,
+            Start::Nodes(nodes) => nodes.first().copied(),
+        };
         let mut rules = problem.bundles.iter().map(|bundle| &bundle.rule);
         Self {
             whole_set_bytes,
@@ -194,6 +236,9 @@ impl Coalition {
             gossip: GossipSettings::new(bidding),
             hold_back,
             holds_back_unasked,
+            gather_hops,
+            gathers_unasked,
+            root: root.unwrap_or(ContainerId(0)),
             clock,
             budget,
         }
@@ -245,6 +290,14 @@ impl Coalition {
             nodes.iter().flat_map(|node| self.problem.offers_of(*node)),
         )
     }
+}
+
+/// Whether gossip would take many rounds, in which nodes merge large sets.
+fn gains_by_gathering(problem: &Problem) -> bool {
+    let all = (0..problem.part_count()).flat_map(|part| problem.numbers_of_part(part));
+    problem.node_names.len() >= GATHERING_CONTAINER
+        && problem.max_wire_bytes() >= LARGE_SET_BYTES as usize
+        && Retained::select(problem, all.map(BidId)).wire_bytes() >= LARGE_SET_BYTES
 }
 
 impl Hints for Coalition {}

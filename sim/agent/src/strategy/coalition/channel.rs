@@ -29,6 +29,8 @@ use huddle_model::time::Nanos;
 use serde::{Deserialize, Serialize};
 
 use super::Coalition;
+use super::gathering::Phase;
+use super::problem::Problem;
 use super::retain::{Difference, Retained};
 use crate::anti_entropy::{Link, LinkHeader};
 
@@ -46,6 +48,27 @@ pub struct CoalitionMessage {
     pub is_difference: bool,
     /// The fingerprint of a set of the receiver that the sender could not read.
     pub wanted: Option<NonZeroU64>,
+    /// Whether it is gossip, or helps to gather bids before that.
+    pub phase: Phase,
+}
+
+impl CoalitionMessage {
+    /// A probe. It has no sequence number, and no [`Channel`] reads it.
+    pub(super) fn probe(problem: &Problem) -> Self {
+        let retained = problem.empty_set().clone();
+        Self {
+            header: LinkHeader {
+                fingerprint: retained.fingerprint(),
+                sequence: 0,
+                acknowledged: 0,
+            },
+            retained,
+            carried_bytes: 0,
+            is_difference: false,
+            wanted: None,
+            phase: Phase::Probe,
+        }
+    }
 }
 
 /// What a node remembers about one neighbour.
@@ -128,6 +151,12 @@ impl Channel {
             backlog.must_ask || (backlog.must_repair && backlog.wanted == Some(fingerprint))
         };
         self.link.needs_sync(fingerprint) || self.backlog().is_some_and(is_owed)
+    }
+
+    /// Whether the link is known to lose messages for good. `is_reliable` says that the transport
+    /// makes up for losses.
+    pub fn loses_messages(&self, is_reliable: bool) -> bool {
+        self.is_lossy && !is_reliable
     }
 
     /// Whether a message waits for an earlier one.
@@ -235,8 +264,7 @@ impl Channel {
         needs_timer
     }
 
-    /// The message that brings the neighbour up to date. `is_reliable` says that the transport
-    /// makes up for losses.
+    /// The message that brings the neighbour up to date.
     pub fn message(&mut self, news: &News, is_reliable: bool) -> CoalitionMessage {
         let problem = &news.strategy.problem;
         let fingerprint = news.set.fingerprint();
@@ -244,7 +272,7 @@ impl Channel {
         let backlog = self.backlog();
 
         let is_whole = news.set.wire_bytes() <= news.strategy.whole_set_bytes
-            || (self.is_lossy && !is_reliable);
+            || self.loses_messages(is_reliable);
         let is_repair = backlog.is_some_and(|it| it.wanted == Some(fingerprint));
         let carried_bytes = if is_whole {
             news.set.wire_bytes()
@@ -263,6 +291,7 @@ impl Channel {
             is_difference: !is_whole && !is_repair,
             wanted: backlog.and_then(Backlog::missing).and_then(NonZeroU64::new),
             header: self.link.record_sent(fingerprint),
+            phase: Phase::Gossip,
         }
     }
 

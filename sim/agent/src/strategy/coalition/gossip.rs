@@ -12,7 +12,8 @@
 //! reference counted, so sending one does not copy it.
 //!
 //! Merging is the expensive part. So messages are collected for a gossip interval and merged at
-//! once; a hub with a thousand neighbours would otherwise merge a thousand times.
+//! once; a hub with a thousand neighbours would otherwise merge a thousand times. Where sets are
+//! large, a [`Gathering`] comes first, and puts off all gossip intervals until it ends.
 
 use huddle_model::ContainerId;
 use huddle_model::Local;
@@ -24,6 +25,7 @@ use smallvec::SmallVec;
 
 use super::Coalition;
 use super::channel::{Channel, CoalitionMessage, News};
+use super::gathering::{Completion, Gathering, Phase};
 use super::problem::{BidId, Problem};
 use super::retain::Retained;
 use crate::strategy::common::{CLOCK, FLUSH};
@@ -33,6 +35,9 @@ use crate::{DutchClock, Effects, Input, Protocol, Timer};
 
 /// The timers that end the wait for a late message, one for each neighbour, are numbered from here.
 const PATIENCE: Timer = Timer(1 << 31);
+
+/// The timer that counts down to the deadline of a [`Gathering`].
+const TICK: Timer = Timer(PATIENCE.0 - 1);
 
 /// The state of one node under `coalition`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -60,6 +65,8 @@ pub struct CoalitionAgent {
     patience: Nanos,
     /// Messages that wait for the next flush, each with the position of its sender.
     pub(super) inbox: Vec<(usize, CoalitionMessage)>,
+    /// Present while the node has started, but does not gossip yet.
+    pub(super) gathering: Option<Box<Gathering>>,
 }
 
 impl Protocol for Coalition {
@@ -92,6 +99,7 @@ impl Protocol for Coalition {
             channels: channels.collect(),
             patience: local.links.iter().map(|it| it.latency).max().unwrap_or(0),
             inbox: Vec::new(),
+            gathering: None,
         }
     }
 
@@ -108,8 +116,16 @@ impl Protocol for Coalition {
         }
         match input {
             Input::Message { neighbour, message } => {
-                agent.receive(self, neighbour, message, now, effects);
+                let phase = message.phase;
+                if phase != Phase::Probe {
+                    agent.receive(self, neighbour, message, now, effects);
+                }
+                match phase {
+                    Phase::Probe | Phase::Echo => agent.gather(self, neighbour, now, effects),
+                    Phase::Gossip => agent.stop_gathering(self, now, effects),
+                }
             }
+            Input::Timer(TICK) => agent.count_tick(self, now, effects),
             Input::Timer(FLUSH) => agent.flush(self, now, effects),
             Input::Timer(timer) if timer >= PATIENCE => {
                 let neighbour = (timer.0 - PATIENCE.0) as usize;
@@ -133,13 +149,20 @@ impl Protocol for Coalition {
         let only = message.retained.only_item();
         let about =
             only.and_then(|item| self.problem.items[item].requests.iter().exactly_one().ok());
+        let kind = match message.phase {
+            Phase::Probe => MessageKind::Announce,
+            Phase::Echo | Phase::Gossip => MessageKind::Bids,
+        };
         Topic {
-            kind: MessageKind::Bids,
+            kind,
             about: about.map(|request| request.0),
         }
     }
 
     fn summarise(&self, message: &CoalitionMessage) -> String {
+        if message.phase == Phase::Probe {
+            return "asks for bids".to_owned();
+        }
         let set = message.retained.summarise(&self.problem);
         let news = if message.is_difference {
             "what is new in "
@@ -158,9 +181,17 @@ impl Protocol for Coalition {
                 self.hold_back
             )
         });
+        let gathered = self.gathers_unasked.then(|| {
+            format!(
+                "With sets this large, `gather_hops` is {}: nodes send fewer messages, and agree \
+                 later. `--strategy coalition:gather_hops=0` gossips from the start.",
+                self.gather_hops
+            )
+        });
         self.problem
             .contradictions()
             .chain(held_back)
+            .chain(gathered)
             .chain(self.clock.iter().map(DutchClock::warning))
             .collect()
     }
@@ -221,8 +252,106 @@ impl CoalitionAgent {
             }
             self.merge_own_bids(&strategy.problem);
         }
+        self.start_gathering(strategy, now, effects);
         // Even a node without bids may have to send, in order to wake its neighbours.
         self.schedule_flush(strategy, now, effects);
+    }
+
+    fn start_gathering(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        let is_reliable = effects.is_reliable();
+        if self
+            .channels
+            .iter()
+            .any(|it| it.loses_messages(is_reliable))
+        {
+            // Some probe or echo would be lost, and all nodes would wait for the deadline.
+            return;
+        }
+        let is_root = self.node == strategy.root;
+        let links = self.channels.len();
+        let delay = strategy.gossip_delay(links, true);
+        let hop = self.patience.saturating_add(delay);
+        if let Some(gathering) = Gathering::new(is_root, links, strategy.gather_hops, hop, now) {
+            effects.wake_after(gathering.tick(), TICK);
+            self.gathering = Some(Box::new(gathering));
+            if is_root {
+                self.probe(strategy, None, effects);
+            }
+        }
+    }
+
+    /// Probes all neighbours but the parent.
+    fn probe(
+        &self,
+        strategy: &Coalition,
+        parent: Option<usize>,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        for neighbour in (0..self.channels.len()).filter(|it| Some(*it) != parent) {
+            effects.send(neighbour, CoalitionMessage::probe(&strategy.problem));
+        }
+    }
+
+    /// Acts on the probe or echo of a neighbour, unless the node gossips already.
+    fn gather(
+        &mut self,
+        strategy: &Coalition,
+        neighbour: usize,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        let Some(gathering) = &mut self.gathering else {
+            return;
+        };
+        let is_parent = gathering.record(neighbour);
+        let completion = gathering.complete();
+        if is_parent {
+            self.probe(strategy, Some(neighbour), effects);
+        }
+        match completion {
+            Some(Completion::Echo(parent)) => {
+                self.merge_news(strategy, now, effects);
+                // `told` stays as it is, since the other neighbours do not get this set.
+                let news = News::new(strategy, &self.retained, &self.told);
+                let mut message = self.channels[parent].message(&news, effects.is_reliable());
+                message.phase = Phase::Echo;
+                effects.send(parent, message);
+            }
+            Some(Completion::Gossip) => self.stop_gathering(strategy, now, effects),
+            None => {}
+        }
+    }
+
+    fn count_tick(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        let Some(gathering) = &mut self.gathering else {
+            return;
+        };
+        if gathering.count_tick() {
+            effects.wake_after(gathering.tick(), TICK);
+        } else {
+            self.stop_gathering(strategy, now, effects);
+        }
+    }
+
+    fn stop_gathering(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        if self.gathering.take().is_some() {
+            self.schedule_flush(strategy, now, effects);
+        }
     }
 
     fn receive(
@@ -265,7 +394,7 @@ impl CoalitionAgent {
         let fingerprint = self.fingerprint;
         let may_change_set = if message.header.fingerprint == fingerprint {
             false
-        } else if self.flush_pending {
+        } else if self.flush_pending || self.gathering.is_some() {
             // A merge is coming anyway. Adding a set to it is cheaper than testing its bids now.
             true
         } else {
@@ -289,6 +418,9 @@ impl CoalitionAgent {
         now: Nanos,
         effects: &mut impl Effects<CoalitionMessage>,
     ) {
+        if self.gathering.is_some() {
+            return;
+        }
         if strategy.gossip.interval == 0 {
             // The scenario wants every change to be sent at once.
             self.flush(strategy, now, effects);
@@ -318,14 +450,9 @@ impl CoalitionAgent {
         self.has_flushed = true;
         self.flush_pending = false;
 
-        let before = self.fingerprint;
-        self.merge_inbox(strategy);
-        let fingerprint = self.fingerprint;
-        if fingerprint != before {
-            // The new set may admit an own bid that the old one ruled out.
-            self.schedule_next_bid(strategy, now, effects);
-        }
+        self.merge_news(strategy, now, effects);
 
+        let fingerprint = self.fingerprint;
         let news = News::new(strategy, &self.retained, &self.told);
         for (neighbour, channel) in self.channels.iter_mut().enumerate() {
             channel.catch_up(fingerprint);
@@ -344,6 +471,20 @@ impl CoalitionAgent {
             channel.settle(fingerprint);
         }
         self.told = self.retained.clone();
+    }
+
+    fn merge_news(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        effects: &mut impl Effects<CoalitionMessage>,
+    ) {
+        let before = self.fingerprint;
+        self.merge_inbox(strategy);
+        if self.fingerprint != before {
+            // The new set may admit an own bid that the old one ruled out.
+            self.schedule_next_bid(strategy, now, effects);
+        }
     }
 
     fn merge_inbox(&mut self, strategy: &Coalition) {

@@ -13,12 +13,14 @@
 //! neighbour that fell behind from one whose message was overtaken.
 //!
 //! That holds while sets are sent whole. A difference waits for the message before it, so where sets
-//! can be large enough for that, messages are described in full.
+//! can be large enough for that, messages are described in full. So they are where nodes gather bids
+//! first, since even a message without news then has an effect.
 
 use huddle_model::ContainerId;
 use itertools::Itertools;
 
 use super::channel::{Backlog, Channel};
+use super::gathering::Phase;
 use super::{Coalition, CoalitionAgent, CoalitionMessage, Retained};
 use crate::{Description, DutchClock, Inspect};
 
@@ -32,6 +34,12 @@ impl Inspect for Coalition {
     fn describe(&self, node: ContainerId, agent: &CoalitionAgent, state: &mut Description) -> bool {
         state.words([agent.has_flushed, agent.started, agent.flush_pending]);
         state.words([agent.bids_made, agent.scheduled_bid.unwrap_or(u32::MAX)]);
+        if self.gather_hops > 0 {
+            state.word(agent.gathering.is_some().into());
+        }
+        if let Some(gathering) = &agent.gathering {
+            gathering.describe(state);
+        }
         describe_set(agent.retained(), state);
         let present = agent.retained().fingerprint();
         state.aside(agent.told.fingerprint());
@@ -67,6 +75,9 @@ impl Inspect for Coalition {
         message: &CoalitionMessage,
         state: &mut Description,
     ) {
+        if self.describe_phase(message, state) == Phase::Probe {
+            return;
+        }
         message.header.set_aside(state);
         if self.is_join() {
             let all = [
@@ -95,6 +106,9 @@ impl Inspect for Coalition {
         message: &CoalitionMessage,
         state: &mut Description,
     ) {
+        if self.describe_phase(message, state) == Phase::Probe {
+            return;
+        }
         describe_set(&message.retained, state);
         message.header.set_aside(state);
         if !self.is_join() {
@@ -109,8 +123,11 @@ impl Inspect for Coalition {
         neighbour: usize,
         message: &CoalitionMessage,
     ) -> bool {
+        if !receiver.started || receiver.gathering.is_some() {
+            return false;
+        }
         let channel = &receiver.channels[neighbour];
-        if channel.is_outdated(message) {
+        if message.phase == Phase::Probe || channel.is_outdated(message) {
             return true;
         }
         let held = receiver.retained();
@@ -118,17 +135,23 @@ impl Inspect for Coalition {
         // A message without news still has an effect if it saves the receiver from sending.
         let may_silence_link =
             said.fingerprint() == held.fingerprint() && channel.link.needs_sync(held.fingerprint());
-        receiver.started
-            && self.is_join()
-            && !may_silence_link
-            && !held.admits_some_of(&self.problem, said)
+        self.is_join() && !may_silence_link && !held.admits_some_of(&self.problem, said)
     }
 }
 
 impl Coalition {
-    /// Whether selection is a join, that is, no bundle has a ceiling, and every message can be read.
+    /// Whether selection is a join, that is, no bundle has a ceiling, and every message is gossip
+    /// that can be read.
     fn is_join(&self) -> bool {
-        !self.has_ceilings && !self.sends_differences
+        !self.has_ceilings && !self.sends_differences && self.gather_hops == 0
+    }
+
+    /// Describes the phase of a message if there are several, and returns it.
+    fn describe_phase(&self, message: &CoalitionMessage, state: &mut Description) -> Phase {
+        if self.gather_hops > 0 {
+            state.word(message.phase as u64);
+        }
+        message.phase
     }
 
     /// What a message from the first node to the second waits for, and what it asks for.
