@@ -37,6 +37,7 @@ use huddle_problem::model::{ContainerId, Credits, Instance, Necessity, Objective
 use itertools::Itertools;
 
 use self::assignment::Assignment;
+pub use self::assignment::PinnedOptima;
 use self::edges::{PathOracle, TooLarge};
 use self::program::{Choice, Item, Program};
 use self::relaxation::{Relaxation, Subproblem};

@@ -10,6 +10,7 @@
 //! highest, and each host with a price is full. Ties are broken among these.
 
 mod absence;
+mod pinned;
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -20,6 +21,7 @@ use huddle_problem::model::{
 };
 use itertools::Itertools;
 
+pub use self::pinned::PinnedOptima;
 use crate::limits::Meter;
 use crate::solved::Status;
 
@@ -55,8 +57,8 @@ struct Move {
 }
 
 /// The assignment problem of one component, with the solution so far.
-pub struct Assignment<'a> {
-    nodes: &'a [ContainerId],
+pub struct Assignment {
+    nodes: Vec<ContainerId>,
     /// By request node, ascending by host. The last one leaves it out.
     offers: Vec<Vec<Offer>>,
     /// In the order of `nodes`, and then the one for being left out.
@@ -67,9 +69,9 @@ pub struct Assignment<'a> {
     bound: Objective,
 }
 
-impl<'a> Assignment<'a> {
+impl Assignment {
     /// The problem of these ascending container nodes; `None` unless it is a pure assignment.
-    pub fn of(instance: &Instance, nodes: &'a [ContainerId]) -> Option<Self> {
+    pub fn of(instance: &Instance, nodes: &[ContainerId]) -> Option<Self> {
         let mut most_per_node = u64::MAX;
         for (_, condition) in instance.composition_conditions() {
             if !separates_all(instance, condition) {
@@ -115,7 +117,7 @@ impl<'a> Assignment<'a> {
             offers.push(own.chain([left_out]).collect());
         }
         Some(Self {
-            nodes,
+            nodes: nodes.to_vec(),
             taken: vec![None; offers.len()],
             offers,
             hosts: slots.into_iter().chain([u64::MAX]).map(host).collect(),
@@ -319,7 +321,7 @@ struct Ties {
 }
 
 impl Ties {
-    fn of(solved: &Assignment<'_>) -> Self {
+    fn of(solved: &Assignment) -> Self {
         let mut of_request = Vec::new();
         let mut of_host = vec![Vec::new(); solved.hosts.len()];
         for (request, offers) in solved.offers.iter().enumerate() {

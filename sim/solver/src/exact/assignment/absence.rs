@@ -25,7 +25,7 @@ struct Exit {
     loss: i128,
 }
 
-impl Assignment<'_> {
+impl Assignment {
     /// The value of the best stitching without each of these container nodes in turn; `None` if a
     /// limit is reached.
     pub fn optima_without(
@@ -45,19 +45,19 @@ impl Assignment<'_> {
             if let Ok(host) = self.nodes.binary_search(node) {
                 self.vacate(host, &exits, meter)?;
             }
-            optima.push(optimum.objective_of(&self.stitching()));
+            optima.push(optimum.objective_of(instance, &self.stitching()));
             self.hosts.clone_from(&hosts);
             self.taken.clone_from(&taken);
             meter.charge(hosts.len() + taken.len());
         }
         Some(Assignments {
-            with_all: optimum.objective_of(&optimum.stitching),
+            with_all: optimum.objective_of(instance, &optimum.stitching),
             without: optima,
         })
     }
 
     /// Gives places to request nodes that have none; `None` if a limit is reached.
-    fn insert_all(
+    pub(super) fn insert_all(
         &mut self,
         requests: impl IntoIterator<Item = usize>,
         meter: &Meter,
@@ -140,7 +140,7 @@ impl Assignment<'_> {
     }
 
     /// The offer of a host for a request node, if it bids on it.
-    fn offer(&self, request: usize, host: usize) -> Option<Offer> {
+    pub(super) fn offer(&self, request: usize, host: usize) -> Option<Offer> {
         let offers = &self.offers[request];
         let position = offers.binary_search_by_key(&host, |offer| offer.host);
         Some(offers[position.ok()?])
@@ -148,37 +148,36 @@ impl Assignment<'_> {
 }
 
 /// A stitching with its welfare. That of a similar one follows without computing all bids again.
-struct Valued<'a> {
-    instance: &'a Instance,
-    stitching: Stitching,
+pub(super) struct Valued {
+    pub stitching: Stitching,
     welfare: Credits,
 }
 
-impl<'a> Valued<'a> {
-    fn new(instance: &'a Instance, stitching: Stitching) -> Self {
+impl Valued {
+    pub fn new(instance: &Instance, stitching: Stitching) -> Self {
         Self {
-            instance,
             welfare: instance.welfare(&stitching),
             stitching,
         }
     }
 
-    fn objective_of(&self, other: &Stitching) -> Objective {
+    pub fn objective_of(&self, instance: &Instance, other: &Stitching) -> Objective {
         let mut welfare = self.welfare;
-        for request in self.instance.request.ids() {
+        for request in instance.request.ids() {
             let before = self.stitching.get(request);
             let after = other.get(request);
             if before != after {
-                welfare = welfare + self.gain(request, after) - self.gain(request, before);
+                welfare =
+                    welfare + gain(instance, request, after) - gain(instance, request, before);
             }
         }
-        self.instance.request.objective(other, welfare)
+        instance.request.objective(other, welfare)
     }
+}
 
-    /// What a request node adds to the welfare on its holder.
-    fn gain(&self, request: RequestId, holder: Option<ContainerId>) -> Credits {
-        let credits = holder.and_then(|node| self.instance.value(node, request).ok());
-        let reserve = self.instance.request.total_reserve([request]);
-        credits.map_or(Credits::ZERO, |credits| credits - reserve)
-    }
+/// What a request node adds to the welfare on its holder.
+fn gain(instance: &Instance, request: RequestId, holder: Option<ContainerId>) -> Credits {
+    let credits = holder.and_then(|node| instance.value(node, request).ok());
+    let reserve = instance.request.total_reserve([request]);
+    credits.map_or(Credits::ZERO, |credits| credits - reserve)
 }

@@ -109,3 +109,41 @@ fn out_of_work_there_is_a_valid_stitching_below_a_true_bound() {
     assert!(instance.is_valid(solved.stitching()));
     assert!(matches!(solved.status(), Status::Bounded(bound) if bound >= best.objective()));
 }
+
+#[test]
+fn the_optimum_with_a_pinned_request_node_equals_that_of_a_problem_which_pins_it() {
+    let mut left_out = 0;
+    for seed in 0..240 {
+        let hosts = 1 + seed as usize / 4 % 7;
+        let requests = 1 + seed as usize / 28;
+        let highest = if seed % 3 == 0 { 1 } else { 50 };
+        let instance = Arc::new(random(seed, hosts, requests, highest));
+        let mut optima = PinnedOptima::of(Arc::clone(&instance), Limits::NONE).unwrap();
+        for (request, node) in instance
+            .request
+            .ids()
+            .cartesian_product(instance.container.nodes().collect_vec())
+        {
+            if instance.base_credits(node, request).is_err() {
+                continue;
+            }
+            let mut pinned = Instance::clone(&instance);
+            pinned.request.nodes[request.index()].only = Some(Arc::new([node].into()));
+            let best = solve(&pinned, Limits::NONE);
+            let (stitching, objective) = optima.best_with(request, node, Limits::NONE).unwrap();
+            assert!(pinned.is_valid(&stitching), "seed {seed}");
+            assert_eq!(objective, pinned.objective(&stitching), "seed {seed}");
+            assert_eq!(objective, best.objective(), "seed {seed}");
+            assert_eq!(
+                stitching.stitched(),
+                best.stitching().stitched(),
+                "seed {seed}"
+            );
+            if stitching.get(request).is_none() {
+                assert_eq!(best.stitching().get(request), None, "seed {seed}");
+                left_out += 1;
+            }
+        }
+    }
+    assert!(left_out > 100, "{left_out}");
+}
