@@ -2,12 +2,14 @@
 //!
 //! | module | finds |
 //! |---|---|
+//! | `bottleneck` | an edge that is wider than every path, in a job or in a request |
 //! | `kinds` | what was wrong with each node, for the jobs of a kind |
 //! | `links` | which link was full, for a job with paths |
 //! | `losses` | the jobs that a lost message has stranded |
 //! | `moment` | the container just before one job was placed or refused, and all bids on it |
 #![forbid(unsafe_code)]
 
+mod bottleneck;
 mod kinds;
 mod links;
 mod losses;
@@ -19,6 +21,7 @@ use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::JobsOutcome;
 use huddle_problem::workload::refusal::Refusal;
 
+pub use bottleneck::{Bottleneck, Placements};
 pub use kinds::refusal_at;
 pub use moment::{Bids, Moment};
 

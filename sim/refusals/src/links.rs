@@ -1,6 +1,8 @@
 //! Why a job with paths has no place, and which link was full.
 //!
-//! The search runs again on the nodes and links as they were when the job was refused. If it only
+//! An edge that is wider than every path needs no search, and is looked for first.
+//!
+//! Otherwise, the search runs again on the nodes and links as they were when the job was refused. If it only
 //! succeeds when other jobs are taken off the links, or when links have no limit, links were the
 //! reason. The refusal then names the link that lacks most in that embedding. A search that runs out
 //! of steps proves nothing, and the refusal says only that.
@@ -8,7 +10,8 @@
 use std::sync::Arc;
 
 use huddle_problem::model::{
-    Container, ContainerId, Demand, Instance, LinkId, LinkOffer, Paths, UNLIMITED, link_loads,
+    Container, ContainerId, Demand, Instance, LinkId, LinkOffer, Paths, RequestId, UNLIMITED,
+    link_loads,
 };
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
@@ -22,8 +25,13 @@ use itertools::Itertools;
 use huddle_central::grc;
 use huddle_problem::faults::FaultTimeline;
 
+use crate::bottleneck::{Bottleneck, Placements};
+
 /// So many jobs get a reason of their own besides the last of each kind. Each takes a few searches.
 const MAX_EARLIER_JOBS: usize = 200;
+
+/// What a reason adds if other jobs are not to blame.
+const EVEN_IF_IDLE: &str = ", even on idle links";
 
 /// Adds the refusals of the jobs that need links. That of a kind is the one of its last job without a
 /// place.
@@ -134,13 +142,18 @@ pub fn refusals_with_links(
             "with capacity for a task, but no placement of all tasks with paths was found{}",
             view.scope
         ));
-        if matches!(workload.rule, Rule::Grc) {
+        if let Some(link) = view.bottleneck(scorer, kind, &view.idle_links(), EVEN_IF_IDLE) {
+            refusal.full_link = Some(link);
+        } else if matches!(workload.rule, Rule::Grc) {
             refusal.full_link = view.full_link_of_grc(scorer, kind);
         } else {
             let reference = record.job.reference(job);
             let found = view.search(scorer, reference, kind, &view.links);
             if found.is_undecided() {
-                refusal = refusal.undecided();
+                refusal.full_link = view.bottleneck(scorer, kind, &view.links, "");
+                if refusal.full_link.is_none() {
+                    refusal = refusal.undecided();
+                }
             } else if found.places.is_none() {
                 refusal.full_link = view.full_link(scorer, reference, kind);
             }
@@ -222,6 +235,45 @@ impl<'a> View<'a> {
         best_of_all(job, scorer, self.container, free, &self.is_up, links)
     }
 
+    /// Its links as if nothing ran.
+    fn idle_links(&self) -> Vec<LinkOffer> {
+        let links = self.links.iter();
+        let idle = links.filter_map(|link| self.container.link_offer(link.id));
+        idle.cloned().collect()
+    }
+
+    /// Describes an edge of a job that is wider than every path over `links`, if that rules it out.
+    fn bottleneck(
+        &self,
+        scorer: &Scorer,
+        number: usize,
+        links: &[LinkOffer],
+        even: &str,
+    ) -> Option<String> {
+        let kind = scorer.kind(number);
+        let can_hold = |node: ContainerId, tasks: &[RequestId]| {
+            let demands = tasks.iter().map(|task| &kind.demands[task.index()]);
+            self.is_up[node.index()]
+                && tasks
+                    .iter()
+                    .all(|task| scorer.may_run(number, task.index(), node))
+                && self.free_capacities[node.index()].holds(demands)
+        };
+        let placements = Placements {
+            nodes: self.is_up.len(),
+            conditions: &kind.conditions,
+            can_hold: &can_hold,
+        };
+        let Bottleneck { edge, link } =
+            placements.bottleneck(kind.request.edges_with_paths(), links)?;
+        let (resource, lack) = self.lack(link, &kind.request.edges[edge].demand)?;
+        Some(format!(
+            "insufficient {resource}{}{even}: {lack} for {}, and no path is wider",
+            self.scope,
+            edge_name(kind, edge)
+        ))
+    }
+
     /// Which link keeps GRC from embedding a job, if one does.
     fn full_link_of_grc(&self, scorer: &Scorer, number: usize) -> Option<String> {
         let kind = scorer.kind(number);
@@ -245,9 +297,7 @@ impl<'a> View<'a> {
     /// Which link keeps a job from running that is proven not to fit, if links are the reason.
     fn full_link(&self, scorer: &Scorer, job: JobRef, number: usize) -> Option<String> {
         let kind = scorer.kind(number);
-        let idle = self.links.iter();
-        let idle = idle.filter_map(|link| self.container.link_offer(link.id));
-        let idle = idle.cloned().collect_vec();
+        let idle = self.idle_links();
         let on_idle = self.search(scorer, job, number, &idle);
         if on_idle.places.is_some() {
             return self.fullest(kind, &on_idle.paths, &self.links, "");
@@ -261,7 +311,7 @@ impl<'a> View<'a> {
         if on_idle.is_undecided() {
             self.fullest(kind, &paths, &self.links, "")
         } else {
-            self.fullest(kind, &paths, &idle, ", even on idle links")
+            self.fullest(kind, &paths, &idle, EVEN_IF_IDLE)
         }
     }
 

@@ -177,6 +177,12 @@ const demandText = (demand) =>
     )
     .join(", ") || "nothing";
 
+/** The ends of an edge of a kind of job, and its demand. */
+const edgeCells = (kind, { from, to, demand }) => [
+  `${taskName(kind, from)} → ${taskName(kind, to)}`,
+  demandText(demand),
+];
+
 /** All paths of a run of a job, each with its request edge if that is known. */
 function inspectPaths({ job, from, until, nodes }) {
   const { kind } = JOBS[job];
@@ -186,9 +192,7 @@ function inspectPaths({ job, from, until, nodes }) {
     if (!edges) {
       return [path];
     }
-    const edge = edges[position];
-    const ends = [edge.from, edge.to].map((task) => taskName(kind, task));
-    return [ends.join(" → "), demandText(edge.demand), path];
+    return [...edgeCells(kind, edges[position]), path];
   };
   const headings = edges ? ["edge", "#demand", "path"] : ["path"];
   const name = linkButton(`job ${job}`, () => select({ job }));
@@ -200,10 +204,24 @@ function inspectPaths({ job, from, until, nodes }) {
   ];
 }
 
+/** The edges of the selected job, if it never had paths for them. */
+function inspectEdges() {
+  const { kind, stays } = JOBS[SELECTION.job] ?? {};
+  const edges = stays?.length === 0 ? STAGE.kinds[kind].graph?.edges : null;
+  if (!edges?.length) {
+    return [];
+  }
+  const rowOf = (edge) => edgeCells(kind, edge);
+  return [
+    element("h3", "Its edges"),
+    foldedTable("edges", ["edge", "#demand"], edges, rowOf, FIRST_PATHS),
+  ];
+}
+
 /** The paths of the job on show, and the fullest links, or those of a node. */
 function inspectLinks(time) {
   const shown = SELECTION.node === null && shownAt(time);
-  const parts = shown ? inspectPaths(shown) : [];
+  const parts = shown ? inspectPaths(shown) : inspectEdges();
   const isListed = ({ link, share }) =>
     share > 0 &&
     (SELECTION.node === null || [link.from, link.to].includes(SELECTION.node));

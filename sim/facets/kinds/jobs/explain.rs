@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{ContainerId, WHOLE};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::JobRecord;
@@ -237,7 +237,19 @@ impl Screen<'_> {
             let nodes = path.nodes.iter().map(|node| container.name(*node));
             (ends, nodes.collect_vec())
         });
+        let edges = kind.request.edges_with_paths();
+        let resources = container.link_resources();
         if is_json {
+            let edges = edges.map(|(_, edge)| {
+                let amounts = edge.demand.iter().map(|it| *it as f64 / WHOLE as f64);
+                let demand: BTreeMap<_, _> = resources
+                    .iter()
+                    .map(ToString::to_string)
+                    .zip(amounts)
+                    .collect();
+                let [from, to] = [edge.from, edge.to].map(|task| kind.request.name(task));
+                json!({"from": from, "to": to, "demand": demand})
+            });
             let paths =
                 paths.map(|([from, to], path)| json!({"from": from, "to": to, "path": path}));
             let tasks = tasks.map(
@@ -250,6 +262,7 @@ impl Screen<'_> {
                 "kind": &*kind.name,
                 "state": state,
                 "tasks": tasks,
+                "edges": edges.collect_vec(),
                 "paths": paths.collect_vec(),
                 "why": why,
             }));
@@ -268,7 +281,12 @@ impl Screen<'_> {
                 path.join(" ")
             )) + "\n"
         });
-        let paths = at_most(MAX_TASKS, paths, |_| "  ...\n".to_owned()).concat();
+        let mut paths = paths.collect_vec();
+        if paths.is_empty() {
+            let needs = edges.map(|(_, edge)| container.describe_edge(&kind.request, edge));
+            paths.extend(needs.map(|edge| format!("  {} needs a path\n", printable(&edge))));
+        }
+        let paths = at_most(MAX_TASKS, paths.into_iter(), |_| "  ...\n".to_owned()).concat();
         let whom = if kind.needs_links() {
             "it"
         } else {

@@ -6,8 +6,8 @@ use std::time::Duration;
 use itertools::Itertools;
 
 use super::{
-    ContainerId, Credits, Instance, LinkOffer, Path, RequestEdge, Stitching, Violation, WHOLE,
-    link_loads,
+    Container, ContainerId, Credits, Instance, LinkOffer, Path, Request, RequestEdge, Stitching,
+    Violation, WHOLE, link_loads,
 };
 use crate::plan::Nanos;
 
@@ -18,6 +18,26 @@ impl Violation {
 
 /// The name of the rule that limits the latency of a path, in violations.
 const LATENCY: &str = "latency";
+
+impl Container {
+    /// An edge of a request or a job with what it asks of links, such as `camera → store (bw 8)`.
+    pub fn describe_edge(&self, request: &Request, edge: &RequestEdge) -> String {
+        let [from, to] = [edge.from, edge.to].map(|end| request.name(end));
+        let mut terms = Vec::new();
+        for (resource, amount) in self.link_resources().iter().zip(&edge.demand) {
+            if *amount > 0 {
+                terms.push(format!("{resource} {}", *amount as f64 / WHOLE as f64));
+            }
+        }
+        if let Some(max) = edge.max_latency {
+            terms.push(format!("latency at most {:?}", Duration::from_nanos(max)));
+        }
+        if terms.is_empty() {
+            return format!("{from} → {to}");
+        }
+        format!("{from} → {to} ({})", terms.join(", "))
+    }
+}
 
 impl Instance {
     /// What a path costs for an edge. Links that have failed or have no valid cost count 0.
@@ -53,20 +73,8 @@ impl Instance {
 
     /// The same with what it asks for, such as `camera → store (bw 8, latency at most 10ms)`.
     pub fn describe_edge(&self, position: usize) -> String {
-        let edge = &self.request.edges[position];
-        let mut terms = Vec::new();
-        for (resource, amount) in self.container.link_resources().iter().zip(&edge.demand) {
-            if *amount > 0 {
-                terms.push(format!("{resource} {}", *amount as f64 / WHOLE as f64));
-            }
-        }
-        if let Some(max) = edge.max_latency {
-            terms.push(format!("latency at most {:?}", Duration::from_nanos(max)));
-        }
-        if terms.is_empty() {
-            return self.edge_name(position);
-        }
-        format!("{} ({})", self.edge_name(position), terms.join(", "))
+        self.container
+            .describe_edge(&self.request, &self.request.edges[position])
     }
 
     /// A violation for each edge without a valid path, and for each resource of a link that is
