@@ -11,14 +11,17 @@
 //! - `swap`: which conditions would break, or be fixed, if it took the request node and those that
 //!   `same` ties to it, and nothing else changed.
 //! - `traffic`: which paths its edges would then take, and which link would be full.
-//! - the exact solver: the best stitching in which it holds the request node.
+//! - `alternative`: the best stitching in which it holds the request node.
 //! - `why`: one sentence from the two above.
 //!
-//! `auction` lists bids and changes of the holder; `shortfall` finds the demands that conflict if a
-//! request node is unstitched.
+//! `auction` lists bids, prices and changes of the holder. If a request node is unstitched,
+//! `unstitched` names the cause, and `shortfall` finds the demands that conflict. `reasons` is the part
+//! of all this that pages show.
 
+mod alternative;
 mod auction;
 mod obstacle;
+pub(crate) mod reasons;
 mod reserve;
 mod shortfall;
 mod swap;
@@ -28,26 +31,31 @@ mod traffic;
 mod unstitched;
 mod why;
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{self, AtomicUsize};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
-use huddle_agent::strategy::QRouting;
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
 use huddle_problem::model::{
-    ContainerId, Credits, EdgeId, Instance, Objective, Path, Paths, RequestId, Stitching, Tender,
+    ContainerId, Credits, EdgeId, Instance, Path, Paths, RequestId, Stitching, Tender,
 };
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Run;
-use huddle_record::{PriceTable, Reasons, Recording, Summary, ViolationSummary};
+use huddle_record::{PriceTable, Recording, ViolationSummary};
+use huddle_solver::exact::PinnedOptima;
 use huddle_solver::router::Router;
-use huddle_solver::{Budget, Limits, Status, exact};
+use huddle_solver::{Budget, Limits};
 use itertools::Itertools;
 use serde::Serialize;
 
+use self::auction::Auctions;
 use self::reserve::Reserves;
+use self::swap::Baseline;
 
+pub use alternative::Alternative;
 pub use auction::{Bid, Reassignment};
 pub use shortfall::Shortfall;
 pub use traffic::EdgePath;
@@ -108,7 +116,10 @@ pub struct Explanation {
     /// Its holders over time, in the leading view; `None` if the time series was not recorded.
     #[serde(rename = "hands")]
     pub reassignments: Option<Vec<Reassignment>>,
-    /// Why it is unstitched.
+    /// Why it is unstitched, in the sentence that the screen and the page of the run have.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// Whether it could be stitched in addition to the others, if it is unstitched.
     pub shortfall: Option<Shortfall>,
 }
 
@@ -184,9 +195,10 @@ pub fn rule_out(
     let mut obstacles: BTreeMap<String, Vec<ContainerId>> = BTreeMap::new();
     let mut bidders = Vec::new();
     let as_bid = as_bid.unwrap_or(&instance.tender);
+    let together = obstacle::together(instance, request);
     for node in nodes {
         let of_bid = || obstacle::of_bid(instance, as_bid, node, request);
-        match obstacle::of(instance, node, request).or_else(of_bid) {
+        match obstacle::of(instance, node, request, &together).or_else(of_bid) {
             Some(reason) => obstacles.entry(reason).or_default().push(node),
             None => bidders.push(node),
         }
@@ -203,22 +215,6 @@ pub fn rule_out(
             .sorted_by_key(|ruled_out| Reverse(ruled_out.nodes))
             .collect(),
     )
-}
-
-/// The value of another stitching.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Alternative {
-    /// Number of request nodes stitched.
-    pub stitched: usize,
-    /// Welfare, in credits.
-    pub welfare: f64,
-    /// Whether it stitches the request node.
-    pub holds: bool,
-    /// Whether it is proven to be the best.
-    pub proven: bool,
-    /// What it is compared by.
-    #[serde(skip)]
-    pub objective: Objective,
 }
 
 /// Why a run cannot be explained.
@@ -264,65 +260,6 @@ pub enum Mismatch {
     Welfare(f64, f64),
 }
 
-/// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it
-/// would take long, with routes, where a task has no bid of its own, or under `q_routing`, where no
-/// nodes compete.
-pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
-    let requests = plan.instance.request.len();
-    let is_large = plan.instance.container.len() * requests > MAX_PAIRS || requests > MAX_REQUESTS;
-    // Each rival needs new paths for its edges, and each search may cover the container.
-    let edges = plan.instance.request.edges_with_paths().count();
-    let links = plan.instance.container.link_offers().len();
-    let has_auctions = !summary.has_routes() && summary.strategy != QRouting::NAME;
-    if is_large || edges * links > MAX_PAIRS || !has_auctions {
-        return Reasons::default();
-    }
-    let steps_per_rival = requests + edges * links;
-    let max_rivals = MIN_RIVALS.max(MAX_STEPS / (requests * steps_per_rival).max(1));
-    let recording = Recording {
-        summary: summary.clone(),
-        ..Recording::default()
-    };
-    let Ok(explainer) = Explainer::new(plan, &recording, Settings::default()) else {
-        return Reasons::default();
-    };
-    let Explainer {
-        instance,
-        router,
-        stitching,
-        ..
-    } = &explainer;
-    let of = |request: RequestId| {
-        let why = |node| {
-            explainer.why(
-                request,
-                node,
-                &swap::of(instance, router.as_ref(), stitching, request, node),
-                None,
-            )
-        };
-        let rivals = explainer.rivals(request).0.into_iter().take(max_rivals);
-        let named = rivals.map(|node| (instance.container.name(node).to_owned(), why(node)));
-        (instance.request.name(request).to_owned(), named.collect())
-    };
-    explainer.requests().map(of).collect()
-}
-
-/// So many rivals of each request node get a reason, however long each takes.
-const MIN_RIVALS: usize = 40;
-
-/// More get one if all of them take no more steps than this. A step is a look at a request node or
-/// at a link.
-const MAX_STEPS: usize = 1_000_000;
-
-/// The most pairs of a container node and a request node for which a page says why they are not
-/// stitched.
-const MAX_PAIRS: usize = 20_000;
-
-/// The same for request nodes. Each pair judges the whole stitching, so the time grows with their
-/// square.
-const MAX_REQUESTS: usize = 500;
-
 /// The work of all searches for the best stitching with a rival.
 const WORK_FOR_ALTERNATIVES: u64 = 2 * Budget::SECOND;
 
@@ -333,13 +270,18 @@ const WORK_FOR_CONFLICTS: u64 = 4 * Budget::SECOND;
 /// Explains the request nodes of one run.
 pub struct Explainer<'a> {
     recording: &'a Recording,
-    instance: std::sync::Arc<Instance>,
+    auctions: Auctions<'a>,
+    instance: Arc<Instance>,
     /// `None` if nodes bid their credits.
     as_bid: Option<Tender>,
     reserves: Reserves,
     /// `None` if no edge needs a path.
     router: Option<Router>,
     stitching: Stitching,
+    baseline: Baseline,
+    unstitched: OnceLock<Unstitched<'a>>,
+    /// One solution has all alternatives of a pure assignment; `None` for other problems.
+    assignment: OnceLock<Option<Mutex<PinnedOptima>>>,
     is_valid: bool,
     boosts: Vec<(&'static str, f64)>,
     /// Whether early bids may have been made with a subsidy.
@@ -442,6 +384,10 @@ impl<'a> Explainer<'a> {
         let boosts = auction::boosts(plan);
         Ok(Self {
             recording,
+            auctions: Auctions::of(recording),
+            baseline: Baseline::of(&instance, &stitching),
+            unstitched: OnceLock::new(),
+            assignment: OnceLock::new(),
             as_bid: obstacle::as_bid(&instance, plan.bidding.bid.as_ref()),
             reserves: Reserves::of(&instance),
             router: Router::of(&instance),
@@ -568,6 +514,7 @@ impl<'a> Explainer<'a> {
             } else {
                 auction::reassignments(self.recording, &name)
             },
+            why: holder.is_none().then(|| self.unstitched().why(request)),
             shortfall: holder.is_none().then(shortfall),
             request: name,
         }
@@ -597,6 +544,12 @@ impl<'a> Explainer<'a> {
         (rivals.collect(), bidders.len(), ruled_out)
     }
 
+    fn unstitched(&self) -> &Unstitched<'a> {
+        let problem = || Cow::Owned(Instance::clone(&self.instance));
+        self.unstitched
+            .get_or_init(|| Unstitched::of(problem(), &self.recording.summary))
+    }
+
     fn credits(&self, node: ContainerId, request: RequestId) -> Credits {
         self.instance.value(node, request).unwrap_or(Credits::ZERO)
     }
@@ -604,7 +557,7 @@ impl<'a> Explainer<'a> {
     fn holder(&self, request: RequestId, node: ContainerId) -> Holder {
         let name = self.instance.container.name(node);
         let credits = self.credits(node, request).to_f64();
-        let mut bids = auction::bids(self.recording, request, name);
+        let mut bids = self.auctions.bids(request, name);
         let boost = if let Some(prices) = self.recording.sections.get::<PriceTable>() {
             if self.has_subsidies
                 && let Some(price) = prices.final_price(self.instance.request.name(request))
@@ -626,13 +579,7 @@ impl<'a> Explainer<'a> {
     }
 
     fn rival(&self, request: RequestId, node: ContainerId, rank: usize) -> Rival {
-        let swap = swap::of(
-            &self.instance,
-            self.router.as_ref(),
-            &self.stitching,
-            request,
-            node,
-        );
+        let swap = self.swap(request, node);
         let alternative = if rank >= self.settings.alternatives {
             None
         } else if !swap.is_valid() {
@@ -642,13 +589,12 @@ impl<'a> Explainer<'a> {
         } else {
             None
         };
-        let mut why = self.why(request, node, &swap, alternative);
-        let name = self.instance.container.name(node);
-        let bids = auction::bids(self.recording, request, name);
         let wanted = self.instance.request.name(request);
-        if let Some(fate) = auction::fate(self.recording, wanted, name, &bids) {
-            why = format!("{fate}; {why}");
-        }
+        let name = self.instance.container.name(node);
+        let why = auction::with_drop_out(
+            self.auctions.drop_out(request, wanted, name),
+            Some(self.why(request, node, &swap, alternative)),
+        );
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();
         let Holder {
             node,
@@ -673,42 +619,5 @@ impl<'a> Explainer<'a> {
             alternative,
             why,
         }
-    }
-
-    /// The best stitching in which only this container node may hold the request node.
-    fn best_with(
-        &self,
-        request: RequestId,
-        node: ContainerId,
-        budget: &Budget,
-    ) -> Option<Alternative> {
-        let limits = self.limits(budget);
-        if !exact::can_begin(&self.instance, &limits) {
-            self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
-            return None;
-        }
-        let pinned = std::sync::Arc::new(swap::pinned(&self.instance, request, node)).undivided();
-        let mut solved = exact::any_optimum(&pinned, limits.clone());
-        if solved.stitching().get(request) != Some(node) {
-            // That may only be a tie, which the rule of runs would break the other way.
-            let lowest = exact::solve(&pinned, limits);
-            if matches!(lowest.status(), Status::Optimal { .. }) {
-                solved = lowest;
-            }
-        }
-        let solved = solved.components.first()?;
-        let proven = matches!(solved.status, Status::Optimal { .. });
-        if !proven {
-            self.cut_short.fetch_add(1, atomic::Ordering::Relaxed);
-        }
-        // Without even a bound, the search has not begun.
-        let has_result = proven || matches!(solved.status, Status::Bounded(_));
-        has_result.then(|| Alternative {
-            stitched: solved.stitching.stitched(),
-            welfare: solved.objective.welfare.to_f64(),
-            objective: solved.objective,
-            holds: solved.stitching.get(request) == Some(node),
-            proven,
-        })
     }
 }

@@ -98,8 +98,8 @@ impl Results for Views {
         graph.map(|graph| graph.write(folder)).transpose()?;
         let unstitched = &summary.request().unstitched;
         if !unstitched.is_empty() {
-            let reasons = Unstitched::new(&request.problem, summary).recorded(unstitched);
-            write_json(&folder.join(Recording::UNSTITCHED_FILE_NAME), &reasons)?;
+            let why = Unstitched::new(&request.problem, summary).recorded(unstitched);
+            write_json(&folder.join(Recording::UNSTITCHED_FILE_NAME), &why)?;
         }
         if files.level >= RecordLevel::Metrics {
             let since_ms = summary.disruptions.last().map_or(0.0, |last| last.at_ms);
@@ -109,7 +109,7 @@ impl Results for Views {
         if files.level >= RecordLevel::Events {
             write_json(
                 &folder.join(Recording::REASONS_FILE_NAME),
-                &reasons(plan, summary),
+                &reasons::to_record(plan, summary),
             )?;
         }
         Ok(())

@@ -1,7 +1,8 @@
 //! What became of a request, on the screen of a run: stitching, agreement, cost and times.
 
 use huddle_problem::model::{Condition, Enforce, Instance, Necessity, Violation};
-use huddle_record::{CycleSummary, RequestSummary, Summary};
+use huddle_record::file::read_json;
+use huddle_record::{CycleSummary, Recording, RequestSummary, Summary};
 use huddle_scenario::shell;
 use huddle_screen::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use huddle_screen::table::Rows;
@@ -40,10 +41,16 @@ pub(super) fn add_details(rows: &mut Rows, run: &Shown, request: &RequestSummary
     let Shown {
         summary, problem, ..
     } = run;
+    // A cause may take a search, which the run has made already.
+    let file = run.folder.join(Recording::UNSTITCHED_FILE_NAME);
+    let recorded: IndexMap<String, String> = read_json(&file).unwrap_or_default();
     let reasons = Unstitched::new(problem, summary);
     let unstitched = request.unstitched.iter().map(|name| {
         let id = problem.request.find(name);
-        let why = id.map(|id| reasons.why(id));
+        let why = recorded
+            .get(name)
+            .cloned()
+            .or_else(|| Some(reasons.why(id?)));
         let necessity = match id.map(|id| problem.request.nodes[id.index()].necessity) {
             // The reason names it.
             _ if id.is_some_and(|id| problem.request.reserve(id).is_some()) => "",

@@ -71,11 +71,3 @@ pub struct LastBid {
     /// Whether the node holds the request node in the end.
     pub holds: bool,
 }
-
-impl LastBids {
-    /// The last bid of a node on a request node, by their names.
-    pub fn find(&self, request: &str, node: &str) -> Option<&LastBid> {
-        let mut all = self.0.iter();
-        all.find(|it| it.request == request && it.node == node)
-    }
-}

@@ -19,6 +19,7 @@
 
 mod hitting_set;
 mod lifting;
+mod overload;
 
 use huddle_problem::model::{Condition, Enforce, Instance, RequestId, Variable};
 use itertools::Itertools;
@@ -27,6 +28,7 @@ use super::exact::{self, Completion};
 use super::limits::{Limits, Meter};
 use hitting_set::HittingSet;
 use lifting::Lifting;
+pub use overload::least_overload;
 
 /// Fewer demands than these are lifted one by one.
 const MIN_BLOCK: usize = 32;

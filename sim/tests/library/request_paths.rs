@@ -255,6 +255,16 @@ fn an_explanation_names_the_link_that_is_full() {
 }
 
 #[test]
+fn a_link_that_only_a_move_would_fill_is_not_called_full() {
+    let text = include_str!("../../../scenarios/paths/service-chain.yaml");
+    let firewall = explain(&plan_of_text("chain", text), "firewall");
+    let west = firewall.rivals.iter().find(|it| it.node == "west").unwrap();
+    let link = "the link west–south would have to carry ingress → firewall as well";
+    assert!(west.why.contains(link), "{}", west.why);
+    assert!(!west.why.contains("is full"), "{}", west.why);
+}
+
+#[test]
 fn expected_paths_are_compared() {
     let is_met = |paths: &str| {
         let text = format!("{TRIANGLE}expect: {{paths: {{camera: {paths}}}}}");

@@ -6,6 +6,7 @@ use itertools::Itertools;
 use serde_json::json;
 
 use crate::kinds::explain::{Answers, Question, Unexplained, ensure, json_line, only_recorded};
+use crate::views::explanation::reasons;
 
 /// Shows what the folder says about the request nodes. `cause` is why no more can be said.
 pub fn explain(
@@ -23,6 +24,7 @@ pub fn explain(
     } else {
         question.names
     };
+    let all_reasons = reasons::of_recording(recording);
     for name in names {
         ensure!(
             all.contains(name),
@@ -30,7 +32,8 @@ pub fn explain(
             all.iter().take(20).join(", ")
         );
         let holder = result.stitching.get(name);
-        let reasons = recording.reasons.get(name).into_iter().flatten();
+        let why = recording.unstitched.get(name);
+        let reasons = all_reasons.get(name).into_iter().flatten();
         let rivals = reasons.clone().take(question.rivals);
         let more = reasons.count().saturating_sub(question.rivals);
         if question.is_json {
@@ -40,6 +43,7 @@ pub fn explain(
                 "recorded": true,
                 "valid": result.valid,
                 "holder": holder.map(|node| json!({"node": node})),
+                "why": why,
                 "rivals": rivals.collect_vec(),
                 "rivals_more": more,
             })))?;
@@ -49,6 +53,7 @@ pub fn explain(
             Some(node) => format!("{name} is held by {node}"),
             None => format!("{name} is not stitched"),
         }];
+        lines.extend(why.map(|why| format!("  {why}")));
         lines.extend(rivals.map(|(node, why)| format!("  not {node}: {why}")));
         if more > 0 {
             lines.push(format!("  and {more} more; see --rivals"));

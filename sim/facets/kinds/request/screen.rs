@@ -88,7 +88,11 @@ pub fn whole(explanation: &Explanation) -> String {
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));
     lines.extend(explanation.reassignments.as_deref().map(reassignments));
-    lines.extend(explanation.shortfall.as_ref().map(conflict));
+    let shortfall = explanation.shortfall.as_ref().map(conflict);
+    // A missed reserve is the whole reason, which the first line has.
+    lines.extend(
+        shortfall.filter(|text| explanation.why.as_deref().map(printable).as_ref() != Some(text)),
+    );
     format!(
         "\n{}\n{}",
         lines.join("\n  "),
@@ -98,12 +102,16 @@ pub fn whole(explanation: &Explanation) -> String {
 
 fn holder(
     Explanation {
-        request, holder, ..
+        request,
+        holder,
+        why,
+        ..
     }: &Explanation,
 ) -> String {
     let request = styled_name(STRONG, request);
     let Some(holder) = holder else {
-        return format!("{request} is {}", styled(REMARKABLE, "unstitched"));
+        let why = printable(why.as_deref().unwrap_or_default());
+        return format!("{request} is {}: {why}", styled(REMARKABLE, "unstitched"));
     };
     let last =
         only_if(!holder.bids.is_empty(), ", bid ") + &bids(&holder.bids, holder.boost.as_deref());

@@ -1,11 +1,14 @@
 //! Reads bids and reassignments of a request node from the recording.
 
+use std::fmt;
+
 use huddle_problem::model::{RequestId, Value};
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Pricing;
 use huddle_problem::wording::decimal;
 use huddle_record::{LastBids, PriceTable, Recording};
 use itertools::{Itertools, izip};
+use rustc_hash::FxHashMap;
 use serde::Serialize;
 
 /// An announced bid.
@@ -28,47 +31,121 @@ pub struct Reassignment {
     pub to: Option<String>,
 }
 
-/// The recorded bids of a container node on a request node, in time order.
-pub fn bids(recording: &Recording, request: RequestId, bidder: &str) -> Vec<Bid> {
-    let all = recording.bids.iter().flat_map(|record| &record.bids);
-    let own = all.filter(|bid| bid.request == request.0 && bid.bidder == bidder);
-    own.map(|bid| Bid {
-        at_ms: crate::milliseconds(bid.at),
-        credits: bid.credits,
-    })
-    .collect()
+/// At which bid or price a node has given up on a request node.
+#[derive(Clone, Copy)]
+pub struct DropOut {
+    pub amount: f64,
+    words: &'static str,
 }
 
-/// In a few words, at which bid or price a node that does not hold a request node has given up on it.
-///
-/// A bid that is outdated when it is made has no row among the prices, so `bids` are those of the
-/// node, as far as they were recorded.
-pub fn fate(recording: &Recording, request: &str, node: &str, bids: &[Bid]) -> Option<String> {
-    if let Some(last_bids) = recording.sections.get::<LastBids>() {
-        let last = last_bids.find(request, node)?;
-        return Some(format!("stopped at a bid of {}", decimal(last.bid, 6)));
+impl fmt::Display for DropOut {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} {}", self.words, decimal(self.amount, 6))
     }
-    let prices = recording.sections.get::<PriceTable>()?;
-    let rows = prices.requests.get(request)?;
-    let last_price = prices.final_price(request)?;
-    let end = decimal(last_price, 6);
-    let last_own = rows
-        .iter()
-        .rposition(|row| row.holder.as_deref() == Some(node));
-    let last_bid = bids.iter().rfind(|bid| bid.credits.is_some());
-    let at_last_bid = last_bid.and_then(|bid| rows.iter().rposition(|row| row.at_ms <= bid.at_ms));
-    let Some(from) = last_own.map(|row| row + 1).max(at_last_bid) else {
-        return Some(format!(
-            "never had the highest bid, and the bidding ended at {end}"
-        ));
-    };
-    let next = rows[from..].iter().find(|row| row.holder.is_some());
-    let price = next.or(rows.last())?.price?;
-    if price > last_price {
-        // That price was cut later, or had a subsidy that the last one has not.
-        return Some(format!("dropped out, and stayed out at a price of {end}"));
+}
+
+/// What a run has recorded of the bidding on each request node.
+pub struct Auctions<'a> {
+    prices: Option<&'a PriceTable>,
+    has_standing_bids: bool,
+    /// By the position of a request node, and the name of a bidder; in time order.
+    bids: FxHashMap<(RequestId, &'a str), Vec<Bid>>,
+    /// By the names of both, where a standing bid has stopped.
+    last_bids: FxHashMap<(&'a str, &'a str), f64>,
+    /// By the names of both, the last row of prices in which the node holds the request node.
+    last_held: FxHashMap<(&'a str, &'a str), usize>,
+}
+
+impl<'a> Auctions<'a> {
+    pub fn of(recording: &'a Recording) -> Self {
+        let standing = recording.sections.get::<LastBids>();
+        let mut auctions = Self {
+            prices: recording.sections.get::<PriceTable>(),
+            has_standing_bids: standing.is_some(),
+            bids: FxHashMap::default(),
+            last_bids: FxHashMap::default(),
+            last_held: FxHashMap::default(),
+        };
+        for bid in recording.bids.iter().flat_map(|record| &record.bids) {
+            let own = auctions.bids.entry((RequestId(bid.request), &bid.bidder));
+            own.or_default().push(Bid {
+                at_ms: crate::milliseconds(bid.at),
+                credits: bid.credits,
+            });
+        }
+        for last in standing.iter().flat_map(|bids| &bids.0) {
+            auctions
+                .last_bids
+                .insert((&last.request, &last.node), last.bid);
+        }
+        for (request, rows) in auctions.prices.iter().flat_map(|table| &table.requests) {
+            for (position, row) in rows.iter().enumerate() {
+                if let Some(holder) = &row.holder {
+                    auctions.last_held.insert((request, holder), position);
+                }
+            }
+        }
+        auctions
     }
-    Some(format!("dropped out at a price of {}", decimal(price, 6)))
+
+    /// The recorded bids of a container node on a request node, in time order.
+    pub fn bids(&self, request: RequestId, bidder: &str) -> Vec<Bid> {
+        self.bids
+            .get(&(request, bidder))
+            .cloned()
+            .unwrap_or_default()
+    }
+
+    /// The pairs of a request node and a container node that is known to have bid on it, some of them
+    /// twice. `names` are those of all request nodes.
+    pub fn bidders(&self, names: &[&'a str]) -> impl Iterator<Item = (&'a str, &'a str)> {
+        let announced = self.bids.keys();
+        let announced =
+            announced.filter_map(|(request, node)| Some((*names.get(request.index())?, *node)));
+        let priced = self.last_bids.keys().chain(self.last_held.keys());
+        announced.chain(priced.copied())
+    }
+
+    /// Where a node that does not hold a request node has given up on it; `None` without prices.
+    pub fn drop_out(&self, request: RequestId, name: &str, node: &str) -> Option<DropOut> {
+        let at = |words, amount| Some(DropOut { amount, words });
+        if self.has_standing_bids {
+            return at("stopped at a bid of", *self.last_bids.get(&(name, node))?);
+        }
+        let prices = self.prices?;
+        let rows = prices.requests.get(name)?;
+        let last_price = prices.final_price(name)?;
+        let after_holding = self.last_held.get(&(name, node)).map(|row| row + 1);
+        // A bid that is outdated when it is made has no row among the prices.
+        let mut bids = self.bids.get(&(request, node)).into_iter().flatten();
+        let last_bid = bids.rfind(|bid| bid.credits.is_some());
+        let at_last_bid = last_bid.and_then(|bid| {
+            let later = rows.partition_point(|row| row.at_ms <= bid.at_ms);
+            later.checked_sub(1)
+        });
+        let Some(from) = after_holding.max(at_last_bid) else {
+            return at(
+                "never had the highest bid, and the bidding ended at",
+                last_price,
+            );
+        };
+        let next = rows[from..].iter().find(|row| row.holder.is_some());
+        let price = next.or(rows.last())?.price?;
+        if price > last_price {
+            // That price was cut later, or had a subsidy that the last one has not.
+            return at("dropped out, and stayed out at a price of", last_price);
+        }
+        at("dropped out at a price of", price)
+    }
+}
+
+/// The whole reason why a node does not hold a request node: where it gave up, and why that was right.
+pub fn with_drop_out(drop_out: Option<DropOut>, why: Option<String>) -> String {
+    drop_out
+        .map(|it| it.to_string())
+        .into_iter()
+        .chain(why)
+        .join("; ")
 }
 
 /// Whether a run has recorded prices that may have opened with a subsidy.

@@ -7,17 +7,22 @@ use itertools::Itertools;
 
 type Requests = BTreeSet<RequestId>;
 
-/// The first reason why a node cannot take a request node and those that must be on the same node;
+/// The first reason why a node cannot take a request node and those that must be [`together`] with it;
 /// `None` if it can. Reasons do not name the node, so that many nodes can share one.
-pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<String> {
+pub fn of(
+    instance: &Instance,
+    node: ContainerId,
+    request: RequestId,
+    together: &Requests,
+) -> Option<String> {
     if let Err(reason) = instance.value(node, request) {
         return Some(describe(instance, node, request, &reason));
     }
     if let Some((attribute, key)) = missing_value(instance, node, request) {
         return Some(format!("no `{attribute}`, which `{key}` needs"));
     }
-    let together = together(instance, request);
-    let unfit = together.iter().find(|other| {
+    let mut others = together.iter().filter(|other| **other != request);
+    let unfit = others.find(|other| {
         instance.value(node, **other).is_err() || missing_value(instance, node, **other).is_some()
     });
     if let Some(other) = unfit {
@@ -26,7 +31,7 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
             "cannot take {name}, which must be on the same node"
         ));
     }
-    (!instance.holds(node, together)).then(|| {
+    (!instance.holds(node, together.iter().copied())).then(|| {
         "insufficient capacity for all request nodes that must be on the same node".to_owned()
     })
 }

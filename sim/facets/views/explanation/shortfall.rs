@@ -1,5 +1,7 @@
 //! Finds the demands that conflict when an unstitched request node is added to a stitching.
 
+use std::collections::BTreeSet;
+
 use huddle_problem::model::{
     Composition, Instance, Necessity, RESERVE_ATTRIBUTE, RequestId, Stitching,
 };
@@ -9,6 +11,7 @@ use serde::Serialize;
 
 use super::obstacle::tied;
 use super::reserve::Reserves;
+use crate::views::summary::names;
 
 /// Why a request node is unstitched.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -47,33 +50,14 @@ impl Shortfall {
         request: RequestId,
         limits: Limits,
     ) -> Self {
-        let necessity = |id: RequestId| instance.request.nodes[id.index()].necessity;
-        // Less necessary request nodes are no excuse for leaving this one out.
-        let (kept, yielding): (Vec<_>, Vec<_>) = stitching
-            .stitches()
-            .map(|(other, _)| other)
-            .partition(|other| necessity(*other) <= necessity(request));
-        let wanted = tied(
-            instance,
-            kept.into_iter().chain([request]).collect(),
-            Composition::all_or_none,
-        );
-        let added = wanted
-            .iter()
-            .filter(|other| **other != request && stitching.get(**other).is_none());
-        let mut narrowed = instance.clone();
-        for (id, node) in instance.request.ids().zip(&mut narrowed.request.nodes) {
-            // The question is what could be stitched at any price.
-            node.attributes.remove(RESERVE_ATTRIBUTE);
-            if wanted.contains(&id) {
-                node.necessity = Necessity::Normal;
-            } else if stitching.get(id).is_some() {
-                node.necessity = Necessity::Optional;
-            } else {
-                node.withdraw();
-            }
-        }
-        match conflict::find(&narrowed, limits) {
+        let necessity = instance.request.nodes[request.index()].necessity;
+        let stitched = stitching.stitches().map(|(other, _)| other).collect();
+        let Narrowed {
+            problem,
+            tied_to,
+            has_yielding,
+        } = Narrowed::to_add(instance, &stitched, request);
+        match conflict::find(&problem, limits) {
             Feasibility::Feasible if let Some(reserve) = reserves.in_words(request) => {
                 let why = format!(
                     "it could be stitched in addition to the others, but the bids must meet \
@@ -81,21 +65,61 @@ impl Shortfall {
                 );
                 Self::Reserve { why }
             }
-            Feasibility::Feasible if necessity(request) == Necessity::Optional => Self::Optional,
-            Feasibility::Feasible if yielding.is_empty() => Self::Possible,
+            Feasibility::Feasible if necessity == Necessity::Optional => Self::Optional,
+            Feasibility::Feasible if !has_yielding => Self::Possible,
             Feasibility::Feasible => Self::Displaced,
             Feasibility::Unknown => Self::Unknown,
             Feasibility::Conflict(conflict) => Self::Conflict {
                 smallest: conflict.is_smallest(),
-                tied_to: added
-                    .map(|other| instance.request.name(*other).to_owned())
-                    .collect(),
+                tied_to: names(instance, tied_to),
                 demands: conflict
                     .demands
                     .iter()
                     .map(|demand| demand.describe(instance))
                     .collect(),
             },
+        }
+    }
+}
+
+/// The question whether a request node can be stitched in addition to the others, at any price.
+pub(super) struct Narrowed {
+    /// It has a complete stitching if the answer is yes.
+    pub problem: Instance,
+    /// The other unstitched request nodes without which it cannot be stitched.
+    tied_to: Vec<RequestId>,
+    /// Whether some stitched ones are less necessary, and so are no excuse for leaving it out.
+    has_yielding: bool,
+}
+
+impl Narrowed {
+    pub fn to_add(instance: &Instance, stitched: &BTreeSet<RequestId>, request: RequestId) -> Self {
+        let necessity = |id: RequestId| instance.request.nodes[id.index()].necessity;
+        let (kept, yielding): (Vec<_>, Vec<_>) = stitched
+            .iter()
+            .copied()
+            .partition(|other| necessity(*other) <= necessity(request));
+        let wanted = tied(
+            instance,
+            kept.into_iter().chain([request]).collect(),
+            Composition::all_or_none,
+        );
+        let mut problem = instance.clone();
+        for (id, node) in instance.request.ids().zip(&mut problem.request.nodes) {
+            node.attributes.remove(RESERVE_ATTRIBUTE);
+            if wanted.contains(&id) {
+                node.necessity = Necessity::Normal;
+            } else if stitched.contains(&id) {
+                node.necessity = Necessity::Optional;
+            } else {
+                node.withdraw();
+            }
+        }
+        let added = wanted.difference(stitched).copied();
+        Self {
+            problem,
+            tied_to: added.filter(|other| *other != request).collect(),
+            has_yielding: !yielding.is_empty(),
         }
     }
 }

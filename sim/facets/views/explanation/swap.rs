@@ -1,13 +1,14 @@
 //! Moves one request node to another container node, and compares the result with the stitching
 //! before.
 
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::*;
-use huddle_solver::router::Router;
 
+use super::Explainer;
 use super::obstacle::together;
 use super::traffic::{Rerouted, reroute};
+use super::unstitched::some_names;
 use crate::views::summary::names;
 
 /// The difference that the move makes.
@@ -31,61 +32,146 @@ impl Swap {
     }
 }
 
-/// Moves `request`, and all request nodes that must be on the same node, to `node`. Their edges
-/// get new paths from the router of the instance.
-pub fn of(
-    instance: &Instance,
-    router: Option<&Router>,
-    stitching: &Stitching,
-    request: RequestId,
-    node: ContainerId,
-) -> Swap {
-    let mut swapped = stitching.clone();
-    let moved = together(instance, request);
-    for moved in &moved {
-        swapped.set(*moved, Some(node));
-    }
-    let Rerouted { blocked, detours } = router
-        .map(|router| reroute(instance, router, &mut swapped, &moved))
-        .unwrap_or_default();
-    let mut after = instance.violations(&swapped);
-    // The reason why an edge has no path says more than the violation.
-    after.retain(|violation| blocked.is_empty() || violation.rule != Violation::PATH);
-    let mut before = instance.violations(stitching);
-    let mut breaks = blocked;
-    let mut still_broken = Vec::new();
-    for violation in after {
-        let is_same = |old: &Violation| {
-            demand(old, stitching) == demand(&violation, &swapped)
-                && old.condition == violation.condition
-        };
-        match before.iter().position(is_same) {
-            Some(position) => still_broken.push(named(instance, &before.remove(position))),
-            None => {
-                let condition = composition(instance, &violation);
-                let because =
-                    condition.and_then(|condition| reason(instance, &swapped, condition, request));
-                let because = because.as_ref().unwrap_or(&violation.message);
-                breaks.push(format!(
-                    "breaks {} ({because})",
-                    named(instance, &violation)
-                ));
-            }
+/// What is known of the stitching before any move.
+pub struct Baseline {
+    violations: Vec<Violation>,
+    welfare: Credits,
+    /// What each node holds. `None` if a move can have effects anywhere: on links, or through
+    /// request nodes that are stitched all or none.
+    held: Option<BTreeMap<ContainerId, Vec<RequestId>>>,
+}
+
+impl Baseline {
+    pub fn of(instance: &Instance, stitching: &Stitching) -> Self {
+        let mut compositions = instance.composition_conditions();
+        let has_groups = compositions.any(|(_, it)| it.composition.all_or_none());
+        let is_local = !has_groups && !instance.request.has_paths() && instance.routes.is_none();
+        Self {
+            violations: instance.violations(stitching),
+            welfare: instance.welfare(stitching),
+            held: is_local.then(|| stitching.routes()),
         }
     }
-    let fixes = before
-        .iter()
-        .map(|violation| named(instance, violation))
-        .collect();
-    let gain = breaks
-        .is_empty()
-        .then(|| instance.welfare(&swapped) - instance.welfare(stitching));
-    Swap {
-        breaks,
-        fixes,
-        still_broken,
-        detours,
-        gain,
+
+    /// The stitches on which the effects of a move depend: those of its two container nodes, and
+    /// of its compositions. To judge only these keeps a move from taking time for every other one.
+    fn surroundings(
+        &self,
+        instance: &Instance,
+        whole: &Stitching,
+        moved: RequestId,
+        node: ContainerId,
+    ) -> Option<Stitching> {
+        let held = self.held.as_ref()?;
+        let hosts = whole.get(moved).into_iter().chain([node]);
+        let neighbours = hosts.filter_map(|host| held.get(&host));
+        let compositions = instance.composition_conditions().map(|(_, it)| &it.nodes);
+        let compositions = compositions.filter(|members| members.contains(&moved));
+        let mut part = Stitching::empty(instance.request.len());
+        for request in neighbours.chain(compositions).flatten() {
+            part.set(*request, whole.get(*request));
+        }
+        Some(part)
+    }
+}
+
+impl Explainer<'_> {
+    /// Moves `request`, and all request nodes that must be on the same node, to `node`. Their edges
+    /// get new paths.
+    pub(super) fn swap(&self, request: RequestId, node: ContainerId) -> Swap {
+        let instance = &*self.instance;
+        let baseline = &self.baseline;
+        let part = baseline.surroundings(instance, &self.stitching, request, node);
+        let (stitching, mut fixed, welfare) = match &part {
+            Some(part) => (part, instance.violations(part), instance.welfare(part)),
+            None => (
+                &self.stitching,
+                baseline.violations.clone(),
+                baseline.welfare,
+            ),
+        };
+
+        let mut swapped = stitching.clone();
+        let moved = together(instance, request);
+        for moved in &moved {
+            swapped.set(*moved, Some(node));
+        }
+        let Rerouted { blocked, detours } = match &self.router {
+            Some(router) => reroute(instance, router, &mut swapped, &moved),
+            None => Rerouted::default(),
+        };
+        let mut after = instance.violations(&swapped);
+        // The reason why an edge has no path says more than the violation.
+        after.retain(|violation| blocked.is_empty() || violation.rule != Violation::PATH);
+
+        let mut breaks = blocked;
+        for violation in after {
+            if !self.remove_same(&mut fixed, &violation, &swapped) {
+                breaks.push(self.describe_break(&violation, &swapped, request, &moved));
+            }
+        }
+        let mut still_broken = baseline.violations.clone();
+        for violation in &fixed {
+            self.remove_same(&mut still_broken, violation, stitching);
+        }
+        let in_words = |all: &[Violation]| all.iter().map(|it| named(instance, it)).collect();
+        Swap {
+            gain: breaks
+                .is_empty()
+                .then(|| instance.welfare(&swapped) - welfare),
+            breaks,
+            fixes: in_words(&fixed),
+            still_broken: in_words(&still_broken),
+            detours,
+        }
+    }
+
+    /// Removes a violation of another stitching from those of the run. Returns whether it was there.
+    fn remove_same(
+        &self,
+        own: &mut Vec<Violation>,
+        violation: &Violation,
+        other: &Stitching,
+    ) -> bool {
+        let is_same = |old: &Violation| {
+            demand(old, &self.stitching) == demand(violation, other)
+                && old.condition == violation.condition
+        };
+        let position = own.iter().position(is_same);
+        position.map(|position| own.remove(position)).is_some()
+    }
+
+    /// A rule that a move breaks, and why.
+    fn describe_break(
+        &self,
+        violation: &Violation,
+        swapped: &Stitching,
+        request: RequestId,
+        moved: &BTreeSet<RequestId>,
+    ) -> String {
+        let instance = &*self.instance;
+        let condition = composition(instance, violation);
+        if let Some(condition) = condition
+            && condition.composition.all_or_none()
+            && condition.nodes.iter().any(|it| moved.contains(it))
+            && condition
+                .nodes
+                .iter()
+                .all(|it| self.stitching.get(*it).is_none())
+            && condition.nodes.iter().any(|it| !moved.contains(it))
+        {
+            // That each lacks the others would explain nothing.
+            let others = condition.nodes.iter().filter(|it| !moved.contains(it));
+            let others = some_names(instance, others.copied());
+            let cause = self.unstitched().cause(request);
+            let cause = cause
+                .as_deref()
+                .unwrap_or("no node took them, although no conflict was found");
+            return format!("needs {others} under `{}`, but {cause}", violation.rule);
+        }
+        let because = condition.and_then(|it| reason(instance, swapped, it, request));
+        let because = because.as_ref().unwrap_or(&violation.message);
+        format!("breaks {} ({because})", named(instance, violation))
     }
 }
 
@@ -162,11 +248,4 @@ fn reason(
             _ => None,
         }
     })
-}
-
-/// The instance in which only one container node, which bids on it, can take a request node.
-pub fn pinned(instance: &Instance, request: RequestId, node: ContainerId) -> Instance {
-    let mut pinned = instance.clone();
-    pinned.request.nodes[request.index()].only = Some(Arc::new([node].into()));
-    pinned
 }

@@ -93,7 +93,7 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
                     .container
                     .find(&rival.node)
                     .expect("it exists");
-                let pinned = swap::pinned(&plan.instance, request, node);
+                let pinned = alternative::pinned(&plan.instance, request, node);
                 let pinned = std::sync::Arc::new(pinned).undivided();
                 let (best, welfare) =
                     exhaustive::best_of_part(&pinned, 0, u64::MAX).expect("no limit is set");

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use huddle_problem::model::{Instance, Paths, RequestId, Stitching, WHOLE};
+use huddle_problem::wording::list;
 use huddle_solver::router::{Connection, Obstacle, Routed, Router};
+use itertools::Itertools;
 use serde::Serialize;
 
 /// The path of an edge at the request node that is explained.
@@ -38,7 +40,7 @@ pub fn paths_at(
             edge: instance.describe_edge(connection.edge),
             path: nodes.map(str::to_owned).collect(),
             cost: instance.path_cost(edge, path).to_f64(),
-            detour: obstacle(instance, router, connection, stitching.paths()),
+            detour: obstacle(instance, router, connection, stitching.paths(), &[]),
         });
     }
     paths
@@ -74,8 +76,8 @@ pub fn reroute(
     paths.extend(routing.paths);
 
     let mut rerouted = Rerouted::default();
-    for connection in connections {
-        let Some(why) = obstacle(instance, router, connection, &paths) else {
+    for &connection in &connections {
+        let Some(why) = obstacle(instance, router, connection, &paths, &connections) else {
             continue;
         };
         if paths.contains_key(&connection.edge) {
@@ -110,12 +112,14 @@ fn connections_at(
     connections
 }
 
-/// What keeps an edge from its cheapest path, beside the paths of all others.
+/// What keeps an edge from its cheapest path, beside the paths of all others. Of these, those of the
+/// `moved` edges are only what would be.
 fn obstacle(
     instance: &Instance,
     router: &Router,
     connection: Connection,
     paths: &Paths,
+    moved: &[Connection],
 ) -> Option<String> {
     let container = &instance.container;
     let from = container.name(connection.from);
@@ -133,13 +137,28 @@ fn obstacle(
             link,
             resource,
             free,
-        } => format!(
-            "the link {} is full ({} {} of {} left)",
-            container.link_name(link),
-            container.link_resources()[resource],
-            in_units(free),
-            capacity(link, resource)?
-        ),
+        } => {
+            let is_on_link =
+                |edge: &usize| paths.get(edge).is_some_and(|it| it.links.contains(&link));
+            let others = moved
+                .iter()
+                .map(|it| it.edge)
+                .filter(|edge| *edge != connection.edge);
+            let newcomers = others
+                .filter(is_on_link)
+                .map(|edge| instance.edge_name(edge));
+            let state = match &newcomers.collect_vec()[..] {
+                [] => "is full".to_owned(),
+                edges => format!("would have to carry {} as well", list(edges)),
+            };
+            format!(
+                "the link {} {state} ({} {} of {} left)",
+                container.link_name(link),
+                container.link_resources()[resource],
+                in_units(free),
+                capacity(link, resource)?
+            )
+        }
         Obstacle::TooSlow(latency) => format!(
             "the fastest one from {from} to {to} takes {:?}",
             Duration::from_nanos(latency)

@@ -1,8 +1,14 @@
-//! Says in one sentence why a request node has no holder, for the screen and the page of a run.
+//! Says in one sentence why a request node has no holder, for the screen and the page of a run, and for
+//! `huddle explain`.
 
-use std::collections::BTreeMap;
+mod cause;
+mod undone;
 
-use huddle_problem::model::route::{Infeasible, RouteObjective};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
+
+use huddle_problem::model::route::RouteObjective;
 use huddle_problem::model::{
     Bid, ContainerId, Credits, Enforce, Instance, Necessity, RequestId, Tender,
 };
@@ -12,8 +18,10 @@ use huddle_problem::wording::{count, counted, list};
 use huddle_record::Summary;
 use itertools::Itertools;
 
+use self::cause::Cause;
 use super::reserve::Reserves;
-use super::{obstacle, rule_out};
+use super::{RuledOut, obstacle, rule_out};
+use crate::views::summary::names;
 
 /// Reasons are recorded for as many request nodes as have this many pairs with container nodes.
 const MAX_PAIRS: usize = 200_000;
@@ -21,14 +29,20 @@ const MAX_PAIRS: usize = 200_000;
 /// So many are recorded in any case.
 const MIN_RECORDED: usize = 20;
 
+/// A sentence names at most this many other request nodes.
+const MAX_NAMED: usize = 4;
+
 /// Finds the reasons for the unstitched request nodes of one run.
 pub struct Unstitched<'a> {
-    problem: &'a Instance,
+    problem: Cow<'a, Instance>,
     /// `None` if nodes bid their credits.
     as_bid: Option<Tender>,
     reserves: Reserves,
     /// The request nodes by their names.
-    ids: BTreeMap<&'a str, RequestId>,
+    ids: BTreeMap<Arc<str>, RequestId>,
+    stitched: BTreeSet<RequestId>,
+    /// What is proven to keep request nodes out that depend on others.
+    causes: OnceLock<BTreeMap<RequestId, Arc<Cause>>>,
     /// The route of each robot that has one, by its name.
     routes: BTreeMap<&'a str, Vec<RequestId>>,
     /// What has ended the search early. Conditions need not be the reason then.
@@ -38,6 +52,10 @@ pub struct Unstitched<'a> {
 impl<'a> Unstitched<'a> {
     /// For the run with this summary, and the problem as it was at its end.
     pub fn new(problem: &'a Instance, summary: &'a Summary) -> Self {
+        Self::of(Cow::Borrowed(problem), summary)
+    }
+
+    pub(super) fn of(problem: Cow<'a, Instance>, summary: &'a Summary) -> Self {
         let request = summary.request();
         let at_limit = request.decision_budget_exhausted || request.retention_capped;
         let is_converged = summary.verdict == Verdict::Converged.name();
@@ -53,7 +71,12 @@ impl<'a> Unstitched<'a> {
             Some("the nodes had not agreed when the run ended")
         };
         let requested = problem.request.requested();
-        let ids: BTreeMap<_, _> = requested.map(|id| (problem.request.name(id), id)).collect();
+        let name = |id: RequestId| Arc::clone(&problem.request.nodes[id.index()].name);
+        let ids: BTreeMap<_, _> = requested.map(|id| (name(id), id)).collect();
+        let stitched = request
+            .stitching
+            .keys()
+            .filter_map(|name| ids.get(name.as_str()));
         let routes = request.routes.iter().flatten().map(|(robot, tasks)| {
             let tasks = tasks
                 .iter()
@@ -61,11 +84,13 @@ impl<'a> Unstitched<'a> {
             (robot.as_str(), tasks.collect())
         });
         Self {
-            problem,
-            as_bid: obstacle::as_bid(problem, summary.bid_formula().map(Bid::Formula).as_ref()),
-            reserves: Reserves::of(problem),
+            as_bid: obstacle::as_bid(&problem, summary.bid_formula().map(Bid::Formula).as_ref()),
+            reserves: Reserves::of(&problem),
             routes: routes.collect(),
+            stitched: stitched.copied().collect(),
+            causes: OnceLock::new(),
             ids,
+            problem,
             cut_short,
         }
     }
@@ -84,7 +109,7 @@ impl<'a> Unstitched<'a> {
 
     /// How many container nodes could hold a request node, and what rules out the others.
     pub fn why(&self, request: RequestId) -> String {
-        let problem = self.problem;
+        let problem = &*self.problem;
         let components = problem.container.components();
         let live = components.iter().flatten().copied().collect_vec();
         if live.is_empty() {
@@ -97,10 +122,7 @@ impl<'a> Unstitched<'a> {
         let (bidders, ruled_out) =
             rule_out(problem, self.as_bid.as_ref(), live.iter().copied(), request);
         if bidders.is_empty() {
-            let mut reasons = ruled_out
-                .iter()
-                .map(|one| format!("{} {}", count(one.nodes as u64), one.reason));
-            return format!("0 of {} can hold it: {}", nodes(&live), reasons.join(", "));
+            return format!("0 of {} can hold it: {}", nodes(&live), tally(&ruled_out));
         }
         let gains = |node: &ContainerId| {
             let credits = problem.base_credits(*node, request);
@@ -111,6 +133,18 @@ impl<'a> Unstitched<'a> {
         let has_reserve = problem.request.reserve(request).is_some();
         if is_optional && !has_reserve && counts_credits && !bidders.iter().any(gains) {
             return format!("{} could hold it, but not at a gain", nodes(&bidders));
+        }
+        if let Some(cause) = self.proven_cause(request) {
+            let others = cause.group.iter().copied().filter(|it| *it != request);
+            let tie = match cause.group.len() {
+                1 => String::new(),
+                _ => format!("it needs {}, and ", some_names(problem, others)),
+            };
+            return format!(
+                "{} could hold it alone, but {tie}{}",
+                nodes(&bidders),
+                cause.words
+            );
         }
         let why = match (self.cut_short, self.limits_on(request).as_slice()) {
             (Some(reason), _) => format!("; {reason}"),
@@ -124,9 +158,15 @@ impl<'a> Unstitched<'a> {
         format!("{} could hold it alone{why}", nodes(&bidders))
     }
 
+    /// What keeps out a request node and those that are stitched only with it, if that is known.
+    pub(super) fn cause(&self, request: RequestId) -> Option<String> {
+        let missed = self.reserves.missed(&self.problem, self.as_bid(), request);
+        missed.or_else(|| Some(self.proven_cause(request)?.words.clone()))
+    }
+
     /// What can keep a node from holding a request node together with others.
     fn limits_on(&self, request: RequestId) -> Vec<String> {
-        let problem = self.problem;
+        let problem = &*self.problem;
         let binding = problem.composition_conditions().filter(|(_, condition)| {
             condition.enforce == Enforce::Hard && condition.nodes.contains(&request)
         });
@@ -146,95 +186,22 @@ impl<'a> Unstitched<'a> {
         limits.extend(self.reserves.in_words(request));
         limits
     }
-
-    /// Why none of the robots that bid on a task has it on its route.
-    fn why_undone(&self, robots: &[ContainerId], task: RequestId) -> String {
-        let mut best_alone = None;
-        let mut obstacles: BTreeMap<Insertion, u64> = BTreeMap::new();
-        for &robot in robots {
-            let host = self.problem.container.host(robot);
-            if let Ok(alone) = self.problem.tender.route(host, &[task]) {
-                best_alone = best_alone.max(Some(alone.worth()));
-                *obstacles
-                    .entry(self.best_insertion(robot, task))
-                    .or_default() += 1;
-            }
-        }
-        let able = counted(obstacles.values().sum(), "robot");
-        match best_alone {
-            None => "no robot can reach it in time, or travel so far".to_owned(),
-            Some(Credits::ZERO) if self.problem.route_objective() == RouteObjective::Reward => {
-                format!(
-                    "{able} could do it alone, but its discounted worth rounds to 0 credits; give it \
-                 more `credits`, or set `routes.discount` nearer to 1"
-                )
-            }
-            Some(_) => {
-                let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
-                    let expiry = if insertion == Insertion::Late {
-                        self.expiry()
-                    } else {
-                        ""
-                    };
-                    format!("{} {}{expiry}", count(robots), insertion.words())
-                });
-                let obstacles = obstacles.join(", ");
-                format!("{able} could do it alone, but none added it to its route: {obstacles}")
-            }
-        }
-    }
-
-    /// What follows the words for being late, if a discount can take a bid below its reserve.
-    pub fn expiry(&self) -> &'static str {
-        let routes = self.problem.routes.as_ref();
-        if routes.is_some_and(|it| it.discount < 1.0) && self.problem.request.has_reserves() {
-            " (by a window or a reserve)"
-        } else {
-            ""
-        }
-    }
-
-    /// The best that a robot gets by inserting a task anywhere into its route.
-    fn best_insertion(&self, robot: ContainerId, task: RequestId) -> Insertion {
-        let route = self.routes.get(self.problem.container.name(robot));
-        let route = route.map_or(&[][..], Vec::as_slice);
-        match self.problem.best_addition(robot, route, task) {
-            Ok(addition) if addition.is_a_gain() => Insertion::Gain,
-            Ok(_) => Insertion::NoGain,
-            Err(Infeasible::Late(_)) => Insertion::Late,
-            Err(Infeasible::TooLong) => Insertion::TooLong,
-            Err(Infeasible::Overtime) => Insertion::Overtime,
-            Err(Infeasible::Capacity) => Insertion::Full,
-            Err(_) => Insertion::InvalidRoute,
-        }
-    }
 }
 
-/// What comes of inserting a task into a route, from the worst to the best.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Insertion {
-    InvalidRoute,
-    Full,
-    Late,
-    TooLong,
-    Overtime,
-    NoGain,
-    Gain,
+/// How many container nodes each reason rules out.
+fn tally(ruled_out: &[RuledOut]) -> String {
+    let each = |one: &RuledOut| format!("{} {}", count(one.nodes as u64), one.reason);
+    ruled_out.iter().map(each).join(", ")
 }
 
-impl Insertion {
-    /// In words that follow a number of robots.
-    fn words(self) -> &'static str {
-        match self {
-            Self::InvalidRoute => "with an invalid route",
-            Self::Full => "with no free capacity",
-            Self::Late => "would be late for a task",
-            Self::TooLong => "would exceed `max_length`",
-            Self::Overtime => "would end after the shift",
-            Self::NoGain => "would gain nothing, as other tasks start later",
-            Self::Gain => "could add it at a gain",
-        }
+/// The names of a few request nodes, and the number of the others.
+pub fn some_names(problem: &Instance, requests: impl Iterator<Item = RequestId>) -> String {
+    let mut names = names(problem, requests);
+    if names.len() > MAX_NAMED {
+        let more = names.drain(MAX_NAMED - 1..).len();
+        names.push(format!("{} more", count(more as u64)));
     }
+    list(&names)
 }
 
 #[cfg(test)]
@@ -314,7 +281,10 @@ bidding: {{strategy: cbba}}
         };
         let routes = "routes: {discount: 0.99}";
         assert_eq!(why("", routes), "could add it at a gain");
-        assert_eq!(why(", latest: 29s", routes), "would be late for a task");
+        assert_eq!(
+            why(", latest: 29s", routes),
+            "would be late for a task; it takes no time, and may start from 0 s to 29 s"
+        );
         assert_eq!(
             why("", &format!("{routes}\ncapacity: 1")),
             "with no free capacity"

@@ -1,0 +1,250 @@
+//! Says why no robot has a task on its route.
+
+use std::collections::BTreeMap;
+
+use huddle_problem::model::route::{Infeasible, Route, RouteObjective, Task};
+use huddle_problem::model::{ContainerId, Credits, RequestId};
+use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::wording::{amount, count, counted, milliseconds};
+use huddle_scenario::schema::calendar::clock_text;
+use huddle_screen::wording::only_if;
+use itertools::Itertools;
+
+use super::Unstitched;
+
+impl Unstitched<'_> {
+    /// Why none of the robots that bid on a task has it on its route.
+    pub(super) fn why_undone(&self, robots: &[ContainerId], task: RequestId) -> String {
+        let mut best_alone = None;
+        let mut obstacles: BTreeMap<Insertion, u64> = BTreeMap::new();
+        for &robot in robots {
+            let host = self.problem.container.host(robot);
+            if let Ok(alone) = self.problem.tender.route(host, &[task]) {
+                best_alone = best_alone.max(Some(alone.worth()));
+                *obstacles
+                    .entry(self.best_insertion(robot, task))
+                    .or_default() += 1;
+            }
+        }
+        let is_timed = obstacles
+            .keys()
+            .any(|it| matches!(it, Insertion::Late | Insertion::Overtime));
+        let able = counted(obstacles.values().sum(), "robot");
+        match best_alone {
+            None => self.why_infeasible_alone(robots, task),
+            Some(Credits::ZERO) if self.problem.route_objective() == RouteObjective::Reward => {
+                format!(
+                    "{able} could do it alone, but its discounted worth rounds to 0 credits; give it \
+                 more `credits`, or set `routes.discount` nearer to 1"
+                )
+            }
+            Some(_) => {
+                let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
+                    let expiry = if insertion == Insertion::Late {
+                        self.expiry()
+                    } else {
+                        ""
+                    };
+                    format!("{} {}{expiry}", count(robots), insertion.words())
+                });
+                let obstacles = obstacles.join(", ");
+                let times = only_if(is_timed, self.times_of(task));
+                format!(
+                    "{able} could do it alone, but none added it to its route: {obstacles}{times}"
+                )
+            }
+        }
+    }
+
+    /// Why a task fits on no route, even if it is the only one.
+    fn why_infeasible_alone(&self, robots: &[ContainerId], task: RequestId) -> String {
+        let misses = robots.iter().filter_map(|robot| self.miss(*robot, task));
+        let by_limit = misses.into_group_map_by(|miss| miss.limit);
+        let is_only = by_limit.len() == 1;
+        let reasons = by_limit.into_iter().sorted_by_key(|(limit, _)| *limit);
+        let reasons = reasons.filter_map(|(limit, misses)| {
+            let robots = counted(misses.len() as u64, "robot");
+            let nearest = misses
+                .into_iter()
+                .min_by(|one, other| one.excess.total_cmp(&other.excess))?;
+            let (of_all, of_some) = limit.words();
+            let expiry = if limit == Limit::Window {
+                self.expiry()
+            } else {
+                ""
+            };
+            Some(if is_only {
+                format!("{of_all}{expiry}: at best, {}", nearest.words)
+            } else {
+                format!("{robots} {of_some}{expiry}: at best, {}", nearest.words)
+            })
+        });
+        match reasons.collect_vec().join("; ") {
+            reasons if reasons.is_empty() => "no node that bids on it is a robot".to_owned(),
+            reasons => reasons + &self.times_of(task),
+        }
+    }
+
+    /// What a robot misses on a route with only this task; `None` if nothing, or if it is no robot.
+    fn miss(&self, node: ContainerId, task: RequestId) -> Option<Miss> {
+        let name = self.problem.container.name(node);
+        let host = self.problem.container.host(node);
+        let robot = self.problem.robot(host)?;
+        let route = Route::new(robot, [self.problem.task(host, task)?]);
+        let visit = route.visits[0];
+        let finish = route.finish();
+        let after = |time: Nanos, limit: Option<Nanos>| Some((time - limit?) as f64);
+        let (limit, excess, words) = match route.check().err()? {
+            Infeasible::Late(_) if visit.task.latest < Some(robot.earliest) => (
+                Limit::ShiftBegins,
+                after(robot.earliest, visit.task.latest)?,
+                format!("{name} sets off at {}", self.moment(robot.earliest)),
+            ),
+            Infeasible::Late(_) => (
+                Limit::Window,
+                after(visit.starts, visit.task.latest)?,
+                format!("{name} would be there at {}", self.moment(visit.starts)),
+            ),
+            Infeasible::TooLong => (
+                Limit::Length,
+                finish.length - robot.max_length?,
+                format!(
+                    "{name} would travel {}, and its `max_length` is {}",
+                    amount(finish.length),
+                    amount(robot.max_length?)
+                ),
+            ),
+            _ => (
+                Limit::ShiftEnds,
+                after(finish.ends, robot.latest)?,
+                format!(
+                    "{name} would be done at {}, and its shift ends at {}",
+                    self.moment(finish.ends),
+                    self.moment(robot.latest?)
+                ),
+            ),
+        };
+        Some(Miss {
+            limit,
+            excess,
+            words,
+        })
+    }
+
+    /// The duration and the window of a task, to follow a reason.
+    fn times_of(&self, task: RequestId) -> String {
+        let node = &self.problem.request.nodes[task.index()];
+        let Ok(task) = Task::read(task, node, Credits::ZERO) else {
+            return String::new();
+        };
+        let duration = match task.duration {
+            0 => "no time".to_owned(),
+            duration => milliseconds(crate::milliseconds(duration)),
+        };
+        let opens = task.earliest.max(self.problem.start_of_routes());
+        let window = match task.latest {
+            Some(latest) if latest < opens => format!("until {}", self.moment(latest)),
+            Some(latest) => format!("from {} to {}", self.moment(opens), self.moment(latest)),
+            None if opens > self.problem.start_of_routes() => {
+                format!("from {}", self.moment(opens))
+            }
+            None => "at any time".to_owned(),
+        };
+        format!("; it takes {duration}, and may start {window}")
+    }
+
+    /// A time on the clock of the scenario.
+    fn moment(&self, time: Nanos) -> String {
+        if self.problem.start_of_routes() > 0 {
+            clock_text(time as f64 / SECOND as f64)
+        } else if time == 0 {
+            "0 s".to_owned()
+        } else {
+            milliseconds(crate::milliseconds(time))
+        }
+    }
+
+    /// What follows the words for being late, if a discount can take a bid below its reserve.
+    pub fn expiry(&self) -> &'static str {
+        let routes = self.problem.routes.as_ref();
+        if routes.is_some_and(|it| it.discount < 1.0) && self.problem.request.has_reserves() {
+            " (by a window or a reserve)"
+        } else {
+            ""
+        }
+    }
+
+    /// The best that a robot gets by inserting a task anywhere into its route.
+    fn best_insertion(&self, robot: ContainerId, task: RequestId) -> Insertion {
+        let route = self.routes.get(self.problem.container.name(robot));
+        let route = route.map_or(&[][..], Vec::as_slice);
+        match self.problem.best_addition(robot, route, task) {
+            Ok(addition) if addition.is_a_gain() => Insertion::Gain,
+            Ok(_) => Insertion::NoGain,
+            Err(Infeasible::Late(_)) => Insertion::Late,
+            Err(Infeasible::TooLong) => Insertion::TooLong,
+            Err(Infeasible::Overtime) => Insertion::Overtime,
+            Err(Infeasible::Capacity) => Insertion::Full,
+            Err(_) => Insertion::InvalidRoute,
+        }
+    }
+}
+
+/// What comes of inserting a task into a route, from the worst to the best.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Insertion {
+    InvalidRoute,
+    Full,
+    Late,
+    TooLong,
+    Overtime,
+    NoGain,
+    Gain,
+}
+
+impl Insertion {
+    /// In words that follow a number of robots.
+    fn words(self) -> &'static str {
+        match self {
+            Self::InvalidRoute => "with an invalid route",
+            Self::Full => "with no free capacity",
+            Self::Late => "would be late for a task",
+            Self::TooLong => "would exceed `max_length`",
+            Self::Overtime => "would end after the shift",
+            Self::NoGain => "would gain nothing, as other tasks start later",
+            Self::Gain => "could add it at a gain",
+        }
+    }
+}
+
+/// By how much a robot fails to do a task, even without any other.
+struct Miss {
+    limit: Limit,
+    /// In the unit of the limit.
+    excess: f64,
+    words: String,
+}
+
+/// What rules out a route with a single task.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Limit {
+    ShiftEnds,
+    ShiftBegins,
+    Window,
+    Length,
+}
+
+impl Limit {
+    /// If it rules out all robots, and in words that follow a number of them.
+    fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::ShiftEnds => ("it fits no shift", "would end after the shift"),
+            Self::ShiftBegins => (
+                "its window closes before any shift begins",
+                "would begin the shift too late",
+            ),
+            Self::Window => ("no robot can reach it in time", "cannot reach it in time"),
+            Self::Length => ("no robot can travel so far", "cannot travel so far"),
+        }
+    }
+}
