@@ -119,6 +119,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
 
     draw_links(&mut scene, graph, on_plot);
     let robots = positions(graph);
+    let starts = graph.container.iter().filter_map(on_plot).collect_vec();
     let tasks: indexmap::IndexMap<&String, Point> = requested
         .filter_map(|task| Some((&task.name, on_plot(task)?)))
         .collect();
@@ -134,8 +135,10 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             labels.stitches.push([from, to]);
         }
         if let Some(end) = end {
-            draw_end(&mut scene, end, radius + 1.5, robot_color(robot));
-            labels.taken.push(Area::around(end, radius + 1.5));
+            // It frames the square of a robot that starts there.
+            let size = radius + if starts.contains(&end) { 6.0 } else { 1.5 };
+            draw_end(&mut scene, end, size, robot_color(robot));
+            labels.taken.push(Area::around(end, size));
         }
     }
 
@@ -209,14 +212,15 @@ fn draw_links(scene: &mut Scene, graph: &GraphRecord, at: impl Fn(&GraphNode) ->
     }
 }
 
-/// Draws a line with an arrowhead in its middle, if it is long enough for one.
+/// Draws a line with an arrowhead, if it is long enough for one. That is past the middle, so that it
+/// does not cover the one of a leg that leads straight back.
 fn draw_leg(scene: &mut Scene, [from, to]: [Point; 2], size: f64, color: Color) {
     scene.line([from, to], size * 0.45, color);
     let length = (to - from).length();
     if length > 6.0 * size {
         let along = (to - from) * (size / length);
         let aside = point(-along.y, along.x) * 0.85;
-        let middle = (from + to) * 0.5;
+        let middle = from + (to - from) * 0.62;
         let back = middle - along;
         scene.polygon([middle + along, back + aside, back - aside], color);
     }
@@ -235,7 +239,7 @@ pub(crate) fn draw_robot(scene: &mut Scene, at: Point, radius: f64, color: Color
     scene.fill(Area::around(at, radius), color);
 }
 
-/// Draws a hollow square. That of a robot which returns lies under the robot.
+/// Draws a hollow square.
 fn draw_end(scene: &mut Scene, at: Point, radius: f64, color: Color) {
     scene.fill(Area::around(at, radius), color);
     scene.fill(Area::around(at, radius - 1.8), style::PAPER);

@@ -2,6 +2,7 @@
 
 pub(crate) mod graph;
 pub mod history;
+mod route_map;
 pub(super) mod traffic;
 
 use huddle_record::Recording;
@@ -12,6 +13,7 @@ use self::graph::Graph;
 use self::history::History;
 use crate::views::chart::captions::CAPTIONS;
 use crate::views::chart::headline::Headline;
+use crate::views::explanation::reasons;
 
 use crate::shape::SHAPES;
 use crate::style;
@@ -46,7 +48,7 @@ pub(super) fn data(recording: &Recording) -> Value {
         // Colours from the lowest rank to the highest.
         "scale": style::sequential_steps(STEPS).map(style::css).collect_vec(),
         // Why bids did not win, by request node and bidder.
-        "reasons": recording.reasons,
+        "reasons": reasons::of_recording(recording),
         "unstitched": recording.unstitched,
     })
 }

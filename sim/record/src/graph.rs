@@ -61,6 +61,14 @@ impl GraphRecord {
                 .collect(),
             link_resources: LinkResource::all_of(instance),
             problems: Vec::new(),
+            end_points: instance
+                .container
+                .nodes()
+                .filter_map(|node| {
+                    let end = instance.robot(instance.container.host(node))?.end?;
+                    Some((node.0, [end.x, end.y]))
+                })
+                .collect(),
         })
     }
 

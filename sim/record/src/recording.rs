@@ -76,6 +76,9 @@ pub struct GraphRecord {
     /// If events change the problem of a request: what it was at the start, and after each change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<ProblemRecord>,
+    /// The `x` and `y` to which robots go after their last task, by their positions in `container`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub end_points: BTreeMap<u32, [f64; 2]>,
 }
 
 /// The problem from some moment on, as far as it changes during the run.

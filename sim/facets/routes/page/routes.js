@@ -14,7 +14,13 @@ import {
 } from "huddle/canvas.js";
 import { GRAPH, HISTORY, REQUESTS } from "huddle/data.js";
 import { entryOf, isOutcomeAt } from "huddle/outcome.js";
-import { PLACES, screenPosition, taskPosition } from "huddle/places.js";
+import {
+  PLACES,
+  endPosition,
+  radiusOf,
+  screenPosition,
+  taskPosition,
+} from "huddle/places.js";
 import { SELECTION, SUMMARY } from "huddle/run.js";
 
 /** Up to this number of tasks, they are named and marks are large. */
@@ -22,6 +28,9 @@ const MAX_NAMED = 40;
 
 const IS_SMALL = REQUESTS.length <= MAX_NAMED;
 const TASK_RADIUS = IS_SMALL ? 5.5 : 3.2;
+
+/** The last leg is dashed, since it leads to no task. */
+export const LAST_LEG_DASH = [7, 4];
 
 const TASK_INDEX = new Map(REQUESTS.map(({ name }, task) => [name, task]));
 
@@ -54,10 +63,20 @@ export function paintRoutes(context, time, span) {
     const color = GRAPH.route_colors[place];
     const isSelected =
       place === SELECTION.node || tasks.includes(SELECTION.request);
+    // A robot that never sets off stays where it is.
+    const end = tasks.length > 0 ? endPosition(place) : null;
+    const lastLeg = end ? [[line.at(-1), end]] : [];
     if (isSelected || (IS_SMALL && time - since < span)) {
-      withOpacity(context, 0.3, () => paintLines(context, [line], color, 8));
+      withOpacity(context, 0.3, () =>
+        paintLines(context, [line, ...lastLeg], color, 8),
+      );
     }
-    paintLines(context, [line], color, IS_SMALL ? 2.4 : 1.4);
+    const wide = IS_SMALL ? 2.4 : 1.4;
+    paintLines(context, [line], color, wide);
+    if (end) {
+      paintLines(context, lastLeg, color, wide, LAST_LEG_DASH);
+      paintEnd(context, end, endRadius(place), color);
+    }
     for (const task of tasks) {
       claimants[task].push(color);
     }
@@ -82,6 +101,32 @@ export function paintRoutes(context, time, span) {
       writeText(context, text, x, above, COLORS.ink, COLORS.paper);
     }
   });
+}
+
+/** The places by their coordinates. */
+const STARTS = new Map(PLACES.map(({ x, y }, place) => [`${x},${y}`, place]));
+
+/** The end point of a robot frames any robot that starts there. */
+function endRadius(place) {
+  const start = STARTS.get(GRAPH.ends[place].join());
+  return start === undefined ? TASK_RADIUS + 1 : radiusOf(start) + 6;
+}
+
+/** Paints an end point as a hollow square. */
+export function paintEnd(context, [x, y], radius, color) {
+  const corners = [
+    [-1, -1],
+    [1, -1],
+    [1, 1],
+    [-1, 1],
+    [-1, -1],
+    [1, -1],
+  ];
+  const outline = corners.map(([across, down]) => [
+    x + across * radius,
+    y + down * radius,
+  ]);
+  paintLines(context, [outline], color, 1.8);
 }
 
 /** Paints a task with a sector for each route that it is on, in its colour. */

@@ -47,9 +47,21 @@ const schedules = () => Object.entries(SUMMARY.schedules ?? {});
  * A robot's route as a whole, as in summary.json. Runs of 0.1.0 have none.
  *
  * @param {string} robot
- * @returns {{leaves_s: number, ends_s: number, length: number} | undefined}
+ * @returns {{leaves_s: number, ends_s: number, length: number, end?: number[] | null} | undefined}
  */
 const tripOf = (robot) => entryOf(SUMMARY.trips ?? {}, robot);
+
+/** What stands in place of a task for the last leg. */
+const END_POINT = "(end point)";
+
+/**
+ * The tasks of a robot in the outcome, and then its end point if it has one.
+ *
+ * @param {string} robot
+ * @param {string[]} tasks
+ */
+export const routeText = (robot, tasks) =>
+  [...tasks, ...(tripOf(robot)?.end ? [END_POINT] : [])].join(" → ");
 
 /**
  * When the earliest shift begins.
@@ -106,24 +118,29 @@ export function inspectRoute(place, time) {
   const isTimed = tasks.every(
     (task, stop) => REQUESTS[task].name === visits[stop]?.task,
   );
-  const rowOf = (/** @type {number} */ stop) => [
+  const isWhole = isTimed && tasks.length === visits.length;
+  const trip = isWhole ? tripOf(GRAPH.places[place].name) : undefined;
+  const stopRow = (/** @type {number} */ stop) => [
     String(stop + 1),
     linkedCell(REQUESTS[tasks[stop]].name, () =>
       select({ request: tasks[stop] }),
     ),
     ...(isTimed ? timesOf(visits[stop]) : []),
   ];
+  const arrival = trip ? timeText(trip.ends_s) : "";
+  const endRow = ["", END_POINT, ...(isTimed ? [arrival, "", ""] : [])];
+  const rowOf = (/** @type {number} */ stop) =>
+    stop < tasks.length ? stopRow(stop) : endRow;
+  const stops = [...tasks.keys(), ...(GRAPH.ends[place] ? [tasks.length] : [])];
   const times = isTimed ? ["#arrives", "#starts", "#ends"] : [];
   const headings = ["#stop", "task", ...times];
-  const isWhole = tasks.length === visits.length;
-  const trip = isWhole ? tripOf(GRAPH.places[place].name) : undefined;
   const clock = START > 0 ? "" : " Times count from when the robots set off.";
   const note = isTimed
     ? `It travels ${formatAmount(trip?.length ?? visits[tasks.length - 1].travelled)}.${clock}`
     : "Only the routes of the outcome have recorded times.";
   return [
     heading,
-    foldedTable("route", headings, [...tasks.keys()], rowOf, FIRST_VISITS),
+    foldedTable("route", headings, stops, rowOf, FIRST_VISITS),
     element("p", note, "muted small"),
   ];
 }
@@ -150,10 +167,25 @@ export function visitsOf(name, time) {
   });
 }
 
+/**
+ * The row of the schedule for the last leg of a robot, if it has one.
+ *
+ * @param {string} robot
+ * @returns {string[][]}
+ */
+function lastLegRows(robot) {
+  const trip = tripOf(robot);
+  if (!trip?.end) {
+    return [];
+  }
+  const travelled = formatAmount(trip.length);
+  return [[robot, END_POINT, timeText(trip.ends_s), "", "", "", travelled, ""]];
+}
+
 /** The table of all visits of the outcome. */
 export function scheduleTable() {
-  const rows = schedules().flatMap(([robot, visits]) =>
-    visits.map((visit) => [
+  const rows = schedules().flatMap(([robot, visits]) => [
+    ...visits.map((visit) => [
       robot,
       visit.task,
       ...timesOf(visit),
@@ -161,7 +193,8 @@ export function scheduleTable() {
       formatAmount(visit.travelled),
       formatAmount(visit.worth),
     ]),
-  );
+    ...lastLegRows(robot),
+  ]);
   const times = ["#arrives", "#starts", "#ends", "#may start"];
   const headings = ["robot", "task", ...times, "#travelled", "#worth"];
   return resultTable("Schedule", headings, rows);
@@ -234,7 +267,10 @@ export function addScheduleChart() {
         name: task,
         color,
       }));
-      const route = visits.map(({ task }) => task).join(" → ");
+      const route = routeText(
+        robot,
+        visits.map(({ task }) => task),
+      );
       return { name: robot, label: `${robot}: ${route}`, spans };
     });
     addBands(plot, rows, "no task");

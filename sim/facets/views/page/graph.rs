@@ -10,11 +10,12 @@ use itertools::Itertools;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
+use super::route_map::RouteMap;
 use crate::adjacency::{evenly_sampled, renumbered};
-use crate::geometry::{Area, Point, point};
-use crate::layout::{self, Layout};
+use crate::geometry::Point;
+use crate::layout;
 use crate::paths::page::PathData;
-use crate::routes::map::{place, robot_color};
+use crate::routes::map::robot_color;
 use crate::shape::Types;
 use crate::views::chart::stitching::{cuts_note, positions};
 use crate::{groups, style};
@@ -91,10 +92,10 @@ impl<'r> Graph<'r> {
         let centres: Vec<&GraphNode> = centres.into_iter().map(|centre| &nodes[centre]).collect();
         let [edges, shortcuts] = [&graph.container_edges, &graph.container_shortcuts]
             .map(|edges| renumbered(edges, |node| place_of.get(node as usize).copied()));
-        let map = (summary.has_routes() && !is_grouped).then(|| route_map(graph));
-        let (layout, tasks) = match map {
-            Some((layout, tasks)) => (layout, Some(tasks)),
-            None => (layout::of(&centres, &edges, ASPECT, summary.seed), None),
+        let map = (summary.has_routes() && !is_grouped).then(|| RouteMap::of(graph, summary));
+        let layout = match &map {
+            Some(map) => map.layout.clone(),
+            None => layout::of(&centres, &edges, ASPECT, summary.seed),
         };
         let types = Types::of(nodes.iter().map(|node| node.kind.as_str()));
         let recorded = summary
@@ -154,13 +155,12 @@ impl<'r> Graph<'r> {
             "other_kinds": types.others,
             "problems": problems(graph, is_grouped),
         });
-        if let Some(tasks) = tasks {
+        if let Some(RouteMap { tasks, ends, .. }) = map {
             let colors = (0..nodes.len()).map(robot_color).map(style::css);
             picture["route_colors"] = colors.collect();
-            picture["tasks"] = tasks
-                .iter()
-                .map(|at| json!([rounded(at.x), rounded(at.y)]))
-                .collect();
+            let pair = |at: Point| [rounded(at.x), rounded(at.y)];
+            picture["tasks"] = json!(tasks.into_iter().map(pair).collect_vec());
+            picture["ends"] = json!(ends.into_iter().map(|end| end.map(pair)).collect_vec());
         }
         if let Some(paths) = PathData::new(graph, &place_of).outline(graph, summary) {
             picture["paths"] = paths;
@@ -225,36 +225,6 @@ pub fn network_map(recording: &Recording) -> Option<Value> {
         "size": [rounded(layout.width), rounded(layout.height)],
         "places": places.map(|at| [rounded(at.x), rounded(at.y)]).collect_vec(),
     }))
-}
-
-/// The places of container nodes and of tasks, to scale. Nodes without a place, which only relay
-/// messages, are in a row below the others.
-fn route_map(graph: &GraphRecord) -> (Layout, Vec<Point>) {
-    const SIZE: f64 = 100.0;
-    let all = || graph.container.iter().chain(&graph.request).map(place);
-    let bounds = Area::of(&all().flatten().collect_vec());
-    let scale = SIZE / bounds.width().max(bounds.height()).max(1e-300);
-    let width = bounds.width() * scale;
-    let mut height = bounds.height() * scale;
-
-    let unplaced = all().filter(Option::is_none).count();
-    if unplaced > 0 {
-        height += SIZE / 10.0;
-    }
-    let mut row = (0..).map(|at| point((f64::from(at) + 0.5) / unplaced as f64 * width, height));
-    let mut places = all()
-        .filter_map(|place| match place {
-            Some(at) => Some(point(at.x - bounds.left, bounds.bottom - at.y) * scale),
-            None => row.next(),
-        })
-        .collect_vec();
-    let tasks = places.split_off(graph.container.len());
-    let layout = Layout {
-        places,
-        width,
-        height,
-    };
-    (layout, tasks)
 }
 
 /// The attributes of a node without its type, `rank` first.

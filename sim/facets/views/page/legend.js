@@ -26,7 +26,7 @@ import {
   STITCH_DASH,
   fillShape,
 } from "huddle/replay.js";
-import { paintTask } from "huddle/routes.js";
+import { LAST_LEG_DASH, paintEnd, paintTask } from "huddle/routes.js";
 import { RUN, SUMMARY } from "huddle/run.js";
 import { viewClasses } from "huddle/views.js";
 
@@ -130,6 +130,10 @@ export function showLegend() {
     const task = (text, colors) =>
       item(text, (context) => paintTask(context, KEY, 5, colors));
     line("planned route, in the colour of the robot's rim", "butt", color, 2.4);
+    if (GRAPH.ends.some(Boolean)) {
+      line("last leg", "butt", color, 2.4, LAST_LEG_DASH);
+      item("end point", (context) => paintEnd(context, KEY, 6, color));
+    }
     task("task on one route", [color]);
     task("on several", [color, RUN.palette[1]]);
     task("on none", []);

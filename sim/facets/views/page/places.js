@@ -300,6 +300,9 @@ export function arrange(canvas) {
     centre: [(area.left + area.right) / 2, (area.top + area.bottom) / 2],
     at,
     tasks: GRAPH.tasks?.map(([x, y]) => [left + x * sx, above + y * sy]),
+    ends: GRAPH.ends?.map(
+      (end) => end && [left + end[0] * sx, above + end[1] * sy],
+    ),
     radii: GRAPH.tasks ? sizes.map((radius) => radius * 0.7) : sizes,
   };
 }
@@ -310,3 +313,7 @@ export const screenPosition = (place) => zoomed(FRAME.at[place], FRAME.centre);
 /** With routes, the position of a request node on the screen. */
 export const taskPosition = (request) =>
   zoomed(FRAME.tasks[request], FRAME.centre);
+
+/** The same for the end point of a robot; null if it has none. */
+export const endPosition = (place) =>
+  FRAME.ends[place] && zoomed(FRAME.ends[place], FRAME.centre);

@@ -6,7 +6,7 @@ import { resultTable } from "huddle/folded.js";
 import { formatAmount } from "huddle/format.js";
 import { finalHolders, whyUnstitched } from "huddle/outcome.js";
 import { RUN, SUMMARY } from "huddle/run.js";
-import { scheduleTable } from "huddle/schedule.js";
+import { routeText, scheduleTable } from "huddle/schedule.js";
 import { mark } from "huddle/tables.js";
 
 export const VERDICT_MEANINGS = {
@@ -38,7 +38,7 @@ function holdersCell(request) {
 export function showStitching() {
   const routes = Object.entries(SUMMARY.routes ?? {}).map(([robot, tasks]) => [
     robot,
-    tasks.join(" → "),
+    routeText(robot, tasks),
   ]);
   const holders = RUN.stitching.map(([name]) => [name, holdersCell(name)]);
   const paths = (SUMMARY.paths ?? []).map(({ from, to, path, cost }) => [

@@ -400,6 +400,7 @@ fn graph() -> impl Strategy<Value = GraphRecord> {
                 cuts: Vec::new(),
                 link_resources: Vec::new(),
                 problems: Vec::new(),
+                end_points: Default::default(),
                 request,
                 request_edges,
             },

@@ -308,6 +308,7 @@ impl Run {
             cuts: Vec::new(),
             link_resources: Vec::new(),
             problems: Vec::new(),
+            end_points: Default::default(),
             request: (0..self.requests).map(requested).collect(),
             request_edges: (1..self.requests)
                 .map(|request| (request - 1, request))
