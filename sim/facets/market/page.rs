@@ -22,6 +22,8 @@ struct Line<'t> {
     request: &'t str,
     color: String,
     is_named: bool,
+    /// Whether it is drawn only while its request node is selected.
+    is_hidden: bool,
     /// In microseconds.
     at: Vec<u64>,
     values: Vec<f64>,
@@ -45,14 +47,22 @@ fn column<'t>(
 ) -> Column<'t> {
     let end_ms = greatest(table.requests.values().flatten().map(|row| row.at_ms));
     let mut lines = Vec::new();
-    for (position, (request, rows)) in table.requests.iter().enumerate().take(MAX_LINES) {
+    for (position, (request, rows)) in table.requests.iter().enumerate() {
+        let is_hidden = position >= MAX_LINES;
+        // Together, the hidden lines have about as many steps as ten others.
+        let coarseness = if is_hidden {
+            table.requests.len() as f64 / 10.0
+        } else {
+            1.0
+        };
         let filled = rows.iter().filter(|row| cell(row).is_some());
-        let kept = thinned(filled.map(|row| (row.at_ms, row)), end_ms);
+        let kept = thinned(filled.map(|row| (row.at_ms, row)), end_ms * coarseness);
         if !kept.is_empty() {
             lines.push(Line {
                 request,
                 color: style::css(color(position)),
                 is_named: position < MAX_NAMED,
+                is_hidden,
                 at: kept.iter().map(|(at_ms, _)| micros(*at_ms)).collect(),
                 values: kept.iter().filter_map(|(_, row)| cell(row)).collect(),
                 holders: kept.iter().map(|(_, row)| row.holder.as_deref()).collect(),

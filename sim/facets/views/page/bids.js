@@ -12,7 +12,7 @@ import {
   standingSpans,
 } from "huddle/data.js";
 import { foldedTable } from "huddle/folded.js";
-import { counted, formatDuration, formatNumber } from "huddle/format.js";
+import { counted, formatAmount, formatDuration } from "huddle/format.js";
 import { entryOf, holdersAt, isOutcomeAt } from "huddle/outcome.js";
 import { RUN } from "huddle/run.js";
 
@@ -59,8 +59,12 @@ function standing(positions, time) {
     latest.set(`${BIDS.who[bid]} ${BIDS.request[bid]}`, bid);
   }
   const credits = (/** @type {number} */ bid) => BIDS.credits[bid] ?? -Infinity;
+  // Of withdrawn bids, the one that stood longest comes first.
+  const tieBreak = (/** @type {number} */ a, /** @type {number} */ b) =>
+    (BIDS.credits[a] === null && timeOf(b) - timeOf(a)) ||
+    BIDS.who[a] - BIDS.who[b];
   return [...latest.values()]
-    .sort((a, b) => credits(b) - credits(a) || BIDS.who[a] - BIDS.who[b])
+    .sort((a, b) => credits(b) - credits(a) || tieBreak(a, b))
     .map((bid) => ({
       bidder: NAMED[BIDS.who[bid]].name,
       request: BIDS.request[bid],
@@ -102,10 +106,12 @@ function bidRow(bid, time, label) {
   if (why) {
     cell.append(element("div", why, "why muted small"));
   }
+  // In an auction with prices, the reason begins with the one at which it dropped out.
+  const withdrawal = why && RUN.prices ? "out" : "withdrawn";
   return [
     element("td", held ? "●" : "", "mark"),
     cell,
-    bid.credits === null ? "withdrawn" : formatNumber(bid.credits),
+    bid.credits === null ? withdrawal : formatAmount(bid.credits),
     formatDuration(bid.at),
   ];
 }
@@ -170,16 +176,21 @@ function bidTable(key, bids, time, label) {
   ];
 }
 
-/** What stands in place of bids that the page does not have. */
+/** Why the page has no bids. */
+function withoutBids() {
+  if (BIDS) {
+    return "The events of this run list no bids.";
+  }
+  return !RUN.isLive
+    ? "Bids were not recorded (--record events records them)."
+    : RUN.hasEnded
+      ? "This page has the views only. Recorded bids are in the report."
+      : "This page has the views only. Recorded bids are in the report, once the run is over.";
+}
+
 /**
- * For a run that lists no bids: the recorded reasons, as [name, why].
+ * What stands in place of bids that the page does not have: the recorded reasons.
  *
- * @param {string} heading
- * @param {[string, string | undefined][]} all
- * @param {number} time
- */
-/**
- * The recorded reasons of a run whose strategy reports no bids.
  * @param {string} heading
  * @param {any[][]} all Names, each with its reason.
  * @param {number} time
@@ -187,20 +198,11 @@ function bidTable(key, bids, time, label) {
 function reasonsAlone(heading, all, time) {
   const rows = isOutcomeAt(time) ? all.filter(([, why]) => why) : [];
   return [
-    element("p", "The events of this run list no bids.", "muted"),
+    element("p", withoutBids(), "muted"),
     ...(rows.length > 0
       ? [foldedTable("reasons", [heading, "why not"], rows, (row) => row)]
       : []),
   ];
-}
-
-function withoutBids() {
-  const text = !RUN.isLive
-    ? "Bids were not recorded (--record events records them)."
-    : RUN.hasEnded
-      ? "This page has the views only. Recorded bids are in the report."
-      : "This page has the views only. Recorded bids are in the report, once the run is over.";
-  return [element("p", text, "muted")];
 }
 
 /**
@@ -211,10 +213,7 @@ function withoutBids() {
  * @returns {HTMLElement[]}
  */
 export function inspectBidsOn(request, time) {
-  if (!BIDS) {
-    return withoutBids();
-  }
-  if (BIDS.total === 0) {
+  if (!BIDS?.total) {
     const reasons = entryOf(RUN.reasons, REQUESTS[request].name) ?? {};
     return reasonsAlone("node", Object.entries(reasons), time);
   }
@@ -233,10 +232,7 @@ export function inspectBidsOn(request, time) {
  * @returns {HTMLElement[]}
  */
 export function inspectBidsOf(place, time) {
-  if (!BIDS) {
-    return withoutBids();
-  }
-  if (BIDS.total === 0) {
+  if (!BIDS?.total) {
     const bidder = GRAPH.places[place].name;
     const reasons = [];
     for (const [request, { name }] of REQUESTS.entries()) {

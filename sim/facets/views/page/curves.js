@@ -36,7 +36,7 @@ import {
   formatNumber,
   formatPercent,
 } from "huddle/format.js";
-import { addChoice } from "huddle/frame.js";
+import { addChoice, select } from "huddle/frame.js";
 import { finalHolders, hasLocalViews } from "huddle/outcome.js";
 import { RUN, SUMMARY } from "huddle/run.js";
 import { shareBelow, viewClasses } from "huddle/views.js";
@@ -256,7 +256,7 @@ export function addCharts() {
     "Bids on",
     options,
     AUCTION.request,
-    (request) => showBidsOn(Number(request)),
+    (request) => select({ request: Number(request) }),
     byId("chart-tools"),
   );
 }
