@@ -1,5 +1,8 @@
-//! A run, resolved once before it begins. The engine, the invariants and the results all read this
-//! one value, which stays with the outcome.
+//! A run, as it is resolved before it begins. The engine, the invariants and the results read this
+//! value, which stays with the outcome.
+//!
+//! It follows from the plan and the seed, and is not stored. So whatever has no outcome at hand,
+//! such as `huddle explain`, resolves the run again.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
