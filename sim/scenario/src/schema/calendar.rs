@@ -5,12 +5,15 @@
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime, Timelike};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
+use jiff::Timestamp;
+use jiff::civil::Time;
+use jiff::fmt::strtime;
+use jiff::tz::Offset;
 use regex::Regex;
 
 use super::duration;
@@ -26,6 +29,18 @@ pub const DAY: f64 = 86_400.0;
 
 /// The dates from 1990 to 2050 as spreadsheets keep them: in days since 1900.
 pub const SERIAL_DATES: Range<f64> = 32_874.0..55_154.0;
+
+/// The forms of a [`moment`]. A space stands for any white space, or for none.
+const DATE_FORMATS: [&str; 8] = [
+    "%FT %T%.f",
+    "%FT %T%.f Z",
+    "%FT %T%.f %:z",
+    "%FT %T%.f %z",
+    "%FT %T%.f %:::z",
+    "%FT %T%.f UTC",
+    "%FT %R",
+    "%F",
+];
 
 /// A duration of ISO 8601. Months and years have no fixed length, so they are left out.
 static ISO_DURATION: LazyLock<Regex> = LazyLock::new(|| {
@@ -74,26 +89,19 @@ pub fn lacks_date(span: Nanos) -> Option<&'static str> {
 /// zone, `2024-05-01 12:00:00+02:00` or `…+02`. A date alone means midnight.
 pub fn moment(text: &str) -> Option<f64> {
     // The parser would also take `1-2-3` for a date, and `30-04-24` for one in the year 30.
-    let text = Some(text)
-        .filter(|text| text.find('-') == Some("2024".len()))?
-        .replacen(' ', "T", 1);
-    let with_zone = text.parse::<DateTime<FixedOffset>>();
-    let with_zone =
-        with_zone.or_else(|_| DateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M:%S%.f%#z"));
-    let date = || {
-        text.parse::<NaiveDate>()
-            .ok()
-            .filter(|_| text.len() == "2024-05-01".len())
-    };
-    let without_seconds = || NaiveDateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M").ok();
-    let moment = with_zone
-        .map(|moment| moment.naive_utc())
-        .or_else(|_| text.parse::<NaiveDateTime>())
-        .ok();
-    let moment = moment
-        .or_else(|| Some(date()?.and_time(NaiveTime::MIN)))
-        .or_else(without_seconds)?;
-    Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
+    if text.find('-') != Some("2024".len()) {
+        return None;
+    }
+    let text = text.trim_end().replacen(' ', "T", 1).to_ascii_uppercase();
+    let fields = DATE_FORMATS
+        .iter()
+        .filter(|format| **format != "%F" || text.len() == "2024-05-01".len())
+        .find_map(|format| strtime::parse(format, &text).ok())?;
+    let offset = fields.offset().unwrap_or(Offset::UTC);
+    // A `Timestamp` ends before 9999-12-31, which tables use for "never".
+    let epoch = offset.to_datetime(Timestamp::UNIX_EPOCH);
+    let nanos = fields.to_datetime().ok()?.duration_since(epoch).as_nanos();
+    Some(nanos.div_euclid(1_000) as f64 / 1e6)
 }
 
 /// The seconds of a [date](moment), or of a [length of time](elapsed).
@@ -149,15 +157,15 @@ pub fn time_of_day(text: &str) -> Option<f64> {
         return Some(on_a_clock(text)? * 60.0);
     }
     let mut formats = ["%I:%M %p", "%I:%M:%S %p"].into_iter();
-    let time = formats.find_map(|format| NaiveTime::parse_from_str(text, format).ok())?;
-    Some(f64::from(time.num_seconds_from_midnight()))
+    let time = formats.find_map(|format| Time::strptime(format, text).ok())?;
+    Some(time.duration_since(Time::midnight()).as_secs_f64())
 }
 
 /// A time on the clock of a scenario with shifts: `08:30:00`, or with its date in UTC.
 pub fn clock_text(seconds: f64) -> String {
     let whole = seconds.round() as i64;
-    match DateTime::from_timestamp(whole, 0) {
-        Some(date) if seconds > CALENDAR => date.naive_utc().to_string(),
+    match Timestamp::from_second(whole) {
+        Ok(date) if seconds > CALENDAR => date.strftime("%F %T").to_string(),
         _ => format!(
             "{:02}:{:02}:{:02}",
             whole / 3_600,
