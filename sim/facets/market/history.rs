@@ -43,7 +43,7 @@ pub struct Row {
 }
 
 /// All that the nodes of a run have recorded.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct History {
     /// In time order.
     pub rows: Vec<Row>,

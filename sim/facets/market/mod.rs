@@ -19,6 +19,7 @@ mod holder;
 pub mod jobs;
 mod last_bids;
 mod limits;
+mod live;
 mod metrics;
 mod page;
 mod payments;
@@ -45,6 +46,7 @@ use huddle_screen::table::Rows;
 
 pub use self::final_prices::pay_final_prices;
 use self::history::History;
+pub use self::live::LivePrices;
 use self::payments::Bidders;
 pub use self::payments::{Account, Payments};
 use crate::page::{Module, PageData, modules};
@@ -95,7 +97,17 @@ impl Results for Market {
         if !run.protocol.records_prices {
             return None;
         }
+        if let Some(shared) = run.sections.get::<LivePrices>() {
+            return Some(Box::new(shared.clone()));
+        }
         Some(Box::new(History::new(run.protocol.pricing)))
+    }
+
+    fn begin(&self, run: &Run, recording: &mut Recording) {
+        if run.protocol.records_prices {
+            let prices = PriceSummary { price_changes: 0 };
+            recording.summary.sections.add(&prices);
+        }
     }
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {

@@ -29,15 +29,43 @@ pub fn write(folder: &Path, problem: &Instance, history: &History) -> io::Result
         let node = row.standing.and_then(|it| it.holder);
         node.map_or("", |node| problem.container.name(node))
     });
-    let values = history.rows.iter().flat_map(|row| &row.values);
-    let names = values.map(|(name, _)| *name).unique();
-    for name in names.sorted_by_cached_key(ValueName::to_string) {
-        columns.number(&name.to_string(), move |row| {
-            let found = row.values.iter().find(|(other, _)| *other == name);
-            found.map(|(_, value)| *value)
-        });
+    for name in value_names(history) {
+        columns.number(&name.to_string(), move |row| value_of(row, name));
     }
     columns.csv(folder.join(FILE_NAME))?.write(&history.rows)
+}
+
+/// The table as it would be read if it were written now.
+pub fn of(problem: &Instance, history: &History) -> PriceTable {
+    let names = value_names(history);
+    let mut table = PriceTable {
+        value_names: names.iter().map(ValueName::to_string).collect(),
+        requests: IndexMap::new(),
+    };
+    // A strategy of one's own may name a request node that the problem does not have.
+    let rows = history.rows.iter();
+    for row in rows.filter(|row| row.request.index() < problem.request.len()) {
+        let holder = row.standing.and_then(|it| it.holder);
+        let request = problem.request.name(row.request).to_owned();
+        table.requests.entry(request).or_default().push(PriceRow {
+            at_ms: milliseconds(row.at),
+            price: row.standing.map(|it| it.price.to_f64()),
+            holder: holder.map(|node| problem.container.name(node).to_owned()),
+            values: names.iter().map(|name| value_of(row, *name)).collect(),
+        });
+    }
+    table
+}
+
+fn value_names(history: &History) -> Vec<ValueName> {
+    let values = history.rows.iter().flat_map(|row| &row.values);
+    let names = values.map(|(name, _)| *name).unique();
+    names.sorted_by_cached_key(ValueName::to_string).collect()
+}
+
+fn value_of(row: &Row, name: ValueName) -> Option<f64> {
+    let found = row.values.iter().find(|(other, _)| *other == name);
+    found.map(|(_, value)| *value)
 }
 
 /// The table of a run, if it has one.

@@ -741,9 +741,17 @@ impl JobTracker {
                 JobState::Waiting => seen.waiting += 1,
                 JobState::Finished => seen.finished += 1,
                 JobState::Lost => seen.lost += 1,
-                _ => seen.refused.push(record.job.arrives),
+                _ => {
+                    seen.refused.push(record.job.arrives);
+                    seen.refusals
+                        .extend(record.ended.map(|at| (at, record.state)));
+                }
             }
+            seen.deals.extend(record.started.zip(record.deal.clone()));
         }
+        let earlier = self.interrupted.iter();
+        seen.deals
+            .extend(earlier.filter_map(|it| Some((it.started, it.deal.clone()?))));
         let first = self
             .interrupted
             .len()

@@ -25,10 +25,12 @@ use huddle_chart::Chart;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Payment, Plan, RecordLevel};
+use huddle_problem::run::Run;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
 
 pub(crate) use self::ledger::Ledger;
+pub use self::series::{Interval, intervals};
 pub(crate) use self::tables::add_columns_of_jobs;
 use self::totals::Totals;
 use super::{PAYMENTS, Payments, payments, screen};
@@ -74,6 +76,10 @@ impl Keys for JobMarket {}
 impl Results for JobMarket {
     fn metrics(&self) -> Option<&'static Section> {
         Some(&metrics::METRICS)
+    }
+
+    fn begin(&self, run: &Run, recording: &mut Recording) {
+        recording.summary.sections.add(&Totals::planned(&run.plan));
     }
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {

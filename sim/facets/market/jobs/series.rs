@@ -2,8 +2,10 @@
 
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
 
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::Deal;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_record::file::{if_present, read_rows, write_rows};
 use huddle_record::{FormatVersion, ReadError};
@@ -27,16 +29,23 @@ pub struct Series(pub Vec<Interval>);
 /// `None` if there was none.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Interval {
+    /// When it begins.
     pub from_ms: f64,
+    /// When it ends.
     pub until_ms: f64,
+    /// The number of placements.
     pub started: u64,
     /// The jobs that were refused as too expensive.
     pub too_expensive: u64,
     /// Those that were refused for any other reason.
     pub refused_otherwise: u64,
+    /// What a placement was truly worth to its nodes, on average.
     pub mean_value: Option<f64>,
+    /// What they paid for it, on average.
     pub mean_payment: Option<f64>,
+    /// The least that they paid.
     pub lowest_payment: Option<f64>,
+    /// The most that they paid.
     pub highest_payment: Option<f64>,
 }
 
@@ -49,9 +58,17 @@ impl Series {
 }
 
 pub fn write(folder: &Path, outcome: &JobsOutcome, ledger: &Ledger) -> io::Result<()> {
+    let refused = outcome.jobs.iter().filter(|it| it.state.is_refused());
+    let refusals: Vec<_> = refused
+        .filter_map(|it| Some((it.ended?, it.state)))
+        .collect();
+    let placements = ledger.placements.iter();
+    let deals: Vec<_> = placements
+        .map(|it| (it.started, Arc::clone(&it.deal)))
+        .collect();
     write_rows(
         &folder.join(FILE_NAME),
-        intervals(outcome, ledger).into_iter(),
+        intervals(&deals, &refusals).into_iter(),
     )
 }
 
@@ -61,16 +78,13 @@ pub fn read(folder: &Path, version: FormatVersion) -> Result<Option<Series>, Rea
     })
 }
 
-fn intervals(outcome: &JobsOutcome, ledger: &Ledger) -> Vec<Interval> {
-    let refused = outcome.jobs.iter().filter(|it| it.state.is_refused());
-    let refusals: Vec<(Nanos, JobState)> = refused
-        .filter_map(|it| Some((it.ended?, it.state)))
-        .collect();
-    let starts = ledger.placements.iter().map(|it| it.started);
+/// The rows of `market.csv` for the starts and refusals of jobs, each with its time.
+pub fn intervals(deals: &[(Nanos, Arc<Deal>)], refusals: &[(Nanos, JobState)]) -> Vec<Interval> {
+    let starts = deals.iter().map(|(started, _)| *started);
     let Some(last) = starts.chain(refusals.iter().map(|(at, _)| *at)).max() else {
         return Vec::new();
     };
-    let decided = ledger.placements.len() + refusals.len();
+    let decided = deals.len() + refusals.len();
     let count = (decided / JOBS_PER_INTERVAL).clamp(MIN_INTERVALS, MAX_INTERVALS) as u64;
     let length = last / count + 1;
     let interval = |number: u64| Interval {
@@ -79,18 +93,18 @@ fn intervals(outcome: &JobsOutcome, ledger: &Ledger) -> Vec<Interval> {
         ..Interval::default()
     };
     let mut intervals: Vec<Interval> = (0..=last / length).map(interval).collect();
-    for (at, state) in refusals {
+    for &(at, state) in refusals {
         let interval = &mut intervals[(at / length) as usize];
         match state {
             JobState::TooExpensive => interval.too_expensive += 1,
             _ => interval.refused_otherwise += 1,
         }
     }
-    for placement in &ledger.placements {
-        let interval = &mut intervals[(placement.started / length) as usize];
-        let payment = placement.deal.payment().to_f64();
+    for (started, deal) in deals {
+        let interval = &mut intervals[(started / length) as usize];
+        let payment = deal.payment().to_f64();
         interval.started += 1;
-        *interval.mean_value.get_or_insert_default() += placement.deal.value().to_f64();
+        *interval.mean_value.get_or_insert_default() += deal.value().to_f64();
         *interval.mean_payment.get_or_insert_default() += payment;
         interval.lowest_payment = Some(interval.lowest_payment.unwrap_or(payment).min(payment));
         interval.highest_payment = Some(interval.highest_payment.unwrap_or(payment).max(payment));

@@ -17,7 +17,7 @@ use crate::market::payments::{Bidders, names};
 
 /// All amounts are in credits. The keys that [`Payments`](crate::market::Payments) has mean the same
 /// there.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Totals {
     pub payment_rule: String,
     /// `job` or `second`.
@@ -36,6 +36,16 @@ pub struct Totals {
 }
 
 impl Totals {
+    /// Those of a run in which nothing has been paid.
+    pub fn planned(plan: &Plan) -> Self {
+        Self {
+            payment_rule: plan.bidding.payment.name().to_owned(),
+            payment_per: plan.bidding.per.name().to_owned(),
+            bid_formula: plan.bidding.formula().cloned(),
+            ..Self::default()
+        }
+    }
+
     pub fn of(plan: &Plan, outcome: &JobsOutcome, ledger: &Ledger) -> Self {
         let bills = ledger.bills(outcome);
         let all: Amounts = bills.iter().flatten().map(|bill| bill.amounts).sum();
@@ -54,9 +64,6 @@ impl Totals {
             }
         }
         Self {
-            payment_rule: plan.bidding.payment.name().to_owned(),
-            payment_per: plan.bidding.per.name().to_owned(),
-            bid_formula: plan.bidding.formula().cloned(),
             revenue: in_credits(all.payment),
             welfare: in_credits(all.value + worth),
             owner_surplus: in_credits(worth + all.payment),
@@ -64,6 +71,7 @@ impl Totals {
                 .then(|| in_credits(measured.iter().sum()) / measured.len() as f64),
             utility,
             payments: accounts,
+            ..Self::planned(plan)
         }
     }
 

@@ -423,6 +423,26 @@ function inspectLot(lot, time) {
 }
 
 /**
+ * The state of the bidding on all request nodes at a time.
+ *
+ * @param {number} time
+ * @returns {HTMLElement[]}
+ */
+function inspectBidding(time) {
+  const rows = linesOf(null).flatMap((line) => {
+    const sample = countUpTo(line.at, time) - 1;
+    return sample < 0 ? [] : [[line.request, priceText(line, sample)]];
+  });
+  if (rows.length === 0) {
+    return [];
+  }
+  return [
+    element("h3", "The bidding so far"),
+    foldedTable("bidding", ["for", "price"], rows, (row) => row, MAX_WINNERS),
+  ];
+}
+
+/**
  * Adds money to what the inspector shows.
  *
  * @param {HTMLElement[]} parts
@@ -431,6 +451,10 @@ function inspectLot(lot, time) {
 function withMoney(parts, time) {
   if (SELECTION.request !== null) {
     return afterFirstSection(parts, inspectLot(SELECTION.request, time));
+  }
+  const isOpen = !isOutcomeAt(time) || SUMMARY.partial;
+  if (RUN.isLive && isOpen && SELECTION.node === null) {
+    return [...inspectBidding(time), ...parts];
   }
   if (!isOutcomeAt(time) || !hasRule() || accounts().length === 0) {
     return parts;

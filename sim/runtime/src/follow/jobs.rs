@@ -1,9 +1,11 @@
 //! What followers see of a run of jobs.
 
+use std::sync::Arc;
+
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::Demand;
-use huddle_problem::workload::outcome::LoadSample;
+use huddle_problem::workload::outcome::{JobState, LoadSample};
+use huddle_problem::workload::{Deal, Demand};
 
 /// The state of a run of jobs at one moment.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +24,10 @@ pub struct JobsSnapshot {
     pub finished: u64,
     /// When each job arrived that was refused and never ran, in time order.
     pub refused: Vec<Nanos>,
+    /// When each of them was refused, and why, in any order.
+    pub refusals: Vec<(Nanos, JobState)>,
+    /// In a market, when each placement started and what was agreed, in any order.
+    pub deals: Vec<(Nanos, Arc<Deal>)>,
     /// Jobs that lost a node and found no other.
     pub lost: u64,
     /// Messages sent.

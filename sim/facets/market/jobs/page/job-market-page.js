@@ -9,6 +9,7 @@ import {
   formatAmount,
   formatDuration,
   formatNumber,
+  formatSignificant,
 } from "huddle/format.js";
 import { definitionList } from "huddle/frame.js";
 import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
@@ -63,11 +64,21 @@ const BIDS = MARKET.bids.map(([job, placement, task, node, bid, preempts]) => ({
   preempts: preempts === 1,
 }));
 
-/** A purchase has its costs and its prices as positive amounts. */
-const IS_PURCHASE = SUMMARY.revenue <= 0;
-const WORDS = IS_PURCHASE
-  ? { value: "cost", bid: "asks", payment: "is paid", total: "spending" }
-  : { value: "value", bid: "bids", payment: "pays", total: "revenue" };
+/**
+ * A purchase has its costs and its prices as positive amounts. A run that goes on
+ * has no revenue yet, since its end decides who pays.
+ */
+function isPurchase() {
+  const agreed = MARKET.intervals.map(
+    (row) => row.started * (row.mean_payment ?? 0),
+  );
+  return (RUN.isLive ? sumOf(agreed) : SUMMARY.revenue) <= 0;
+}
+
+const words = () =>
+  isPurchase()
+    ? { value: "cost", bid: "asks", payment: "is paid", total: "spending" }
+    : { value: "value", bid: "bids", payment: "pays", total: "revenue" };
 const IS_RATE = SUMMARY.payment_per === "second";
 const PER = IS_RATE ? " per second" : "";
 
@@ -76,16 +87,30 @@ const PER = IS_RATE ? " per second" : "";
  *
  * @param {number} amount
  */
-const shown = (amount) => (IS_PURCHASE ? -amount : amount) + 0;
+const shown = (amount) => (isPurchase() ? -amount : amount) + 0;
 
 /** @param {number} amount */
 const amountText = (amount) => formatAmount(shown(amount));
 
+const hasPrices = () => MARKET.intervals.some(({ started }) => started > 0);
+
 function addPriceChart() {
-  const { intervals } = MARKET;
-  if (!intervals.some(({ started }) => started > 0)) {
+  if (hasPrices() || RUN.isLive) {
+    addChart(
+      "Price of a job",
+      `in credits${PER}, under ${SUMMARY.payment_rule}; means over the jobs that start in each interval`,
+      190,
+      drawPrices,
+    );
+  }
+}
+
+/** @param {any} plot */
+function drawPrices(plot) {
+  if (!hasPrices()) {
     return;
   }
+  const { intervals } = MARKET;
   const at = intervals.map(({ from_ms: from }) => from * 1e3);
   const end = intervals[intervals.length - 1].until_ms * 1e3;
   const column = (/** @type {"mean_value" | "mean_payment"} */ key) =>
@@ -101,29 +126,48 @@ function addPriceChart() {
     const more = refused > 0 ? `; ${formatNumber(refused)} too expensive` : "";
     return `price ${formatAmount(price)} for ${counted(started, "job")}${more}`;
   };
-  addChart(
-    "Price of a job",
-    `in credits${PER}, under ${SUMMARY.payment_rule}; means over the jobs that start in each interval`,
-    190,
-    (/** @type {any} */ plot) => {
-      addLegend(plot, [
-        ["price", COLORS.line2],
-        [`true ${WORDS.value}`, COLORS.line1],
-      ]);
-      addYAxis(plot, Math.min(0, ...all), Math.max(0, ...all));
-      addLine(
-        plot,
-        at,
-        values,
-        { color: COLORS.line1, wide: 3 },
-        (/** @type {number} */ value) =>
-          `${WORDS.value} ${formatAmount(value)}`,
-        { end },
-      );
-      const style = { color: COLORS.line2, wide: 1.6 };
-      addLine(plot, at, prices, style, describePrice, { end });
-    },
+  addLegend(plot, [
+    ["price", COLORS.line2],
+    [`true ${words().value}`, COLORS.line1],
+  ]);
+  addYAxis(plot, Math.min(0, ...all), Math.max(0, ...all));
+  addLine(
+    plot,
+    at,
+    values,
+    { color: COLORS.line1, wide: 3 },
+    (/** @type {number} */ value) => `${words().value} ${formatAmount(value)}`,
+    { end },
   );
+  const style = { color: COLORS.line2, wide: 1.6 };
+  addLine(plot, at, prices, style, describePrice, { end });
+}
+
+/**
+ * What was agreed in the last interval with a start, by a time.
+ *
+ * @param {number} time
+ * @returns {HTMLElement[]}
+ */
+function inspectPrices(time) {
+  const row = MARKET.intervals.findLast(
+    ({ from_ms: from, started }) => from * 1e3 <= time && started > 0,
+  );
+  const heading = element("h3", "Price of a job");
+  if (!row) {
+    return [heading, element("p", "None so far.", "muted")];
+  }
+  const meanText = (/** @type {number | null} */ mean) =>
+    formatSignificant(shown(mean ?? 0)) + PER;
+  const since = formatDuration(row.from_ms * 1e3);
+  return [
+    heading,
+    definitionList([
+      ["price", meanText(row.mean_payment)],
+      [`true ${words().value}`, meanText(row.mean_value)],
+      ["mean of", `${counted(row.started, "job")} from ${since} on`],
+    ]),
+  ];
 }
 
 function addPayments() {
@@ -132,9 +176,9 @@ function addPayments() {
     ...[value, bid, payment].map(amountText),
     formatAmount(utility),
   ]);
-  const numbers = [WORDS.value, WORDS.bid, WORDS.payment, "utility"];
+  const numbers = [words().value, words().bid, words().payment, "utility"];
   const headings = ["node", ...numbers.map((name) => `#${name}`)];
-  const title = `Payments: ${WORDS.total} of ${amountText(SUMMARY.revenue)}`;
+  const title = `Payments: ${words().total} of ${amountText(SUMMARY.revenue)}`;
   byId("tables")?.append(...resultTable(title, headings, rows));
 }
 
@@ -153,7 +197,7 @@ function bidsTable(job, placement) {
     return [];
   }
   const hasTasks = bids.some(({ task }) => task !== bids[0].task);
-  const headings = [...(hasTasks ? ["task"] : []), "node", `#${WORDS.bid}`];
+  const headings = [...(hasTasks ? ["task"] : []), "node", `#${words().bid}`];
   return [
     element("p", "The best bids that were received:", "muted small"),
     foldedTable(`bids ${placement}`, headings, bids, (bid) => [
@@ -177,7 +221,7 @@ function inspectPlacement(awards) {
   const payments = awards.map(({ node, payment, limit }) =>
     element(
       "p",
-      `${node} ${WORDS.payment} ${amountText(payment)}${PER}${scope}${limit ? `; ${limit}` : ""}.`,
+      `${node} ${words().payment} ${amountText(payment)}${PER}${scope}${limit ? `; ${limit}` : ""}.`,
     ),
   );
   return [...payments, ...bidsTable(job, placement)];
@@ -195,7 +239,7 @@ function inspectDeal(job) {
     element("h3", "Its price"),
     definitionList([
       ["worth", worth === null ? "not stated" : formatAmount(worth) + PER],
-      [IS_PURCHASE ? "its owner pays" : "its owner is paid", amountText(paid)],
+      [isPurchase() ? "its owner pays" : "its owner is paid", amountText(paid)],
     ]),
   ];
   for (const number of new Set(awards.map(({ placement }) => placement))) {
@@ -227,8 +271,8 @@ function inspectEarnings(tile) {
     element("h3", "What it earns in the whole run"),
     account
       ? definitionList([
-          [WORDS.payment, amountText(account.payment)],
-          [WORDS.value, amountText(account.value)],
+          [words().payment, amountText(account.payment)],
+          [words().value, amountText(account.value)],
           ["utility", formatAmount(account.utility)],
         ])
       : element("p", "Nothing: no job has paid it.", "muted"),
@@ -266,7 +310,11 @@ for (const metric of RUN.metrics) {
 extendViewer((/** @type {any} */ viewer) => ({
   ...viewer,
   subtitle: [...viewer.subtitle, `payment ${SUMMARY.payment_rule}`],
-  inspect: (/** @type {number} */ time) => withMoney(viewer.inspect(time)),
+  // A live page knows what was agreed, but no single deals and no accounts.
+  inspect: (/** @type {number} */ time) =>
+    RUN.isLive
+      ? [...inspectPrices(time), ...viewer.inspect(time)]
+      : withMoney(viewer.inspect(time)),
   begin() {
     addPriceChart();
     viewer.begin();
