@@ -140,6 +140,11 @@ pub trait Presentation {
         None
     }
 
+    /// Who has got which part of the work, for a comparison of runs.
+    fn allocation(&self, _recording: &Recording) -> Option<Allocation> {
+        None
+    }
+
     /// Its charts, the most important first.
     fn charts(&self) -> &'static [Chart] {
         &[]
@@ -171,6 +176,19 @@ pub struct Shown<'a> {
     pub folder: &'a Path,
     /// The facets of its plan.
     pub facets: Facets,
+}
+
+/// Who has got which part of the work, and the words for that.
+#[derive(Clone, Debug)]
+pub struct Allocation {
+    /// What the whole is called: `stitching`.
+    pub name: &'static str,
+    /// What a part is called: `request node`.
+    pub noun: &'static str,
+    /// What a part is once somebody has it: `stitched`.
+    pub verb: &'static str,
+    /// Each part by name, with those who have it.
+    pub holders: Vec<(String, Option<String>)>,
 }
 
 /// A run in few words.

@@ -24,6 +24,7 @@ use huddle_problem::run::Run;
 use huddle_record::Summary;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 
+pub(crate) use self::explain::json_line;
 pub use self::explain::{Answers, Question, StoredRun, Unexplained};
 pub(crate) use self::jobs::JobsKind;
 pub(crate) use self::mission::MissionKind;

@@ -78,7 +78,7 @@ pub enum Unexplained {
 }
 
 impl Unexplained {
-    pub(super) fn refused(reason: impl ToString) -> Self {
+    pub(crate) fn refused(reason: impl ToString) -> Self {
         Self::Refused(reason.to_string())
     }
 }
@@ -105,6 +105,6 @@ pub(super) fn only_recorded(cause: &str, answers: &mut dyn Answers) {
     ));
 }
 
-pub(super) fn json_line(answer: &impl Serialize) -> String {
+pub(crate) fn json_line(answer: &impl Serialize) -> String {
     serde_json::to_string(answer).expect("answers have text keys and plain values only") + "\n"
 }

@@ -15,7 +15,7 @@ use huddle_strategies::Table;
 
 use super::{Answers, Kind, Question, StoredRun, Unexplained};
 use crate::Facet;
-use crate::missions::Missions;
+use crate::missions::{self, Missions};
 
 pub struct MissionKind {
     pub table: Table<Steering>,
@@ -73,29 +73,19 @@ impl Kind for MissionKind {
         Err(cannot_be_checked())
     }
 
-    fn explain(&self, _: &StoredRun, _: &Question, _: &mut dyn Answers) -> Result<(), Unexplained> {
-        Err(cannot_be_explained())
-    }
-
-    fn explain_scenario(
+    fn explain(
         &self,
-        _: &Plan,
-        _: &Question,
-        _: &mut dyn Answers,
+        stored: &StoredRun,
+        question: &Question,
+        answers: &mut dyn Answers,
     ) -> Result<(), Unexplained> {
-        Err(cannot_be_explained())
+        question.refuse_searches("a mission has no stitching")?;
+        missions::explain::explain(stored, question, answers)
     }
 
     fn default_contenders(&self) -> &'static str {
         "exchange,cbba,ssi,nearest,central"
     }
-}
-
-fn cannot_be_explained() -> Unexplained {
-    Unexplained::refused(
-        "a mission has no stitching to explain; visits.csv of a run says which robot came to which \
-         task, and report.html replays what each had planned",
-    )
 }
 
 fn cannot_be_checked() -> Unsupported {

@@ -5,7 +5,7 @@ use huddle_missions::log::VisitOutcome;
 use huddle_record::Recording;
 use itertools::Itertools;
 
-use super::record::{MissionRecord, Progress, VisitRecord};
+use super::record::{MissionRecord, Progress, RobotRecord, VisitRecord};
 use super::screen;
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
@@ -13,7 +13,8 @@ use crate::legend::Legend;
 use crate::plot::{Plot, wide_panel};
 use crate::routes::map::{begin_plot, draw_robot, draw_task, robot_color};
 use crate::scene::Scene;
-use crate::style::{self, Color};
+use crate::style::{self, Color, LABEL};
+use crate::views::chart::stitching::labels::Labels;
 use crate::wording::{count, counted};
 
 pub const ALL: &[Chart] = &[
@@ -24,6 +25,10 @@ pub const ALL: &[Chart] = &[
 
 /// The most robots that get a row in the schedule.
 const MAX_ROWS: usize = 100;
+
+/// The most robots that are named on the map, and the most that its legend lists.
+const MAX_NAMED: usize = 40;
+const MAX_LISTED: usize = 12;
 
 /// The record of a mission, and a scene with its heading.
 fn begin<'a>(
@@ -127,7 +132,29 @@ fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
     for task in mission.duplicates().map(|visit| &mission.tasks[visit.task]) {
         draw_cross(&mut scene, plot.at(task.x, task.y), 4.5);
     }
+    let crashes = mission
+        .robots
+        .iter()
+        .enumerate()
+        .flat_map(|(number, robot)| {
+            // A robot that joins later has not crashed.
+            let outages = robot.outages.iter().filter(|(from, _)| *from > 0.0);
+            outages.map(move |(from, _)| (number, place_at(robot, *from)))
+        });
+    let crashes = crashes
+        .map(|(robot, at)| (robot, plot.at(at.x, at.y)))
+        .collect_vec();
+    for (robot, at) in &crashes {
+        draw_crash(&mut scene, *at, robot_color(*robot));
+    }
+    draw_names(&mut scene, &plot, mission, &crashes);
+
     let mut legend = legend(&mut scene, mission);
+    if !crashes.is_empty() {
+        legend.add("robot goes down", 16.0, |scene, key| {
+            draw_crash(scene, key.centre(), style::FRAME);
+        });
+    }
     legend.add("start of a robot", 12.0, |scene, key| {
         draw_robot(scene, key.centre(), 4.5, style::FRAME);
     });
@@ -139,7 +166,77 @@ fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
             draw_task(scene, key.centre(), 4.0, None);
         });
     }
+    // Robots that share their start can only be told apart by their colours.
+    let starts = mission
+        .robots
+        .iter()
+        .map(|robot| &robot.trajectory[0][1..3]);
+    if mission.robots.len() <= MAX_LISTED
+        && starts.array_combinations().any(|[one, other]| one == other)
+    {
+        legend.break_line();
+        for (number, robot) in mission.robots.iter().enumerate() {
+            legend.add_color(&LABEL.shorten(&robot.name, 120.0), robot_color(number));
+        }
+    }
     Some(heading::end(scene, None::<&str>))
+}
+
+/// Where a robot is that stands still at some time, as it does when it goes down.
+fn place_at(robot: &RobotRecord, time_ms: f64) -> Point {
+    let passed = robot.trajectory.partition_point(|[at, ..]| *at <= time_ms);
+    let [_, x, y, _] = robot.trajectory[passed.saturating_sub(1)];
+    point(x, y)
+}
+
+/// Draws a triangle in the colour of a robot.
+fn draw_crash(scene: &mut Scene, at: Point, color: Color) {
+    for (size, color) in [(9.0, style::INK), (6.0, color)] {
+        let corners = [(0.0, -1.0), (0.87, 0.5), (-0.87, 0.5)];
+        scene.polygon(corners.map(|(x, y)| at + point(x, y) * size), color);
+    }
+}
+
+/// Names each robot where it goes down, and at its start unless it shares that.
+fn draw_names(scene: &mut Scene, plot: &Plot, mission: &MissionRecord, crashes: &[(usize, Point)]) {
+    if mission.robots.len() > MAX_NAMED {
+        return;
+    }
+    let start = |robot: &RobotRecord| plot.at(robot.trajectory[0][1], robot.trajectory[0][2]);
+    let starts = mission.robots.iter().map(start).collect_vec();
+    let mut names = Vec::new();
+    for (robot, at) in mission.robots.iter().zip(&starts) {
+        if starts.iter().filter(|other| *other == at).count() == 1 {
+            names.push((LABEL.bold().shorten(&robot.name, 120.0), *at, LABEL.bold()));
+        }
+    }
+    for (robot, at) in crashes.iter().take(MAX_NAMED) {
+        let name = LABEL.shorten(&mission.robots[*robot].name, 120.0);
+        names.push((format!("{name} goes down"), *at, LABEL));
+    }
+    let marks = starts.iter().chain(crashes.iter().map(|(_, at)| at));
+    let tasks = mission.tasks.iter().map(|task| plot.at(task.x, task.y));
+    let mut labels = Labels {
+        bounds: plot.area,
+        nodes: tasks.map(|at| Area::around(at, 4.5)).collect(),
+        taken: marks.map(|at| Area::around(*at, 7.0)).collect(),
+        stitches: Vec::new(),
+        edges: Vec::new(),
+        is_crowded: false,
+    };
+    for (name, at, face) in names {
+        let size = point(face.width(&name) + 2.0, face.size + 2.0);
+        let Some(label) = labels.find(at, 7.0, size, true) else {
+            continue;
+        };
+        labels.take(at, &label);
+        if label.is_far {
+            scene.line([at, label.area.nearest(at)], 0.6, style::FRAME);
+        }
+        // Trajectories would cross the name.
+        scene.fill(label.area, style::PAPER);
+        scene.text(&name, label.area.centre(), face.centred());
+    }
 }
 
 fn progress(recording: &Recording, width: f64) -> Option<Scene> {

@@ -1,57 +1,20 @@
 //! The invariants of a mission. They read its log and its events, and nothing of the world's state.
 
-use std::io;
-
 use huddle_missions::Briefing;
 use huddle_missions::log::{MissionLog, Visit};
-use huddle_problem::event::{Event, EventKind, Observer};
 use huddle_problem::model::ContainerId;
 use huddle_problem::model::route::Place;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Nanos, RuntimeKind, SECOND};
+use huddle_problem::plan::{RuntimeKind, SECOND};
 use huddle_record::InvariantSummary;
 use itertools::Itertools;
 
+use super::messages::Messages;
 use crate::invariant::{self, Status};
-use crate::{FacetObserver, milliseconds};
-
-/// More deliveries are not kept.
-const MAX_DELIVERIES: usize = 5_000_000;
+use crate::milliseconds;
 
 /// Times are rounded to nanoseconds, so a robot can be off by what it drives in so many.
 const ROUNDING: f64 = 4.0;
-
-/// The messages that have been delivered.
-#[derive(Debug, Default)]
-pub struct Deliveries(Vec<Delivery>);
-
-#[derive(Debug)]
-struct Delivery {
-    at: Nanos,
-    from: ContainerId,
-    to: ContainerId,
-}
-
-impl Observer for Deliveries {
-    fn observe(&mut self, event: &Event) -> io::Result<()> {
-        if let EventKind::Delivered { from, .. } = event.kind
-            && self.0.len() < MAX_DELIVERIES
-        {
-            self.0.push(Delivery {
-                at: event.at,
-                from,
-                to: event.node,
-            });
-        }
-        Ok(())
-    }
-}
-
-impl FacetObserver for Deliveries {
-    fn finish(self: Box<Self>, outcome: &mut Outcome) {
-        outcome.sections.insert(*self);
-    }
-}
 
 pub fn check(briefing: &Briefing, log: &MissionLog, outcome: &Outcome) -> Vec<InvariantSummary> {
     let speed = |node| briefing.robot(node).map_or(0.0, |robot| robot.speed);
@@ -202,7 +165,7 @@ impl Checker<'_> {
         let Some(range) = self.briefing.mission.range else {
             return Status::NotApplicable;
         };
-        let Some(Deliveries(deliveries)) = outcome.sections.get() else {
+        let Some(messages) = outcome.sections.get::<Messages>() else {
             return Status::NotChecked("the events were not observed");
         };
         if plan.run.runtime == RuntimeKind::Live || plan.network.has_processing() {
@@ -211,20 +174,21 @@ impl Checker<'_> {
             );
         }
         let fixed = self.briefing.fixed_links();
-        for &Delivery { at, from, to } in deliveries {
+        let is_out_of_range = |&(at, [from, to]): &(_, [ContainerId; 2])| {
             let link = plan.instance.container.link(from, to);
             let [one, other] = [from, to].map(|node| self.log.place(node, at));
             let is_near = one.distance(other)
                 <= range * (1.0 + 1e-11) + self.tolerance(from, one) + self.tolerance(to, other);
-            if !is_near && !link.is_some_and(|link| fixed.contains(link as usize)) {
-                let [from, to] = [from, to].map(|node| self.name(node));
-                return Status::Violated(format!(
-                    "{to} hears {from} out of range at {} ms",
-                    milliseconds(at)
-                ));
-            }
+            !is_near && !link.is_some_and(|link| fixed.contains(link as usize))
+        };
+        if let Some((at, ends)) = messages.deliveries().filter(is_out_of_range).min() {
+            let [from, to] = ends.map(|node| self.name(node));
+            return Status::Violated(format!(
+                "{to} hears {from} out of range at {} ms",
+                milliseconds(at)
+            ));
         }
-        if deliveries.len() == MAX_DELIVERIES {
+        if messages.missing_from.is_some() {
             return Status::NotChecked(
                 "it holds for the first five million messages, and no more are kept",
             );

@@ -5,8 +5,12 @@
 mod animation;
 mod area;
 mod chart;
+mod contacts;
+mod duplicates;
+pub(crate) mod explain;
 mod invariants;
 mod keys;
+mod messages;
 mod metrics;
 pub mod record;
 mod results;
@@ -29,13 +33,15 @@ use huddle_record::file::{if_present, write_file, write_json};
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
 use huddle_strategies::Entry;
+use itertools::Itertools;
 
-use self::invariants::Deliveries;
+use self::messages::Messages;
 use self::record::{MissionRecord, MissionSummary};
 use crate::page::{Module, PageData, micros, modules};
 use crate::routes::map::robot_color;
 use crate::{
-    Facet, FacetObserver, Facets, Files, Outline, Presentation, Registry, Results, Shown, style,
+    Allocation, Facet, FacetObserver, Facets, Files, Outline, Presentation, Registry, Results,
+    Shown, style,
 };
 
 /// Adds a strategy for missions under the name in its spec, or replaces the one of that name. `make`
@@ -51,6 +57,23 @@ pub fn register<S: MissionStrategy>(
     };
     let entry = Entry::new(spec, Steering::by_robots(make));
     registry.mission.table.add(entry);
+}
+
+/// What a page shows of a mission that has come as far as its log. Times count from the earliest shift.
+pub fn record_so_far(run: &Run, log: &MissionLog) -> MissionRecord {
+    results::record(Briefing::of(run), log, run).since_start()
+}
+
+/// The same for one that has ended, with the reasons for duplicate visits; `None` for other work.
+pub fn record_at_end(outcome: &Outcome) -> Option<MissionRecord> {
+    let log = outcome.sections.get()?;
+    Some(explained_record(outcome, log).since_start())
+}
+
+fn explained_record(outcome: &Outcome, log: &MissionLog) -> MissionRecord {
+    let mut record = results::record(Briefing::of(&outcome.run), log, &outcome.run);
+    duplicates::explain(&mut record, log, outcome);
+    record
 }
 
 /// The facet.
@@ -76,14 +99,15 @@ impl Results for Missions {
     }
 
     fn observer(&self, _: &Run) -> Option<Box<dyn FacetObserver>> {
-        Some(Box::new(Deliveries::default()))
+        Some(Box::new(Messages::default()))
     }
 
     fn begin(&self, run: &Run, recording: &mut Recording) {
-        recording.summary.sections.add(&results::summarise(
-            Briefing::of(run),
-            &MissionLog::default(),
-        ));
+        let briefing = Briefing::of(run);
+        let log = MissionLog::new(briefing);
+        let summary = results::summarise(briefing, &log);
+        recording.summary.sections.add(&summary);
+        recording.sections.insert(record_so_far(run, &log));
     }
 
     fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
@@ -105,7 +129,7 @@ impl Results for Missions {
             return Ok(());
         }
         let briefing = Briefing::of(&outcome.run);
-        let record = results::record(briefing, log, &outcome.run);
+        let record = explained_record(outcome, log);
         tables::write(files.folder, briefing, log, &record.progress)?;
         write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
         let animation = animation::svg(&record.since_start());
@@ -144,7 +168,9 @@ impl Presentation for Missions {
         outline.size.push(counted(mission.tasks, "task"));
         outline.result = screen::result(&mission);
         if mission.tasks_missed > 0 {
-            outline.pending = Some(format!("{} missed", counted(mission.tasks_missed, "task")));
+            // Robots that were stopped have not failed.
+            let state = if summary.partial { "open" } else { "missed" };
+            outline.pending = Some(format!("{} {state}", counted(mission.tasks_missed, "task")));
         }
     }
 
@@ -152,6 +178,22 @@ impl Presentation for Missions {
         if let Some(mission) = run.summary.sections.get() {
             screen::add_rows(rows, run.summary, &mission);
         }
+    }
+
+    fn allocation(&self, recording: &Recording) -> Option<Allocation> {
+        let mission = recording.sections.get::<MissionRecord>()?;
+        let holders = mission.tasks.iter().zip(mission.doers());
+        let holders = holders.map(|(task, robots)| {
+            let mut names = robots.iter().map(|robot| &mission.robots[*robot].name);
+            let names = (!robots.is_empty()).then(|| names.join(", "));
+            (task.name.clone(), names)
+        });
+        Some(Allocation {
+            name: "allocation",
+            noun: "task",
+            verb: "done",
+            holders: holders.collect(),
+        })
     }
 
     fn charts(&self) -> &'static [Chart] {

@@ -63,6 +63,9 @@ pub struct MissionRecord {
     pub sensing: f64,
     /// The links that exist wherever their ends are.
     pub fixed_links: Vec<(usize, usize)>,
+    /// The links that faults take down.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cuts: Vec<Cut>,
     /// All container nodes.
     pub robots: Vec<RobotRecord>,
     /// All request nodes.
@@ -71,6 +74,17 @@ pub struct MissionRecord {
     pub visits: Vec<VisitRecord>,
     /// The counts of tasks, whenever one changes.
     pub progress: Vec<Progress>,
+}
+
+/// Links that carry no messages for some time, even if their ends are in range.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Cut {
+    /// When they fail.
+    pub from_ms: f64,
+    /// When they work again, if that is within the run.
+    pub until_ms: Option<f64>,
+    /// Their ends, the lower one first.
+    pub links: Vec<(usize, usize)>,
 }
 
 /// A robot, or a node that only relays messages.
@@ -131,6 +145,38 @@ pub struct VisitRecord {
     pub ended_ms: f64,
     /// What came of it.
     pub outcome: VisitOutcome,
+    /// Why it was made, if it is a duplicate visit. Runs of 0.2.0 lack that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duplicate: Option<Duplicate>,
+}
+
+/// Why a robot came to a task that others had taken.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Duplicate {
+    /// The robot that came first, or the team.
+    pub first: Vec<usize>,
+    /// Why the news of them did not keep it away.
+    pub cause: Cause,
+    /// All that in sentences.
+    pub reason: String,
+}
+
+/// What happened to news that should have kept a robot away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Cause {
+    /// Nobody who had it was in range.
+    OutOfRange,
+    /// A fault had cut the link that could have carried it.
+    CutOff,
+    /// All messages that could have carried it were lost, or the last one.
+    Lost,
+    /// A robot was down when it could have passed, or forgot it in a crash.
+    Down,
+    /// A link worked, but nothing was sent on it in time.
+    NotSent,
+    /// Messages arrived, but the strategy left the news out, or did not act on it.
+    NotHeeded,
 }
 
 /// A row of `progress.csv`.
@@ -173,6 +219,9 @@ impl MissionRecord {
                 times.extend(chain([from], to));
             }
         }
+        for cut in &mut self.cuts {
+            times.extend(chain([&mut cut.from_ms], &mut cut.until_ms));
+        }
         for task in &mut self.tasks {
             times.extend(chain([&mut task.appears_ms], &mut task.closed_ms));
         }
@@ -189,10 +238,13 @@ impl MissionRecord {
 
     /// Whether it lists every robot and task that it names.
     fn is_consistent(&self) -> bool {
+        let cut = self.cuts.iter().flat_map(|cut| &cut.links);
+        let duplicates = self.visits.iter().filter_map(|it| it.duplicate.as_ref());
         let mut robots = chain!(
+            duplicates.flat_map(|it| &it.first).copied(),
             self.visits.iter().map(|visit| visit.robot),
             self.tasks.iter().filter_map(|task| task.done_by),
-            self.fixed_links.iter().map(|(from, to)| *from.max(to))
+            chain(&self.fixed_links, cut).map(|(from, to)| *from.max(to))
         );
         let routes = self.robots.iter().flat_map(|robot| &robot.routes);
         let mut tasks = chain!(
@@ -202,6 +254,20 @@ impl MissionRecord {
         robots.all(|robot| robot < self.robots.len())
             && tasks.all(|task| *task < self.tasks.len())
             && self.robots.iter().all(|robot| !robot.trajectory.is_empty())
+    }
+
+    /// The robots that have done each task, in the order of the container.
+    pub(super) fn doers(&self) -> Vec<Vec<usize>> {
+        let mut doers = vec![Vec::new(); self.tasks.len()];
+        for visit in &self.visits {
+            if visit.outcome == VisitOutcome::Done {
+                doers[visit.task].push(visit.robot);
+            }
+        }
+        for robots in &mut doers {
+            robots.sort_unstable();
+        }
+        doers
     }
 
     /// The `x` and `y` of all waypoints and tasks.

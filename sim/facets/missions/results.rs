@@ -1,5 +1,7 @@
 //! From the log of a mission to its metrics and its record.
 
+use std::collections::BTreeMap;
+
 use huddle_missions::Briefing;
 use huddle_missions::log::{MissionLog, Obstacle, Visit, VisitOutcome};
 use huddle_problem::model::route::Team;
@@ -10,7 +12,7 @@ use huddle_record::jobs::Quantiles;
 use itertools::Itertools;
 
 use super::record::{
-    MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
+    Cut, MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
 };
 use crate::{milliseconds, percentile};
 
@@ -131,6 +133,7 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         started_ms: visit.started.map(milliseconds),
         ended_ms: milliseconds(visit.ended),
         outcome: visit.outcome,
+        duplicate: None,
     };
     let mut fixed_links = Vec::new();
     for link in briefing.fixed_links().ones().map(|link| link as u32) {
@@ -145,6 +148,7 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         range: briefing.mission.range,
         sensing: briefing.mission.sensing,
         fixed_links,
+        cuts: cuts(run, log.ended_at),
         robots: robots(briefing, log, run),
         tasks: briefing
             .instance
@@ -156,6 +160,30 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         visits: log.visits.iter().map(visit).collect(),
         progress: progress(briefing, log, &closings),
     }
+}
+
+/// The links that have failed by a time, together if they are down for the same time.
+fn cuts(run: &Run, until: Nanos) -> Vec<Cut> {
+    let Some(faults) = run.events() else {
+        return Vec::new();
+    };
+    let container = &run.plan.instance.container;
+    let mut by_time: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for node in container.nodes() {
+        for link in container.links(node) {
+            let ends = (node.index(), container.target(link).index());
+            let cuts = faults.cuts(container, link).iter();
+            for time in cuts.filter(|(from, _)| *from <= until && ends.0 < ends.1) {
+                by_time.entry(*time).or_default().push(ends);
+            }
+        }
+    }
+    let cut = |((from, to), links)| Cut {
+        from_ms: milliseconds(from),
+        until_ms: (to <= until).then(|| milliseconds(to)),
+        links,
+    };
+    by_time.into_iter().map(cut).collect()
 }
 
 /// The number of robots of each type that a team asks for.

@@ -11,6 +11,7 @@ use super::tracker::ViewTracker;
 use super::traffic::Traffic;
 use super::virtual_time::Windows;
 use crate::error::RuntimeError;
+use crate::world::SharedWorld;
 
 /// The progress of a run.
 #[derive(Clone, Copy, Debug)]
@@ -187,6 +188,26 @@ impl Control {
         if let Some(follower) = &self.follower {
             follower.end_jobs(glimpse());
         }
+    }
+
+    /// Whether the run has a follower.
+    pub(crate) fn is_followed(&self) -> bool {
+        self.follower.is_some()
+    }
+
+    /// Shows a world to its follower, which may hold it on the way to `at`. Returns how far it has come.
+    pub(crate) fn pass_world(
+        &self,
+        place: PausePoint,
+        at: Nanos,
+        shared: &SharedWorld,
+        traffic: Traffic,
+    ) -> Nanos {
+        let Some(follower) = &self.follower else {
+            return at;
+        };
+        let snapshot = |until| shared.world.lock().snapshot(until);
+        follower.pass_world(place, at, traffic, || self.is_cancelled(), snapshot)
     }
 
     /// Shows the run to its follower, which may hold it here.

@@ -19,6 +19,7 @@ use parking_lot::{Condvar, Mutex, MutexGuard};
 pub use self::jobs::{JobsSnapshot, Move};
 use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::Nanos;
+use huddle_problem::sections::Sections;
 
 use super::traffic::Traffic;
 
@@ -29,7 +30,10 @@ const SNAPSHOT_INTERVAL: Duration = Duration::from_millis(50);
 /// this many times as long as that one took.
 const RUN_PER_HISTORY: u32 = 10;
 
-/// How often a waiting run checks whether it was cancelled.
+/// After any snapshot, the run goes on for at least this many times as long as that took.
+const RUN_PER_SNAPSHOT: u32 = 3;
+
+/// How often a waiting run checks whether it was cancelled, and a world moves on.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The run of a request so far.
@@ -42,6 +46,19 @@ pub struct Snapshot {
     /// Its history, unless it would slow the run to make that so often. A run that is held always
     /// has it.
     pub time_series: Option<TimeSeries>,
+    /// Whether the run is held at this moment.
+    pub is_held: bool,
+}
+
+/// A run in a [world](crate::world) so far.
+#[derive(Clone, Debug)]
+pub struct WorldSnapshot {
+    /// Simulated time; in live runs, wall-clock time.
+    pub at: Nanos,
+    /// Messages so far.
+    pub traffic: Traffic,
+    /// What has happened in the world, as in the sections of an outcome.
+    pub sections: Sections,
     /// Whether the run is held at this moment.
     pub is_held: bool,
 }
@@ -82,6 +99,7 @@ struct Steering {
 enum Callback {
     Request(Box<dyn Fn(Snapshot) + Send + Sync>),
     Jobs(Box<dyn Fn(JobsSnapshot, bool) + Send + Sync>),
+    World(Box<dyn Fn(WorldSnapshot) + Send + Sync>),
 }
 
 /// Follows one run: shows it to a callback, and can pause and step it.
@@ -112,6 +130,17 @@ impl Follower {
         see: impl Fn(JobsSnapshot, bool) + Send + Sync + 'static,
     ) -> Self {
         Self::seeing(is_held, Callback::Jobs(Box::new(see)))
+    }
+
+    /// The same for a run in a world. The time before it `begins` passes at once, at any pace.
+    pub fn of_world(
+        is_held: bool,
+        begins: Nanos,
+        see: impl Fn(WorldSnapshot) + Send + Sync + 'static,
+    ) -> Self {
+        let follower = Self::seeing(is_held, Callback::World(Box::new(see)));
+        follower.steering.lock().waited = begins;
+        follower
     }
 
     fn seeing(is_held: bool, see: Callback) -> Self {
@@ -226,6 +255,51 @@ impl Follower {
         }
     }
 
+    /// Called by a run in a world, which also moves between events. So it is shown, and can be held,
+    /// at any moment up to `at`. Returns the moment that it has reached, which is earlier only if it
+    /// was cancelled.
+    pub(crate) fn pass_world(
+        &self,
+        place: PausePoint,
+        at: Nanos,
+        traffic: Traffic,
+        is_cancelled: impl Fn() -> bool,
+        snapshot: impl Fn(Nanos) -> Sections,
+    ) -> Nanos {
+        let Callback::World(see) = &self.see else {
+            return at;
+        };
+        loop {
+            let frame = self.next_frame(place, at);
+            let reached = self.keep_pace(place, frame, &is_cancelled, |_| {});
+            self.show_and_hold(place, &is_cancelled, |is_held| {
+                see(WorldSnapshot {
+                    at: reached,
+                    traffic,
+                    sections: snapshot(reached),
+                    is_held,
+                });
+            });
+            if reached == at || is_cancelled() {
+                return reached;
+            }
+        }
+    }
+
+    /// How far a world moves on its way to `at` before it is looked at again.
+    fn next_frame(&self, place: PausePoint, at: Nanos) -> Nanos {
+        let steering = self.steering.lock();
+        let frame = match (place, steering.mode, steering.pace) {
+            (PausePoint::Between, Mode::Held, _) => steering.passed,
+            (PausePoint::Between, Mode::Running, Some(pace)) => {
+                let length = (pace as f64 * POLL_INTERVAL.as_secs_f64()).ceil() as Nanos;
+                steering.passed.max(steering.waited).saturating_add(length)
+            }
+            _ => at,
+        };
+        frame.min(at)
+    }
+
     /// Shows the run if a snapshot is due, and waits while it is held. `show` is told whether it
     /// is.
     fn show_and_hold(
@@ -244,8 +318,10 @@ impl Follower {
         {
             return;
         }
+        let begun = Instant::now();
         show(false);
-        *self.next_snapshot.lock() = Some(Instant::now() + SNAPSHOT_INTERVAL);
+        let interval = SNAPSHOT_INTERVAL.max(begun.elapsed() * RUN_PER_SNAPSHOT);
+        *self.next_snapshot.lock() = Some(Instant::now() + interval);
     }
 
     /// Shows the end of a run of jobs.

@@ -23,6 +23,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, RuntimeKind, Start};
 use huddle_problem::run::Run;
+use huddle_problem::sections::Sections;
 use huddle_protocol::{AnyProtocol, Signal};
 use parking_lot::Mutex;
 
@@ -54,6 +55,12 @@ pub trait World: Send {
 
     /// The length of the link between two nodes; `None` while it carries no messages.
     fn link_length(&self, from: ContainerId, to: ContainerId) -> Option<f64>;
+
+    /// Whether something has happened since the last call at which a follower's step should end.
+    fn take_milestone(&mut self) -> bool;
+
+    /// What will have happened by a time before its next change, for a follower.
+    fn snapshot(&self, until: Nanos) -> Sections;
 
     /// Whether the run must end.
     fn is_over(&self) -> bool;

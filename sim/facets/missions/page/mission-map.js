@@ -14,9 +14,9 @@ import {
   writeText,
 } from "huddle/canvas.js";
 import {
-  DUPLICATES,
   HAS_TEAMS,
   MISSION,
+  duplicates,
   isDown,
   linksAt,
   micros,
@@ -26,44 +26,49 @@ import {
   teamText,
 } from "huddle/mission.js";
 import { RUN, SELECTION } from "huddle/run.js";
-import { tallestMap } from "huddle/zoom.js";
+import { ZOOM, tallestMap, zoomed } from "huddle/zoom.js";
 
-/** More robots are not named. */
+/** More robots are not named while the whole map is shown. */
 const MAX_NAMED = 20;
 
 const BORDER = 24;
 
+/** The share of a cut link that is left at each end. */
+const STUB = 0.3;
+
 /** The lowest and the highest x, and the same of y. */
-const [[WEST, EAST], [SOUTH, NORTH]] = [0, 1].map((axis) =>
-  [
-    ...MISSION.robots.flatMap(({ trajectory }) =>
-      trajectory.map((it) => it[axis + 1]),
+const bounds = () =>
+  [0, 1].map((axis) =>
+    [
+      ...MISSION.robots.flatMap(({ trajectory }) =>
+        trajectory.map((it) => it[axis + 1]),
+      ),
+      ...MISSION.tasks.map(({ x, y }) => [x, y][axis]),
+    ].reduce(
+      ([low, high], it) => [Math.min(low, it), Math.max(high, it)],
+      [Infinity, -Infinity],
     ),
-    ...MISSION.tasks.map(({ x, y }) => [x, y][axis]),
-  ].reduce(
-    ([low, high], it) => [Math.min(low, it), Math.max(high, it)],
-    [Infinity, -Infinity],
-  ),
-);
+  );
 
 /** How the map lies on the canvas, and where its marks were last painted. */
 const LAYOUT = {
   width: 0,
+  height: 0,
+  /** How far the mission had come when the map was fitted to it. */
+  ended_ms: 0,
   scale: 1,
-  left: 0,
-  top: 0,
+  /** Where the origin is while the whole map is shown. */
+  origin: [0, 0],
   robots: /** @type {[number, number][]} */ ([]),
   tasks: /** @type {(number[] | null)[]} */ ([]),
 };
 
-/**
- * @param {number[]} place
- * @returns {[number, number]}
- */
-const onCanvas = ([x, y]) => [
-  LAYOUT.left + (x - WEST) * LAYOUT.scale,
-  LAYOUT.top + (NORTH - y) * LAYOUT.scale,
-];
+/** @param {number[]} place */
+function onCanvas([x, y]) {
+  const { width, height, scale, origin } = LAYOUT;
+  const at = [origin[0] + x * scale, origin[1] - y * scale];
+  return zoomed(at, [width / 2, height / 2]);
+}
 
 /** @param {number} task */
 const siteOf = (task) =>
@@ -72,17 +77,21 @@ const siteOf = (task) =>
 /** @param {HTMLCanvasElement} canvas */
 function fit(canvas) {
   const width = canvas.clientWidth;
-  if (LAYOUT.width === width) {
+  const { ended_ms } = MISSION;
+  if (LAYOUT.width === width && LAYOUT.ended_ms === ended_ms) {
     return;
   }
+  const [[west, east], [south, north]] = bounds();
   const scale = Math.min(
-    (width - 2 * BORDER) / (EAST - WEST || 1e-9),
-    (tallestMap(canvas) - 2 * BORDER) / (NORTH - SOUTH || 1e-9),
+    (width - 2 * BORDER) / (east - west || 1e-9),
+    (tallestMap(canvas) - 2 * BORDER) / (north - south || 1e-9),
   );
-  const height = Math.max((NORTH - SOUTH) * scale + 2 * BORDER, 190);
-  const left = (width - (EAST - WEST) * scale) / 2;
-  const top = (height - (NORTH - SOUTH) * scale) / 2;
-  Object.assign(LAYOUT, { width, scale, left, top });
+  const height = Math.max((north - south) * scale + 2 * BORDER, 190);
+  const origin = [
+    (width - (west + east) * scale) / 2,
+    (height + (south + north) * scale) / 2,
+  ];
+  Object.assign(LAYOUT, { width, height, ended_ms, scale, origin });
   canvas.style.height = `${Math.round(height)}px`;
 }
 
@@ -143,6 +152,7 @@ function paintTeams(context, time) {
  */
 function paintSelected(context, robot, time) {
   const at = LAYOUT.robots[robot];
+  const scale = LAYOUT.scale * ZOOM.zoom;
   const passed = MISSION.robots[robot].trajectory.filter(
     ([since]) => micros(since) <= time,
   );
@@ -152,22 +162,8 @@ function paintSelected(context, robot, time) {
     COLORS.muted,
     1,
   );
-  paintRing(
-    context,
-    at,
-    (MISSION.range ?? 0) * LAYOUT.scale,
-    COLORS.muted,
-    1,
-    [6, 4],
-  );
-  paintRing(
-    context,
-    at,
-    MISSION.sensing * LAYOUT.scale,
-    COLORS.muted,
-    1,
-    [1, 3],
-  );
+  paintRing(context, at, (MISSION.range ?? 0) * scale, COLORS.muted, 1, [6, 4]);
+  paintRing(context, at, MISSION.sensing * scale, COLORS.muted, 1, [1, 3]);
 }
 
 /**
@@ -175,7 +171,6 @@ function paintSelected(context, robot, time) {
  * @param {number} time
  */
 function paintRobots(context, time) {
-  useFont(context, 600, 12, "center");
   MISSION.robots.forEach((robot, number) => {
     const [x, y] = LAYOUT.robots[number];
     fillBox(
@@ -188,14 +183,60 @@ function paintRobots(context, time) {
       [x - 5, y - 5, 10, 10],
       isDown(robot, time) ? COLORS.paper : RUN.robot_colors[number],
     );
-    // The names of a team at its task would cover each other.
-    const isOnTop =
-      LAYOUT.robots.findLastIndex((at) => at[0] === x && at[1] === y) ===
-      number;
-    if (MISSION.robots.length <= MAX_NAMED && isOnTop) {
-      writeText(context, robot.name, x, y - 15, COLORS.ink, COLORS.paper);
-    }
   });
+}
+
+/**
+ * Names robots where there is space, the selected one first.
+ *
+ * @param {CanvasRenderingContext2D} context
+ * @param {number} time
+ */
+function paintNames(context, time) {
+  useFont(context, 600, 12, "center");
+  const isSparse = MISSION.robots.length <= MAX_NAMED * ZOOM.zoom ** 2;
+  const numbers = [
+    ...(SELECTION.node === null ? [] : [SELECTION.node]),
+    // The last robot is painted on top of the others at its place.
+    ...(isSparse ? [...MISSION.robots.keys()].reverse() : []),
+  ];
+  /** @type {{x: number, y: number, half: number}[]} */
+  const written = [];
+  for (const number of numbers) {
+    const robot = MISSION.robots[number];
+    const name = isDown(robot, time) ? `${robot.name} (down)` : robot.name;
+    const [x, y] = LAYOUT.robots[number];
+    const half = context.measureText(name).width / 2;
+    const isCovered = written.some(
+      (it) => Math.abs(it.x - x) < it.half + half && Math.abs(it.y - y) < 13,
+    );
+    if (!isCovered) {
+      written.push({ x, y, half });
+      writeText(context, name, x, y - 15, COLORS.ink, COLORS.paper);
+    }
+  }
+}
+
+/**
+ * A link that is cut is two stubs that do not meet.
+ *
+ * @param {CanvasRenderingContext2D} context
+ * @param {number} time
+ */
+function paintLinks(context, time) {
+  const { working, cut } = linksAt(time);
+  const placesOf = (/** @type {number[]} */ ends) =>
+    ends.map((end) => LAYOUT.robots[end]);
+  paintLines(context, working.map(placesOf), COLORS.muted, 1, [4, 4]);
+  const stubs = cut.map(placesOf).flatMap(([one, other]) => {
+    const along = (/** @type {number} */ share) =>
+      one.map((start, axis) => start + share * (other[axis] - start));
+    return [
+      [one, along(STUB)],
+      [other, along(1 - STUB)],
+    ];
+  });
+  paintLines(context, stubs, COLORS.bad, 1.5, [2, 3]);
 }
 
 /**
@@ -210,10 +251,6 @@ export function paintMap(canvas, time, span) {
   fit(canvas);
   const { context } = prepareCanvas(canvas);
   LAYOUT.robots = MISSION.robots.map((robot) => onCanvas(placeAt(robot, time)));
-  const links = linksAt(time).map((ends) =>
-    ends.map((end) => LAYOUT.robots[end]),
-  );
-  paintLines(context, links, COLORS.muted, 1, [4, 4]);
   MISSION.robots.forEach((robot, number) => {
     const corners = [
       LAYOUT.robots[number],
@@ -225,12 +262,15 @@ export function paintMap(canvas, time, span) {
       () => paintLines(context, [corners], RUN.robot_colors[number], 1.5),
     );
   });
+  // Robots that head for one task have their routes along their link.
+  paintLinks(context, time);
   if (SELECTION.node !== null) {
     paintSelected(context, SELECTION.node, time);
   }
   paintTasks(context, time);
-  for (const { task, arrived_ms: arrived } of DUPLICATES) {
-    const age = (time - micros(arrived)) / span;
+  // A spare robot has only come in vain once the team is complete without it.
+  for (const { task, ended_ms: ended } of duplicates()) {
+    const age = (time - micros(ended)) / span;
     if (age >= 0) {
       paintCross(context, siteOf(task), 5);
     }
@@ -241,6 +281,7 @@ export function paintMap(canvas, time, span) {
     }
   }
   paintRobots(context, time);
+  paintNames(context, time);
   if (HAS_TEAMS) {
     paintTeams(context, time);
   }

@@ -1,6 +1,6 @@
 // The viewer of a mission: its numbers, its inspector and its charts.
 
-import { COLORS, byId, element } from "huddle/basics.js";
+import { COLORS, build, byId, element } from "huddle/basics.js";
 import {
   AXIS,
   ROW_HEIGHT,
@@ -20,17 +20,21 @@ import {
 } from "huddle/format.js";
 import {
   definitionList,
+  linkButton,
   linkedCell,
   momentCell,
   select,
+  showChangeButtons,
   statusText,
 } from "huddle/frame.js";
 import { hit, paintMap } from "huddle/mission-map.js";
 import {
-  DUPLICATES,
   HAS_TEAMS,
   MISSION,
+  duplicates,
+  hasStarted,
   isDown,
+  isUnderWay,
   linksAt,
   micros,
   placeAt,
@@ -40,8 +44,15 @@ import {
   teamText,
   waitEnds,
 } from "huddle/mission.js";
-import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
-import { CLOCK, momentText, paintArea, paintBandLegend } from "huddle/time.js";
+import { RUN, SELECTION, SUMMARY, VIEWER, extendViewer } from "huddle/run.js";
+import {
+  CLOCK,
+  momentText,
+  paintArea,
+  paintBandLegend,
+  seek,
+} from "huddle/time.js";
+import { bindZoom } from "huddle/zoom.js";
 
 /** @typedef {import("huddle/mission.js").Visit} Visit */
 
@@ -51,9 +62,15 @@ const MAX_ROWS = 50;
 /** More tasks that are not done are folded away. */
 const MAX_UNDONE = 4;
 
-const TIMES = MISSION.progress.map((row) => micros(row.time_ms));
-const OPEN = MISSION.progress.map((row) => row.open);
-const HELD_TWICE = MISSION.progress.map((row) => row.held_twice);
+/** More duplicate visits are folded away. */
+const MAX_REASONS = 3;
+
+const times = () => MISSION.progress.map((row) => micros(row.time_ms));
+
+/** @typedef {"open" | "held_twice"} Count */
+
+/** @param {Count} key */
+const countsOf = (key) => MISSION.progress.map((row) => row[key]);
 
 /** @param {number[]} counts */
 const highest = (counts) => counts.reduce((max, it) => Math.max(max, it), 1);
@@ -76,8 +93,8 @@ function numbers(time) {
     open: SUMMARY.tasks_missed,
     held_twice: 0,
   };
-  const duplicates = RUN.mission
-    ? DUPLICATES.filter((it) => micros(it.arrived_ms) <= time).length
+  const inVain = RUN.mission
+    ? duplicates().filter((it) => micros(it.ended_ms) <= time).length
     : SUMMARY.duplicate_visits;
   return [
     [
@@ -88,7 +105,7 @@ function numbers(time) {
       formatNumber(open),
       twice > 0 ? `are open, ${formatNumber(twice)} held twice` : "are open",
     ],
-    [formatNumber(duplicates), "duplicate visits so far"],
+    [formatNumber(inVain), "duplicate visits so far"],
   ];
 }
 
@@ -103,14 +120,27 @@ const arrivalText = ({ arrived_ms: arrived }) =>
     : formatDuration(micros(arrived), AXIS.end, 4);
 
 /**
- * The visits that are over by a time, the last one first.
+ * What has come of a visit by a time.
+ *
+ * @param {Visit} visit
+ * @param {number} time
+ */
+function outcomeText(visit, time) {
+  if (isUnderWay(visit, time)) {
+    return hasStarted(visit, time) ? "at work" : "waits";
+  }
+  return visit.outcome.replace("_", " ");
+}
+
+/**
+ * The visits that have begun by a time, the last one first.
  *
  * @param {number} time
  * @param {(visit: Visit) => boolean} isShown
  */
 function visitTable(time, isShown) {
   const visits = MISSION.visits.filter(
-    (it) => micros(it.ended_ms) <= time && isShown(it),
+    (it) => micros(it.arrived_ms) <= time && isShown(it),
   );
   if (visits.length === 0) {
     return element("p", "No visits so far.", "muted");
@@ -127,9 +157,47 @@ function visitTable(time, isShown) {
       linkedCell(MISSION.tasks[visit.task].name, () =>
         select({ request: visit.task }),
       ),
-      visit.outcome.replace("_", " "),
+      outcomeText(visit, time),
     ],
   );
+}
+
+/** What stands for a reason that the record lacks. */
+const missingReason = () =>
+  RUN.isLive && !RUN.hasEnded
+    ? "The reason follows when the run has ended."
+    : "The run has not recorded why.";
+
+/**
+ * Why robots have come in vain by a time, the last one first.
+ *
+ * @param {number} time
+ * @param {(visit: Visit) => boolean} isShown
+ */
+function reasonTable(time, isShown) {
+  const visits = duplicates().filter(
+    (it) => micros(it.ended_ms) <= time && isShown(it),
+  );
+  if (visits.length === 0) {
+    return [];
+  }
+  return [
+    element("h3", "Why robots came in vain"),
+    foldedTable(
+      "duplicates",
+      ["task and reason"],
+      visits.reverse(),
+      (/** @type {Visit} */ visit) => {
+        const link = linkButton(MISSION.tasks[visit.task].name, () => {
+          select({ request: visit.task });
+          seek(micros(visit.ended_ms));
+        });
+        const reason = visit.duplicate?.reason ?? missingReason();
+        return [build("td", {}, link, `: ${reason}`)];
+      },
+      MAX_REASONS,
+    ),
+  ];
 }
 
 /**
@@ -149,7 +217,10 @@ function undoneTable(isShown) {
     return request < 0 ? name : linkedCell(name, () => select({ request }));
   };
   return [
-    element("h3", "Not done at the end"),
+    element(
+      "h3",
+      SUMMARY.partial ? "Left when it was stopped" : "Not done at the end",
+    ),
     foldedTable(
       "undone",
       ["task", "why"],
@@ -166,8 +237,10 @@ function inspect(time) {
   const at = element("p", `At ${momentText(time)}:`, "muted small");
   if (node !== null) {
     const robot = MISSION.robots[node];
-    const links = linksAt(time).filter((ends) => ends.includes(node));
-    const neighbours = new Set(links.flat().filter((end) => end !== node));
+    const [heard, cutOff] = Object.values(linksAt(time)).map((links) => {
+      const own = links.filter((ends) => ends.includes(node));
+      return [...new Set(own.flat().filter((end) => end !== node))];
+    });
     return [
       element("h3", `Robot ${robot.name}`),
       at,
@@ -180,10 +253,14 @@ function inspect(time) {
             .map((it) => formatNumber(it, 1))
             .join(" / "),
         ],
-        ["in range", namesOf(MISSION.robots, [...neighbours])],
+        ["hears", namesOf(MISSION.robots, heard)],
+        ...(cutOff.length > 0
+          ? [["cut off from", namesOf(MISSION.robots, cutOff)]]
+          : []),
         ["route", namesOf(MISSION.tasks, routeAt(robot, time))],
       ]),
       visitTable(time, (visit) => visit.robot === node),
+      ...reasonTable(time, (visit) => visit.robot === node),
     ];
   }
   if (request !== null) {
@@ -212,10 +289,12 @@ function inspect(time) {
       ]),
       ...undoneTable((name) => name === MISSION.tasks[request].name),
       visitTable(time, (visit) => visit.task === request),
+      ...reasonTable(time, (visit) => visit.task === request),
     ];
   }
   return [
     ...undoneTable(() => true),
+    ...reasonTable(time, () => true),
     element("h3", `At ${momentText(time)}`),
     visitTable(time, () => true),
     element(
@@ -228,15 +307,16 @@ function inspect(time) {
 
 /**
  * @param {string} caption
- * @param {number[]} counts
+ * @param {Count} key
  * @param {string} color The name of one of the page.
  */
-function addCountChart(caption, counts, color) {
+function addCountChart(caption, key, color) {
   addChart(caption, "", 130, (/** @type {object} */ plot) => {
+    const counts = countsOf(key);
     addYAxis(plot, 0, highest(counts));
     addLine(
       plot,
-      TIMES,
+      times(),
       counts,
       { color: COLORS[color] },
       (/** @type {number} */ count) => counted(count, "task"),
@@ -273,13 +353,16 @@ function spansOf(visit) {
   return spans;
 }
 
-function addSchedule() {
-  const rows = MISSION.robots.slice(0, MAX_ROWS).map(({ name }, robot) => ({
+const scheduleRows = () =>
+  MISSION.robots.slice(0, MAX_ROWS).map(({ name }, robot) => ({
     name,
     spans: MISSION.visits
       .filter((visit) => visit.robot === robot)
       .flatMap(spansOf),
   }));
+
+function addSchedule() {
+  const rows = scheduleRows();
   const bars = HAS_TEAMS
     ? "a coloured bar is work, and a grey one the wait for a team"
     : "each bar is the work on a task";
@@ -291,19 +374,89 @@ function addSchedule() {
     "Schedule as driven",
     note,
     rows.length * ROW_HEIGHT + X_AXIS_HEIGHT + 12,
-    (/** @type {object} */ plot) => addBands(plot, rows, "no work"),
+    (/** @type {object} */ plot) => addBands(plot, scheduleRows(), "no work"),
   );
 }
 
-const LEGEND = [
-  "Squares are robots, hollow while they are down. Lines in their colours are planned routes, and dashed ones are links.",
-  "A task is a ring while nobody holds it, a disc in the colour of its holder, dark if it is held twice, and a dot once it is done.",
-  "Red crosses are duplicate visits, and red rings are expired tasks.",
-];
-if (HAS_TEAMS) {
-  LEGEND.push(
-    "“2 of 3” says how many robots of its team are at a task. Such a task is held twice if more robots hold it than it needs.",
+function legendTexts() {
+  const texts = [
+    "Squares are robots, hollow while they are down. Lines in their colours are planned routes, and dashed ones are links.",
+    "A task is a ring while nobody holds it, a disc in the colour of its holder, dark if it is held twice, and a dot once it is done.",
+    "Red crosses are duplicate visits, and red rings are expired tasks.",
+  ];
+  if (MISSION.cuts) {
+    texts.push(
+      "Two red stubs are a link that is cut, between robots in range.",
+    );
+  }
+  if (HAS_TEAMS) {
+    texts.push(
+      "“2 of 3” says how many robots of its team are at a task. Such a task is held twice if more robots hold it than it needs.",
+    );
+  }
+  return texts;
+}
+
+/** When robots are down or links are cut, for the band. */
+function outages() {
+  const ofRobots = MISSION.robots.flatMap(({ name, outages }) =>
+    outages.map(([from, until]) => ({ from, until, what: `${name} is down` })),
   );
+  const ofLinks = (MISSION.cuts ?? []).map(({ from_ms, until_ms, links }) => ({
+    from: from_ms,
+    until: until_ms,
+    what: `${counted(links.length, "link")} ${links.length === 1 ? "is" : "are"} cut`,
+  }));
+  return [...ofRobots, ...ofLinks]
+    .sort((one, other) => one.from - other.from)
+    .map(({ from, until, what }) => ({
+      at: micros(from),
+      until: until === null ? null : micros(until),
+      what,
+    }));
+}
+
+/** A mission that was stopped has neither failed nor succeeded. */
+function verdict() {
+  const done = `${counted(SUMMARY.tasks_done, "task")} done`;
+  if (SUMMARY.partial) {
+    const open = formatNumber(SUMMARY.tasks_missed);
+    const texts = [
+      `Interrupted after ${momentText(RUN.end)}`,
+      `${done}, ${open} open`,
+    ];
+    return texts.map((text) => element("span", text));
+  }
+  return [
+    statusText(SUMMARY.verdict === "completed", SUMMARY.verdict, "verdict"),
+    statusText(
+      SUMMARY.tasks_missed === 0,
+      `${done}, ${formatNumber(SUMMARY.tasks_missed)} missed`,
+      "tasks_missed",
+    ),
+  ];
+}
+
+/**
+ * Shows a later state of a mission that goes on.
+ *
+ * @param {import("huddle/mission.js").Mission} record
+ */
+export function setMission(record) {
+  const hadCuts = Boolean(MISSION.cuts);
+  Object.assign(MISSION, record);
+  Object.assign(VIEWER, { outages: outages() });
+  showChangeButtons();
+  if (MISSION.cuts && !hadCuts) {
+    showLegend();
+  }
+}
+
+function showLegend() {
+  const texts = RUN.mission
+    ? legendTexts()
+    : ["The motion of the robots was not recorded."];
+  byId("legend")?.replaceChildren(...texts.map((text) => element("li", text)));
 }
 
 extendViewer(() => ({
@@ -313,14 +466,7 @@ extendViewer(() => ({
     counted(SUMMARY.nodes, "robot"),
     counted(SUMMARY.tasks, "task"),
   ],
-  verdict: () => [
-    statusText(SUMMARY.verdict === "completed", SUMMARY.verdict, "verdict"),
-    statusText(
-      SUMMARY.tasks_missed === 0,
-      `${counted(SUMMARY.tasks_done, "task")} done, ${formatNumber(SUMMARY.tasks_missed)} missed`,
-      "tasks_missed",
-    ),
-  ],
+  verdict,
   numbers,
   paint: paintMap,
   describe: (/** @type {number} */ time) =>
@@ -338,28 +484,22 @@ extendViewer(() => ({
   band(frame) {
     /** @type {[string, string, number[]][]} */
     const series = [
-      ["open tasks", COLORS.blue, OPEN],
-      ["held twice", COLORS.ink, HELD_TWICE],
+      ["open tasks", COLORS.blue, countsOf("open")],
+      ["held twice", COLORS.ink, countsOf("held_twice")],
     ];
     for (const [, color, counts] of series) {
       paintArea(
         frame,
-        TIMES,
+        times(),
         (/** @type {number} */ row) => counts[row],
         () => 0,
-        highest(OPEN),
+        highest(countsOf("open")),
         color,
       );
     }
     paintBandLegend(frame, series);
   },
-  outages: MISSION.robots.flatMap(({ name, outages }) =>
-    outages.map(([from, to]) => ({
-      at: micros(from),
-      until: to === null ? null : micros(to),
-      what: `${name} is down`,
-    })),
-  ),
+  outages: outages(),
   inspect,
   choices: () => [
     {
@@ -381,23 +521,20 @@ extendViewer(() => ({
       ? `This run has no ${kind} “${name}”, which the link names.`
       : "";
   },
-  moments: () => TIMES,
+  moments: times,
   change: "Duplicate visit",
-  changes: () => DUPLICATES.map((visit) => micros(visit.arrived_ms)),
-  legend() {
-    const texts = RUN.mission
-      ? LEGEND
-      : ["The motion of the robots was not recorded."];
-    byId("legend")?.replaceChildren(
-      ...texts.map((text) => element("li", text)),
-    );
-  },
+  changes: () =>
+    duplicates()
+      .map((visit) => micros(visit.ended_ms))
+      .sort((one, other) => one - other),
+  legend: showLegend,
   begin() {
     showExpectations(byId("conditions"));
     if (RUN.mission) {
-      addCountChart("Open tasks", OPEN, "blue");
-      addCountChart("Tasks held twice", HELD_TWICE, "ink");
+      addCountChart("Open tasks", "open", "blue");
+      addCountChart("Tasks held twice", "held_twice", "ink");
       addSchedule();
+      bindZoom();
     }
   },
 }));

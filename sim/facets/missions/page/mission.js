@@ -29,6 +29,9 @@ import { RUN } from "huddle/run.js";
  * @property {number | null} started_ms
  * @property {number} ended_ms
  * @property {string} outcome
+ * @property {{first: number[], cause: string, reason: string}} [duplicate]
+ *
+ * @typedef {{from_ms: number, until_ms: number | null, links: number[][]}} Cut
  *
  * @typedef {{time_ms: number, open: number, held_twice: number, done: number}} Progress
  *
@@ -38,6 +41,7 @@ import { RUN } from "huddle/run.js";
  * @property {number | null} range
  * @property {number} sensing
  * @property {number[][]} fixed_links
+ * @property {Cut[]} [cuts]
  * @property {Robot[]} robots
  * @property {Task[]} tasks
  * @property {Visit[]} visits
@@ -45,7 +49,7 @@ import { RUN } from "huddle/run.js";
  */
 
 /**
- * It is empty if the run has recorded only its summary.
+ * It is empty if the run has recorded only its summary, and grows on a live page.
  *
  * @type {Mission}
  */
@@ -64,9 +68,8 @@ export const MISSION = RUN.mission ?? {
 /** @param {number} milliseconds */
 export const micros = (milliseconds) => Math.round(milliseconds * 1e3);
 
-export const DUPLICATES = MISSION.visits.filter(
-  ({ outcome }) => outcome === "duplicate",
-);
+export const duplicates = () =>
+  MISSION.visits.filter(({ outcome }) => outcome === "duplicate");
 
 export const HAS_TEAMS = MISSION.tasks.some(({ robots }) => robots > 1);
 
@@ -76,6 +79,35 @@ export const HAS_TEAMS = MISSION.tasks.some(({ robots }) => robots > 1);
  * @param {Visit} visit
  */
 export const waitEnds = (visit) => micros(visit.started_ms ?? visit.ended_ms);
+
+/**
+ * Whether a robot is at the task of a visit. The last moment shows who still
+ * works or waits then, as in a deadlock or a run that goes on.
+ *
+ * @param {Visit} visit
+ * @param {number} time
+ */
+export function isUnderWay(visit, time) {
+  const outlastsRun =
+    visit.outcome === "interrupted" && visit.ended_ms === MISSION.ended_ms;
+  const isOver = micros(visit.ended_ms) <= time && !outlastsRun;
+  return micros(visit.arrived_ms) <= time && !isOver;
+}
+
+/**
+ * @param {Visit} visit
+ * @param {number} time
+ */
+export const hasStarted = (visit, time) =>
+  visit.started_ms !== null && micros(visit.started_ms) <= time;
+
+/**
+ * @param {number} from In milliseconds.
+ * @param {number | null} until The same; null if it never ends.
+ * @param {number} time
+ */
+const isDuring = (from, until, time) =>
+  micros(from) <= time && (until === null || time < micros(until));
 
 /**
  * The last of some rows that has begun by a time.
@@ -116,16 +148,15 @@ export const routeAt = ({ routes }, time) =>
  * @param {number} time
  */
 export const isDown = ({ outages }, time) =>
-  outages.some(
-    ([from, to]) => micros(from) <= time && (to === null || time < micros(to)),
-  );
+  outages.some(([from, until]) => isDuring(from, until, time));
 
 /** @param {number} time */
 export const progressAt = (time) =>
   MISSION.progress[positionAt(MISSION.progress, time, (row) => row.time_ms)];
 
 /**
- * The pairs of robots that hear each other.
+ * The pairs of robots that are up and in range: those that hear each other, and
+ * those whose link a fault has cut.
  *
  * @param {number} time
  */
@@ -141,9 +172,17 @@ export function linksAt(time) {
       }
     }
   }
-  return links.filter((ends) =>
+  const cuts = (MISSION.cuts ?? []).filter((cut) =>
+    isDuring(cut.from_ms, cut.until_ms, time),
+  );
+  const cut = new Set(cuts.flatMap((it) => it.links.map(String)));
+  const up = links.filter((ends) =>
     ends.every((end) => !isDown(robots[end], time)),
   );
+  return {
+    working: up.filter((ends) => !cut.has(String(ends))),
+    cut: up.filter((ends) => cut.has(String(ends))),
+  };
 }
 
 /**
@@ -165,15 +204,9 @@ export function tasksAt(time) {
     };
   });
   for (const visit of MISSION.visits) {
-    // The last moment shows who still waits then, as in a deadlock.
-    const isLeftWaiting =
-      visit.outcome === "interrupted" &&
-      visit.started_ms === null &&
-      visit.ended_ms === MISSION.ended_ms;
-    const isOver = micros(visit.ended_ms) <= time && !isLeftWaiting;
-    if (micros(visit.arrived_ms) <= time && !isOver) {
+    if (isUnderWay(visit, time)) {
       tasks[visit.task].present.push(visit.robot);
-      if (visit.started_ms !== null && waitEnds(visit) <= time) {
+      if (hasStarted(visit, time)) {
         tasks[visit.task].state = "in work";
       }
     }

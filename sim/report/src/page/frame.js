@@ -85,7 +85,8 @@ function showHeading() {
     return;
   }
   const parts = VIEWER.verdict();
-  if (expectations.length > 0) {
+  // Expectations are about the end, which an interrupted run has not reached.
+  if (expectations.length > 0 && !SUMMARY.partial) {
     parts.push(
       statusText(
         missed === 0,
@@ -221,6 +222,11 @@ export function fillSelectionList() {
       .filter(({ names }) => names.length > 0)
       .map(group),
   );
+  showChangeButtons();
+}
+
+/** Shows the buttons for large steps, if the run has any. */
+export function showChangeButtons() {
   for (const [id, text] of [
     ["change-back", `◂◂ ${VIEWER.change}`],
     ["change-forward", `${VIEWER.change} ▸▸`],

@@ -100,6 +100,9 @@ impl<'a, S: Protocol> Recorder<'a, S> {
             }
             self.observers
                 .show(PausePoint::Unstoppable, shown, traffic, control);
+            if let Some(world) = &self.run.environment.world {
+                control.pass_world(PausePoint::Unstoppable, now, world, traffic);
+            }
             if control.is_cancelled() {
                 return Ok(Ending::Cancelled);
             }

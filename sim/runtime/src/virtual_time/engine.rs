@@ -37,6 +37,7 @@ use crate::observers::Observers;
 use crate::quiescence::{Activity, Quiescence, Standing};
 use crate::schedule;
 use crate::traffic::Traffic;
+use crate::world::SharedWorld;
 use huddle_problem::faults::NodeStep;
 
 /// The most events in a turn of the only shard of a run, so that the run is soon cancelled when it
@@ -181,6 +182,9 @@ impl Engine<'_> {
                 return Ok(Ending::Undelivered);
             }
 
+            if !self.follow_world(next.at) {
+                return Ok(Ending::Cancelled);
+            }
             self.sample_before(next.at)?;
             // States are only compared between two moments, when all events of the first are over.
             if next.at > self.now && self.cycle_completed()? {
@@ -239,6 +243,34 @@ impl Engine<'_> {
         }
     }
 
+    /// The world of the run, if a follower watches one.
+    fn followed_world(&self) -> Option<&SharedWorld> {
+        let world = self.environment.world.as_ref();
+        world.filter(|_| self.control.is_followed())
+    }
+
+    /// Lets a follower watch the world move on to the next event. Returns whether the run goes on.
+    fn follow_world(&mut self, next: Nanos) -> bool {
+        let Some(shared) = self.followed_world() else {
+            return true;
+        };
+        let pass = |place, at| self.control.pass_world(place, at, shared, self.traffic);
+        // A step ends when all events of its moment are over.
+        if next > self.now && shared.world.lock().take_milestone() {
+            pass(PausePoint::Sample, self.now);
+        }
+        if self.control.is_cancelled() {
+            return false;
+        }
+        let reached = pass(PausePoint::Between, next);
+        if self.control.is_cancelled() {
+            // The run ends where it was last shown.
+            self.now = self.now.max(reached);
+            return false;
+        }
+        true
+    }
+
     fn standing(&self) -> Standing {
         Standing {
             activity: self.activity,
@@ -291,6 +323,9 @@ impl Engine<'_> {
             && !self.simulator.reports_moments()
         {
             stop = stop.min(views.next_due(next.at));
+        }
+        if self.followed_world().is_some() {
+            stop = stop.min(next.at + 1);
         }
         // From then on, states may be compared after every moment.
         if let Some(recurrence) = &self.recurrence {

@@ -10,6 +10,8 @@ use huddle_problem::model::Instance;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
+use crate::Briefing;
+
 /// The section of an outcome.
 #[derive(Clone, Debug, Default)]
 pub struct MissionLog {
@@ -32,10 +34,34 @@ pub struct MissionLog {
     pub visits: Vec<Visit>,
     /// Every change of a planned route, in the order of time.
     pub routes: Vec<RouteChange>,
+    /// Every change of a link that is not fixed, in the order of time.
+    pub links: Vec<LinkChange>,
+    /// What robots have learned of closed tasks, in the order of time.
+    pub learned: Vec<Learned>,
     /// Messages, of which one to all neighbours counts once.
     pub transmissions: u64,
     /// The same by node.
     pub transmissions_by_node: Vec<u64>,
+}
+
+/// Two nodes come into range, or leave it if they were in range. Before the first change, they are not.
+#[derive(Clone, Copy, Debug)]
+pub struct LinkChange {
+    /// When they do.
+    pub at: Nanos,
+    /// In any order.
+    pub ends: [ContainerId; 2],
+}
+
+/// A robot sees or is told that a task is done or expired.
+#[derive(Clone, Copy, Debug)]
+pub struct Learned {
+    /// When it does.
+    pub at: Nanos,
+    /// The robot.
+    pub robot: ContainerId,
+    /// The task.
+    pub task: RequestId,
 }
 
 /// Robots wait at a task for the rest of its team.
@@ -197,6 +223,22 @@ impl RouteChange {
 }
 
 impl MissionLog {
+    /// The log of a mission that has not begun.
+    pub fn new(briefing: &Briefing) -> Self {
+        let container = &briefing.instance.container;
+        let start = |node| {
+            vec![Waypoint {
+                at: 0,
+                place: briefing.start(node),
+            }]
+        };
+        Self {
+            trajectories: container.nodes().map(start).collect(),
+            transmissions_by_node: vec![0; container.len()],
+            ..Self::default()
+        }
+    }
+
     /// For each task that was done, the visit of the robot that came first.
     pub fn tasks_done(&self) -> impl Iterator<Item = &Visit> {
         self.done().unique_by(|visit| visit.task)

@@ -7,6 +7,7 @@ use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 
 use crate::leg::Leg;
+use crate::log::{Visit, VisitOutcome};
 
 /// All that a robot has perceived since its last step.
 pub struct Percept {
@@ -50,6 +51,18 @@ impl Status {
     /// The stay, if the work has begun.
     pub fn work(&self, now: Nanos) -> Option<Stay> {
         self.stay.filter(|stay| stay.starts <= now)
+    }
+
+    /// Whether it waits or works at a task.
+    pub fn is_at_task(&self) -> bool {
+        self.stay.is_some() || !self.company.is_empty()
+    }
+
+    /// Completes the entry of the visit at which it is.
+    pub fn end_visit(&self, visit: &mut Visit, now: Nanos, outcome: VisitOutcome) {
+        visit.started = self.work(now).map(|work| work.starts);
+        visit.ended = now;
+        visit.outcome = outcome;
     }
 
     /// The robot as it can set off anew: at once, or after its work.
@@ -102,6 +115,8 @@ pub struct Action {
     /// Its route, if that has changed.
     pub route: Option<Vec<RequestId>>,
     pub transmissions: u64,
+    /// The tasks of which it has learned that they are done or expired, for the log alone.
+    pub closed: Vec<RequestId>,
     /// The delay of a timer that it has set, if that is its longest so far.
     pub longest_timer: Option<Nanos>,
 }

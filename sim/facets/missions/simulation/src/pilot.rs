@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use fixedbitset::FixedBitSet;
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, RequestId};
 use huddle_protocol::{Effects, Input, Protocol, Signal, Timer};
@@ -28,6 +29,8 @@ pub struct Agent<M> {
     memory: M,
     /// The route that the world was last given.
     driven: Vec<RequestId>,
+    /// The tasks that it knew to be closed after its last step.
+    closed: FixedBitSet,
     /// When the timer [`DOUBT`] expires, if it is set.
     doubts_at: Option<Nanos>,
     /// The longest delay of the timers that its strategy has set.
@@ -127,6 +130,7 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
         let robot = Onboard::new(&self.briefing, local);
         Agent {
             memory: self.strategy.memory(&robot),
+            closed: robot.news().closed.clone(),
             robot,
             driven: Vec::new(),
             doubts_at: None,
@@ -195,10 +199,17 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             route = Some(robot.route.clone());
             agent.driven.clone_from(&robot.route);
         }
-        if route.is_some() || transmissions > 0 || longest_timer.is_some() {
+        let mut closed = Vec::new();
+        let known = &robot.news().closed;
+        if agent.closed != *known {
+            closed.extend(known.difference(&agent.closed).map(RequestId::at));
+            agent.closed.clone_from(known);
+        }
+        if route.is_some() || transmissions > 0 || !closed.is_empty() || longest_timer.is_some() {
             effects.act(Signal::new(Action {
                 route,
                 transmissions,
+                closed,
                 longest_timer,
             }));
         }

@@ -11,7 +11,7 @@
 //! - `homecoming`: when the work is over, and the way home.
 //! - `patience`: when a mission is given up.
 //! - `obstacles`: why tasks are not done.
-//! - `ending`: the outcome.
+//! - `ending`: the log so far, and the outcome.
 
 mod driving;
 mod ending;
@@ -34,6 +34,7 @@ use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::LinkId;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::run::Run;
+use huddle_problem::sections::Sections;
 use huddle_protocol::Signal;
 use huddle_runtime::ending::Ended;
 use huddle_runtime::world::World;
@@ -42,7 +43,7 @@ use self::driving::Goal;
 use self::homecoming::Phase;
 pub use self::oracle::Oracle;
 use self::patience::Patience;
-use crate::log::{GivenUp, MissionLog, Waypoint};
+use crate::log::{GivenUp, Learned, MissionLog};
 use crate::percept::{Action, Observation, Percept, Status, TaskState};
 use crate::{Briefing, Discovery};
 
@@ -71,6 +72,8 @@ pub struct MissionWorld {
     /// When something last happened, and when the mission ended.
     changed_at: Nanos,
     ended_at: Option<Nanos>,
+    /// Whether a task has changed or been visited since a follower last asked.
+    has_milestone: bool,
     log: MissionLog,
 }
 
@@ -144,12 +147,6 @@ impl MissionWorld {
             seen: tasks.clone(),
             untold: None,
         };
-        let start = |node| {
-            vec![Waypoint {
-                at: 0,
-                place: briefing.start(node),
-            }]
-        };
         let appearances = briefing.tasks.iter().zip(&briefing.appearances);
         let agenda = appearances.map(|(task, at)| Reverse((*at, Change::Appearance(task.request))));
         let mut world = Self {
@@ -170,11 +167,8 @@ impl MissionWorld {
             patience: Patience::new(run, briefing),
             changed_at: 0,
             ended_at: None,
-            log: MissionLog {
-                trajectories: container.nodes().map(start).collect(),
-                transmissions_by_node: vec![0; container.len()],
-                ..MissionLog::default()
-            },
+            has_milestone: false,
+            log: MissionLog::new(briefing),
             briefing: Arc::clone(briefing),
         };
         for node in container.nodes() {
@@ -246,6 +240,7 @@ impl MissionWorld {
 
     fn set_state(&mut self, task: RequestId, state: TaskState) {
         self.tasks[task.index()] = state;
+        self.has_milestone = true;
         if state.is_closed() {
             self.unfinished -= 1;
             self.doubt_the_rest();
@@ -347,6 +342,12 @@ impl World for MissionWorld {
         let action: &Action = action.get().expect("only pilots act in a mission");
         self.log.transmissions += action.transmissions;
         self.log.transmissions_by_node[node.index()] += action.transmissions;
+        let learned = action.closed.iter().map(|task| Learned {
+            at: self.now,
+            robot: node,
+            task: *task,
+        });
+        self.log.learned.extend(learned);
         if let Some(delay) = action.longest_timer {
             self.patience.note_wait(self.now, delay);
         }
@@ -401,6 +402,16 @@ impl World for MissionWorld {
         self.linked
             .contains(link as usize)
             .then(|| place(from).distance(place(to)))
+    }
+
+    fn take_milestone(&mut self) -> bool {
+        std::mem::take(&mut self.has_milestone)
+    }
+
+    fn snapshot(&self, until: Nanos) -> Sections {
+        let mut sections = Sections::default();
+        sections.insert(self.log_until(until));
+        sections
     }
 
     fn finish(&mut self, ended: Ended) -> Outcome {

@@ -246,6 +246,7 @@ impl MissionWorld {
     /// Logs a visit. It is in vain, unless [`leave`](Self::leave) says otherwise.
     pub(super) fn begin_visit(&mut self, node: ContainerId, id: RequestId) {
         let state = self.tasks[id.index()];
+        self.has_milestone = true;
         self.body(node).visit = self.log.visits.len();
         self.log.visits.push(Visit {
             task: id,
@@ -342,13 +343,11 @@ impl MissionWorld {
     /// Ends the visit of a robot that waits or works, and returns its task.
     pub(super) fn leave(&mut self, node: ContainerId, outcome: VisitOutcome) -> Option<RequestId> {
         let body = &mut self.bodies[node.index()];
-        if body.status.stay.is_none() && body.status.company.is_empty() {
+        if !body.status.is_at_task() {
             return None;
         }
         let visit = &mut self.log.visits[body.visit];
-        visit.started = body.status.work(self.now).map(|work| work.starts);
-        visit.ended = self.now;
-        visit.outcome = outcome;
+        body.status.end_visit(visit, self.now, outcome);
         body.status.stay = None;
         body.status.company = Arc::default();
         Some(visit.task)

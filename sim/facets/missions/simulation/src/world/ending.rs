@@ -10,7 +10,7 @@ use huddle_runtime::ending::{Ended, Ending};
 use huddle_runtime::world::World;
 
 use super::MissionWorld;
-use crate::log::{GivenUp, MAX_WAYPOINTS, MissionLog, Standstill, VisitOutcome};
+use crate::log::{GivenUp, MAX_WAYPOINTS, MissionLog, Standstill, VisitOutcome, Waypoint};
 
 impl MissionWorld {
     pub(super) fn outcome(&mut self, mut ended: Ended) -> Outcome {
@@ -41,6 +41,31 @@ impl MissionWorld {
         let mut outcome = ended.into_outcome(verdict);
         outcome.sections.insert(log);
         outcome
+    }
+
+    /// The trajectories, visits and routes as they would be if the run ended at a time before the next
+    /// change.
+    pub(super) fn log_until(&self, until: Nanos) -> MissionLog {
+        // On live actors, the world can be a little ahead.
+        let at = until.max(self.now);
+        let mut log = MissionLog {
+            ended_at: at,
+            trajectories: self.log.trajectories.clone(),
+            visits: self.log.visits.clone(),
+            routes: self.log.routes.clone(),
+            ..MissionLog::default()
+        };
+        for (body, trajectory) in self.bodies.iter().zip(&mut log.trajectories) {
+            if trajectory.last().is_some_and(|last| last.at < at) {
+                let place = body.status.leg.place(at);
+                trajectory.push(Waypoint { at, place });
+            }
+            if body.status.is_at_task() {
+                let visit = &mut log.visits[body.visit];
+                body.status.end_visit(visit, at, VisitOutcome::Interrupted);
+            }
+        }
+        log
     }
 
     /// The log of a run whose last event was at this time, unless the world has ended it.

@@ -7,6 +7,7 @@ use huddle_problem::model::LinkId;
 
 use super::{Change, MissionWorld};
 use crate::leg::Leg;
+use crate::log::LinkChange;
 use crate::percept::{Observation, TaskState};
 
 impl MissionWorld {
@@ -85,6 +86,10 @@ impl MissionWorld {
         self.linked.toggle(link as usize);
         self.linked
             .toggle(self.briefing.instance.container.reverse(link) as usize);
+        self.log.links.push(LinkChange {
+            at: self.now,
+            ends: [one, other],
+        });
         if proximity.is_within {
             self.tell_ends(link, Observation::NeighbourUp);
         } else {
