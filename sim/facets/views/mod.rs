@@ -32,7 +32,9 @@ use self::explanation::{Unstitched, reasons};
 use self::invariant::Invariants;
 use crate::page::{Module, PageData, modules};
 use crate::timeline::graph_with_cuts;
-use crate::{Facet, FacetObserver, Facets, Files, Keys, Outline, Presentation, Results, Shown};
+use crate::{
+    Allocation, Facet, FacetObserver, Facets, Files, Keys, Outline, Presentation, Results, Shown,
+};
 
 /// The facet.
 pub struct Views;
@@ -142,6 +144,17 @@ impl Presentation for Views {
 
     fn detail_rows(&self, run: &Shown, rows: &mut Rows) {
         screen::add_details(rows, run, run.summary.request());
+    }
+
+    fn allocation(&self, recording: &Recording) -> Option<Allocation> {
+        let holders = page::stitching(recording).into_iter();
+        let holders = holders.map(|(request, holder)| (request.clone(), holder.cloned()));
+        Some(Allocation {
+            name: "stitching",
+            noun: "request node",
+            verb: "stitched",
+            holders: holders.collect(),
+        })
     }
 
     fn charts(&self) -> &'static [Chart] {

@@ -40,8 +40,8 @@ const RUNS = DATA.runs;
 const DASHES = [[], [9, 4], [2, 3], [12, 3, 2, 3], [5, 2, 5, 8], [16, 6]];
 const LETTERS = RUNS.map((_, position) => String.fromCharCode(65 + position));
 
-/** Runs of jobs have no stitching. */
-const HAS_JOBS = DATA.has_jobs;
+/** Only requests have conditions and curves. */
+const ARE_REQUESTS = DATA.are_requests;
 
 /** Whether the curves of each run are shown. */
 const SHOWN = RUNS.map(() => true);
@@ -346,18 +346,21 @@ function holderText(holder) {
   return holder === false
     ? "not requested"
     : holder === null
-      ? "✗ not stitched"
+      ? `✗ not ${DATA.stitching.words.verb}`
       : holder;
 }
 
 function showStitching() {
-  byId("stitching-title").parentElement.hidden = byId(
-    "conditions-title",
-  ).parentElement.hidden = HAS_JOBS;
-  if (HAS_JOBS) {
+  byId("stitching-title").parentElement.hidden = DATA.stitching === null;
+  if (DATA.stitching === null) {
     return;
   }
-  const { rows, more } = DATA.stitching;
+  const { rows, more, words } = DATA.stitching;
+  const title = words.name[0].toUpperCase() + words.name.slice(1);
+  byId("stitching-title").textContent = title;
+  byId("all-label").append(
+    ` Also show ${words.noun}s with the same holder in all runs`,
+  );
   const differs = ({ values: holders }) =>
     holders.some((holder) => holder !== holders[0]);
   const different = rows.filter(differs);
@@ -365,8 +368,8 @@ function showStitching() {
   const left = more > 0 ? ` ${formatNumber(more)} more are not listed.` : "";
   byId("stitching-note").textContent =
     different.length === 0
-      ? `All runs have the same stitching of ${counted(rows.length + more, "request node")}.`
-      : `${formatNumber(different.length)} of ${counted(rows.length + more, "request node")} ${different.length === 1 ? "is" : "are"} stitched differently.${left}`;
+      ? `All runs have the same ${words.name} of ${counted(rows.length + more, words.noun)}.`
+      : `${formatNumber(different.length)} of ${counted(rows.length + more, words.noun)} ${different.length === 1 ? "is" : "are"} ${words.verb} differently.${left}`;
   byId("all-label").hidden = agreed === 0;
   const fill = () => {
     const shown = byId("all").checked ? rows : different;
@@ -377,9 +380,7 @@ function showStitching() {
       ),
     ]);
     byId("stitching").replaceChildren(
-      ...(cells.length
-        ? [sideBySide("Stitching", "request node", cells, 0)]
-        : []),
+      ...(cells.length ? [sideBySide(title, words.noun, cells, 0)] : []),
     );
   };
   byId("all").addEventListener("change", fill);
@@ -387,6 +388,7 @@ function showStitching() {
 }
 
 function showConditions() {
+  byId("conditions-title").parentElement.hidden = !ARE_REQUESTS;
   const { rows, more } = DATA.conditions;
   if (rows.length === 0) {
     return byId("conditions").append(
@@ -432,8 +434,8 @@ function addCurves([name, meaning], height, key, isShare, describe, shapeOf) {
 
 function showCurves() {
   const recorded = RUNS.filter((run) => run.time_series);
-  byId("curves").hidden = HAS_JOBS;
-  if (recorded.length < RUNS.length && !HAS_JOBS) {
+  byId("curves").hidden = !ARE_REQUESTS;
+  if (recorded.length < RUNS.length && ARE_REQUESTS) {
     const missing = LETTERS.filter(
       (_, position) => !RUNS[position].time_series,
     ).join(", ");

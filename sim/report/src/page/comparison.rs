@@ -15,10 +15,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Sheet, end, metrics, standalone};
-use huddle_facets::Facets;
 use huddle_facets::views::chart::captions::CAPTIONS;
-use huddle_facets::views::page as request;
 use huddle_facets::views::page::history::curves;
+use huddle_facets::{Allocation, Facets};
 
 /// Name of the file where none is given.
 pub const FILE_NAME: &str = "comparison.html";
@@ -57,16 +56,9 @@ pub struct Compared {
 pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
     assert!(!runs.is_empty(), "there is something to compare");
     let recordings = || runs.iter().map(|run| &run.recording);
-    // Runs of jobs have no stitching.
-    let has_jobs = recordings().any(|recording| recording.summary.has_jobs());
-    let requests = || recordings().filter(|_| !has_jobs);
-    // A holder is `null` if the request node is not stitched, and `false` if it was not requested.
-    let holders = requests().map(|run| {
-        request::stitching(run)
-            .into_iter()
-            .map(|(request, holder)| (request.clone(), json!(holder)))
-            .collect()
-    });
+    // Only requests have conditions that are judged, and curves of their views.
+    let are_requests = recordings().all(|recording| recording.summary.request.is_some());
+    let requests = || recordings().filter(|_| are_requests);
     // A condition is met, not met, `null` if it does not apply, or absent from the run.
     let conditions = requests().map(|run| {
         let all = run.summary.request().conditions.iter();
@@ -89,10 +81,10 @@ pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
     let data = json!({
         "runs": runs.iter().map(run).collect_vec(),
         "differences": differences(runs),
-        "has_jobs": has_jobs,
+        "are_requests": are_requests,
         "settings": settings,
         "captions": CAPTIONS,
-        "stitching": bounded(side_by_side(holders.collect(), &json!(false))),
+        "stitching": allocations(runs),
         "conditions": bounded(conditions),
         "panes": recordings().take(PANES).map(super::html).collect_vec(),
     });
@@ -108,16 +100,44 @@ pub fn html(runs: &[Compared], settings: Option<&ScenarioDiff>) -> String {
     )
 }
 
+/// Who has got which part of the work in each run; `None` unless all runs have the same kind of parts.
+fn allocations(runs: &[Compared]) -> Option<Value> {
+    let allocation = |Compared { recording, .. }: &Compared| {
+        let mut facets = Facets::of(&recording.sections).found_in(&recording.summary);
+        facets.find_map(|facet| facet.allocation(recording))
+    };
+    let all: Vec<Allocation> = runs.iter().map(allocation).collect::<Option<_>>()?;
+    let mut words = all.iter().map(|it| (it.name, it.noun, it.verb));
+    let (name, noun, verb) = words.all_equal_value().ok()?;
+    // A holder is `null` if nobody has the part, and `false` if the run has no such part.
+    let column = |allocation: Allocation| {
+        let holders = allocation.holders.into_iter();
+        holders
+            .map(|(part, holder)| (part, json!(holder)))
+            .collect()
+    };
+    let mut table = bounded(side_by_side(
+        all.into_iter().map(column).collect(),
+        &json!(false),
+    ));
+    table["words"] = json!({"name": name, "noun": noun, "verb": verb});
+    Some(table)
+}
+
 /// What the page shows of one run. Times are in microseconds since its start.
 fn run(Compared { name, recording }: &Compared) -> Value {
     let summary = &recording.summary;
-    let suffix = if summary.partial { ", interrupted" } else { "" };
+    let verdict = if summary.partial {
+        "interrupted"
+    } else {
+        &summary.verdict
+    };
     json!({
         "name": name,
         "scenario": summary.scenario,
         "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
-        "verdict": format!("{}{}", summary.verdict, suffix),
+        "verdict": verdict,
         "metrics": metrics(recording),
         "job_noun": Facets::of(&recording.sections).job_role(summary).noun(),
         "end": end(recording).max(1),
