@@ -1,15 +1,18 @@
 //! How browsers follow a run of each kind of work while it goes on.
 
 mod jobs;
+mod mission;
 mod views;
 
 use std::sync::Arc;
 
 use huddle_sim::outcome::Outcome;
-use huddle_sim::plan::{Plan, Work};
+use huddle_sim::plan::Work;
 use huddle_sim::record::Recording;
 use huddle_sim::recorder::SavedRun;
+use huddle_sim::run::Run;
 use huddle_sim::runtime::follow::Follower;
+use serde_json::json;
 use tokio::sync::watch;
 
 use super::run_status::RunStatus;
@@ -23,7 +26,12 @@ pub trait LiveView: Send + Sync {
     fn script(&self) -> &'static str;
 
     /// Whether the run is computed at once, so that there is nothing to follow before its end.
-    fn only_moves(&self) -> bool;
+    fn only_moves(&self) -> bool {
+        false
+    }
+
+    /// Where a step ends, in words.
+    fn step(&self) -> &'static str;
 
     /// What shows the run at each sample, and can pause it there.
     fn follower(&self, is_paused: bool, status: Status) -> Follower;
@@ -33,15 +41,15 @@ pub trait LiveView: Send + Sync {
 
     /// Shows what its folder has. `id` names that folder in the list of runs.
     fn show_saved(&self, saved: &SavedRun, id: String, status: &Status) {
-        update(status, |status| status.save(&saved.summary, None, id));
+        update(status, |status| status.save(&saved.summary, json!({}), id));
     }
 }
 
-/// The view for a plan, whose run is known as far as it has `begun`.
-pub fn view(plan: &Plan, begun: &Recording) -> Box<dyn LiveView> {
-    match &plan.work {
-        Work::Request | Work::Role => Box::new(views::Views::new(plan, begun, false)),
-        Work::Mission => Box::new(views::Views::new(plan, begun, true)),
+/// The view for a run, which is known as far as it has `begun`.
+pub fn view(run: &mut Run, begun: &Recording) -> Box<dyn LiveView> {
+    match &run.plan.work {
+        Work::Request | Work::Role => Box::new(views::Views::new(run, begun)),
+        Work::Mission => Box::new(mission::Mission::new(run)),
         Work::Jobs(work) => Box::new(jobs::Jobs::new(work, begun)),
     }
 }

@@ -80,9 +80,9 @@ impl RunHandle {
     ) -> io::Result<Arc<Self>> {
         let registry = Registry::default();
         let level = registry.kind(&plan).default_level(&mut plan);
-        let resolved = registry.resolve(&plan, plan.run.seed)?;
+        let mut resolved = registry.resolve(&plan, plan.run.seed)?;
         let begun = begun(&resolved);
-        let view = live::view(&plan, &begun);
+        let view = live::view(&mut resolved, &begun);
         // Such a run has no samples at which it could pause.
         let (is_paused, pace) = if view.only_moves() {
             (false, None)
@@ -92,7 +92,7 @@ impl RunHandle {
         let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
         let follower = Arc::new(view.follower(is_paused, status.clone()));
         follower.set_pace(pace);
-        let about = describe(id, &plan, view.only_moves());
+        let about = describe(id, &plan, &*view);
         let folder = folder(&plan);
         let control = Control::followed(follower.clone());
         let handle = Arc::new(Self {
@@ -143,8 +143,11 @@ impl RunHandle {
         output: &Path,
     ) -> io::Result<()> {
         let judge = Arc::new(Judge::new(&run.plan).until(self.control.cancel_flag()));
-        let mut finished =
-            Recorder::new(registry, &self.control, output, level).run(run, &judge)?;
+        let recorder = Recorder {
+            is_level_default: true,
+            ..Recorder::new(registry, &self.control, output, level)
+        };
+        let mut finished = recorder.run(run, &judge)?;
         self.view.show_end(&finished.outcome, &self.status);
         self.update(|status| status.phase = Phase::Recording);
         finished.charts = !self.control.is_cancelled();
@@ -231,7 +234,8 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
 }
 
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.
-fn describe(id: &str, plan: &Plan, only_moves: bool) -> Json {
+fn describe(id: &str, plan: &Plan, view: &dyn LiveView) -> Json {
+    let only_moves = view.only_moves();
     json!({
         "id": id,
         "scenario": plan.name,
@@ -241,7 +245,7 @@ fn describe(id: &str, plan: &Plan, only_moves: bool) -> Json {
         "strategy": plan.bidding.strategy,
         "runtime": plan.run.runtime.name(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves,
-        "has_jobs": plan.workload().is_some(),
+        "step": view.step(),
         "only_moves": only_moves,
     })
 }

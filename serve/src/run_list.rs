@@ -11,11 +11,10 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use actix_web::http::StatusCode;
-use huddle_sim::facets::Facets;
-use huddle_sim::facets::jobs::JobRole;
+use huddle_sim::facets::{Facets, Outline};
 use huddle_sim::record::Summary;
-use huddle_sim::record::jobs::JobsSummary;
 use huddle_sim::results::experiment::StudySummary;
+use huddle_sim::screen::console::plain;
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
@@ -187,51 +186,63 @@ pub fn id(all: &Path, folder: &Path) -> String {
     }
 }
 
-/// A run and its result, as the list and the live page show them.
+/// A run and its result, as the list and the live page show them. The facets of the run supply the words,
+/// as on the screen of `huddle run`.
 pub fn describe(summary: &Summary) -> Json {
-    let mut run = json!({});
-    if let Some(request) = &summary.request {
-        run["complete"] = json!(request.complete);
-        run["valid"] = json!(request.valid);
-        run["stitched"] = json!(request.stitching.len());
-        run["requests"] = json!(request.request_nodes);
-        run["welfare"] = json!(request.welfare);
+    let outline = Facets::default().outline(summary);
+    let expectations = &summary.expectations;
+    let met = expectations.iter().filter(|it| it.ok).count();
+    let mut state = if summary.partial {
+        "interrupted".to_owned()
+    } else {
+        summary.verdict.clone()
+    };
+    if let Some(pending) = &outline.pending {
+        state += &format!(" with {pending}");
     }
-    if let Some(jobs) = &summary.jobs {
-        let role = Facets::default().job_role(summary);
-        run["sound"] = json!(summary.has_no_violations());
-        run["arrived"] = json!(jobs.counts.arrived);
-        run["refused"] = json!(jobs.counts.refused);
-        run["lost"] = json!(jobs.counts.lost);
-        run["waiting"] = json!(jobs.counts.waiting);
-        run["allocated"] = json!(allocated(jobs));
-        run["job_noun"] = json!(role.noun());
-        run["failed_jobs"] = match role {
-            JobRole::OfClients { failed, .. } => json!(failed),
-            JobRole::Own | JobRole::Absent => json!(0),
-        };
-    }
-    run["scenario"] = json!(summary.scenario);
-    // As text, because numbers in a script are not exact enough for all seeds.
-    run["seed"] = json!(summary.seed.to_string());
-    run["strategy"] = json!(summary.strategy);
-    run["runtime"] = json!(summary.runtime);
-    run["nodes"] = json!(summary.nodes);
-    run["verdict"] = json!(summary.verdict);
-    run["partial"] = json!(summary.partial);
-    let met = summary
-        .expectations
-        .iter()
-        .filter(|expectation| expectation.ok)
-        .count();
-    run["expectations"] = json!({"met": met, "all": summary.expectations.len()});
-    run
+    json!({
+        "scenario": summary.scenario,
+        // As text, because numbers in a script are not exact enough for all seeds.
+        "seed": summary.seed.to_string(),
+        "strategy": summary.strategy,
+        "runtime": summary.runtime,
+        "nodes": summary.nodes,
+        "verdict": summary.verdict,
+        "partial": summary.partial,
+        "expectations": {"met": met, "all": expectations.len()},
+        "state": state,
+        "grade": Grade::of(summary, &outline),
+        // The screen sets parts apart by spaces.
+        "result": plain(&outline.result).replace("  ", "; "),
+    })
 }
 
-/// The share of each resource that is allocated. A list, since it keeps its order in JavaScript.
-fn allocated(jobs: &JobsSummary) -> Vec<Json> {
-    jobs.allocated
-        .iter()
-        .map(|(resource, share)| json!({"resource": resource, "share": share}))
-        .collect()
+/// How a run is marked.
+#[derive(Serialize)]
+#[serde(rename_all = "snake_case")]
+enum Grade {
+    Good,
+    /// It was stopped, has left work undone, or has a flaw that its scenario expects.
+    Other,
+    Bad,
+}
+
+impl Grade {
+    fn of(summary: &Summary, outline: &Outline) -> Self {
+        let expectations = &summary.expectations;
+        let are_met = expectations.iter().all(|it| it.ok);
+        let has_settled = matches!(&*summary.verdict, "converged" | "completed");
+        let is_flawless = has_settled && outline.flaw.is_none() && summary.has_no_violations();
+        let is_complete = summary.request.as_ref().is_none_or(|it| it.complete);
+        if summary.partial {
+            // Expectations and flaws are about an end that it has not reached.
+            Self::Other
+        } else if !are_met || !is_flawless && expectations.is_empty() {
+            Self::Bad
+        } else if is_flawless && is_complete && outline.pending.is_none() {
+            Self::Good
+        } else {
+            Self::Other
+        }
+    }
 }

@@ -44,7 +44,7 @@ pub struct RunStatus {
     pub scene: Option<Arc<Scene>>,
     /// The latest state; `None` before the run begins, and for runs of jobs.
     pub now: Option<Now>,
-    /// What the page shows of a request over time.
+    /// What the page shows of a request or a mission over time.
     history: Option<Arc<Json>>,
     /// The result, and where it is recorded.
     ended: Option<Json>,
@@ -52,7 +52,7 @@ pub struct RunStatus {
     pub failure: Option<String>,
 }
 
-/// The latest state of the run of a request.
+/// The latest state of the run of a request or a mission.
 #[derive(Clone, Debug, Serialize)]
 pub struct Now {
     /// Simulated time.
@@ -87,7 +87,7 @@ impl RunStatus {
         }
     }
 
-    /// Takes over the state of the run of a request.
+    /// Takes over the state of the run of a request or a mission.
     pub fn update(&mut self, now: Now, history: Option<Json>, is_held: bool) {
         self.phase = if is_held {
             Phase::Paused
@@ -100,7 +100,7 @@ impl RunStatus {
         }
     }
 
-    /// Takes over the history of a request. One that has not changed is not sent again.
+    /// Takes over the history of the run. One that has not changed is not sent again.
     pub fn set_history(&mut self, history: Json) {
         if self.history.as_deref() != Some(&history) {
             self.history = Some(Arc::new(history));
@@ -117,12 +117,14 @@ impl RunStatus {
         self.scene = Some(Arc::new(scene));
     }
 
-    /// The folder of the run is complete; `run` is its id in the list of runs. A request has an
-    /// `ending`.
-    pub fn save(&mut self, summary: &Summary, ending: Option<Ending>, run: String) {
+    /// The folder of the run is complete; `run` is its id in the list of runs. The `ending` is an object
+    /// with what the page of its kind of work shows besides its line.
+    pub fn save(&mut self, summary: &Summary, ending: Json, run: String) {
         let mut ended = run_list::describe(summary);
         ended["run"] = run.into();
-        ended["request"] = json!(ending);
+        for (key, value) in ending.as_object().into_iter().flatten() {
+            ended[key] = value.clone();
+        }
         self.phase = Phase::Recorded;
         self.ended = Some(ended);
     }

@@ -7,8 +7,10 @@ use std::time::SystemTime;
 
 use huddle_sim::Registry;
 use huddle_sim::facets::Facets;
+use huddle_sim::missions::Briefing;
 use huddle_sim::model::Container;
-use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND};
+use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND, Work};
+use huddle_sim::run::Run;
 use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::workload::{Job, WhenFull, Workload};
 use parking_lot::Mutex;
@@ -144,9 +146,12 @@ impl Runs {
 
     /// Starts a run slowly enough to be followed, and returns its id.
     pub fn start_watched(&self, plan: Plan) -> Result<String, StartError> {
-        let pace = plan
-            .workload()
-            .and_then(|workload| pace_to_watch(&plan, workload));
+        let length = match &plan.work {
+            Work::Request | Work::Role => None,
+            Work::Jobs(work) => length_of_jobs(&plan, &work.workload),
+            Work::Mission => length_of_mission(&plan),
+        };
+        let pace = length.and_then(|length| pace_to_watch(&plan, length));
         // Without a pace, a run would be over in an instant.
         let is_paused = pace.is_none();
         self.add(plan, is_paused, pace)
@@ -210,9 +215,28 @@ impl Runs {
     }
 }
 
-/// The lowest power of ten at which a run takes about a minute, or else the highest pace. `None` if
-/// everything happens at the start.
-fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
+/// The pace at which a run of about this length takes at most a minute; `None` if it takes no time.
+fn pace_to_watch(plan: &Plan, length: Nanos) -> Option<Nanos> {
+    let length = length.min(plan.run.until.time);
+    let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
+    let pace = paces.find(|pace| length / pace <= 60 || *pace == MAX_PACE);
+    pace.filter(|_| length > 0)
+}
+
+/// A rough length of a mission: the longest way from the start of a robot to a task.
+fn length_of_mission(plan: &Plan) -> Option<Nanos> {
+    let briefing = Briefing::new(&Run::new(plan, plan.run.seed).ok()?);
+    let nodes = plan.instance.container.nodes();
+    let robots = nodes.filter_map(|node| briefing.robot(node));
+    let ways = robots.flat_map(|robot| {
+        let tasks = briefing.tasks.iter();
+        tasks.map(move |task| robot.travel_time(robot.place.distance(task.place)))
+    });
+    ways.max()
+}
+
+/// When the last job or fault of a run is expected to be over.
+fn length_of_jobs(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let container = &plan.instance.container;
     let seed = plan.run.seed;
     let lists = Facets::used_by(plan).map(|facet| facet.jobs(plan, seed));
@@ -226,14 +250,7 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
         .iter()
         .map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends
-        .chain(of_jobs)
-        .chain(in_queue)
-        .max()
-        .filter(|ends| *ends > 0)?
-        .min(plan.run.until.time);
-    let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
-    paces.find(|pace| ends / pace <= 60 || *pace == MAX_PACE)
+    ends.chain(of_jobs).chain(in_queue).max()
 }
 
 /// How long jobs take together if they fill the scarcest resource; `None` unless they wait for it.

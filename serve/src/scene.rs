@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use huddle_sim::facets::market::jobs::intervals;
 use huddle_sim::model::ContainerId;
 use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsSnapshot, Move};
@@ -91,6 +92,9 @@ impl Scene {
             "levels": levels,
             "moves": snapshot.moves.iter().map(moved).collect::<Vec<_>>(),
         });
+        if !snapshot.deals.is_empty() {
+            json["intervals"] = json!(intervals(&snapshot.deals, &snapshot.refusals));
+        }
         for (state, jobs) in self.jobs() {
             json[state] = jobs.into();
         }

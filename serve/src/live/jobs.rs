@@ -35,6 +35,10 @@ impl LiveView for Jobs {
         self.only_moves
     }
 
+    fn step(&self) -> &'static str {
+        "the next change of a job"
+    }
+
     fn follower(&self, is_paused: bool, status: Status) -> Follower {
         let stage = Arc::clone(&self.stage);
         Follower::of_jobs(is_paused, move |snapshot, is_held| {

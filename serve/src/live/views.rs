@@ -2,36 +2,56 @@
 
 use std::sync::Arc;
 
+use huddle_sim::facets::market::LivePrices;
 use huddle_sim::facets::views::chart::headline::Headline;
 use huddle_sim::facets::views::explanation::Unstitched;
 use huddle_sim::facets::views::page::history::History;
 use huddle_sim::model::Instance;
 use huddle_sim::outcome::Outcome;
-use huddle_sim::plan::Plan;
-use huddle_sim::record::{Recording, TimeSeriesRecord};
+use huddle_sim::record::{Recording, Summary, TimeSeriesRecord};
 use huddle_sim::recorder::SavedRun;
+use huddle_sim::run::Run;
 use huddle_sim::runtime::follow::Follower;
 use parking_lot::Mutex;
+use serde_json::{Value as Json, json};
 
 use super::{LiveView, Status, update};
 use crate::micros;
 use crate::run_status::{Ending, Now};
 
 pub struct Views {
-    problem: Arc<Instance>,
-    history: Arc<History>,
+    sources: Arc<Sources>,
     /// The whole time series, from the end of the run until it is saved.
     series: Mutex<Option<TimeSeriesRecord>>,
-    only_moves: bool,
+}
+
+/// What the history on the page is made of, besides the time series.
+struct Sources {
+    problem: Arc<Instance>,
+    history: History,
+    prices: Option<LivePrices>,
+}
+
+impl Sources {
+    fn data(&self, series: &TimeSeriesRecord, end_ms: f64, summary: Option<&Summary>) -> Json {
+        let mut data = self.history.data(series, end_ms, summary);
+        if let Some(prices) = &self.prices {
+            data["prices"] = prices.page_data(&self.problem);
+        }
+        data
+    }
 }
 
 impl Views {
-    pub fn new(plan: &Plan, begun: &Recording, only_moves: bool) -> Self {
+    pub fn new(run: &mut Run, begun: &Recording) -> Self {
+        let sources = Sources {
+            problem: Arc::clone(&run.plan.instance),
+            history: History::new(begun),
+            prices: LivePrices::follow(run),
+        };
         Self {
-            problem: Arc::clone(&plan.instance),
-            history: Arc::new(History::new(begun)),
+            sources: Arc::new(sources),
             series: Mutex::default(),
-            only_moves,
         }
     }
 }
@@ -41,17 +61,16 @@ impl LiveView for Views {
         include_str!("../page/live-request.js")
     }
 
-    fn only_moves(&self) -> bool {
-        self.only_moves
+    fn step(&self) -> &'static str {
+        "the next sample: the next moment at which views may have changed"
     }
 
     fn follower(&self, is_paused: bool, status: Status) -> Follower {
-        let problem = Arc::clone(&self.problem);
-        let history = Arc::clone(&self.history);
+        let sources = Arc::clone(&self.sources);
         Follower::new(is_paused, move |snapshot| {
             let series = snapshot
                 .time_series
-                .map(|series| TimeSeriesRecord::of(&problem, &series));
+                .map(|series| TimeSeriesRecord::of(&sources.problem, &series));
             let earlier = status.borrow().now.as_ref().and_then(|now| now.agreement);
             let agreement = series
                 .as_ref()
@@ -61,7 +80,7 @@ impl LiveView for Views {
                 agreement: agreement.or(earlier),
                 sent: snapshot.traffic.sent,
             };
-            let data = series.map(|series| history.data(&series, now.at as f64 / 1e3, None));
+            let data = series.map(|series| sources.data(&series, now.at as f64 / 1e3, None));
             update(&status, |status| status.update(now, data, snapshot.is_held));
         })
     }
@@ -76,7 +95,7 @@ impl LiveView for Views {
             agreement: request.agreement,
             sent: outcome.messages,
         };
-        let data = self.history.data(&series, now.at as f64 / 1e3, None);
+        let data = self.sources.data(&series, now.at as f64 / 1e3, None);
         *self.series.lock() = Some(series);
         update(status, |status| {
             status.now = Some(now);
@@ -87,11 +106,11 @@ impl LiveView for Views {
     fn show_saved(&self, saved: &SavedRun, id: String, status: &Status) {
         let summary = &saved.summary;
         let Some(series) = self.series.lock().take() else {
-            return update(status, |status| status.save(summary, None, id));
+            return update(status, |status| status.save(summary, json!({}), id));
         };
         // Only the summary says which view is the final one.
         let data = self
-            .history
+            .sources
             .data(&series, summary.ended_at_ms, Some(summary));
         let ending = Ending {
             summary,
@@ -100,13 +119,13 @@ impl LiveView for Views {
                 time_series: Some(series),
                 ..Recording::default()
             }),
-            final_paths: self.history.final_paths(summary),
+            final_paths: self.sources.history.final_paths(summary),
             unstitched: Unstitched::new(&saved.problem, summary)
                 .recorded(&summary.request().unstitched),
         };
         update(status, |status| {
             status.set_history(data);
-            status.save(summary, Some(ending), id);
+            status.save(summary, json!({"request": ending}), id);
         });
     }
 }

@@ -1,7 +1,6 @@
 // A socket that reconnects by itself, and requests that change something.
 
 import { byId, element } from "huddle/basics.js";
-import { counted, formatNumber, formatPercent } from "huddle/format.js";
 
 /**
  * The bounds of the exponential backoff between attempts to reconnect, in
@@ -96,92 +95,12 @@ export function addPaces(list) {
 export const chosenPace = (list) =>
   list.value === "" ? null : Number(list.value);
 
-/**
- * The verdict of a run with a mark. Only a run without any fault is green; one
- * that only lacks a holder for a request node has no colour.
- */
-export function verdictMark({
-  verdict,
-  partial,
-  complete,
-  valid,
-  arrived,
-  sound,
-  expectations: { met, all },
-}) {
-  // What was expected is no reason for red.
-  const isExpected = all > 0 && met === all;
-  if (arrived !== undefined) {
-    const isGood =
-      (verdict === "completed" || isExpected) &&
-      !partial &&
-      sound &&
-      met === all;
-    return element(
-      "span",
-      `${isGood ? "✓" : "✗"} ${verdict}${partial ? ", interrupted" : ""}`,
-      isGood ? "good" : "bad",
-    );
-  }
-  const isBad =
-    (verdict !== "converged" && !isExpected) ||
-    partial ||
-    (!valid && !isExpected) ||
-    met < all;
-  const [sign, color] = isBad
-    ? ["✗", "bad"]
-    : complete
-      ? ["✓", "good"]
-      : ["–", "other"];
-  return element(
-    "span",
-    `${sign} ${verdict}${partial ? ", interrupted" : complete ? "" : ", incomplete"}`,
-    color,
-  );
-}
+const SIGNS = { good: "✓", other: "–", bad: "✗" };
 
-/**
- * How many request nodes are stitched, whether validly, and how many
- * expectations are met; or what jobs got.
- */
-export function outcomeText({
-  stitched,
-  requests,
-  valid,
-  welfare,
-  arrived,
-  refused,
-  lost,
-  waiting,
-  allocated,
-  job_noun: noun,
-  failed_jobs: failed,
-  expectations: { met, all },
-}) {
-  const expected = all > 0 ? `${met} of ${all} expectations met` : null;
-  if (arrived === undefined) {
-    return [
-      `${formatNumber(stitched)} of ${formatNumber(requests)} stitched`,
-      valid ? "valid" : "not valid",
-      expected,
-      `welfare ${formatNumber(welfare)}`,
-    ]
-      .filter(Boolean)
-      .join(", ");
-  }
-  if (arrived === 0) {
-    return ["no jobs", expected].filter(Boolean).join(", ");
-  }
-  const shares = allocated.map(
-    ({ resource, share }) => `${formatPercent(share)} of ${resource} allocated`,
-  );
-  return [
-    ...shares,
-    `${formatNumber(refused + lost)} of ${counted(arrived, noun)} refused or lost`,
-    failed > 0 && `${counted(failed, "job")} refused or lost`,
-    waiting > 0 && `${formatNumber(waiting)} waiting`,
-    expected,
-  ]
-    .filter(Boolean)
-    .join(", ");
-}
+/** How a run has ended, with a mark. */
+export const verdictMark = ({ state, grade }) =>
+  element("span", `${SIGNS[grade]} ${state}`, grade);
+
+/** What came out, and how many expectations are met unless it was stopped. */
+export const outcomeText = ({ result, partial, expectations: { met, all } }) =>
+  all > 0 && !partial ? `${result}; ${met} of ${all} expectations met` : result;

@@ -121,7 +121,7 @@ function showRuns() {
       error,
       study && `${study.name} study ${study.result}`,
       run &&
-        `${run.scenario} ${run.strategy} ${run.runtime} ${run.verdict} seed ${run.seed}`,
+        `${run.scenario} ${run.strategy} ${run.runtime} ${run.state} seed ${run.seed}`,
     ]
       .join(" ")
       .toLowerCase()

@@ -3,6 +3,7 @@
 import { LEVELS } from "huddle/cluster.js";
 import { TIME_SERIES, hasMapAt } from "huddle/jobs.js";
 import { beginLive } from "huddle/live.js";
+import { RUN } from "huddle/run.js";
 import { MOVES } from "huddle/tiles.js";
 
 /**
@@ -15,7 +16,10 @@ const MAX_MOMENTS = 2000;
  * which jobs have lost theirs.
  */
 function updateScene({ scene }) {
-  const { at, time_series: series, levels, moves } = scene;
+  const { at, time_series: series, levels, moves, intervals } = scene;
+  if (intervals) {
+    RUN.market.intervals = intervals;
+  }
   Object.assign(TIME_SERIES, series);
   if (at === LEVELS.at(-1)?.at) {
     LEVELS.pop();

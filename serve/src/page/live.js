@@ -109,7 +109,7 @@ function showPhase({ phase, is_stopping: isStopping, ended, failure }) {
 /** Shows the controls that the run allows. */
 function showControl({ phase, is_stopping: isStopping, pace }) {
   const isRunning = phase === "running" || phase === "paused";
-  const { can_be_paused: canBePaused, has_jobs: hasJobs } = RUN.about;
+  const { can_be_paused: canBePaused, step } = RUN.about;
   if (byId("control").contains(document.activeElement)) {
     LIVE.hasFocus = true;
   }
@@ -131,7 +131,7 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
     !isRunning || RUN.about.only_moves
       ? ""
       : canBePaused
-        ? `A step goes on to ${hasJobs ? "the next change of a job" : "the next sample: the next moment at which views may have changed"}. Stop ends the run early, after a few more events, and records its state.`
+        ? `A step goes on to ${step}. Stop ends the run early, after a few more events, and records its state.`
         : "A run of the live runtime happens in wall-clock time and cannot be paused. Stop ends it early and records its state.";
   // The controls disappear with the focus; the link to the report gets it once
   // the run is recorded.
@@ -170,7 +170,7 @@ function coverMap(canvas) {
   );
 }
 
-function receive(message, isFirst, update) {
+function receive(message, isFirst, update, start) {
   if (message.unknown) {
     byId("control").hidden = true;
     return;
@@ -183,10 +183,11 @@ function receive(message, isFirst, update) {
     delete RUN.speed;
   }
   const { now, scene } = message;
-  const at = (now ?? scene)?.at;
-  if (at === undefined || RUN.about.only_moves) {
+  const state = now ?? scene;
+  if (!state || RUN.about.only_moves) {
     return;
   }
+  const at = Math.max(state.at - start, 0);
   const isAtEnd = isFirst || CLOCK.time >= AXIS.end;
   const isWhole = AXIS.to - AXIS.from >= AXIS.end;
   const before = LIVE.before ?? { at, when: performance.now() - 50 };
@@ -239,9 +240,9 @@ const canStep = () =>
 /**
  * Starts the page. `update(message, since)` adds a message to the data of the
  * viewer, where `since` is the time of the previous one. `isMissing(time)` says
- * whether the page has missed a moment.
+ * whether the page has missed a moment. Its times count from `start`.
  */
-export function beginLive({ update, isMissing }) {
+export function beginLive({ update, isMissing, start = 0 }) {
   const viewer = viewerOfRun();
   const replay = { ...KEYS };
   Object.assign(KEYS, {
@@ -294,6 +295,6 @@ export function beginLive({ update, isMissing }) {
   begin(viewer);
   listen(
     `/socket?run=${encodeURIComponent(RUN.about.id)}`,
-    (message, isFirst) => receive(message, isFirst, update),
+    (message, isFirst) => receive(message, isFirst, update, start),
   );
 }

@@ -27,6 +27,11 @@ pub fn styled(style: Style, text: impl std::fmt::Display) -> String {
     format!("{style}{text}{style:#}")
 }
 
+/// A text without its styles.
+pub fn plain(text: &str) -> String {
+    anstream::adapter::strip_str(text).to_string()
+}
+
 /// A name from a scenario in a style. It is [`printable`], so it cannot control the terminal or
 /// imitate a line of output.
 pub fn styled_name(style: Style, name: &str) -> String {
