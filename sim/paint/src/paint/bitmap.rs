@@ -1,58 +1,51 @@
-//! Paints a scene as a PNG file: shapes with tiny-skia, and glyphs with `ab_glyph`.
+//! Paints a scene as a PNG file.
+//!
+//! ```text
+//! marks ──▶ shapes ──▶ for each strip: how much of each pixel they cover ──▶ rows of the file
+//! ```
 //!
 //! The picture is painted and encoded in strips of rows. A bitmap of all of it would take about
-//! 10 MB, and fresh memory costs a small run more time than painting does.
+//! 8 MB, and fresh memory costs a small run more time than painting does.
+
+mod shape;
 
 use std::io::Write;
 use std::ops::Range;
 
-use ab_glyph::{Font, OutlinedGlyph, ScaleFont};
-use tiny_skia::{FillRule, Paint, Path, PathBuilder, Pixmap, Rect, Stroke, Transform};
+use itertools::Itertools;
+use zeno::{Mask, Scratch, Vector};
 
-use super::{PaintError, rectangles};
-use crate::font::{ASCENT, Face, UNITS_PER_EM};
-use crate::geometry::{Area, Point, point};
-use crate::scene::{Mark, Scene, Text};
+use self::shape::{Outline, Shape};
+use super::PaintError;
+use crate::geometry::range;
+use crate::scene::Scene;
 use crate::style::{self, Color};
 
 /// The rows of a strip. At the usual width, these fit the cache of a core.
-const STRIP_ROWS: u32 = 64;
+const STRIP_ROWS: usize = 64;
 
-/// Bytes of a pixel: red, green, blue and opacity.
-const CHANNELS: usize = 4;
+/// The columns of a strip that are rasterised together.
+const TILE_COLUMNS: usize = 128;
 
 /// The bytes of a chunk of the file.
 const CHUNK: usize = 32 * 1024;
 
-/// How wide and how high a path that is painted can be, in pixels.
-const SIDES: Range<f32> = 0.01..1e7;
+/// Most pixels are far from any edge. This many are skipped or filled at once.
+const BLOCK: usize = 16;
 
-/// A mark or a part of one, in pixels.
-struct Shape<'a> {
-    outline: Outline<'a>,
-    color: Color,
-    /// The heights that it may cover.
-    heights: Range<f32>,
-}
+/// Red, green and blue.
+type Pixel = [u8; 3];
 
-enum Outline<'a> {
-    /// Its edges are between pixels, so they are sharp.
-    Rectangle(Rect),
-    Path(Path),
-    /// A text, with the left end of its baseline.
-    Text(&'a str, Face, Point),
-}
-
-/// Writes the scene at so many pixels for each point. `header` has the size in pixels, and what
-/// else the file says about itself.
+/// Writes the scene at `scale` pixels for each point. `header` has the size in pixels, and what else
+/// the file says about itself.
 pub(super) fn write(
     scene: &Scene,
     scale: f64,
     mut header: png::Info<'static>,
     file: &mut dyn Write,
 ) -> Result<(), PaintError> {
-    let (width, height) = header.size();
-    header.color_type = png::ColorType::Rgba;
+    let [width, height] = [header.width, header.height].map(|pixels| pixels as usize);
+    header.color_type = png::ColorType::Rgb;
     let mut encoder = png::Encoder::with_info(file, header)?;
     // This only compares each row with the one above, which most equal. Trying every filter takes
     // several times as long.
@@ -60,200 +53,213 @@ pub(super) fn write(
     let mut picture = encoder.write_header()?;
     let mut rows = picture.stream_writer_with_size(CHUNK)?;
 
-    let shapes = shapes(scene, scale);
-    let mut strip = Strip {
-        pixels: Pixmap::new(width, STRIP_ROWS).expect("the encoder has accepted the width"),
-        top: 0,
-    };
-    while strip.top < height {
-        strip.paint(&shapes);
-        let used = STRIP_ROWS.min(height - strip.top) as usize * width as usize * CHANNELS;
-        rows.write_all(&strip.pixels.data()[..used])?;
-        strip.top += STRIP_ROWS;
+    let shapes = shape::all(scene, scale);
+    let mut strip = Strip::new(width);
+    for top in (0..height).step_by(STRIP_ROWS) {
+        rows.write_all(strip.paint(&shapes, top..height.min(top + STRIP_ROWS)))?;
     }
     rows.finish()?;
     Ok(picture.finish()?)
 }
 
-/// The shapes of all marks, in painting order. Marks without an area have none.
-fn shapes(scene: &Scene, scale: f64) -> Vec<Shape<'_>> {
-    let mut shapes = Vec::with_capacity(scene.marks.len());
-    for mark in &scene.marks {
-        if let Some((areas, color)) = rectangles(mark, scale) {
-            let shape = |area| Shape::rectangle(area, scale, color);
-            shapes.extend(areas.into_iter().filter_map(shape));
-        } else {
-            shapes.extend(Shape::of(mark, scale));
-        }
-    }
-    shapes
-}
-
-impl<'a> Shape<'a> {
-    /// Rectangles are at least one pixel wide and high.
-    fn rectangle(area: Area, scale: f64, color: Color) -> Option<Self> {
-        let [left, top, right, bottom] =
-            [area.left, area.top, area.right, area.bottom].map(|it| (it * scale).round() as f32);
-        let pixels = Rect::from_ltrb(left, top, right.max(left + 1.0), bottom.max(top + 1.0))?;
-        Some(Self {
-            outline: Outline::Rectangle(pixels),
-            color,
-            heights: pixels.top()..pixels.bottom(),
-        })
-    }
-
-    fn of(mark: &'a Mark, scale: f64) -> Option<Self> {
-        let pixels = |points: f64| (points * scale) as f32;
-        let (path, color) = match mark {
-            Mark::Filled(area, color) => return Self::rectangle(*area, scale, *color),
-            Mark::Text(text) => return Some(Self::text(text, scale)),
-            Mark::Line {
-                points,
-                width,
-                color,
-            } => {
-                let stroke = Stroke {
-                    width: pixels(*width).max(1.0),
-                    ..Stroke::default()
-                };
-                (through(points, scale)?.stroke(&stroke, 1.0)?, color)
-            }
-            Mark::Polygon(corners, color) => (through(corners, scale)?, color),
-            Mark::Disc {
-                centre,
-                radius,
-                color,
-            } => {
-                let [x, y, radius] = [centre.x, centre.y, *radius].map(pixels);
-                (PathBuilder::from_circle(x, y, radius.max(1.0))?, color)
-            }
-        };
-        // tiny-skia would log a warning for a path that is flat, or beyond its range.
-        let bounds = path.bounds();
-        let sides = [bounds.width(), bounds.height()];
-        if !sides.iter().all(|side| SIDES.contains(side)) {
-            return None;
-        }
-        Some(Self {
-            heights: bounds.top()..bounds.bottom(),
-            outline: Outline::Path(path),
-            color: *color,
-        })
-    }
-
-    fn text(Text { text, at, face }: &'a Text, scale: f64) -> Self {
-        let area = face.area(text, *at);
-        let size = face.size * scale;
-        // On a baseline between two rows, the flat ends of glyphs are sharp.
-        let baseline = (area.top * scale + size * ASCENT).round();
-        let start = point(area.left * scale, baseline);
-        Self {
-            outline: Outline::Text(text, Face { size, ..*face }, start),
-            color: face.color,
-            // Accents and descenders reach beyond the area.
-            heights: (baseline - 1.25 * size) as f32..(baseline + 0.5 * size) as f32,
-        }
-    }
-}
-
-/// The straight pieces through some points, in pixels.
-fn through(points: &[Point], scale: f64) -> Option<Path> {
-    let mut places = points.iter().map(|place| *place * scale);
-    let mut path = PathBuilder::new();
-    let first = places.next()?;
-    path.move_to(first.x as f32, first.y as f32);
-    for place in places {
-        path.line_to(place.x as f32, place.y as f32);
-    }
-    path.finish()
-}
-
 /// Some rows of the picture.
 struct Strip {
-    pixels: Pixmap,
-    /// The number of its first row in the picture.
-    top: u32,
+    width: usize,
+    /// Their numbers in the picture.
+    rows: Range<usize>,
+    pixels: Vec<Pixel>,
+    scratch: Scratch,
 }
 
 impl Strip {
-    fn paint(&mut self, shapes: &[Shape<'_>]) {
-        let top = self.top as f32;
-        let bottom = top + STRIP_ROWS as f32;
-        self.pixels.fill(tiny_color(style::PAPER));
+    fn new(width: usize) -> Self {
+        Self {
+            width,
+            rows: 0..0,
+            pixels: vec![Pixel::default(); width * STRIP_ROWS],
+            scratch: Scratch::new(),
+        }
+    }
+
+    /// Paints these rows of the picture, and returns their bytes.
+    fn paint(&mut self, shapes: &[Shape], rows: Range<usize>) -> &[u8] {
+        self.rows = rows;
+        self.fill(0..self.width, self.rows.clone(), style::PAPER);
         for shape in shapes {
-            if shape.heights.end <= top || shape.heights.start >= bottom {
+            let bounds = &shape.bounds;
+            let rows = within(bounds.top, bounds.bottom, &self.rows);
+            let columns = within(bounds.left, bounds.right, &(0..self.width));
+            if rows.is_empty() || columns.is_empty() {
                 continue;
             }
-            let mut paint = Paint::default();
-            paint.set_color(tiny_color(shape.color));
             match &shape.outline {
-                Outline::Rectangle(area) => {
-                    paint.anti_alias = false;
-                    // With a transform, a rectangle would be filled as a path, which is slower.
-                    let moved =
-                        Rect::from_xywh(area.x(), area.y() - top, area.width(), area.height());
-                    if let Some(area) = moved {
-                        self.pixels
-                            .fill_rect(area, &paint, Transform::identity(), None);
+                Outline::Rectangle => self.fill(columns, rows, shape.color),
+                Outline::Polygons(polygons) => self.fill_polygons(polygons, rows, shape.color),
+                Outline::Glyph(coverage) => {
+                    // The strip or the picture may cut it off.
+                    let above = (rows.start as f64 - bounds.top) as usize;
+                    let before = (columns.start as f64 - bounds.left) as usize;
+                    let lines = coverage.chunks(bounds.width() as usize).skip(above);
+                    for (row, line) in rows.zip(lines) {
+                        self.cover(row, columns.clone(), &line[before..], shape.color);
                     }
                 }
-                Outline::Path(path) => {
-                    let up = Transform::from_translate(0.0, -top);
-                    self.pixels
-                        .fill_path(path, &paint, FillRule::Winding, up, None);
-                }
-                Outline::Text(text, face, start) => self.write(text, *face, *start),
+            }
+        }
+        self.pixels[..self.rows.len() * self.width].as_flattened()
+    }
+
+    /// The position of the first pixel of a row of the picture.
+    fn start_of(&self, row: usize) -> usize {
+        (row - self.rows.start) * self.width
+    }
+
+    fn fill(&mut self, columns: Range<usize>, rows: Range<usize>, color: Color) {
+        let ink = Ink::of(color);
+        let width = self.width;
+        let first = self.start_of(rows.start) + columns.start;
+        for start in (first..).step_by(width).take(rows.len()) {
+            if ink.is_opaque() && start > first {
+                // Copying is several times as fast as filling with three bytes.
+                self.pixels.copy_within(first..first + columns.len(), start);
+                continue;
+            }
+            for pixel in &mut self.pixels[start..][..columns.len()] {
+                ink.cover(pixel, u8::MAX);
             }
         }
     }
 
-    fn write(&mut self, text: &str, face: Face, start: Point) {
-        let font = face.font();
-        // The scale of a glyph is the distance from the lowest descender to the highest ascender,
-        // not an em.
-        let scale = (face.size / UNITS_PER_EM) as f32 * font.height_unscaled();
-        let baseline = start.y as f32 - self.top as f32;
-        for (glyph, pen, outline) in face.outlines(text) {
-            let glyph = glyph.with_scale_and_position(scale, ((start.x + pen) as f32, baseline));
-            let glyph = OutlinedGlyph::new(glyph, outline, font.as_scaled(scale).scale_factor());
-            let bounds = glyph.px_bounds();
-            if bounds.max.y > 0.0 && bounds.min.y < STRIP_ROWS as f32 {
-                self.blend(&glyph, face.color);
-            }
+    /// The rasteriser follows each edge to its end, and takes quadratic time in the edges of a row.
+    /// So it gets one tile at a time.
+    fn fill_polygons(&mut self, polygons: &[Vec<Vector>], rows: Range<usize>, color: Color) {
+        let in_rows = polygons.iter().map(|it| clipped(it, &rows, |at| at.y));
+        let in_rows = in_rows.collect_vec();
+        let across = in_rows.iter().flatten().map(|corner| f64::from(corner.x));
+        let Some((left, right)) = range(across) else {
+            return;
+        };
+        let all = within(left, right, &(0..self.width));
+        for first in all.clone().step_by(TILE_COLUMNS) {
+            let columns = first..all.end.min(first + TILE_COLUMNS);
+            let in_tile = in_rows.iter().map(|it| clipped(it, &columns, |at| at.x));
+            let in_tile = in_tile.collect_vec();
+            let heights = in_tile.iter().flatten().map(|corner| f64::from(corner.y));
+            let (top, bottom) = range(heights).unwrap_or_default();
+            self.fill_tile(&in_tile, columns, within(top, bottom, &rows), color);
         }
     }
 
-    fn blend(&mut self, glyph: &OutlinedGlyph, color: Color) {
-        let corner = glyph.px_bounds().min;
-        let (left, top) = (corner.x as isize, corner.y as isize);
-        let width = self.pixels.width() as usize;
-        let (pixels, _) = self.pixels.data_mut().as_chunks_mut::<CHANNELS>();
-        let opacity = color.3 as f32 * 255.0;
-        glyph.draw(|x, y, cover| {
-            let share = (cover.min(1.0) * opacity + 0.5) as u16;
-            // A negative place wraps around, and is outside too.
-            let x = (x as usize).wrapping_add_signed(left);
-            let y = (y as usize).wrapping_add_signed(top);
-            if share == 0 || x >= width || y >= STRIP_ROWS as usize {
-                return;
+    fn fill_tile(
+        &mut self,
+        polygons: &[Vec<Vector>],
+        columns: Range<usize>,
+        rows: Range<usize>,
+        color: Color,
+    ) {
+        if rows.is_empty() {
+            return;
+        }
+        let path = polygons
+            .iter()
+            .flat_map(|it| shape::through(it))
+            .collect_vec();
+        let (coverage, _) = Mask::with_scratch(&path, &mut self.scratch)
+            .offset([-(columns.start as f32), -(rows.start as f32)])
+            .size(columns.len() as u32, rows.len() as u32)
+            .render();
+        for (row, line) in rows.zip(coverage.chunks(columns.len())) {
+            self.cover(row, columns.clone(), line, color);
+        }
+    }
+
+    /// Paints over a part of a row. `coverage` says how much of each pixel, of 255 parts.
+    fn cover(&mut self, row: usize, columns: Range<usize>, coverage: &[u8], color: Color) {
+        let ink = Ink::of(color);
+        let start = self.start_of(row);
+        let pixels = &mut self.pixels[start..][columns];
+        for (pixels, coverage) in pixels.chunks_mut(BLOCK).zip(coverage.chunks(BLOCK)) {
+            if coverage == [0; BLOCK] {
+                continue;
             }
-            let pixel = &mut pixels[y * width + x];
-            for (below, ink) in pixel.iter_mut().zip([color.0, color.1, color.2]) {
-                let sum = u16::from(ink) * share + u16::from(*below) * (255 - share);
-                *below = ((sum + 127) / 255) as u8;
+            if coverage == [u8::MAX; BLOCK] && ink.is_opaque() {
+                pixels.fill(ink.color);
+                continue;
             }
-        });
+            for (pixel, coverage) in pixels.iter_mut().zip(coverage) {
+                ink.cover(pixel, *coverage);
+            }
+        }
     }
 }
 
-fn tiny_color(color: Color) -> tiny_skia::Color {
-    let opacity = (color.3 * 255.0).round() as u8;
-    tiny_skia::Color::from_rgba8(color.0, color.1, color.2, opacity)
+/// Those of some rows or columns that lie at least in part between two edges.
+fn within(from: f64, to: f64, all: &Range<usize>) -> Range<usize> {
+    (from as usize).max(all.start)..(to.ceil() as usize).min(all.end)
+}
+
+/// The part of a polygon within some rows or columns, by the given coordinate. Where it leaves these
+/// and comes back, it follows the border (Sutherland and Hodgman, CACM 17(1), 1974).
+fn clipped(corners: &[Vector], to: &Range<usize>, coordinate: fn(Vector) -> f32) -> Vec<Vector> {
+    let [low, high] = [to.start as f32, to.end as f32];
+    let mut kept = Vec::new();
+    for (from, to) in corners.iter().copied().circular_tuple_windows() {
+        let [start, end] = [from, to].map(coordinate);
+        if start.max(end) < low || start.min(end) > high {
+            continue;
+        }
+        let crossing = |border: f32| from + (to - from) * ((border - start) / (end - start));
+        kept.push(match start.clamp(low, high) {
+            border if border != start => crossing(border),
+            _ => from,
+        });
+        // Otherwise the next edge begins with it.
+        if !(low..=high).contains(&end) {
+            kept.push(crossing(end.clamp(low, high)));
+        }
+    }
+    kept
+}
+
+/// A colour in bytes.
+#[derive(Clone, Copy)]
+struct Ink {
+    color: Pixel,
+    opacity: u8,
+}
+
+impl Ink {
+    fn of(color: Color) -> Self {
+        Self {
+            color: [color.0, color.1, color.2],
+            opacity: (color.3 * 255.0 + 0.5) as u8,
+        }
+    }
+
+    fn is_opaque(self) -> bool {
+        self.opacity == u8::MAX
+    }
+
+    /// Paints over a pixel, of which it covers `coverage` of 255 parts.
+    fn cover(self, pixel: &mut Pixel, coverage: u8) {
+        match u32::from(coverage) * u32::from(self.opacity) / 255 {
+            0 => {}
+            255 => *pixel = self.color,
+            share => {
+                for (below, ink) in pixel.iter_mut().zip(self.color) {
+                    let sum = u32::from(ink) * share + u32::from(*below) * (255 - share);
+                    *below = ((sum + 127) / 255) as u8;
+                }
+            }
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::font::Face;
+    use crate::geometry::{Area, point};
 
     /// The rows of a picture with one pixel for each point.
     fn rows(scene: &Scene) -> Vec<Vec<u8>> {
@@ -283,22 +289,16 @@ mod tests {
             rows(&scene)[top..top + 40].concat()
         };
         let whole = drawn(0);
-        assert_eq!(
-            whole[(20 * 200 + 20) * CHANNELS..][..4],
-            [0, 0x72, 0xb2, 255]
-        );
-        assert_eq!(
-            whole[(20 * 200 + 50) * CHANNELS..][..4],
-            [0xd5, 0x5e, 0, 255]
-        );
-        for top in 25..STRIP_ROWS as usize {
+        assert_eq!(whole[(20 * 200 + 20) * 3..][..3], [0, 0x72, 0xb2]);
+        assert_eq!(whole[(20 * 200 + 50) * 3..][..3], [0xd5, 0x5e, 0]);
+        for top in 25..STRIP_ROWS {
             let cut = drawn(top);
             let apart = whole
                 .iter()
                 .zip(&cut)
                 .map(|(one, other)| one.abs_diff(*other));
-            // Curves are cut into other pieces at an edge, which moves them by a part of a pixel.
-            assert!(apart.max() < Some(100), "{top}");
+            // Only rounding differs.
+            assert!(apart.max() < Some(8), "{top}");
         }
     }
 }
