@@ -177,7 +177,7 @@ pub struct LocalState {
 impl LocalState {
     /// A node in its initial state. It waits to be woken.
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
-        let sent = smallvec::from_elem(0, agents.rules.container().neighbours(node).len());
+        let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
         let agent = agents.fresh(node, 0);
         let timers = SmallVec::new();
         let inbox = Vec::new();

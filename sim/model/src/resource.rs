@@ -45,7 +45,7 @@ pub type Demand = SmallVec<u64, 4>;
 
 /// Nothing of each of so many resources.
 pub fn no_demand(resources: usize) -> Demand {
-    smallvec::from_elem(0, resources)
+    SmallVec::from_elem(0, resources)
 }
 
 /// The free amount of one resource.
@@ -88,7 +88,7 @@ impl FreeCapacity {
         let free = resources.iter().map(|resource| {
             let amount = node.amount(&resource.name);
             if resource.in_units {
-                Free::Units(smallvec::from_elem(WHOLE as u32, (amount / WHOLE) as usize))
+                Free::Units(SmallVec::from_elem(WHOLE as u32, (amount / WHOLE) as usize))
             } else {
                 Free::Amount(amount)
             }

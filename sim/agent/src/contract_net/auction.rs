@@ -99,7 +99,7 @@ impl Auctions {
     pub fn new(neighbours: usize) -> Self {
         Self {
             all: Ring::default(),
-            is_gone: smallvec::from_elem(false, neighbours),
+            is_gone: SmallVec::from_elem(false, neighbours),
             asking: Table::default(),
         }
     }
@@ -194,7 +194,7 @@ impl Step<'_> {
             level: 0,
             parent: None,
             answered: None,
-            links: smallvec::from_elem(Link::default(), auctions.is_gone.len()),
+            links: SmallVec::from_elem(Link::default(), auctions.is_gone.len()),
             waiting: 0,
             tries: 0,
             patience: 0,

@@ -91,9 +91,9 @@ impl<'a> Invariants<'a> {
         jobs: &'a [Job],
         lease: Nanos,
     ) -> Self {
-        let fates = smallvec::from_elem(Fate::Waits, jobs.len());
-        let nodes = smallvec::from_elem((0, false), container.len());
-        let stages = smallvec::from_elem(Stage::New, jobs.len());
+        let fates = SmallVec::from_elem(Fate::Waits, jobs.len());
+        let nodes = SmallVec::from_elem((0, false), container.len());
+        let stages = SmallVec::from_elem(Stage::New, jobs.len());
         Self {
             workload,
             container,

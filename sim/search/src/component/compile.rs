@@ -97,7 +97,7 @@ impl<'a> Compiler<'_, 'a> {
             let resources = capacity.map_or(0, FreeCapacity::resources);
             self.bidders.push(Bidder {
                 capacity,
-                asked: smallvec::from_elem(Asked::default(), resources),
+                asked: SmallVec::from_elem(Asked::default(), resources),
             });
             self.component.hosts.push(Host {
                 node: bid.node,

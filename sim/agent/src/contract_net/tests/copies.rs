@@ -43,7 +43,7 @@ fn passed_on(is_reliable: bool, busy_until: Nanos) -> Vec<MessageKind> {
         job: 0,
         version: 1,
         content: Content::Release,
-        route: smallvec::from_elem(0, 9),
+        route: smallvec::SmallVec::from_elem(0, 9),
         back: Route::new(),
         kind: ForMetrics(MessageKind::Release),
     };

@@ -210,7 +210,7 @@ impl Valuer {
 
     /// How many jobs of each kind of a class fit, at most [`MAX_JOBS`].
     fn jobs(&self, class: &Class, capacity: &FreeCapacity) -> Counts {
-        let mut jobs: Counts = smallvec::from_elem(MAX_JOBS as u32, class.worth.len());
+        let mut jobs: Counts = SmallVec::from_elem(MAX_JOBS as u32, class.worth.len());
         for (resource, (needs, of_kinds)) in self.needs.iter().zip(&class.needs).enumerate() {
             let fits = fits(needs, capacity.free(resource));
             for (jobs, need) in jobs.iter_mut().zip(of_kinds) {
