@@ -110,7 +110,7 @@ class Study:
         font_size: float = 8,
         names: Mapping[str, str] | None = None,
     ) -> Path:
-        """Writes the panel of one metric for a paper: a PDF or SVG file.
+        """Writes the panel of one metric for a paper: a PDF, PNG or SVG file.
 
         `width` is in millimetres, `font_size` in points.
         `names` gives fields, metrics and values other names: `{"network.loss": "lost messages"}`.

@@ -85,13 +85,13 @@ fn visitors(request: &RequestSummary) -> BTreeMap<&String, Vec<&String>> {
 }
 
 /// The chart; `None` without routes, or if the graphs were not recorded.
-pub fn compose(recording: &Recording) -> Option<Scene> {
+pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let summary = &recording.summary;
     let request = summary.request();
     let routes = request.routes.as_ref()?;
     let graph = recording.graph.as_ref()?;
     let reading = "Each robot starts at its square and visits the tasks of its colour in order.";
-    let mut scene = heading::begin_run(summary, style::WIDTH, &title(summary), reading);
+    let mut scene = heading::begin_run(summary, width, &title(summary), reading);
 
     let withdrawn = BTreeSet::from_iter(&request.withdrawn);
     let requested = graph

@@ -21,7 +21,7 @@ use crate::page::{Module, modules};
 use crate::{Facet, Keys, Presentation, Results, Shown};
 
 /// A map of robots, tasks and routes.
-pub const MAP: Chart = Chart::new("routes", |recording, _| map::compose(recording));
+pub const MAP: Chart = Chart::new("routes", map::compose);
 
 /// A Gantt chart of when each robot travels, waits and works.
 pub const SCHEDULE: Chart = Chart::new("schedule", schedule::compose);
