@@ -12,10 +12,12 @@
 //! - A sentence first says whether the two fail equally often, then how much they do and how
 //!   well, then what that takes, and last what it costs to agree. A title prefers them in this order.
 //! - If the order of two values depends on another field, a sentence gives both directions.
+//! - What is said in favour of a value at one setting comes with its losses at the others.
 
 use huddle_facets::best_known;
 use huddle_problem::metric::{Aspect, Better, Catalogue, Metric, Unit};
 use huddle_problem::wording::{count, counted, decimal, list};
+use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::contrast::{Contrast, MetricContrast, SCENARIO};
@@ -38,6 +40,8 @@ struct Effect<'a> {
     contrast: &'a Contrast,
     key: &'a str,
     metric: &'static Metric,
+    /// That of the metric, or of the one whose ratio to the best known value it is.
+    better: Better,
     test: &'a MetricContrast,
 }
 
@@ -48,6 +52,14 @@ impl Effect<'_> {
 
     fn is_increase(&self) -> bool {
         self.test.difference.estimate.mean > 0.0
+    }
+
+    /// Whether the other value does better than the baseline; `None` if neither direction is better.
+    fn is_gain(&self) -> Option<bool> {
+        match self.better {
+            Better::Neither => None,
+            better => Some(self.is_increase() == (better == Better::More)),
+        }
     }
 
     /// 0 for the outcome, 1 for the effort of carrying it out, and 2 for the cost of agreeing.
@@ -157,27 +169,37 @@ fn failure_gap(contrast: &Contrast) -> f64 {
 }
 
 #[derive(Clone)]
-struct Sentence {
+struct Sentence<'a> {
     /// The best [rank](Effect::rank) of its established effects; the worst of all without one.
     rank: u8,
     /// The size of its largest established effect; 0 without one.
     size: f64,
     text: String,
+    /// The established effects that it names.
+    told: Vec<Effect<'a>>,
 }
 
 impl StudySummary {
     /// What the tests have shown, the largest effect first.
     pub(super) fn conclude(&self) -> Vec<String> {
+        let size = |group: &[Sentence]| group.first().map_or(0.0, |it| it.size);
         let groups = self
-            .contrasts
-            .chunk_by(|one, other| one.field == other.field && one.to == other.to);
-        let mut sentences = groups
-            .flat_map(|group| self.sentences(group))
-            .sorted_by(|one, other| other.size.total_cmp(&one.size))
-            .map(|sentence| sentence.text)
+            .groups()
+            .map(|group| self.sentences(group))
+            .sorted_by(|one, other| size(other).total_cmp(&size(one)))
             .collect_vec();
-        if sentences.len() > MAX_SENTENCES {
-            let more = sentences.split_off(MAX_SENTENCES - 1).len();
+        let all = groups.iter().map(Vec::len).sum::<usize>();
+        let most = MAX_SENTENCES - usize::from(all > MAX_SENTENCES);
+        // The sentences about two values stay together, since one may qualify the other.
+        let mut sentences = Vec::new();
+        for group in groups {
+            if sentences.len() + group.len() > most {
+                break;
+            }
+            sentences.extend(group.into_iter().map(|sentence| sentence.text));
+        }
+        if sentences.len() < all {
+            let more = all - sentences.len();
             sentences.push(format!(
                 "{more} more comparisons are in {}",
                 Self::FILE_NAME
@@ -186,10 +208,15 @@ impl StudySummary {
         sentences
     }
 
+    /// For each two values of a field, their contrasts at all combinations of the other fields.
+    fn groups(&self) -> impl Iterator<Item = &[Contrast]> {
+        self.contrasts.chunk_by(is_same_pair)
+    }
+
     /// The sentences about two values of a field, given their contrast at each combination of the
     /// other fields: one about the combination at which their failures differ most, or else with
     /// the largest effect among the best ranked, and one if the order of the two values reverses.
-    fn sentences(&self, group: &[Contrast]) -> Vec<Sentence> {
+    fn sentences<'a>(&'a self, group: &'a [Contrast]) -> Vec<Sentence<'a>> {
         let reversals = self.reversals(group);
         let reversed = reversals.iter().map(|[one, _]| one.key).collect_vec();
         let reversal = reversals.first().map(|effects| {
@@ -205,6 +232,7 @@ impl StudySummary {
             Sentence {
                 rank: effects[0].rank(),
                 size: effects[0].size(),
+                told: reversals.as_flattened().to_vec(),
                 text: format!(
                     "{}: {} {one}, but {other}{others}",
                     self.subject(&group[0]),
@@ -245,13 +273,55 @@ impl StudySummary {
             (Some(failing), Some(strongest)) if failing.size == 0.0 && strongest.size > 0.0 => {
                 let first = Sentence {
                     text: failing.text.clone(),
+                    told: Vec::new(),
                     ..*strongest
                 };
                 vec![first, strongest.clone()]
             }
             _ => failing.or(strongest).into_iter().cloned().collect(),
         };
-        chain(chosen, reversal).collect()
+        let mut sentences = chain(chosen, reversal).collect_vec();
+        sentences.sort_by(|one, other| other.size.total_cmp(&one.size));
+        let told = sentences.iter().flat_map(|it| it.told.clone());
+        let losses = self.untold_losses(group, &told.collect_vec());
+        if let Some(last) = sentences.last_mut() {
+            last.text.extend(losses);
+        }
+        sentences
+    }
+
+    /// The established effects at other settings that go against one of these, [`ranked`].
+    fn opposing<'a>(&'a self, group: &'a [Contrast], told: &[Effect<'a>]) -> Vec<Effect<'a>> {
+        let opposes = |effect: &Effect| {
+            told.iter().any(|told| {
+                let gains = told.is_gain().zip(effect.is_gain());
+                told.contrast.at != effect.contrast.at
+                    && gains.is_some_and(|(one, other)| one != other)
+            })
+        };
+        let effects = group.iter().flat_map(|it| self.established_in(it));
+        ranked(effects.filter(opposes)).collect()
+    }
+
+    /// What continues the sentences about a group if they say that one value does better, but not
+    /// where it does worse in another metric.
+    fn untold_losses<'a>(&'a self, group: &'a [Contrast], told: &[Effect<'a>]) -> Option<String> {
+        let direction = |effect: &Effect<'a>| (effect.key, effect.is_increase());
+        let losses = self
+            .opposing(group, told)
+            .into_iter()
+            .filter(|effect| !told.iter().map(direction).contains(&direction(effect)))
+            .unique_by(direction);
+        let mut by_setting: IndexMap<String, Vec<String>> = IndexMap::new();
+        for loss in losses {
+            let setting = self.setting(loss.contrast);
+            by_setting.entry(setting).or_default().push(loss.clause());
+        }
+        let parts = by_setting
+            .iter()
+            .map(|(setting, clauses)| format!("{setting}: {}", clauses.join(", ")));
+        let parts = parts.collect_vec();
+        (!parts.is_empty()).then(|| format!("; but{}", parts.join("; and")))
     }
 
     /// For each metric with established effects in both directions: the largest of them, and the
@@ -272,7 +342,7 @@ impl StudySummary {
     }
 
     /// The sentence about one contrast. It leaves the `reversed` metrics to another sentence.
-    fn sentence(&self, contrast: &Contrast, reversed: &[&str]) -> Sentence {
+    fn sentence<'a>(&'a self, contrast: &'a Contrast, reversed: &[&str]) -> Sentence<'a> {
         let success = self.success_rate(contrast);
         let amounts = self
             .established_amounts(contrast)
@@ -306,6 +376,7 @@ impl StudySummary {
         Sentence {
             rank: established().map(Effect::rank).min().unwrap_or(u8::MAX),
             size: established().map(Effect::size).fold(0.0, f64::max),
+            told: established().copied().collect(),
             text: format!(
                 "{}{}: {}",
                 self.subject(contrast),
@@ -318,10 +389,14 @@ impl StudySummary {
     /// The main metrics of a contrast.
     fn effects<'a>(&'a self, contrast: &'a Contrast) -> impl Iterator<Item = Effect<'a>> {
         self.main_metrics.iter().filter_map(move |key| {
+            let metrics = self.facets.metrics();
+            let metric = metrics.find(key)?;
+            let compared = best_known::compared_metric(key).and_then(|key| metrics.find(key));
             Some(Effect {
                 contrast,
                 key,
-                metric: self.facets.metrics().find(key)?,
+                metric,
+                better: compared.unwrap_or(metric).better,
                 test: contrast.metrics.get(key)?,
             })
         })
@@ -487,11 +562,14 @@ impl StudySummary {
 
     /// The established effects of all contrasts, [`ranked`].
     fn established(&self) -> Vec<Effect<'_>> {
-        let established = self.contrasts.iter().flat_map(|contrast| {
-            let success = self.success_rate(contrast).filter(Effect::is_established);
-            chain(success, self.established_amounts(contrast))
-        });
+        let established = self.contrasts.iter().flat_map(|it| self.established_in(it));
         ranked(established).collect()
+    }
+
+    /// The established effects of one contrast, with at most one success rate.
+    fn established_in<'a>(&'a self, contrast: &'a Contrast) -> impl Iterator<Item = Effect<'a>> {
+        let success = self.success_rate(contrast).filter(Effect::is_established);
+        chain(success, self.established_amounts(contrast))
     }
 
     /// How many variants converge in all their runs, if some do and others do not.
@@ -506,19 +584,43 @@ impl StudySummary {
         (is_finished && (1..self.variants.len()).contains(&count)).then_some(count)
     }
 
-    fn title(&self, effect: &Effect) -> String {
+    fn title<'a>(&'a self, effect: &Effect<'a>) -> String {
         let Effect { contrast, test, .. } = effect;
         let side = |mean, value| {
             let name = self.value_name(&contrast.field, value);
             format!("{} with {name}", effect.metric.unit.text(mean))
         };
         format!(
-            "{}{}: {}, {}",
+            "{}{}: {}, {}{}",
             effect.label(),
             self.setting(contrast),
             side(test.to, &contrast.to),
-            side(test.from, &contrast.from)
+            side(test.from, &contrast.from),
+            self.exception(effect).unwrap_or_default()
         )
+    }
+
+    /// What a title adds if its winner loses at another setting, in something no less important.
+    fn exception<'a>(&'a self, effect: &Effect<'a>) -> Option<String> {
+        let own = effect.contrast;
+        let group = self.groups().find(|group| is_same_pair(&group[0], own))?;
+        let losses = self.opposing(group, &[*effect]);
+        // What the winner also pays at this setting is a trade-off, which the sentences tell.
+        let is_trade_off = |loss: &Effect| {
+            self.established_in(own)
+                .any(|it| it.key == loss.key && it.is_increase() == loss.is_increase())
+        };
+        let loss = losses
+            .iter()
+            .filter(|loss| loss.rank() <= effect.rank() && !is_trade_off(loss))
+            .find_or_first(|loss| loss.key == effect.key)?;
+        let setting = self.setting(loss.contrast);
+        if loss.key == effect.key {
+            return Some(format!("; the order reverses{setting}"));
+        }
+        let loser = if loss.is_gain()? { &own.from } else { &own.to };
+        let loser = self.value_name(&own.field, loser);
+        Some(format!("; {loser} is worse in {}{setting}", loss.label()))
     }
 
     fn why_no_title(&self) -> String {
@@ -619,6 +721,11 @@ impl StudySummary {
     }
 }
 
+/// Whether two contrasts are between the same two values.
+fn is_same_pair(one: &Contrast, other: &Contrast) -> bool {
+    one.field == other.field && one.to == other.to
+}
+
 /// ` on average over 3 scenarios`; empty for one.
 fn average_over(contrast: &Contrast) -> String {
     match contrast.scenarios {
@@ -634,9 +741,7 @@ fn is_fit_for_title(effect: &Effect, metrics: &Catalogue) -> bool {
     if contrast.cut_pairs > 0 && TRAFFIC.contains(&effect.key) {
         return false;
     }
-    let compared = best_known::compared_metric(effect.key).and_then(|key| metrics.find(key));
-    let better = compared.unwrap_or(effect.metric).better;
-    let other_wins = effect.is_increase() == (better == Better::More);
+    let other_wins = effect.is_increase() == (effect.better == Better::More);
     let rates = |key: &str| {
         let test = contrast.metrics.get(key)?;
         Some(if other_wins {

@@ -676,6 +676,36 @@ fn a_reversal_is_stated_and_not_averaged_away() {
 }
 
 #[test]
+fn a_win_at_one_setting_does_not_hide_a_loss_in_another_metric_at_another() {
+    let mut study = study_of(&["a", "b"], 10, &["converged_at_ms", "messages"]);
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::parse("0,0.1").unwrap(),
+    });
+    let found = results(&study, |variant, seed| {
+        let means = [[90.0, 50.0], [90.0, 50.0], [10.0, 50.0], [90.0, 100.0]][variant as usize];
+        means
+            .map(|it| Some(it * (1.0 + seed as f64 / 10.0)))
+            .to_vec()
+    });
+    let StudySummary {
+        conclusions,
+        headline,
+        ..
+    } = found.summary;
+    let expected = "b instead of a with loss 0: time to converge 9 times lower; but with loss 0.1: \
+                    messages 2 times higher";
+    assert!(
+        conclusions.iter().any(|it| it == expected),
+        "{conclusions:?}"
+    );
+    assert!(
+        headline.ends_with("; b is worse in messages with loss 0.1"),
+        "{headline}"
+    );
+}
+
+#[test]
 fn welfare_has_no_mean_over_only_some_problems() {
     let study = Study {
         problems: Some(4),
