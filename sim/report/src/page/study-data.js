@@ -9,6 +9,7 @@ import { formatSignificant } from "huddle/format.js";
  * @property {string} key
  * @property {string} label
  * @property {string} unit
+ * @property {string} base_unit
  * @property {boolean} is_boolean
  * @property {boolean} is_main
  * @property {(number | null)[]} values
@@ -19,6 +20,7 @@ import { formatSignificant } from "huddle/format.js";
  * @property {number} total
  * @property {boolean} has_problems
  * @property {string[]} fields
+ * @property {string[]} paths
  * @property {string[][]} variants
  * @property {string[]} verdicts
  * @property {string[]} parts

@@ -1,6 +1,7 @@
 // The table of all runs of a study: its filters, its order, its pages, and how
 // to repeat the selected run.
 
+import { inUnit, leadingAmount } from "huddle/amounts.js";
 import { build, element, on } from "huddle/basics.js";
 import { formatNumber } from "huddle/format.js";
 import {
@@ -10,20 +11,21 @@ import {
   runName,
   valueText,
 } from "huddle/study-data.js";
+import { readFilters } from "huddle/study-filter.js";
 import { drawSpread, offerMetrics } from "huddle/study-spread.js";
 
 /**
  * @typedef {object} Column
- * @property {string} key What a filter calls it.
+ * @property {string} key
+ * @property {string[]} names What a filter may call it.
  * @property {string} title
  * @property {boolean} isNumber
  * @property {boolean} isMain
  * @property {(row: number) => string} text
  * @property {(row: number) => number | null} value What it is sorted by.
+ * @property {string} [unit] That of its values.
  * @property {string[]} [choices] Its different texts, if it has a menu.
  */
-
-/** @typedef {(row: number) => boolean} Filter */
 
 const PAGE_ROWS = 50;
 
@@ -42,6 +44,7 @@ const ALL_ROWS = RUNS.run.map((_, row) => row);
  */
 const numberColumn = (key, values) => ({
   key,
+  names: [key],
   title: key,
   isNumber: true,
   isMain: true,
@@ -50,25 +53,39 @@ const numberColumn = (key, values) => ({
 });
 
 /**
- * A column of texts, each of which many rows share. Numbers are sorted by size,
+ * The sizes of some texts in the unit of the first, if each is an amount that
+ * has one.
+ * @param {string[]} texts
+ * @returns {{unit: string, sizes: number[]} | null}
+ */
+function amountsOf(texts) {
+  const amounts = texts.map(leadingAmount);
+  const unit = amounts[0]?.unit ?? "";
+  const sizes = amounts.map((amount, at) =>
+    amount?.length === texts[at].length ? inUnit(amount, unit) : null,
+  );
+  return sizes.every((size) => size !== null) ? { unit, sizes } : null;
+}
+
+/**
+ * A column of texts, each of which many rows share. Amounts are sorted by size,
  * and other texts as the study lists them.
- * @param {string} key
+ * @param {string[]} names
  * @param {string[]} texts
  * @param {number[]} positions For each row, the position of its text.
  * @returns {Column & {choices: string[]}}
  */
-function textColumn(key, texts, positions) {
+function textColumn(names, texts, positions) {
   const choices = [...new Set(texts)];
   const ranks = new Map(choices.map((text, rank) => [text, rank]));
-  const units = new Set(choices.map((text) => text.replace(/^-?[\d.]+/, "#")));
-  const isAmount = units.size === 1 && [...units][0].startsWith("#");
-  const values = texts.map((text) =>
-    isAmount ? parseFloat(text) : (ranks.get(text) ?? null),
-  );
+  const amounts = amountsOf(texts);
+  const values = amounts?.sizes ?? texts.map((text) => ranks.get(text) ?? null);
   return {
-    key,
-    title: key,
-    isNumber: isAmount,
+    key: names[0],
+    names,
+    title: names[0],
+    unit: amounts?.unit,
+    isNumber: amounts !== null,
     isMain: true,
     text: (row) => texts[positions[row]],
     value: (row) => values[positions[row]],
@@ -79,12 +96,12 @@ function textColumn(key, texts, positions) {
 const TEXT_COLUMNS = [
   ...RUNS.fields.map((field, position) =>
     textColumn(
-      field,
+      [field, RUNS.paths[position]],
       RUNS.variants.map((values) => values[position]),
       RUNS.variant,
     ),
   ),
-  textColumn("verdict", RUNS.verdicts, RUNS.verdict),
+  textColumn(["verdict"], RUNS.verdicts, RUNS.verdict),
 ];
 
 /** @type {Column[]} */
@@ -95,7 +112,9 @@ const COLUMNS = [
   ...TEXT_COLUMNS,
   ...RUNS.metrics.map((metric) => ({
     key: metric.key,
+    names: [metric.key, metric.label, metricTitle(metric)],
     title: metricTitle(metric),
+    unit: metric.base_unit,
     isNumber: !metric.is_boolean,
     isMain: metric.is_main,
     text: (/** @type {number} */ row) => valueText(metric, metric.values[row]),
@@ -112,74 +131,22 @@ const state = {
   isDescending: false,
   page: 0,
   selected: /** @type {number | null} */ (null),
-  /** The filters of the menus. */
-  menus: /** @type {Map<Column, string>} */ (new Map()),
+  /** The menu of each column that has one. */
+  menus: /** @type {Map<Column, HTMLSelectElement>} */ (new Map()),
 };
-
-/** @type {Record<string, (value: number, bound: number) => boolean>} */
-const COMPARISONS = {
-  "<": (value, bound) => value < bound,
-  "<=": (value, bound) => value <= bound,
-  ">": (value, bound) => value > bound,
-  ">=": (value, bound) => value >= bound,
-  "=": (value, bound) => value === bound,
-};
-
-/**
- * The filter for one term of the search: a word, `valid=no`, or
- * `messages>100`. A term that is not understood gives the reason instead.
- * @param {string} term
- * @returns {Filter | string}
- */
-function filterOf(term) {
-  const [, key, sign, operand] = term.match(/^(.+?)([<>]=?|=)(.*)$/) ?? [];
-  const column = COLUMNS.find((it) => it.key.toLowerCase() === key);
-  if (column === undefined) {
-    const texts = [...RUNS.variants.flat(), ...RUNS.verdicts];
-    const matches = new Set(
-      texts.filter((text) => text.toLowerCase().includes(term)),
-    );
-    if (key !== undefined && matches.size === 0) {
-      const keys = COLUMNS.filter((it) => it.isMain).map((it) => it.key);
-      return `There is no column “${key}”; try ${keys.join(", ")}.`;
-    }
-    return (row) =>
-      RUNS.seed[row] === term ||
-      TEXT_COLUMNS.some(({ text }) => matches.has(text(row)));
-  }
-  const bound = parseFloat(operand.replaceAll(",", ""));
-  const unit = operand.replace(/^-?[\d.,]+(e-?\d+)?/, "");
-  const own = column.choices?.[0].replace(/^-?[\d.]+/, "").toLowerCase();
-  const expected = own ?? (column.key.endsWith("_ms") ? "ms" : "");
-  if (column.isNumber && !Number.isNaN(bound) && unit && unit !== expected) {
-    return `“${term}”: give a number ${expected ? `in ${expected}` : "without a unit"}.`;
-  }
-  if (!column.isNumber && sign === "=") {
-    const word = operand.replace(/^true$/, "yes").replace(/^false$/, "no");
-    return (row) => [operand, word].includes(column.text(row).toLowerCase());
-  }
-  if (!column.isNumber || Number.isNaN(bound)) {
-    return `“${term}” does not compare two numbers.`;
-  }
-  return (row) => {
-    const value = column.value(row);
-    return value !== null && COMPARISONS[sign](value, bound);
-  };
-}
 
 function filter() {
-  const terms = SEARCH.value
-    .toLowerCase()
-    .replaceAll(/\s*([<>]=?|=)\s*/g, "$1")
-    .split(/\s+/)
-    .filter(Boolean)
-    .map(filterOf);
+  const terms = readFilters(SEARCH.value, COLUMNS);
   part("search-error", HTMLElement).textContent = terms
     .filter((term) => typeof term === "string")
     .join(" ");
   const filters = terms.filter((term) => typeof term !== "string");
-  for (const [column, choice] of state.menus) {
-    filters.push((row) => column.text(row) === choice);
+  for (const [column, menu] of state.menus) {
+    // The first option is "all".
+    const choice = column.choices?.[menu.selectedIndex - 1];
+    if (choice !== undefined) {
+      filters.push((row) => column.text(row) === choice);
+    }
   }
   state.filtered = ALL_ROWS.filter((row) => filters.every((it) => it(row)));
   drawSpread(state.filtered, select);
@@ -332,14 +299,7 @@ function offerMenus() {
     }
     const options = ["all", ...choices].map((choice) => new Option(choice));
     const menu = build("select", { "data-key": key }, ...options);
-    on(menu, "change", () => {
-      if (menu.selectedIndex === 0) {
-        state.menus.delete(column);
-      } else {
-        state.menus.set(column, choices[menu.selectedIndex - 1]);
-      }
-      filter();
-    });
+    state.menus.set(column, on(menu, "change", filter));
     part("menus", HTMLElement).append(build("label", {}, `${title} `, menu));
   }
 }
@@ -360,5 +320,11 @@ export function showRuns() {
   on(part("next", HTMLElement), "click", () => showPage(state.page + 1));
   on(part("copy", HTMLElement), "click", copyCommand);
   on(part("close", HTMLElement), "click", () => select(null));
+  // After Back, a browser fills the controls in again, and tells none of them.
+  window.addEventListener("pageshow", ({ persisted }) => {
+    if (!persisted) {
+      filter();
+    }
+  });
   filter();
 }

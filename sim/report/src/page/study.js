@@ -83,8 +83,13 @@ function showTable() {
     ...STUDY.short_names.map(([value, name]) => `${name} stands for ${value}`),
   ];
   byId("warnings").append(...STUDY.warnings.map((text) => element("li", text)));
+  const means = table(headings, rows);
+  // On a phone, each mean stands below its variant, beside its name.
+  for (const row of means.tBodies[0].rows) {
+    metrics.forEach((name, at) => (row.cells[at + 1].dataset.metric = name));
+  }
   byId("result").append(
-    scrollFrame("means", table(headings, rows)),
+    scrollFrame("means", means),
     ...notes.map((note) => element("p", `${note}.`, "muted small")),
   );
 }

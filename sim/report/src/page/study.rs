@@ -9,7 +9,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use huddle_facets::Facets;
-use huddle_problem::metric::Unit;
+use huddle_problem::metric::{Aspect, Unit};
 use huddle_results::experiment::{StoredStudy, StudySummary, VariantSummary, read_text};
 use itertools::Itertools;
 use serde::Serialize;
@@ -37,6 +37,14 @@ const SHEET: Sheet<'static> = Sheet {
         Module {
             name: "huddle/study-data.js",
             source: include_str!("study-data.js"),
+        },
+        Module {
+            name: "huddle/amounts.js",
+            source: include_str!("amounts.js"),
+        },
+        Module {
+            name: "huddle/study-filter.js",
+            source: include_str!("study-filter.js"),
         },
         Module {
             name: "huddle/study-runs.js",
@@ -88,7 +96,15 @@ struct KeyNumber {
 /// # Errors
 /// When a file of the study cannot be read; the error names it.
 pub fn html(folder: &Path, links: Links<'_>) -> io::Result<String> {
-    let study = StoredStudy::read(folder, Facets::default(), MAX_RUNS)?;
+    let mut study = StoredStudy::read(folder, Facets::default(), MAX_RUNS)?;
+    // The last columns of a wide table are out of sight, so the outcome comes before the costs.
+    let metrics = study.summary.facets.metrics();
+    study.summary.main_metrics.sort_by_key(|key| {
+        metrics.find(key).is_none_or(|metric| {
+            let is_outcome = matches!(metric.aspect, Aspect::Completion | Aspect::Quality);
+            !is_outcome && metric.unit != Unit::Boolean
+        })
+    });
     let summary = &study.summary;
     let table = summary.means_table(true);
     let notes = summary

@@ -19,7 +19,9 @@ pub(super) struct Runs {
     /// Number of runs of the study; the table may have fewer.
     total: u64,
     has_problems: bool,
+    /// The short names of the fields that vary, and their whole paths.
     fields: Vec<String>,
+    paths: Vec<String>,
     /// The names of the values of each variant.
     variants: IndexSet<Vec<String>>,
     verdicts: IndexSet<String>,
@@ -51,6 +53,8 @@ struct MetricColumn {
     label: String,
     /// Empty for plain numbers.
     unit: &'static str,
+    /// That of the values also where the label says it.
+    base_unit: &'static str,
     is_boolean: bool,
     is_main: bool,
     /// In that unit, so shares are in percent.
@@ -69,6 +73,7 @@ impl Runs {
                 .keys()
                 .map(|field| summary.short_field(field).to_owned())
                 .collect(),
+            paths: summary.fields.keys().cloned().collect(),
             scenarios: scenarios.map(|path| path.display().to_string()).collect(),
             is_exact: summary.about.runtime == "virtual",
             link_prefix: match links {
@@ -145,6 +150,7 @@ fn metric_columns(study: &StoredStudy) -> Vec<MetricColumn> {
                 Unit::Boolean | Unit::Bytes | Unit::Credits => "",
                 other => other.symbol(),
             },
+            base_unit: metric.unit.symbol(),
             is_boolean: metric.unit == Unit::Boolean,
             is_main,
             values,
