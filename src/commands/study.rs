@@ -217,34 +217,20 @@ fn conflict(
     )
 }
 
-/// The main metrics of all variants in one table. To fit the screen it is first transposed, then
-/// loses its intervals, and at last its last metrics. The `notes` say what it lacks.
+/// The main metrics of all variants in a table. To fit the screen it is first transposed, then loses
+/// its intervals, and at last continues in further tables. The `notes` say what it lacks.
 fn table(summary: &StudySummary, notes: &mut Rows) -> String {
     let available = console::width().min(MAX_WIDTH);
-    let fits = |rows: &[Vec<String>]| {
-        let columns_of = |column: usize| rows.iter().map(|row| columns(&row[column])).max();
-        let widths = (0..rows[0].len()).filter_map(columns_of);
-        widths.map(|width| width + 2).sum::<usize>() <= available
-    };
     let [full, brief] = [true, false].map(|with_intervals| cells(summary, with_intervals));
     let layouts = [&full, &brief]
         .into_iter()
         .flat_map(|rows| [(rows.clone(), rows), (transposed(rows), rows)]);
-    let mut omitted = Vec::new();
     let (rows, source) = layouts
         .into_iter()
-        .find(|(rows, _)| fits(rows))
-        .unwrap_or_else(|| {
-            let mut rows = brief.clone();
-            while !fits(&rows) && rows[0].len() > 2 {
-                let column = rows.iter_mut().filter_map(Vec::pop).collect_vec();
-                omitted.insert(0, column[0].clone());
-            }
-            (rows, &brief)
-        });
-    if *source != full {
-        omitted.push("the 95% intervals".to_owned());
-    } else if summary.is_random {
+        .find(|(rows, _)| width_of(rows) <= available)
+        .unwrap_or_else(|| (brief.clone(), &brief));
+    let lacks_intervals = *source != full;
+    if !lacks_intervals && summary.is_random {
         notes.add("intervals", [styled(FAINT, intervals(summary))]);
     }
 
@@ -262,13 +248,39 @@ fn table(summary: &StudySummary, notes: &mut Rows) -> String {
     if !constant.is_empty() {
         notes.add("all equal", wrapped(&printable(&constant.join(", "))));
     }
-    if !omitted.is_empty() {
-        notes.add(
-            "not shown",
-            wrapped(&format!("{}: see variants.csv", list(&omitted))),
-        );
+    if lacks_intervals {
+        notes.add("not shown", wrapped("the 95% intervals: see variants.csv"));
     }
-    aligned(&rows, 1) + "\n"
+    let parts = split(&rows, available).into_iter();
+    parts.map(|rows| aligned(&rows, 1) + "\n").collect()
+}
+
+/// The columns of the screen that a table takes.
+fn width_of(rows: &[Vec<String>]) -> usize {
+    let columns_of = |column: usize| rows.iter().map(|row| columns(&row[column])).max();
+    let widths = (0..rows[0].len()).filter_map(columns_of);
+    widths.map(|width| width + 2).sum()
+}
+
+/// Tables that fit a width, each with the first column and as many of the next as fit, or one.
+fn split(rows: &[Vec<String>], available: usize) -> Vec<Vec<Vec<String>>> {
+    let part = |from: usize, until: usize| {
+        let cells = rows
+            .iter()
+            .map(|row| [&row[..1], &row[from..until]].concat());
+        cells.collect_vec()
+    };
+    let all = rows[0].len();
+    let mut parts = Vec::new();
+    let mut from = 1;
+    for column in 2..all {
+        if width_of(&part(from, column + 1)) > available {
+            parts.push(part(from, column));
+            from = column;
+        }
+    }
+    parts.push(part(from, all));
+    parts
 }
 
 /// The table of means with a row for each variant, safe to print.
