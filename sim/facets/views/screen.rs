@@ -12,6 +12,7 @@ use huddle_screen::wording::{
 use indexmap::IndexMap;
 use itertools::Itertools;
 
+use super::chart::headline::is_valid_in_disagreement;
 use super::explanation::Unstitched;
 use crate::Shown;
 
@@ -79,7 +80,7 @@ pub(super) fn add_details(rows: &mut Rows, run: &Shown, request: &RequestSummary
         )
     });
     rows.add("held twice", first_rows(twice));
-    let quality = quality(request.complete, request.valid);
+    let quality = quality_of(summary, request);
     rows.add(
         "welfare",
         [format!("{}; {quality}", amount(request.welfare))],
@@ -201,7 +202,7 @@ pub fn flaw(request: &RequestSummary) -> Option<String> {
 
 /// The result in a line.
 pub fn line(summary: &Summary, request: &RequestSummary) -> String {
-    let quality = quality(request.complete, request.valid);
+    let quality = quality_of(summary, request);
     let welfare = amount(request.welfare);
     let time = milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms));
     let twice = styled(
@@ -218,6 +219,12 @@ pub fn line(summary: &Summary, request: &RequestSummary) -> String {
         "{quality}  welfare {welfare}, {}, {time}{twice}{limited}",
         counted(summary.messages, "message")
     )
+}
+
+/// The quality of an outcome. Beside a disagreement, "valid" alone would seem to be about the views.
+fn quality_of(summary: &Summary, request: &RequestSummary) -> String {
+    let subject = only_if(is_valid_in_disagreement(summary), "holdings ");
+    subject + &quality(request.complete, request.valid)
 }
 
 /// Whether a stitching is complete and valid, in words.

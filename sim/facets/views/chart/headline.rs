@@ -1,7 +1,7 @@
 //! Whether a run converged, when, and on what. Charts and pages open with these sentences.
 
-use huddle_record::{Recording, RequestSummary, Summary};
-use itertools::Itertools;
+use huddle_record::{CycleSummary, Recording, RequestSummary, Summary};
+use itertools::{Itertools, chain};
 use serde::Serialize;
 
 use super::markers::last_period;
@@ -16,7 +16,7 @@ const MAX_NAMED: usize = 6;
 pub struct Headline {
     /// How the run ended, and when.
     pub title: String,
-    /// The stitching that it ended with, and its welfare.
+    /// The stitching that it ended with, and its welfare; of an oscillation, also what repeats.
     pub stitching: String,
     /// The last period of an oscillation, in microseconds.
     pub period: Option<Period>,
@@ -38,7 +38,11 @@ impl Headline {
         let request = summary.request();
         Self {
             title: title(recording),
-            stitching: stitching(recording),
+            stitching: chain(
+                request.cycle.as_ref().map(what_repeats),
+                [stitching(recording)],
+            )
+            .join(" "),
             period: last_period(summary).map(|(from_ms, until_ms)| Period {
                 from: (from_ms * 1e3).round(),
                 until: (until_ms * 1e3).round(),
@@ -99,6 +103,41 @@ fn title(recording: &Recording) -> String {
             None => format!("Not settled after {ended}, when the run reached its limit"),
         },
     }
+}
+
+/// What happens in each period of an oscillation, as a sentence.
+fn what_repeats(cycle: &CycleSummary) -> String {
+    let requests = cycle.changes.iter().map(|it| &it.request).unique();
+    let requests = requests.collect_vec();
+    match requests[..] {
+        [] if cycle.view_changes == 0 => {
+            "No view changes any more, but the nodes send the same messages in each period.".into()
+        }
+        [] => format!(
+            "In each period, nodes change their views {}, but nothing is reassigned.",
+            counted(cycle.view_changes, "time")
+        ),
+        [request] if cycle.changes.len() <= MAX_NAMED => {
+            let later = cycle.changes.iter().map(|change| &change.to);
+            let mut holders = chain([&cycle.changes[0].from], later)
+                .map(|holder| holder.as_deref().map_or("nobody".to_owned(), short));
+            format!(
+                "In each period, {} changes hands: {}.",
+                short(request),
+                holders.join(" → ")
+            )
+        }
+        _ => format!(
+            "Each period has {}, of {}.",
+            counted(cycle.changes_total, "reassignment"),
+            first_few(&requests.iter().map(|name| short(name)).collect_vec())
+        ),
+    }
+}
+
+/// Whether the run fell silent with different views, although what the nodes hold is valid.
+pub fn is_valid_in_disagreement(summary: &Summary) -> bool {
+    summary.verdict == "disagreement" && summary.request().valid == Some(true)
 }
 
 fn last_view_change(recording: &Recording) -> Option<f64> {
@@ -221,6 +260,11 @@ fn stitching(recording: &Recording) -> String {
     );
     std::iter::once(reported)
         .chain(held_elsewhere(summary))
+        .chain(
+            is_valid_in_disagreement(summary).then(|| {
+                "These holdings are valid; it is the views of them that differ.".to_owned()
+            }),
+        )
         .join(" ")
 }
 

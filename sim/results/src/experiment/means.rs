@@ -1,6 +1,7 @@
 //! The table of a study that people read: the mean of each main metric for each variant.
 
 use huddle_problem::metric::Metric;
+use huddle_problem::outcome::Verdict;
 use huddle_problem::wording::{count, with_interval};
 use itertools::{Itertools, chain};
 
@@ -75,6 +76,14 @@ impl StudySummary {
                 "failures",
                 "means include invalid runs, whose welfare can exceed the optimum; only valid runs \
                  have a share of the optimum, and one that never stops has no cost",
+            ));
+        }
+        let disagrees =
+            |it: &VariantSummary| it.verdicts.contains_key(Verdict::Disagreement.name());
+        if self.variants.iter().any(disagrees) {
+            legend.push((
+                "valid",
+                "means what the nodes hold, also in runs in which their views disagree",
             ));
         }
         legend
