@@ -2,7 +2,9 @@
 
 use huddle_problem::model::{
     AttributeCondition, CompositionCondition, Condition, Credits, Enforce, Instance, Stitching,
+    Test, Value,
 };
+use huddle_problem::wording::amount;
 use huddle_record::{ConditionSummary, RequestSummary};
 use itertools::Itertools;
 
@@ -52,7 +54,7 @@ fn attribute(
     let attribute = &condition.attribute;
     let value = instance.container.attribute(holder, attribute);
     let mut message = match value {
-        Some(value) => format!("{name} has {attribute} {value}"),
+        Some(value) => format!("{name} has {attribute} {}", rounded(value, &condition.test)),
         None => format!("{name} has no {attribute}"),
     };
     if let Enforce::Soft(weight) = condition.enforce
@@ -70,6 +72,23 @@ fn attribute(
         message += &credits("adds", adds);
     }
     (Some(condition.test.passes(value)), message)
+}
+
+/// A value as text. A long fraction is rounded, unless the test would judge that differently.
+fn rounded(value: &Value, test: &Test) -> String {
+    let exact = value.to_string();
+    let Value::Float(number) = value else {
+        return exact;
+    };
+    let short = amount(*number);
+    let is_alike = short.replace(',', "").parse().is_ok_and(|shown: f64| {
+        shown != 0.0 && test.passes(Some(&Value::Float(shown))) == test.passes(Some(value))
+    });
+    if is_alike && short.len() < exact.len() {
+        short
+    } else {
+        exact
+    }
 }
 
 fn credits(verb: &str, amount: Credits) -> String {
@@ -118,7 +137,7 @@ fn composition(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use huddle_problem::model::{ContainerId, RequestId, Test, Value};
+    use huddle_problem::model::{ContainerId, RequestId};
     use huddle_samples as samples;
 
     fn verdicts(stitching: Vec<Option<u32>>) -> Vec<(Option<bool>, String)> {

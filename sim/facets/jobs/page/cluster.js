@@ -2,6 +2,7 @@
 // are arrays so that tens of thousands of jobs stay small. They get their field
 // names here, and nowhere else.
 
+import { formatAttribute } from "huddle/format.js";
 import { RUN } from "huddle/run.js";
 
 const { replay } = RUN;
@@ -16,7 +17,10 @@ const NODE_STATES = { u: "up", d: "down", c: "drained" };
 export const STAGE = {
   names: stage.names,
   nodesPerTile: stage.each,
-  attributes: stage.attributes,
+  attributes: stage.attributes.map((attribute) => ({
+    ...attribute,
+    values: attribute.values.map(formatAttribute),
+  })),
   /** What each tile has of each resource at the start. */
   capacities: stage.amounts,
   /** The resource that comes in whole units, such as GPUs, or null. */

@@ -19,6 +19,7 @@ import { foldedTable } from "huddle/folded.js";
 import {
   counted,
   formatAmount,
+  formatAttribute,
   formatDuration,
   formatNumber,
 } from "huddle/format.js";
@@ -200,7 +201,12 @@ export function inspectNode(place, time) {
         : "a rare type",
     ]);
   }
-  known.push(...attributesAt(place, time).map((it) => [it.name, it.value]));
+  known.push(
+    ...attributesAt(place, time).map((it) => [
+      it.name,
+      formatAttribute(it.value),
+    ]),
+  );
   const holds = REQUESTS.filter((_, request) =>
     holderPlacesAt(request, time).includes(place),
   ).map((request) => request.name);

@@ -26,6 +26,7 @@ import {
   atLeast,
   counted,
   formatAmount,
+  formatAttribute,
   formatDuration,
   formatNumber,
   formatPercent,
@@ -120,7 +121,7 @@ function nodeTooltip(place) {
   const view = HISTORY && viewAt(place, CLOCK.time);
   const painted =
     PAINT.name !== null && value !== null
-      ? `\n${PAINT.name} ${value}`
+      ? `\n${PAINT.name} ${formatAttribute(value)}`
       : view
         ? `\n${view.label}`
         : "";

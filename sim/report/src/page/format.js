@@ -36,16 +36,18 @@ export const TIME_UNITS = [
 ];
 
 /**
- * Microseconds as text, in the unit that fits `whole`. The same text as that of
- * `wording::milliseconds` on the command line and in charts.
+ * Microseconds as text, in the unit that fits `whole`, unless they are less than
+ * one of it. The same text as that of `wording::milliseconds` on the command
+ * line and in charts.
  */
 export function formatDuration(micros, whole = micros, digits = 3) {
   if (micros === 0) {
     return "0 ms";
   }
-  const { name, unit } = TIME_UNITS.find(
-    ({ limit }) => Math.abs(whole) < limit,
-  );
+  const fitting = (time) =>
+    TIME_UNITS.find(({ limit }) => Math.abs(time) < limit);
+  const isFraction = Math.abs(micros) < fitting(whole).unit;
+  const { name, unit } = fitting(isFraction ? micros : whole);
   return `${formatSignificant(micros / unit, digits)} ${name}`;
 }
 
@@ -58,6 +60,15 @@ export function formatAmount(value) {
     "0",
   );
 }
+
+/**
+ * The value of an attribute, which pages have as exact text. A long fraction is
+ * rounded.
+ *
+ * @param {string} text
+ */
+export const formatAttribute = (text) =>
+  /^-?\d+\.\d{7,}$/.test(text) ? formatSignificant(Number(text), 6) : text;
 
 /** A number with grouped thousands and at most `places` decimals. */
 export function formatNumber(value, places = 6) {

@@ -448,16 +448,21 @@ fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
 /// have no demands.
 fn in_use<'a>(holder: &GraphNode, held: impl Iterator<Item = &'a GraphNode>) -> String {
     let mut taken: BTreeMap<&str, f64> = BTreeMap::new();
-    for (resource, demand) in held.flat_map(|request| &request.attributes) {
-        *taken.entry(resource).or_default() += demand.as_f64().unwrap_or(0.0);
+    for request in held {
+        // The place and the times of a task on a route are no demands.
+        let is_task = request.attributes.contains_key("x") && holder.attributes.contains_key("x");
+        let is_demand = |name: &str| {
+            !is_task || (!["x", "y"].contains(&name) && amount_of(holder, name).is_some())
+        };
+        for (resource, demand) in &request.attributes {
+            if let Some(demand) = demand.as_f64().filter(|_| is_demand(resource)) {
+                *taken.entry(resource).or_default() += demand;
+            }
+        }
     }
     let in_words = |(resource, taken): (&str, f64)| {
-        // Demands are whole millionths.
-        format!(
-            "{resource} {} of {}",
-            (taken * 1e6).round() / 1e6,
-            amount_of(holder, resource).unwrap_or(0.0)
-        )
+        let has = amount_of(holder, resource).unwrap_or(0.0);
+        format!("{resource} {} of {}", amount(taken), amount(has))
     };
     taken.into_iter().map(in_words).join(", ")
 }
