@@ -298,7 +298,8 @@ function addKinds(view) {
   // swing.
   const length = view.columns * CELLS;
   const cells = Math.ceil(length / 120);
-  const buckets = Math.ceil(length / cells);
+  // The last one is empty: after the last delivery, the lines are at 0.
+  const buckets = Math.floor((view.at.at(-1) ?? 0) / cells) + 2;
   const kinds = new Map();
   view.at.forEach((cell, entry) => {
     const kind = kindOf(view.placed[view.stacks[entry]]);
