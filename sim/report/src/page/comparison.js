@@ -49,10 +49,12 @@ const SHOWN = RUNS.map(() => true);
 /** The stroke of a run's curves, which is unique. */
 function strokeOf(position) {
   const kind = position % DASHES.length;
+  // When colours repeat, they get other dashes; a thicker line would stand out.
+  const round = Math.floor(position / DASHES.length);
   return {
     color: COLORS[`line${kind + 1}`],
-    dash: DASHES[kind],
-    wide: position < DASHES.length ? 2 : 3.5,
+    dash: DASHES[(kind + round) % DASHES.length],
+    wide: 2,
   };
 }
 
