@@ -105,6 +105,14 @@ impl Facets {
         self.complete(folder, Recording::read(folder)?)
     }
 
+    /// The same without its messages.
+    ///
+    /// # Errors
+    /// As [`Recording::read_without_messages`].
+    pub fn read_without_messages(self, folder: &Path) -> Result<Recording, ReadError> {
+        self.complete(folder, Recording::read_without_messages(folder)?)
+    }
+
     /// The same without its events, which take longest to read.
     ///
     /// # Errors

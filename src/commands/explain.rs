@@ -133,7 +133,10 @@ pub fn explain(
         assignments.is_empty(),
         "--set goes with a scenario, not with a run"
     );
-    let recording = strategies.facets().read(&folder).map_err(Failure::input)?;
+    let recording = strategies
+        .facets()
+        .read_without_messages(&folder)
+        .map_err(Failure::input)?;
     let scenario = folder.join(RunWriter::SCENARIO_FILE_NAME);
     let load = |seed| {
         let overrides = Overrides {

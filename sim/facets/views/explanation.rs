@@ -474,6 +474,11 @@ impl<'a> Explainer<'a> {
             if let Some(why) = self.reserves.missed(instance, as_bid, request) {
                 return Shortfall::Reserve { why };
             }
+            if bidders > 0
+                && let Some(full) = Shortfall::of_full_container(instance, &self.stitching, request)
+            {
+                return full;
+            }
             let limits = self.limits(&self.for_conflicts);
             let shortfall =
                 Shortfall::of(instance, &self.reserves, &self.stitching, request, limits);

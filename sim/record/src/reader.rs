@@ -23,6 +23,19 @@ impl Recording {
     /// # Errors
     /// The first file that cannot be read, is damaged, or belongs to another run.
     pub fn read(folder: &Path) -> Result<Self, ReadError> {
+        Self::read_with(folder, true)
+    }
+
+    /// Reads a run's folder without [`traffic`](Self::traffic) and [`deliveries`](Self::deliveries),
+    /// which take a third of the time for its events.
+    ///
+    /// # Errors
+    /// As [`Recording::read`].
+    pub fn read_without_messages(folder: &Path) -> Result<Self, ReadError> {
+        Self::read_with(folder, false)
+    }
+
+    fn read_with(folder: &Path, wants_messages: bool) -> Result<Self, ReadError> {
         let mut recording = Self::read_outline(folder)?;
         let summary = &recording.summary;
         let graph = recording.graph.as_ref();
@@ -48,12 +61,19 @@ impl Recording {
             sent += u64::from(row.kind == "sent" && class == TrafficClass::Protocol);
             // The log goes on through the wait which showed that the run was over.
             let is_heartbeat = class == TrafficClass::Heartbeat;
-            if !is_heartbeat || row.at as f64 / MILLISECOND as f64 <= summary.ended_at_ms {
+            let is_of_run =
+                !is_heartbeat || row.at as f64 / MILLISECOND as f64 <= summary.ended_at_ms;
+            if wants_messages && is_of_run {
                 deliveries.take(row);
             }
             match &mut of_views {
                 Some((bids, traffic)) if !is_heartbeat => {
-                    bids.take_event(row).and_then(|()| traffic.take(row))
+                    bids.take_event(row)?;
+                    if wants_messages {
+                        traffic.take(row)
+                    } else {
+                        Ok(())
+                    }
                 }
                 _ => Ok(()),
             }
@@ -68,10 +88,10 @@ impl Recording {
                 };
                 summary.check_count(&path, "messages", sent, summary.messages)?;
             }
-            recording.deliveries = deliveries.profile;
+            recording.deliveries = deliveries.profile.filter(|_| wants_messages);
             if let Some((bids, traffic)) = of_views {
                 recording.bids = Some(bids.finish(graph));
-                recording.traffic = Some(traffic.finish());
+                recording.traffic = wants_messages.then(|| traffic.finish());
             }
         }
         let path = folder.join(Self::REASONS_FILE_NAME);

@@ -6,7 +6,7 @@ use huddle_problem::model::{
     Composition, Instance, Necessity, RESERVE_ATTRIBUTE, RequestId, Stitching,
 };
 use huddle_solver::Limits;
-use huddle_solver::conflict::{self, Feasibility};
+use huddle_solver::conflict::{self, Demand, Feasibility};
 use serde::Serialize;
 
 use super::obstacle::tied;
@@ -42,6 +42,28 @@ pub enum Shortfall {
 }
 
 impl Shortfall {
+    /// The conflict if the stitches that are at least as necessary fill every slot. That needs no
+    /// search, and is the answer for each request node of an assignment with too few container nodes.
+    pub(super) fn of_full_container(
+        instance: &Instance,
+        stitching: &Stitching,
+        request: RequestId,
+    ) -> Option<Self> {
+        let container = &instance.container;
+        let live = container.components().iter().flatten();
+        let slots = live.map(|node| Some(instance.capacity_of(container.host(*node))? as usize));
+        let slots: usize = slots.sum::<Option<_>>()?;
+        let necessity = |id: RequestId| instance.request.nodes[id.index()].necessity;
+        let kept = stitching
+            .stitches()
+            .filter(|(other, _)| necessity(*other) <= necessity(request));
+        (kept.count() >= slots && !instance.is_in_group(request)).then(|| Self::Conflict {
+            demands: vec![Demand::Capacity.describe(instance)],
+            smallest: true,
+            tied_to: Vec::new(),
+        })
+    }
+
     /// Why a stitching leaves out this request node.
     pub(super) fn of(
         instance: &Instance,
