@@ -159,6 +159,21 @@ impl Run {
         text.lines().skip(1).map(row).collect()
     }
 
+    /// The answers of `huddle explain` for these names, without a search for other stitchings.
+    pub fn explained(&self, names: &str) -> Vec<Json> {
+        let summary = self.summary();
+        let has_searches = summary["stitching"].is_object() && summary["routes"].is_null();
+        let options = if has_searches { "--alternatives 0" } else { "" };
+        let mut command = self
+            .place
+            .huddle(&format!("explain --format json --rivals 100 {options}"));
+        let ended = command
+            .arg(&self.folder)
+            .args(names.split_whitespace())
+            .output();
+        Ended::from(ended.expect("huddle starts and ends in time")).json_lines()
+    }
+
     /// `summary.json`.
     pub fn summary(&self) -> Json {
         self.json("summary.json")
