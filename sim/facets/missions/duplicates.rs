@@ -24,7 +24,7 @@ use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Nanos;
 use huddle_problem::wording::{count, counted, list};
-use huddle_screen::wording::at_most;
+use huddle_screen::wording::{at_most, only_if};
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -119,7 +119,8 @@ impl History<'_> {
         let is_done = last.outcome == VisitOutcome::Done && last.ended <= visit.arrived;
         let opening = if is_done {
             let lead = before(last.ended, visit.arrived);
-            format!("{who} had done the task {lead} {robot} came.")
+            let again = only_if(first.iter().any(|it| it.robot == visit.robot), " again");
+            format!("{who} had done the task {lead} {robot} came{again}.")
         } else {
             // The other types of a team take nobody's place, and may come later.
             let rival = self.rivals(visit, &first).last().unwrap_or(last);
@@ -127,7 +128,7 @@ impl History<'_> {
             match first.len() {
                 1 => format!("{who} took the task {lead} {robot} came."),
                 _ => format!(
-                    "{who} formed the team; the last place for {robot} was taken {lead} it came."
+                    "{who} formed the team; the last place that {robot} could fill was taken {lead} it came."
                 ),
             }
         };
