@@ -1,5 +1,5 @@
-//! The pages of shipped scenarios, one of each kind, in wide and narrow windows, light and dark,
-//! and printed.
+//! The pages of shipped scenarios: all of them through the server, and one of each kind in wide and
+//! narrow windows, light and dark, and printed.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -34,13 +34,16 @@ const QUICK: [&str; 10] = [
 /// The minimum font size in pixels.
 const MIN_TEXT: f64 = 11.0;
 
-/// Notes the size of all text that is written on canvases, before the page does anything.
+/// Notes errors, and all text that is written on canvases with its size, before the page does anything.
 const WATCH: &str = "window.written = Infinity;
+    window.painted = new Set();
+    window.addEventListener('error', () => window.hasFailed = true);
     for (const name of ['fillText', 'strokeText']) {
         const write = CanvasRenderingContext2D.prototype[name];
         CanvasRenderingContext2D.prototype[name] = function (text, ...rest) {
             if (text.trim() !== '') window.written = Math.min(window.written, \
                      parseFloat(/([\\d.]+)px/.exec(this.font)[1]));
+            window.painted.add(text);
             return write.call(this, text, ...rest);
         };
     }";
@@ -50,6 +53,11 @@ const SMALLEST: &str = "Math.min(window.written, ...[...document.querySelectorAl
     .filter(one => one.getClientRects().length > 0 && [...one.childNodes].some(node => \
                         node.nodeType === 3 && node.data.trim() !== ''))
     .map(one => parseFloat(getComputedStyle(one).fontSize)))";
+
+/// The texts of a page in which a script has shown a value that it did not have.
+const MISSING: &str = "[...document.body.innerText.split('\\n'), ...window.painted,
+    ...[...document.querySelectorAll('[aria-label], svg text')].map(one => one.ariaLabel ?? \
+                       one.textContent)].filter(text => /NaN|undefined|\\[object /.test(text))";
 
 fn scenarios() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")
@@ -175,6 +183,7 @@ fn assert_reports_legible(names: &[impl Display]) {
         let mut tab = browser.watched(&address_of(&run.page()), WATCH);
         tab.assert_no_errors();
         go(&mut tab, 1.0);
+        assert_whole(&mut tab, &name.to_string());
         let shown = numbers(&mut tab);
         for (expected, (value, what)) in expected(&run.summary()).iter().zip(&shown) {
             assert_eq!(value, expected, "{name}: {what}");
@@ -183,46 +192,71 @@ fn assert_reports_legible(names: &[impl Display]) {
     }
 }
 
-/// So many samples of a run are shown before its live page is looked at.
-const STEPS: usize = 40;
+/// So many steps of a run are taken before its live page is read, or is also looked at.
+const FEW_STEPS: usize = 4;
+const MANY_STEPS: usize = 40;
 
-/// Checks the live pages of runs that are paused midway.
-fn assert_live_pages_legible(names: &[impl Display]) {
-    let browser = Browser::shared();
-    for name in names {
-        let file = scenarios().join(format!("{name}.yaml"));
-        let place = Place::with(&[]);
-        let serving = Serving::of(&place, &format!("--scenario {}", file.display()));
-        let run = serving.start(&json!({"scenario": file, "paused": true}));
-        let mut tab = browser.watched(&serving.link(&format!("/live?run={run}")), WATCH);
-        tab.wait_until("document.getElementById('phase')?.textContent !== ''");
-        // A run in which entities only move has no sample to pause at.
-        tab.wait_until(
-            "location.pathname === '/report' || document.getElementById('stop')?.checkVisibility()",
-        );
-        for _ in 0..STEPS {
-            serving.command(&run, "step");
-            sleep(Duration::from_millis(20));
-        }
-        // If entities only move, the report takes the place of this page.
-        tab.wait_until(
-            "document.readyState === 'complete' && !(location.pathname === '/live' && \
-             document.getElementById('stage').hidden)",
-        );
-        assert_legible(&mut tab, &format!("{name}-live"));
+fn assert_whole(tab: &mut Tab, name: &str) {
+    tab.assert_no_errors();
+    assert_eq!(tab.value(MISSING), json!([]), "{name}");
+}
+
+/// Follows a run for some steps and stops it. Returns when its folder is complete.
+fn assert_live_page_whole(serving: &Serving, tab: &mut Tab, name: &str, is_looked_at: bool) {
+    let file = scenarios().join(format!("{name}.yaml"));
+    let run = serving.start(&json!({"scenario": file, "paused": true}));
+    tab.go_to(&serving.link(&format!("/live?run={run}")));
+    // If entities only move, nothing pauses, and the report takes the place of this page.
+    let is_report = "location.pathname === '/report' && document.readyState === 'complete'";
+    tab.wait_until(&format!(
+        "window.hasFailed || {is_report} || document.getElementById('phase')?.textContent === 'paused'"
+    ));
+    assert_whole(tab, name);
+    for _ in 0..if is_looked_at { MANY_STEPS } else { FEW_STEPS } {
+        serving.command(&run, "step");
+        sleep(Duration::from_millis(15));
+    }
+    assert_whole(tab, name);
+    if is_looked_at {
+        assert_legible(tab, &format!("{name}-live"));
+    }
+    serving.command(&run, "stop");
+    tab.wait_until(&format!("{is_report} || document.getElementById('report')"));
+    assert_whole(tab, name);
+}
+
+/// Opens all scenarios through the server: live, in the list, and from there.
+fn assert_served_pages_whole(is_looked_at: impl Fn(&str) -> bool) {
+    let place = Place::with(&[]);
+    let serving = Serving::of(&place, &format!("--scenario {}", scenarios().display()));
+    let mut tab = Browser::shared().watched(&serving.link("/"), WATCH);
+    let names = all();
+    for name in &names {
+        assert_live_page_whole(&serving, &mut tab, name, is_looked_at(name));
+    }
+    tab.go_to(&serving.link("/"));
+    assert_whole(&mut tab, "the list");
+    let links = tab.value("[...document.querySelectorAll('#runs a')].map(link => link.href)");
+    let links: Vec<String> = serde_json::from_value(links).expect("addresses");
+    assert_eq!(links.len(), names.len());
+    for link in links {
+        tab.go_to(&link);
+        assert_ne!(tab.text("#verdict"), "", "{link}");
+        assert_whole(&mut tab, &link);
     }
 }
 
 #[test]
 #[ignore = "needs a browser"]
-fn live_pages_of_shipped_scenarios_are_legible_in_every_window_and_on_paper() {
-    assert_live_pages_legible(&["jobs/zones-fail", "edge-city", "mobility/taxi-day"]);
+fn every_shipped_scenario_opens_through_the_server_live_and_from_the_list() {
+    let looked_at = ["jobs/zones-fail", "edge-city", "missions/teams"];
+    assert_served_pages_whole(|name| looked_at.contains(&name));
 }
 
 #[test]
 #[ignore = "runs all scenarios; run by `just pages`"]
 fn all_shipped_scenarios_have_legible_live_pages() {
-    assert_live_pages_legible(&all());
+    assert_served_pages_whole(|_| true);
 }
 
 #[test]
