@@ -103,21 +103,21 @@ fn vanishing_score(instance: &Instance, request: RequestId) -> Option<String> {
 fn beaten_scores(instance: &Instance, request: RequestId) -> Option<String> {
     let wanted = &instance.request.nodes[request.index()];
     let ignores_scores = instance.credits.as_ref().is_some_and(|it| !it.uses_base());
-    if wanted.scores.is_empty() || ignores_scores {
+    let has_all_scores = wanted.scores.len() == instance.container.len();
+    if wanted.scores.is_empty() || has_all_scores || ignores_scores {
+        return None;
+    }
+    if instance.credits.is_none() && wanted.scores.values().any(|score| *score >= 1.0) {
         return None;
     }
     // A formula such as `-base` turns the order around, so bids are compared, and not scores.
     let credits = instance.base_credits_for(request);
-    let scored = wanted.scores.keys().filter_map(|node| credits(*node).ok());
-    let best_scored = scored.max()?;
-    if instance.credits.is_none() && wanted.scores.values().any(|score| *score >= 1.0) {
-        return None;
-    }
     let unscored = checked_nodes(instance).filter(|node| !wanted.scores.contains_key(node));
     let (worst, node) = unscored
         .filter_map(|node| Some((credits(node).ok()?, node)))
         .min()?;
-    (worst > best_scored).then(|| {
+    let scored = wanted.scores.keys().filter_map(|node| credits(*node).ok());
+    (worst > scored.max()?).then(|| {
         format!(
             "scores: {} has no score for {}, which counts as 1 and beats all nodes that have one; \
              `only` rules nodes out",
