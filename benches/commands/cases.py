@@ -1,7 +1,7 @@
 """What is timed: each command, on an input of some size and on one ten times as large."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import inputs
 from inputs import Document
@@ -15,7 +15,7 @@ class Case:
     """
 
     command: str
-    """The words after `huddle`, or `python` for `Scenario.run`."""
+    """The words after `huddle`, or `python`, whose options are a program."""
     what: str
     """The input in words, with `{}` for its two sizes."""
     size: int
@@ -25,11 +25,20 @@ class Case:
     options: str = "it.yaml"
     before: str | None = None
     """A command line that prepares the input, and is not timed."""
+    needs_python: bool = False
+    """Whether the input names a class, so that the command is that of the Python package."""
+    why: str | None = None
+    """Why the time grows more than tenfold, if it does."""
 
 
 RECORD = "run it.yaml --record events"
 PARTS = "5 parts on {} hosts"
 SUMMARY = "it.yaml --no-charts --record summary"
+RUN_IN_PYTHON = "import huddle; huddle.Scenario.load('it.yaml').run()"
+MATRIX = (
+    "import huddle, numpy; huddle.Scenario(dict(generate=dict(topology='ring', nodes={size})), capacity=1, "
+    "scores=numpy.random.default_rng({seed}).uniform(0, 100, ({size}, 1000)))"
+)
 
 
 def run(what: str, size: int, make: Callable[[int], Document]) -> Case:
@@ -37,8 +46,51 @@ def run(what: str, size: int, make: Callable[[int], Document]) -> Case:
     return Case("run", what, size, make, SUMMARY)
 
 
+def ways_in(feature: Case) -> list[Case]:
+    """A feature on the command line, in a study of four runs, and from Python, all with default options."""
+    study = "it.yaml --vary network.latency=2ms,5ms --seeds 2 --fresh"
+    return [
+        feature,
+        replace(feature, command="sweep", options=study),
+        replace(feature, command="python", options=RUN_IN_PYTHON),
+    ]
+
+
+def features() -> list[Case]:
+    """The rows of the table of features, in its order."""
+    lots = "{} lots for 100 bidders"
+    return [
+        Case("run", f"`prices`, {lots}", 10, lambda size: inputs.auction(size, "prices")),
+        Case("run", f"`price`, {lots}", 10, lambda size: inputs.auction(size, "prices", "price")),
+        Case(
+            "run", f"`first_price`, {lots}", 10, lambda size: inputs.auction(size, "coalition", "first_price")
+        ),
+        Case("run", f"`vcg`, {lots}", 10, lambda size: inputs.auction(size, "coalition", "vcg")),
+        Case("run", f"`ascending`, {PARTS}", 10, inputs.english_auction),
+        Case(
+            "run",
+            "a market of {} jobs, `contract_net`, `first_price`",
+            3_000,
+            lambda size: inputs.market(size, "contract_net", "first_price"),
+        ),
+        Case(
+            "run",
+            "a market of {} jobs, `central`, `vcg`",
+            10_000,
+            lambda size: inputs.market(size, "central", "vcg"),
+        ),
+        Case("run", "20 bidders in Python, {} jobs", 1_000, inputs.learners, needs_python=True),
+        Case("run", "`exchange`, routes of {} tasks", 20, lambda size: inputs.routes(size, "exchange")),
+        Case("run", "`ssi`, routes of {} tasks", 20, lambda size: inputs.routes(size, "ssi")),
+        Case("run", "a mission of {} tasks, `exchange`", 20, lambda size: inputs.mission(size, "exchange")),
+        Case("run", "a mission of {} tasks, `cbba`", 20, lambda size: inputs.mission(size, "cbba")),
+        Case("run", "a mission of {} tasks, `central`", 20, lambda size: inputs.mission(size, "central")),
+        Case("run", "{} tasks for teams, `ssi`", 20, inputs.teams),
+    ]
+
+
 def all_cases(seed: int) -> list[Case]:
-    """The rows of the table, in its order."""
+    """The rows of the table of commands, in its order."""
 
     def cluster(pods: int) -> Document:
         return inputs.cluster(pods, seed)
@@ -132,5 +184,11 @@ def all_cases(seed: int) -> list[Case]:
         ),
         Case("ask", "`lose --each zone`, {} pods", 200, cluster, "lose --each zone -f it.yaml"),
         Case("ask", "`shrink`, {} pods", 50, cluster, "shrink -f it.yaml"),
-        Case("python", PARTS + ", `Scenario.run`", 100, inputs.services),
+        Case("python", PARTS + ", `Scenario.run`", 100, inputs.services, RUN_IN_PYTHON),
+        Case(
+            "python",
+            "a NumPy matrix of {} rows and 1,000 columns, `Scenario`",
+            100,
+            options=MATRIX,
+        ),
     ]

@@ -1,9 +1,12 @@
 """Inputs of any size, generated from a seed. Scenarios are written as JSON, which is YAML too."""
 
 import random
+from pathlib import Path
 from typing import Any
 
 Document = dict[str, Any]
+
+ROOT = Path(__file__).resolve().parents[2]
 
 PLACES = {"x": {"uniform": [0, 1000]}, "y": {"uniform": [0, 1000]}}
 
@@ -77,6 +80,78 @@ def robots(tasks: int) -> Document:
     del document["capacity"], document["credits"]
     document["container"]["attributes"]["speed"] = {"constant": 30}
     return {**document, "routes": {"discount": 0.99}, "bidding": {"strategy": "cbba"}}
+
+
+def auction(lots: int, strategy: str, payment: str | None = None, bidders: int = 100) -> Document:
+    """An assignment under a strategy and a rule of payment."""
+    bidding = {"strategy": strategy} | ({"payment": payment} if payment else {})
+    return {**assignment(bidders, lots), "bidding": bidding}
+
+
+def english_auction(hosts: int) -> Document:
+    """The parts with conditions, sold by `ascending` at the standing bids."""
+    return {**services(hosts), "bidding": {"strategy": "ascending", "payment": "price"}}
+
+
+def routes(tasks: int, strategy: str) -> Document:
+    """Ten robots share tasks, and drive as little as they can."""
+    return {**robots(tasks), "routes": {"objective": "distance"}, "bidding": {"strategy": strategy}}
+
+
+def mission(tasks: int, strategy: str) -> Document:
+    """Ten robots with short radios search a square for tasks, and do them."""
+    return scenario(
+        container={
+            "pools": {"robot": {"count": 10, "type": "robot", "speed": 2}},
+            "attributes": PLACES,
+            "range": 250,
+        },
+        request={
+            "nodes": {"t": {"type": "task", "replicas": tasks}},
+            "attributes": {**PLACES, "duration": {"uniform": [5, 20]}},
+        },
+        mapping={"task": "robot"},
+        routes={"objective": "makespan"},
+        mission={"tasks": "discovered", "sensing": 200, "idle": "explore", "area": [1000, 1000]},
+        bidding={"strategy": strategy},
+    )
+
+
+def teams(tasks: int) -> Document:
+    """The same robots know all tasks, half of which need two or three of them."""
+    document = mission(tasks, "ssi")
+    document["request"]["nodes"] = {
+        "alone": {"type": "task", "replicas": tasks // 2},
+        "pair": {"type": "task", "replicas": tasks // 4, "robots": 2},
+        "three": {"type": "task", "replicas": tasks // 4, "robots": 3},
+    }
+    return {**document, "mission": {}}
+
+
+def market(count: int, strategy: str, payment: str) -> Document:
+    """Twenty hosts with different costs sell CPUs to a stream of jobs."""
+    return scenario(
+        container={
+            "generate": {"topology": "random_regular", "nodes": 20, "degree": 4, "connected": True},
+            "attributes": {"cpu": {"constant": 20}, "cost": {"uniform": [1, 3]}},
+        },
+        resources={"cpu": {}},
+        workload={
+            "jobs": {"job": {"demand": {"cpu": 2}, "worth": {"uniform": [2, 12]}}},
+            "arrivals": {"rate": 4},
+            "lifetime": {"exponential": {"mean": "30s"}},
+            "until": {"jobs": count},
+        },
+        credits="-cost * demand.cpu",
+        bidding={"strategy": strategy, "payment": payment},
+    )
+
+
+def learners(count: int) -> Document:
+    """In that market, each host is the Q-learner of the examples."""
+    document = market(count, "contract_net", "first_price")
+    document["bidding"]["bid"] = f"{ROOT / 'python/examples/q_learner.py'}:QLearner"
+    return document
 
 
 def highest_bid(nodes: int) -> Document:

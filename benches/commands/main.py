@@ -2,7 +2,7 @@
 
     python3 benches/commands/main.py --program target/release/huddle
 
-It needs only the standard library, on Linux or macOS. `--write` replaces docs/performance.md.
+It needs only the standard library, on Linux or macOS; `--peers` needs SciPy and PyVRP. `--write` replaces docs/performance.md.
 """
 
 import argparse
@@ -17,24 +17,42 @@ import sys
 import tempfile
 import threading
 import urllib.request
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from cases import Case, all_cases
-
-ROOT = Path(__file__).resolve().parents[2]
+import peers
+from cases import Case, all_cases, features, ways_in
+from inputs import ROOT
 
 # A measurement is repeated so often, unless it has taken so many seconds by then.
 REPETITIONS = 3
 ENOUGH_SECONDS = 1.5
 
-IN_PYTHON = "import huddle; huddle.Scenario.load('it.yaml').run()"
+# A tenfold input that takes more than this many times as long needs a reason.
+MAX_RATIO = 15
 
 PAGE = """# Performance
 
 What does each command take, and how does that grow? Each row has a small input, and one ten times as large.
 
-{table}
+## Commands
+
+{commands}
+
+## Features
+
+Seconds for the small and the tenfold input, with default options. The study is a `sweep` of four runs.
+
+{features}
+
+## What grows faster than its input
+
+{reasons}
+
+## Peers
+
+{peers}
 
 ## Method
 
@@ -45,8 +63,9 @@ What does each command take, and how does that grow? Each row has a small input,
 - Seconds are the CPU time of the whole process on all cores together, from reading its input to writing its
   results. Each is the least of up to {repetitions} runs. `MiB` is the peak memory with the large input.
 - Inputs are generated from the seed {seed}. [`cases.py`](../benches/commands/cases.py) has all options, and
-  [`inputs.py`](../benches/commands/inputs.py) the problems. `run` records only the summary, except with
-  imported pods and where the row says otherwise.
+  [`inputs.py`](../benches/commands/inputs.py) the problems. Among the commands, `run` records only the
+  summary, except with imported pods and where the row says otherwise. Python's times include its start.
+- [`peers.py`](../benches/commands/peers.py) says what is timed beside each peer.
 - Times on one machine vary by a third from day to day, so compare builds side by side: `--program` takes any.
 
 `just bench` compares the runtimes with [bare event loops and actors](design/runtimes.md#benchmarks).
@@ -99,8 +118,11 @@ def execute(words: list[str], folder: Path, limit: float) -> Usage:
 def measure(case: Case, size: int, options: argparse.Namespace) -> Usage:
     """Makes the input of a case in a folder of its own, and times the command on it."""
 
+    python = str(options.python and options.python.absolute())
+
     def huddle(line: str) -> list[str]:
-        return [str(options.program.resolve()), *line.format(size=size, seed=options.seed).split()]
+        program = [python, "-m", "huddle"] if case.needs_python else [str(options.program.resolve())]
+        return [*program, *line.format(size=size, seed=options.seed).split()]
 
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -113,7 +135,7 @@ def measure(case: Case, size: int, options: argparse.Namespace) -> Usage:
         if case.before is not None:
             execute(huddle(case.before), folder, options.limit)
         if case.command == "python":
-            words = [str(options.python.absolute()), "-c", IN_PYTHON]
+            words = [python, "-c", case.options.format(size=size, seed=options.seed)]
         else:
             words = huddle(f"{case.command} {case.options}")
         usages: list[Usage] = []
@@ -122,18 +144,68 @@ def measure(case: Case, size: int, options: argparse.Namespace) -> Usage:
         return min(usages)
 
 
+@dataclass
+class Tables:
+    """Measures and prints the rows of the page, and remembers what there is to say about them."""
+
+    options: argparse.Namespace
+    reasons: dict[str, None] = field(default_factory=dict)
+    has_failed: bool = False
+
+    def is_selected(self, case: Case) -> bool:
+        """Whether the options ask for a case, and allow it."""
+        lacks_python = self.options.python is None and (case.command == "python" or case.needs_python)
+        return not lacks_python and bool(re.search(self.options.only, " ".join(describe(case))))
+
+    def both_sizes(self, case: Case) -> tuple[Usage, Usage] | None:
+        """What the small and the large input take; `None` if either fails."""
+        command, what = describe(case)
+        try:
+            small, large = (measure(case, size, self.options) for size in (case.size, 10 * case.size))
+        except FailureError as failure:
+            print(f"error: {command}, {what}: {failure}", file=sys.stderr)
+            self.has_failed = True
+            return None
+        if case.why is not None:
+            self.reasons[f"- {case.why}"] = None
+        elif large.seconds > MAX_RATIO * small.seconds:
+            print(f"warning: {command}, {what}: this grows faster than its input", file=sys.stderr)
+        return small, large
+
+    def commands(self) -> Iterator[list[str]]:
+        """A row for each command."""
+        for case in filter(self.is_selected, all_cases(self.options.seed)):
+            if usages := self.both_sizes(case):
+                small, large = usages
+                seconds = [f"{small.seconds:.2f}", f"{large.seconds:.2f}"]
+                ratio = large.seconds / small.seconds
+                yield [*describe(case), *seconds, f"{ratio:.1f}", f"{large.mebibytes:,.0f}"]
+
+    def features(self) -> Iterator[list[str]]:
+        """A row for each feature, with a cell for each way in."""
+        for feature in features():
+            cells = []
+            for case in ways_in(feature):
+                usages = self.both_sizes(case) if self.is_selected(case) else None
+                cells.append(", ".join(f"{usage.seconds:.2f}" for usage in usages or ()))
+            if any(cells):
+                yield [describe(feature)[1], *cells]
+
+
 def describe(case: Case) -> list[str]:
     """The cells of a row that say what is measured."""
     name = "Python" if case.command == "python" else f"`{case.command}`"
     return [name, case.what.format(f"{case.size:,} and {10 * case.size:,}")]
 
 
-def times(case: Case, options: argparse.Namespace) -> list[str]:
-    """The cells of a row that are measured."""
-    small = measure(case, case.size, options)
-    large = measure(case, 10 * case.size, options)
-    ratio = large.seconds / small.seconds
-    return [f"{small.seconds:.2f}", f"{large.seconds:.2f}", f"{ratio:.1f}", f"{large.mebibytes:,.0f}"]
+def table(header: str, alignment: str, rows: Iterable[list[str]]) -> str:
+    """A table in Markdown, which is printed row by row."""
+    lines = [header, alignment]
+    print("", *lines, sep="\n")
+    for cells in rows:
+        lines.append(f"| {' | '.join(cells)} |")
+        print(lines[-1], flush=True)
+    return "\n".join(lines)
 
 
 def machine() -> str:
@@ -143,13 +215,13 @@ def machine() -> str:
     return f"{model[1] if model else platform.machine()}, {os.cpu_count()} cores, {platform.system()}"
 
 
-def write_page(table: list[str], options: argparse.Namespace) -> None:
+def write_page(sections: dict[str, str], options: argparse.Namespace) -> None:
     """Replaces docs/performance.md."""
     version = subprocess.run([options.program, "--version"], capture_output=True, text=True, check=True)
     # An absolute path says nothing to readers on other machines.
     words = [Path(word).name if Path(word).is_absolute() else word for word in sys.argv[1:]]
     page = PAGE.format(
-        table="\n".join(table),
+        **sections,
         command=" ".join(["python3 benches/commands/main.py", *words]),
         machine=machine(),
         version=version.stdout.splitlines()[0],
@@ -161,7 +233,7 @@ def write_page(table: list[str], options: argparse.Namespace) -> None:
 
 
 def main() -> int:
-    """Prints the table row by row. The exit code is 1 if a command failed, and then no page is written."""
+    """Prints the tables row by row. The exit code is 1 if a command failed, and then no page is written."""
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
@@ -171,6 +243,7 @@ def main() -> int:
     parser.add_argument(
         "--python", type=Path, help="an interpreter with the package, to time Python's `run` too"
     )
+    parser.add_argument("--peers", action="store_true", help="time SciPy and PyVRP too")
     parser.add_argument("--seed", type=int, default=1, help="the seed of all inputs")
     parser.add_argument(
         "--repetitions", type=int, default=REPETITIONS, help="the most runs of a short measurement"
@@ -185,25 +258,28 @@ def main() -> int:
     if not options.program.is_file():
         parser.error(f"there is no program {options.program}; build it with `cargo build --release`")
 
-    table = ["| command | input | small, s | tenfold, s | ratio | MiB |", "|---|---|--:|--:|--:|--:|"]
-    print(*table, sep="\n")
-    has_failed = False
-    for case in all_cases(options.seed):
-        cells = describe(case)
-        if not re.search(options.only, " ".join(cells)) or (
-            case.command == "python" and options.python is None
-        ):
-            continue
-        try:
-            cells += times(case, options)
-        except FailureError as failure:
-            cells.append(str(failure))
-            has_failed = True
-        table.append(f"| {' | '.join(cells)} |")
-        print(table[-1], flush=True)
-    if options.write and not has_failed:
-        write_page(table, options)
-    return int(has_failed)
+    if options.write and not (options.python and options.peers):
+        parser.error("the page has all rows, so --write needs --python and --peers")
+
+    tables = Tables(options)
+    sections = {
+        "commands": table(
+            "| command | input | small, s | tenfold, s | ratio | MiB |",
+            "|---|---|--:|--:|--:|--:|",
+            tables.commands(),
+        ),
+        "features": table("| feature | `run` | study | Python |", "|---|--:|--:|--:|", tables.features()),
+        "reasons": "\n".join(tables.reasons),
+    }
+    if options.peers:
+        sections["peers"] = table(
+            "| problem | Huddle, s | peer | peer, s | ratio |",
+            "|---|--:|---|--:|--:|",
+            peers.rows(options.program.resolve(), options.seed),
+        )
+    if options.write and not tables.has_failed:
+        write_page(sections, options)
+    return int(tables.has_failed)
 
 
 if __name__ == "__main__":
