@@ -276,7 +276,7 @@ fn all_pictures_are_those_that_their_commands_draw() {
 
 #[cfg(unix)]
 #[test]
-fn the_animation_of_the_readme_is_that_of_its_scenario() {
+fn the_animation_of_the_first_page_is_that_of_its_scenario() {
     let output = tempfile::tempdir().expect("a folder can be made");
     run(
         "huddle run --no-charts scenarios/edge-city.yaml",

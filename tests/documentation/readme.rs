@@ -3,8 +3,8 @@
 use crate::page::{read, workspace};
 
 #[test]
-fn it_has_at_most_900_words() {
+fn it_has_at_most_600_words() {
     let readme = read(&workspace().join("README.md"));
     let words = readme.split_whitespace().count();
-    assert!(words <= 900, "{words}");
+    assert!(words <= 600, "{words}");
 }
