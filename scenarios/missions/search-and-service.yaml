@@ -4,7 +4,7 @@
 # tenth of all messages is lost.
 #
 # Look at: the replay in report.html, animation.svg and trajectories.png.
-# Try: `--strategy nearest`, or `--set container.range=50`: robots that rarely meet get in each other's way.
+# Try: `--strategy nearest`, or `--set container.range=50`: robots that rarely meet drive further, and finish later.
 version: 1
 name: search-and-service
 description: six robots find and do 80 tasks, with a short and lossy radio
