@@ -362,39 +362,25 @@ impl Study {
                 vary(
                     "jobs per second",
                     "workload.arrivals.rate",
-                    &[
-                        ("10", "10"),
-                        ("100", "100"),
-                        ("1,000", "1000"),
-                        ("10,000", "10000"),
-                    ],
+                    &[("10", "10"), ("1,000", "1000"), ("10,000", "10000")],
                 )?,
                 vary(
-                    "latency of a link",
+                    "latency",
                     "network.latency",
-                    &[
-                        ("1 ms", "1ms"),
-                        ("1 to 10 ms", "{uniform: [1ms, 10ms]}"),
-                        ("100 ms", "100ms"),
-                    ],
+                    &[("1 ms", "1ms"), ("100 ms", "100ms")],
                 )?,
+                vary("loss", "network.loss", &[("1%", "0.01"), ("10%", "0.1")])?,
                 vary(
-                    "messages lost",
-                    "network.loss",
-                    &[("none", "0"), ("1%", "0.01"), ("10%", "0.1")],
-                )?,
-                vary(
-                    "links between nodes",
+                    "links",
                     "container.generate",
                     &[
-                        ("4 each, at random", "{topology: random_regular, degree: 4}"),
                         ("8 each, at random", "{topology: random_regular, degree: 8}"),
                         (
-                            "few hubs (Barabási–Albert, m = 2)",
+                            "Barabási–Albert, m = 2",
                             "{topology: barabasi_albert, m: 2}",
                         ),
                         (
-                            "ring with shortcuts (Watts–Strogatz, k = 4)",
+                            "Watts–Strogatz, k = 4",
                             "{topology: watts_strogatz, k: 4, rewire: 0.1}",
                         ),
                     ],

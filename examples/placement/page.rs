@@ -60,7 +60,7 @@ pub fn write(lists: &[List], price: &str) -> String {
         (rule::FRAGMENTATION, "least fragmentation"),
         (rule::LEARNED, "learned"),
     ] {
-        let name = format!("Huddle, no scheduler, three hops: {name}");
+        let name = format!("Huddle, no scheduler: {name}");
         table += &row(&name, "**", &|list| &list.auctions.variants[rule]);
     }
     let draws = lists[0].central.draws;
@@ -69,10 +69,6 @@ pub fn write(lists: &[List], price: &str) -> String {
         .zip(lists)
         .map(|(name, list)| against_published(name, list))
         .collect();
-    let cost = &lists[0].auctions.variants[rule::FRAGMENTATION];
-    let messages = cost[MESSAGES].mean;
-    let median = cost[MEDIAN].mean;
-    let one_in = 1.0 / refused(cost).max(1e-9);
     format!(
         "# Placement without a scheduler
 
@@ -81,48 +77,51 @@ How much of a real cluster do jobs get if no scheduler places them, and what doe
 ![Unallocated GPUs and messages per job, by the reach of an announcement in hops](images/placement.svg)
 
 The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and never end. The
-nodes and the jobs are those of Weng et al., \"Beware of Fragmentation\" (USENIX ATC 2023), who published results of central
-schedulers on four lists of jobs. The results for these lists are means over {draws} sampled workloads.
+nodes and the four lists of jobs are those of Weng et al., \"Beware of Fragmentation\" (USENIX ATC 2023). Huddle's results
+are means over {draws} sampled workloads. Without a scheduler, a job is announced over three hops.
 
 {table}
 For *learned*, nodes learned [the value of their free capacity](extensions/learning.md) in 600 episodes with other jobs.
+Without a scheduler, that gains this much over least fragmentation on the same jobs, with 95% confidence intervals:
 
-Without a scheduler, a job of the first list takes {messages:.0} messages. The median time to place is {median:.0} ms, where links
-take 1 to 10 ms and 100 jobs arrive per second. One in {one_in:.0} reservation requests is refused because another job was faster.
-
-## Learned against published rules
-
-*Published* is the best of the published rules, least fragmentation. Both rules get the same jobs in the same order. Each
-difference is followed by its 95% confidence interval over the workloads.
-
-| list | placed by | GPUs allocated, %: published | learned | gain in points | jobs started: published | learned | gain |
-|---|---|---|---|---|---|---|---|
+| list | GPUs allocated, points | jobs started |
+|---|---|---|
 {learned}
 {price}{REPRODUCE}
 
-These commands repeat the row for three hops and the central scheduler; `--set` gives the other rows.
+This command repeats the row for three hops; `--set` gives the other rows.
 
-    huddle run --seed 0 --seeds 10 scenarios/jobs/gpu-cluster.yaml
-    huddle run --seed 0 --seeds 10 --strategy central scenarios/jobs/gpu-cluster.yaml
+```sh
+huddle run --seed 0 --seeds 10 scenarios/jobs/gpu-cluster.yaml
+```
 
-The lists of jobs are in the [repository of the study](https://github.com/hkust-adsl/kubernetes-scheduler-simulator) (`data/csv`).
-`just placement FOLDER` runs everything with the lists in that folder, and writes this page.
+`just placement FOLDER` writes this page, given the lists in `data/csv` of
+[the study's repository](https://github.com/hkust-adsl/kubernetes-scheduler-simulator).
 "
     )
 }
 
 /// The part of the page on what changes the cost.
 pub fn price(price: &Price) -> String {
-    let sections: String = price.variations.iter().map(section).collect();
+    let rows: String = price.variations.iter().map(rows).collect();
+    let all_means = price.variations.iter().flat_map(|it| &it.rows);
+    let margins = all_means.map(|(_, means)| {
+        let Estimate { mean, high, .. } = means[ALLOCATED];
+        (high.unwrap_or(mean) - mean) * 100.0
+    });
+    let widest = margins.fold(0.0, f64::max);
     format!(
         "{PRICE}
 
-Three hops, 100 jobs per second, links of 1 to 10 ms, and four random links for each node, unless the table says
-otherwise. The jobs are sampled from the table of kinds in `scenarios/jobs/gpu-cluster.yaml`, which counts those of the
-first list. One central scheduler allocates {}% of the GPUs for these jobs by the same rule, and {}% by best fit.
-These results are means over {} workloads, with 95% confidence intervals. With loss, nodes use the reliable transport,
-whose [acknowledgements, retransmissions and heartbeats](explanation/guarantees.md#two-transports) are counted apart.
-{sections}
+Each row changes one setting from three hops, 100 jobs per second, and four random links for each node, with latencies
+of 1 to 10 ms and no loss. Jobs follow the mix of the first list, for which a scheduler allocates {}% by least
+fragmentation, and {}% by best fit. The results are means over {} workloads, and the 95% confidence intervals of the
+allocation are within ±{widest:.1} points. An award is refused if another job was faster. Messages do not include
+[those of the reliable transport](explanation/guarantees.md#two-transports).
+
+| setting | GPUs allocated, % | messages per job | median time to place, ms | awards refused, % |
+|---|---|---|---|---|
+{rows}
 ",
         percent(&price.central[0]),
         percent(&price.central[1]),
@@ -142,30 +141,15 @@ fn percent(means: &Means) -> String {
     format!("{:.1}", means[ALLOCATED].mean * 100.0)
 }
 
-/// The rows that set the learned rule beside the best published one, for one list of jobs.
+/// The row with what the learned rule gains in auctions over the best published one.
 fn against_published(name: &str, list: &List) -> String {
-    let row = |(placed_by, summary): (&str, &Compared)| {
-        let of = |rule: usize, figure: &str| summary.variants[rule][figure].mean;
-        let [published, learned] = [rule::FRAGMENTATION, rule::LEARNED];
-        // Differences are those from the first rule.
-        let differences = &summary.differences[learned];
-        format!(
-            "| {name} | {placed_by} | {:.2} | {:.2} | {} | {:.0} | {:.0} | {} |\n",
-            of(published, ALLOCATED) * 100.0,
-            of(learned, ALLOCATED) * 100.0,
-            difference(differences[ALLOCATED], 100.0, 2),
-            of(published, PLACED),
-            of(learned, PLACED),
-            difference(differences[PLACED], 1.0, 0),
-        )
-    };
-    [
-        ("one scheduler", &list.central),
-        ("auctions", &list.auctions),
-    ]
-    .into_iter()
-    .map(row)
-    .collect()
+    // Differences are those from the first rule.
+    let gains = &list.auctions.differences[rule::LEARNED];
+    format!(
+        "| {name} | {} | {} |\n",
+        difference(gains[ALLOCATED], 100.0, 2),
+        difference(gains[PLACED], 1.0, 0),
+    )
 }
 
 /// A difference and its interval, such as `+0.31 (+0.25 to +0.37)`.
@@ -189,27 +173,17 @@ fn refused(means: &Means) -> f64 {
     refused / (made + refused).max(1.0)
 }
 
-fn section(variation: &Variation) -> String {
+/// One row for each value of a setting.
+fn rows(variation: &Variation) -> String {
     let row = |(value, means): &(String, Means)| {
-        let Estimate { mean, high, .. } = means[ALLOCATED];
-        let median_ms = means[MEDIAN].mean;
         format!(
-            "| {value} | {:.1} ± {:.1} | {:.0} | {} | {:.1} |\n",
-            mean * 100.0,
-            (high.unwrap_or(mean) - mean) * 100.0,
+            "| {}: {value} | {} | {:.0} | {:.0} | {:.1} |\n",
+            variation.name,
+            percent(means),
             means[MESSAGES].mean,
-            if median_ms < 1000.0 {
-                format!("{median_ms:.0} ms")
-            } else {
-                format!("{:.1} s", median_ms / 1000.0)
-            },
+            means[MEDIAN].mean,
             refused(means) * 100.0,
         )
     };
-    let rows: String = variation.rows.iter().map(row).collect();
-    format!(
-        "\n| {} | GPUs allocated, % | messages per job | median time to place | requests refused, \
-         % |\n|---|---|---|---|---|\n{rows}",
-        variation.name
-    )
+    variation.rows.iter().map(row).collect()
 }

@@ -170,7 +170,7 @@ pub fn pages_below(folder: &str) -> Vec<Page> {
 
 /// The pages of the book: all below `docs/`, except for the summary and those for contributors.
 pub fn book() -> Vec<Page> {
-    let others = ["SUMMARY.md", "design", "performance.md", "placement.md"];
+    let others = ["SUMMARY.md", "design"];
     let others = others.map(|other| workspace().join("docs").join(other));
     let mut pages = pages_below("docs");
     pages.retain(|page| !others.iter().any(|other| page.path.starts_with(other)));
