@@ -24,6 +24,8 @@ Examples:
       nodes each condition rules out, and which demands conflict
   huddle explain output/robots gate
       with routes: why a task stays undone, and what it would cost each robot
+  huddle explain output/search-and-service
+      for a mission: why tasks are not done, and why robots came in vain
   huddle explain --format json output/infeasible | jq '.ruled_out'
       one JSON object per request node and line
   huddle explain scenarios/jobs/gpu-cluster.yaml 5000
