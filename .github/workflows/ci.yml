@@ -17,7 +17,7 @@ concurrency:
 jobs:
   check:
     # The image comes with Chrome and Python. .ci/run installs the other tools.
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -45,7 +45,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {system: macos-15, name: macos-aarch64}
+          - {system: macos-26, name: macos-aarch64}
           - {system: windows-2025, name: windows-x86_64}
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90

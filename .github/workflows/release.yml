@@ -1,4 +1,4 @@
-# Builds the program and the Python package for all systems, and attaches them to the release of a tag such as v0.2.0.
+# Builds the program and the Python package for all systems, and attaches them to the release of a tag such as v0.3.0.
 name: Release
 
 on:
@@ -10,15 +10,18 @@ permissions:
   contents: read
 
 jobs:
+  advisories:
+    uses: ./.github/workflows/advisories.yml
+
   build:
     strategy:
       fail-fast: false
       matrix:
         include:
-          - {system: ubuntu-24.04, name: linux-x86_64, within: .github/manylinux}
-          - {system: ubuntu-24.04-arm, name: linux-aarch64, within: .github/manylinux}
-          - {system: macos-15-intel, name: macos-x86_64}
-          - {system: macos-15, name: macos-aarch64}
+          - {system: ubuntu-26.04, name: linux-x86_64, within: .github/manylinux}
+          - {system: ubuntu-26.04-arm, name: linux-aarch64, within: .github/manylinux}
+          - {system: macos-26-intel, name: macos-x86_64}
+          - {system: macos-26, name: macos-aarch64}
           - {system: windows-2025, name: windows-x86_64}
     runs-on: ${{ matrix.system }}
     env:
@@ -33,7 +36,8 @@ jobs:
       - uses: actions/setup-python@v7
         if: runner.os != 'Linux'
         with: {python-version: "3.10"}
-      - run: rustup update stable --no-self-update && rustup component add llvm-tools
+      - name: Install the Rust that CI tests
+        run: .github/oldest-rust --component llvm-tools
       - name: Build and try the program
         run: ${{ matrix.within }} .github/program ${{ matrix.name }}
       - name: Build and try the Python package
@@ -43,8 +47,8 @@ jobs:
 
   release:
     if: github.ref_type == 'tag'
-    needs: build
-    runs-on: ubuntu-24.04
+    needs: [advisories, build]
+    runs-on: ubuntu-26.04
     permissions:
       contents: write
     steps:
