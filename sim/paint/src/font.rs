@@ -1,19 +1,19 @@
 //! The font of all charts: DejaVu Sans, which is part of the program. So pictures look the same on
 //! machines without fonts.
 //!
-//! Its metrics are used to compose charts (does a text fit?), and to draw glyphs in PNG files. SVG
-//! files have real text, for which viewers may use a similar font. DejaVu covers Latin, Greek,
-//! Cyrillic, Hebrew, Arabic and many symbols. A missing glyph is taken from the system's fonts in
-//! PNG, and from the viewer's in SVG.
+//! Its metrics are used to compose charts (does a text fit?), and to draw glyphs in PNG and PDF
+//! files. SVG files have real text, for which viewers may use a similar font. DejaVu covers Latin,
+//! Greek, Cyrillic, Hebrew, Arabic and many symbols. A missing character is taken from the system's
+//! fonts in PNG and PDF, and from the viewer's in SVG. It counts as one em wide on every machine.
 
-use std::sync::LazyLock;
-
-use ab_glyph::{Font, FontRef, GlyphId, Outline};
 use itertools::Itertools;
 
-use crate::geometry::{Area, Point, greatest};
+pub use self::glyph::{Form, FormKey, Glyph, Segment};
+use crate::geometry::{Area, Point, greatest, point};
 use crate::style::{self, Color};
 
+mod glyph;
+mod shaping;
 mod shorten;
 mod system;
 
@@ -21,15 +21,6 @@ mod system;
 pub const ASCENT: f64 = 0.76;
 /// Height of the middle of capitals above the baseline, in ems.
 pub const MIDDLE: f64 = 0.36;
-/// The units of the font in an em.
-pub const UNITS_PER_EM: f64 = 2048.0;
-
-static REGULAR: LazyLock<FontRef<'static>> = LazyLock::new(|| load(dejavu::sans::regular()));
-static BOLD: LazyLock<FontRef<'static>> = LazyLock::new(|| load(dejavu::sans::bold()));
-
-fn load(bytes: &'static [u8]) -> FontRef<'static> {
-    FontRef::try_from_slice(bytes).expect("the font carried along is whole")
-}
 
 /// How a text is written.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -84,51 +75,64 @@ impl Face {
         }
     }
 
-    /// The regular or the bold font.
-    pub fn font(self) -> &'static FontRef<'static> {
-        if self.is_bold { &BOLD } else { &REGULAR }
-    }
-
-    /// The glyphs of a text, each with its left and its right end in points from the start.
-    pub fn glyphs(self, text: &str) -> impl Iterator<Item = (GlyphId, f64, f64)> {
-        let font = self.font();
-        let mut previous = None;
-        let mut right = 0.0;
-        text.chars().map(move |letter| {
-            let glyph = font.glyph_id(letter);
-            let points = |units| f64::from(units) / UNITS_PER_EM * self.size;
-            let kerning = previous
-                .replace(glyph)
-                .map_or(0.0, |before| font.kern_unscaled(before, glyph));
-            let left = right + points(kerning);
-            // Viewers take a missing glyph from another font, where it may be one em wide.
-            right = left
-                + if glyph.0 == 0 {
-                    self.size
-                } else {
-                    points(font.h_advance_unscaled(glyph))
-                };
-            (glyph, left, right)
-        })
-    }
-
-    /// The visible glyphs of a text, each with its left end in points from the start, and its
-    /// outline in [`UNITS_PER_EM`]. A character that no font has is an empty box.
-    pub fn outlines(self, text: &str) -> impl Iterator<Item = (GlyphId, f64, Outline)> {
-        let glyphs = text.chars().zip(self.glyphs(text));
-        glyphs.filter_map(move |(letter, (glyph, left, _))| {
-            if glyph.0 == 0
-                && let Some(outline) = system::outline(letter, self.is_bold)
-            {
-                return Some((glyph, left, outline));
+    /// The glyphs of a text, from left to right. A character that no font has is an empty box.
+    pub fn glyphs(self, text: &str) -> Vec<Glyph> {
+        let dejavu = shaping::dejavu(self.is_bold);
+        let mut glyphs = Vec::new();
+        let mut left = 0.0;
+        for run in dejavu.runs(text) {
+            let shaped = if run.is_missing {
+                system::glyphs(run, self)
+            } else {
+                dejavu.shape(&run, self.size)
+            };
+            let start = point(left, 0.0);
+            for glyph in shaped {
+                left += glyph.advance;
+                glyphs.push(Glyph {
+                    origin: start + glyph.origin,
+                    ..glyph
+                });
             }
-            Some((glyph, left, self.font().outline(glyph)?))
-        })
+        }
+        glyphs
+    }
+
+    /// How much the characters add to the width of a text, by the bytes at which they start. It does
+    /// not depend on the system's fonts.
+    fn advances(self, text: &str) -> Vec<f64> {
+        let dejavu = shaping::dejavu(self.is_bold);
+        let mut advances = vec![0.0; text.len()];
+        for run in dejavu.runs(text) {
+            if run.is_missing {
+                for (byte, _) in run.text.char_indices() {
+                    advances[run.start + byte] = self.size;
+                }
+            } else {
+                for glyph in dejavu.shape(&run, self.size) {
+                    advances[glyph.cluster] += glyph.advance;
+                }
+            }
+        }
+        advances
+    }
+
+    /// The widths that the first 0, 1, 2, ... characters have within a text. By themselves they may
+    /// be a little wider or narrower, since the form and the kerning of a letter depend on the next.
+    fn ends(self, text: &str) -> Vec<f64> {
+        let advances = self.advances(text);
+        let mut ends = vec![0.0];
+        let mut width = 0.0;
+        for (byte, _) in text.char_indices() {
+            width += advances[byte];
+            ends.push(width);
+        }
+        ends
     }
 
     /// Width of a text, in points.
     pub fn width(self, text: &str) -> f64 {
-        self.glyphs(text).last().map_or(0.0, |(_, _, right)| right)
+        self.ends(text).last().copied().unwrap_or_default()
     }
 
     /// Width of the widest text.
@@ -162,18 +166,19 @@ impl Face {
             return text;
         }
         let max_width = width - self.width("…");
-        let fitting = self
-            .glyphs(&text)
-            .take_while(|(_, _, right)| *right <= max_width)
-            .count();
-        match text
-            .chars()
-            .take(fitting)
-            .collect::<String>()
-            .trim_end_matches([' ', '…'])
-        {
-            "" => String::new(),
-            kept => format!("{kept}…"),
+        let ends = self.ends(&text);
+        let fitting = ends[1..].iter().take_while(|end| **end <= max_width);
+        let mut kept: String = text.chars().take(fitting.count()).collect();
+        loop {
+            let cut = match kept.trim_end_matches([' ', '…']) {
+                "" => return String::new(),
+                kept => format!("{kept}…"),
+            };
+            if self.width(&cut) <= width {
+                return cut;
+            }
+            // The letter that is now the last has a wider form there.
+            kept.pop();
         }
     }
 
@@ -255,12 +260,72 @@ mod tests {
             .arg(":charset=4e00 4eac:outline=true")
             .output();
         let has_font = known.is_ok_and(|known| !known.stdout.is_empty());
-        let outlines = Face::new(11.0).outlines("一京").collect_vec();
-        let [one, capital] = [0, 1].map(|letter| &outlines[letter].2);
+        let glyphs = Face::new(11.0).glyphs("一京a");
+        let [one, capital] = [0, 1].map(|letter| glyphs[letter].form.outline(Point::default()));
         // Two empty boxes would be equal. Without fontconfig, the system may still have a font.
-        assert!(!has_font || one.curves.len() < capital.curves.len());
-        assert!(capital.bounds.min.x >= 0.0 && f64::from(capital.bounds.max.x) <= UNITS_PER_EM);
-        assert_eq!(outlines[1].1, 11.0);
+        assert!(!has_font || one.len() < capital.len());
+        assert!((10.99..22.0).contains(&glyphs[1].origin.x));
+        assert!((glyphs[2].origin.x - 22.0).abs() < 1e-9);
+    }
+
+    /// What a text shows, from left to right.
+    fn forms(text: &str) -> Vec<FormKey> {
+        let glyphs = Face::new(11.0).glyphs(text);
+        assert!(glyphs.is_sorted_by(|one, next| one.origin.x < next.origin.x));
+        glyphs.iter().map(|glyph| glyph.form.key()).collect()
+    }
+
+    /// The same, for characters that are shaped one by one.
+    fn forms_apart(letters: &str) -> Vec<FormKey> {
+        let alone = |letter: char| forms(&letter.to_string());
+        letters.chars().flat_map(alone).collect()
+    }
+
+    #[test]
+    fn hebrew_runs_from_right_to_left_among_other_words() {
+        let [shin, lamed, vav, mem] = ['\u{5e9}', '\u{5dc}', '\u{5d5}', '\u{5dd}'];
+        assert_eq!(
+            forms(&format!("to {shin}{lamed}{vav}{mem} 12 of")),
+            forms_apart(&format!("to 12 {mem}{vav}{lamed}{shin} of"))
+        );
+        // Brackets are mirrored, so they still enclose their letter.
+        assert_eq!(
+            forms(&format!("{shin}({lamed}){vav}")),
+            forms_apart(&format!("{vav}({lamed}){shin}"))
+        );
+    }
+
+    #[test]
+    fn arabic_letters_are_joined_even_after_a_hebrew_word() {
+        let hello = "\u{645}\u{631}\u{62d}\u{628}\u{627}";
+        // Unicode's presentation forms: final alef, medial beh, initial hah, final reh, initial meem.
+        let joined = "\u{fe8e}\u{fe92}\u{fea3}\u{feae}\u{fee3}";
+        assert_eq!(forms(hello), forms_apart(joined));
+        assert_eq!(
+            forms(&format!("\u{5e9} {hello}")),
+            forms_apart(&format!("{joined} \u{5e9}"))
+        );
+    }
+
+    #[test]
+    fn latin_letters_are_kerned_but_not_joined() {
+        let face = Face::new(11.0);
+        assert!(face.width("AV") < face.width("A") + face.width("V"));
+        assert_eq!(forms("office"), forms_apart("office"));
+    }
+
+    #[test]
+    fn a_shortened_arabic_name_fits_although_its_letters_change_their_forms() {
+        let face = Face::new(11.0);
+        let name = "\u{633}\u{628}\u{634}\u{62a}".repeat(8);
+        for width in (30..150).map(f64::from) {
+            for short in [face.cut(&name, width), face.shorten(&name, width)] {
+                assert!(
+                    short.contains('…') && face.width(&short) <= width,
+                    "{width}"
+                );
+            }
+        }
     }
 
     #[test]

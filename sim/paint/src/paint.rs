@@ -5,7 +5,6 @@
 
 mod bitmap;
 
-use std::convert::Infallible;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -218,7 +217,7 @@ fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
 
 /// Lets plotters write with the font of the program, anchored at the top of the glyphs.
 impl BackendTextStyle for Face {
-    type FontError = Infallible;
+    type FontError = !;
 
     fn color(&self) -> BackendColor {
         self.color.to_backend_color()
@@ -249,7 +248,7 @@ impl BackendTextStyle for Face {
         FontFamily::Name("DejaVu Sans, Verdana, sans-serif")
     }
 
-    fn layout_box(&self, text: &str) -> Result<(BackendCoord, BackendCoord), Infallible> {
+    fn layout_box(&self, text: &str) -> Result<(BackendCoord, BackendCoord), !> {
         Ok((
             (0, 0),
             (self.width(text).round() as i32, self.size.round() as i32),
@@ -262,7 +261,7 @@ impl BackendTextStyle for Face {
         _text: &str,
         _place: BackendCoord,
         _draw: DrawFunc,
-    ) -> Result<Result<(), E>, Infallible> {
+    ) -> Result<Result<(), E>, !> {
         Ok(Ok(()))
     }
 }

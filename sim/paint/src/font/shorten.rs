@@ -26,18 +26,18 @@ impl Face {
             .filter(|other| *other != name);
         let name = LongName {
             letters: shown.chars().collect(),
-            ends: [0.0]
-                .into_iter()
-                .chain(self.glyphs(&shown).map(|(_, _, right)| right))
-                .collect(),
+            ends: self.ends(&shown),
             others: others.map(|other| clean(other).chars().collect()).collect(),
         };
-        let short = name.shortened(width, self.width("…"));
-        // Letters that become neighbours may have other kerning than in the name.
-        if self.width(&short) <= width {
-            short
-        } else {
-            name.shortened(width - self.size / 2.0, self.width("…"))
+        let ellipsis = self.width("…");
+        let mut max_width = width;
+        loop {
+            let short = name.shortened(max_width, ellipsis);
+            if short.is_empty() || self.width(&short) <= width {
+                return short;
+            }
+            // Beside the ellipsis, letters have other kerning or wider forms than in the name.
+            max_width -= self.size / 2.0;
         }
     }
 }

@@ -4,11 +4,13 @@
 use std::collections::HashSet;
 use std::sync::{LazyLock, OnceLock};
 
-use ab_glyph::{Font, FontRef, Outline, OutlineCurve, Rect, point};
 use fontdb::{Database, FaceInfo, ID, Style, Weight};
+use harfrust::Font;
 use itertools::Itertools;
 
-use super::UNITS_PER_EM;
+use super::shaping::{self, Run, Shaper};
+use super::{Face, Glyph};
+use crate::geometry::point;
 
 static FONTS: LazyLock<Database> = LazyLock::new(|| {
     let mut fonts = Database::new();
@@ -22,23 +24,31 @@ static BOLD: LazyLock<Vec<Candidate>> = LazyLock::new(|| candidates(Weight::BOLD
 /// A font of the system.
 struct Candidate {
     id: ID,
-    /// Its characters, so that its file is not opened for each one that it lacks.
-    letters: OnceLock<HashSet<char>>,
+    /// Its characters, so that its file is not read for each one that it lacks.
+    letters: OnceLock<HashSet<u32>>,
+    /// Only fonts that are used stay in memory.
+    shaper: OnceLock<Option<Shaper>>,
 }
 
 impl Candidate {
-    fn with_font<T>(&self, read: impl FnOnce(FontRef) -> Option<T>) -> Option<T> {
-        FONTS.with_face_data(self.id, |bytes, index| {
-            read(FontRef::try_from_slice_and_index(bytes, index).ok()?)
-        })?
+    /// `None` for a font that cannot be read, or that has only bitmaps.
+    fn read(&self) -> Option<Font> {
+        let font =
+            FONTS.with_face_data(self.id, |bytes, index| Font::new(bytes.to_vec(), index))?;
+        font.filter(|font| font.units_per_em() > 0 && !font.outline_glyphs().is_empty())
     }
 
     fn has(&self, letter: char) -> bool {
         let letters = self.letters.get_or_init(|| {
-            let all = |font: FontRef| Some(font.codepoint_ids().map(|(_, it)| it).collect());
-            self.with_font(all).unwrap_or_default()
+            let all = |font: Font| font.charmap().unicodes().map(|(it, _)| it).collect();
+            self.read().map(all).unwrap_or_default()
         });
-        letters.contains(&letter)
+        letters.contains(&u32::from(letter))
+    }
+
+    fn shaper(&self) -> Option<&Shaper> {
+        let shaper = self.shaper.get_or_init(|| self.read().map(Shaper::new));
+        shaper.as_ref()
     }
 }
 
@@ -56,42 +66,41 @@ fn candidates(weight: Weight) -> Vec<Candidate> {
     let candidate = |face: &FaceInfo| Candidate {
         id: face.id,
         letters: OnceLock::new(),
+        shaper: OnceLock::new(),
     };
     faces.map(candidate).collect()
 }
 
-/// The outline of a character in the units of DejaVu, if some font has one.
-pub(super) fn outline(letter: char, is_bold: bool) -> Option<Outline> {
-    let candidates = if is_bold { &BOLD } else { &REGULAR };
-    candidates
-        .iter()
-        .filter(|candidate| candidate.has(letter))
-        .find_map(|candidate| candidate.with_font(|font| fitted_outline(&font, letter)))
+/// The glyphs of a run that DejaVu lacks, from left to right. They take one em for each character,
+/// which is what charts leave free on every machine.
+pub(super) fn glyphs(run: Run<'_>, face: Face) -> Vec<Glyph> {
+    let candidates = if face.is_bold { &BOLD } else { &REGULAR };
+    let mut glyphs = Vec::new();
+    let mut left = 0.0;
+    for (found, part) in run.split(|letter| candidates.iter().position(|it| it.has(letter))) {
+        let shaper = found.and_then(|found| candidates[found].shaper());
+        // If no font has these characters, DejaVu draws empty boxes.
+        let shaper = shaper.unwrap_or_else(|| shaping::dejavu(face.is_bold));
+        let space = part.text.chars().count() as f64 * face.size;
+        for mut glyph in fitted(shaper.shape(&part, face.size), space) {
+            glyph.origin.x += left;
+            glyphs.push(glyph);
+        }
+        left += space;
+    }
+    glyphs
 }
 
-/// The outline in the middle of one em, which is what charts leave free for it on every machine.
-fn fitted_outline(font: &FontRef, letter: char) -> Option<Outline> {
-    let glyph = font.glyph_id(letter);
-    let Outline { bounds, curves } = font.outline(glyph)?;
-    let em = UNITS_PER_EM as f32;
-    let advance = font.h_advance_unscaled(glyph);
-    let scale = em / font.units_per_em()?.max(advance);
-    let margin = (em - advance * scale) / 2.0;
-    let fit = |at: ab_glyph::Point| point(margin + at.x * scale, at.y * scale);
-    let curves = curves.into_iter().map(|curve| match curve {
-        OutlineCurve::Line(from, to) => OutlineCurve::Line(fit(from), fit(to)),
-        OutlineCurve::Quad(from, control, to) => {
-            OutlineCurve::Quad(fit(from), fit(control), fit(to))
-        }
-        OutlineCurve::Cubic(from, first, second, to) => {
-            OutlineCurve::Cubic(fit(from), fit(first), fit(second), fit(to))
-        }
-    });
-    Some(Outline {
-        bounds: Rect {
-            min: fit(bounds.min),
-            max: fit(bounds.max),
-        },
-        curves: curves.collect(),
-    })
+/// Centres glyphs in a space of this width, and shrinks them if they are wider.
+fn fitted(mut glyphs: Vec<Glyph>, space: f64) -> Vec<Glyph> {
+    let width: f64 = glyphs.iter().map(|glyph| glyph.advance).sum();
+    let factor = space / width.max(space);
+    let margin = (space - width * factor) / 2.0;
+    let advance = space / glyphs.len() as f64;
+    for glyph in &mut glyphs {
+        glyph.form.scale *= factor;
+        glyph.origin = point(margin, 0.0) + glyph.origin * factor;
+        glyph.advance = advance;
+    }
+    glyphs
 }

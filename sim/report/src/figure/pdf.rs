@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 use std::io::Write;
+use std::iter::once;
 
-use ab_glyph::OutlineCurve;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use itertools::Itertools;
 use pdf_writer::writers::ExtGraphicsState;
 use pdf_writer::{Content, Filter, Name, Pdf, Rect, Ref, TextStr};
 
-use crate::font::{Face, MIDDLE, UNITS_PER_EM};
+use crate::font::{MIDDLE, Segment};
 use crate::geometry::{Area, Point, point};
 use crate::scene::{Mark, Scene, Text};
 use crate::style::{self, Color};
@@ -66,11 +66,13 @@ impl Page {
                     .map(|(x, y)| point(x, y) * *radius);
                 let quarters = offsets.into_iter().circular_tuple_windows().map(
                     |(from, to): (Point, Point)| {
-                        [from, from + to * QUARTER, to + from * QUARTER, to]
-                            .map(|offset| *centre + offset)
+                        let curve = [from + to * QUARTER, to + from * QUARTER, to];
+                        Segment::Curve(curve.map(|offset| *centre + offset))
                     },
                 );
-                self.paint(*color).fill(quarters);
+                let start = Segment::Move(*centre + offsets[0]);
+                self.paint(*color)
+                    .fill(once(start).chain(quarters).collect());
             }
             Mark::Line { points, .. } | Mark::Polygon(points, _) if points.is_empty() => {}
             Mark::Line {
@@ -89,7 +91,9 @@ impl Page {
             }
             Mark::Text(Text { text, at, face }) => {
                 let start = point(face.area(text, *at).left, at.y + face.size * MIDDLE);
-                self.paint(face.color).fill(outlines(text, start, *face));
+                let glyphs = face.glyphs(text).into_iter();
+                let outlines = glyphs.flat_map(|glyph| glyph.form.outline(start + glyph.origin));
+                self.paint(face.color).fill(outlines.collect());
             }
         }
     }
@@ -121,20 +125,23 @@ impl Page {
         &mut self.content
     }
 
-    /// Fills what curves enclose. Each one continues the one before, or starts a new outline.
-    fn fill(&mut self, curves: impl Iterator<Item = [Point; 4]>) {
-        let mut end = None;
-        for curve in curves {
-            let [from, first, second, to] = curve.map(|place| (place.x as f32, place.y as f32));
-            if end.replace(to) != Some(from) {
-                self.content.move_to(from.0, from.1);
-            }
-            self.content
-                .cubic_to(first.0, first.1, second.0, second.1, to.0, to.1);
+    /// Fills what an outline encloses.
+    fn fill(&mut self, outline: Vec<Segment>) {
+        if outline.is_empty() {
+            return;
         }
-        if end.is_some() {
-            self.content.fill_nonzero();
+        for segment in outline {
+            match segment {
+                Segment::Move(to) => self.content.move_to(to.x as f32, to.y as f32),
+                Segment::Line(to) => self.content.line_to(to.x as f32, to.y as f32),
+                Segment::Curve(points) => {
+                    let [first, second, to] = points.map(|it| (it.x as f32, it.y as f32));
+                    self.content
+                        .cubic_to(first.0, first.1, second.0, second.1, to.0, to.1)
+                }
+            };
         }
+        self.content.fill_nonzero();
     }
 
     /// The PDF file with this page alone.
@@ -170,27 +177,6 @@ impl Page {
         pdf.stream(content, &data).filter(Filter::FlateDecode);
         pdf.finish()
     }
-}
-
-/// The outlines of the glyphs of a text whose baseline starts at a place, as cubic Bézier curves:
-/// two ends, with two control points between them.
-fn outlines(text: &str, start: Point, face: Face) -> impl Iterator<Item = [Point; 4]> {
-    face.outlines(text).flat_map(move |(_, pen, outline)| {
-        let at = move |place: ab_glyph::Point| {
-            start
-                + point(pen, 0.0)
-                + point(place.x.into(), (-place.y).into()) * (face.size / UNITS_PER_EM)
-        };
-        outline.curves.into_iter().map(move |curve| match curve {
-            OutlineCurve::Line(from, to) => [from, from, to, to].map(at),
-            OutlineCurve::Quad(from, control, to) => {
-                let [first, second] =
-                    [from, to].map(|end| (at(end) + at(control) * 2.0) * (1.0 / 3.0));
-                [at(from), first, second, at(to)]
-            }
-            OutlineCurve::Cubic(from, first, second, to) => [from, first, second, to].map(at),
-        })
-    })
 }
 
 fn opacity_name(thousandths: u32) -> String {

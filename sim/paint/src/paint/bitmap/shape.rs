@@ -4,10 +4,9 @@ use std::collections::HashMap;
 use std::f64::consts::TAU;
 use std::rc::Rc;
 
-use ab_glyph::{Font, OutlinedGlyph, ScaleFont};
-use zeno::{Command, Join, Stroke, Vector};
+use zeno::{Command, Join, Mask, Stroke, Vector};
 
-use crate::font::{ASCENT, Face, UNITS_PER_EM};
+use crate::font::{ASCENT, Face, Form, FormKey, Segment};
 use crate::geometry::{Area, Point, point};
 use crate::paint::rectangles;
 use crate::scene::{Mark, Scene, Text};
@@ -66,9 +65,7 @@ struct Shapes {
 
 #[derive(PartialEq, Eq, Hash)]
 struct GlyphKey {
-    letter: char,
-    is_bold: bool,
-    size_bits: u64,
+    form: FormKey,
     subpixel: u8,
 }
 
@@ -172,18 +169,17 @@ impl Shapes {
         let face = Face { size, ..*face };
         // On a baseline between two rows, the flat ends of glyphs are sharp.
         let baseline = (area.top * self.scale + size * ASCENT).round();
-        for (letter, (_, pen, _)) in text.chars().zip(face.glyphs(text)) {
-            let left = ((area.left * self.scale + pen) * SUBPIXELS).round() / SUBPIXELS;
+        for placed in face.glyphs(text) {
+            let left = ((area.left * self.scale + placed.origin.x) * SUBPIXELS).round() / SUBPIXELS;
+            let baseline = baseline + placed.origin.y.round();
             let pixel = left.floor();
             let key = GlyphKey {
-                letter,
-                is_bold: face.is_bold,
-                size_bits: size.to_bits(),
+                form: placed.form.key(),
                 subpixel: ((left - pixel) * SUBPIXELS) as u8,
             };
             let glyph = self.glyphs.entry(key);
             let Some(Glyph { bounds, coverage }) =
-                glyph.or_insert_with(|| Glyph::of(letter, face, left - pixel))
+                glyph.or_insert_with(|| Glyph::of(placed.form, left - pixel))
             else {
                 continue;
             };
@@ -202,24 +198,24 @@ impl Shapes {
 }
 
 impl Glyph {
-    /// Rasterises a letter that starts a part of a pixel further right.
-    fn of(letter: char, face: Face, shift: f64) -> Option<Self> {
-        let font = face.font();
-        let (glyph, _, outline) = face.outlines(&letter.to_string()).next()?;
-        // The scale of a glyph is the distance from the lowest descender to the highest ascender,
-        // not an em.
-        let scale = (face.size / UNITS_PER_EM) as f32 * font.height_unscaled();
-        let glyph = glyph.with_scale_and_position(scale, (shift as f32, 0.0));
-        let glyph = OutlinedGlyph::new(glyph, outline, font.as_scaled(scale).scale_factor());
-        let ab_glyph::Rect { min, max } = glyph.px_bounds();
-        let bounds = Area::new(min.x.into(), min.y.into(), max.x.into(), max.y.into());
-        let width = bounds.width() as usize;
-        let mut coverage = vec![0; width * bounds.height() as usize];
-        glyph.draw(|x, y, share| {
-            coverage[y as usize * width + x as usize] = (share * 255.0 + 0.5) as u8;
-        });
-        Some(Self {
-            bounds,
+    /// Rasterises a glyph that starts a part of a pixel further right.
+    fn of(form: Form, shift: f64) -> Option<Self> {
+        let vector = |place: Point| Vector::new(place.x as f32, place.y as f32);
+        let command = |segment| match segment {
+            Segment::Move(to) => Command::MoveTo(vector(to)),
+            Segment::Line(to) => Command::LineTo(vector(to)),
+            Segment::Curve(points) => {
+                let [first, second, to] = points.map(vector);
+                Command::CurveTo(first, second, to)
+            }
+        };
+        let outline = form.outline(point(shift, 0.0));
+        let path: Vec<Command> = outline.into_iter().map(command).collect();
+        let (coverage, at) = Mask::new(&path).render();
+        let [left, top] = [at.left, at.top].map(f64::from);
+        let [width, height] = [at.width, at.height].map(f64::from);
+        (!coverage.is_empty()).then(|| Self {
+            bounds: Area::new(left, top, left + width, top + height),
             coverage: coverage.into(),
         })
     }
