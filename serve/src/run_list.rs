@@ -174,11 +174,7 @@ impl RunList {
 
 /// The id of the run in a `folder` below that of `all` runs.
 pub fn id(all: &Path, folder: &Path) -> String {
-    let inside = folder
-        .strip_prefix(all)
-        .unwrap_or(folder)
-        .to_string_lossy()
-        .into_owned();
+    let inside = folder.trim_prefix(all).to_string_lossy().into_owned();
     if inside.is_empty() {
         ".".to_owned()
     } else {

@@ -149,7 +149,7 @@ enum Format {
 }
 
 fn points(text: &str) -> Result<f64, String> {
-    let size = text.strip_suffix("pt").unwrap_or(text).trim().parse().ok();
+    let size = text.trim_suffix("pt").trim().parse().ok();
     size.filter(|size| (3.0..=30.0).contains(size))
         .ok_or_else(|| "a size from 3 to 30 points fits".to_owned())
 }
@@ -164,7 +164,7 @@ fn renamed(text: &str) -> Result<String, String> {
 
 /// Parses a width such as `85mm`.
 fn millimetres(text: &str) -> Result<f64, String> {
-    let number = text.strip_suffix("mm").unwrap_or(text).trim();
+    let number = text.trim_suffix("mm").trim();
     let width = number.parse().ok().filter(|width| WIDTHS.contains(width));
     width.ok_or_else(|| {
         format!(

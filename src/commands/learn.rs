@@ -243,12 +243,7 @@ pub fn learn(
             output.display()
         ));
     } else if !console.verbosity.quiet {
-        let shown = |file: PathBuf| {
-            file.strip_prefix(".")
-                .unwrap_or(&file)
-                .display()
-                .to_string()
-        };
+        let shown = |file: PathBuf| file.trim_prefix(".").display().to_string();
         text += &format!(
             "  output      {}\n\n",
             list(&chain([output], pictures).map(shown).collect_vec())

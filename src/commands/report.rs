@@ -145,12 +145,9 @@ fn common_folder(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, Vec<Str
             runs.iter().map(|run| run.display().to_string()).collect(),
         ));
     };
-    let names = whole.iter().map(|run| {
-        run.strip_prefix(folder)
-            .unwrap_or(run)
-            .display()
-            .to_string()
-    });
+    let names = whole
+        .iter()
+        .map(|run| run.trim_prefix(folder).display().to_string());
     // The folder is shown relative to the working directory, if it is inside.
     let shown = fs::canonicalize(".")
         .ok()

@@ -617,7 +617,7 @@ impl<'a> Frame<'a> {
             _ => function,
         };
         // The program of a deleted file still runs.
-        let file = file.strip_suffix(" (deleted)").unwrap_or(file);
+        let file = file.trim_suffix(" (deleted)");
         // `perf script --fields ip,dso` prints no functions.
         Some(Self {
             function: if function.is_empty() {

@@ -7,6 +7,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Write};
+use std::mem::DropGuard;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -36,20 +37,13 @@ pub struct Captured {
 /// # Errors
 /// Those of `write`.
 pub fn table(name: &str, write: impl FnOnce() -> io::Result<()>) -> io::Result<Captured> {
-    /// Ends the capture, also after a panic.
-    struct Ending;
-    impl Drop for Ending {
-        fn drop(&mut self) {
-            CAPTURE.take();
-        }
-    }
-
     CAPTURE.set(Some(Capture {
         wanted: name.to_owned(),
         names: BTreeSet::new(),
         buffers: BTreeMap::new(),
     }));
-    let _ending = Ending;
+    // Ends the capture, also after a panic.
+    let _ending = DropGuard::new((), |()| drop(CAPTURE.take()));
     write()?;
     let Capture { names, buffers, .. } = CAPTURE.take().expect("it was just set");
     let content =

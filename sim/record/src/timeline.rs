@@ -268,10 +268,7 @@ fn request_columns(
             .skip(COLUMNS.len())
             .tuples()
             .map(|(holder, reassignments)| {
-                let name = holder
-                    .strip_prefix("holder[")?
-                    .strip_suffix(']')?
-                    .to_owned();
+                let name = holder.strip_circumfix("holder[", ']')?.to_owned();
                 (reassignments == format!("reassignments[{name}]")).then(|| RequestSeries {
                     name,
                     ..RequestSeries::default()

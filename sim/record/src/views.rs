@@ -110,7 +110,7 @@ impl ViewsRecord {
         let (views, edges) = read_file(&folder.join(VIEWS_FILE_NAME), MAX_WHOLE_BYTES, |file| {
             let table = CsvReader::new(file)?;
             check_columns(&table, &VIEW_COLUMNS)?;
-            let edge = |name: &str| Some(name.strip_prefix("path[")?.strip_suffix(']')?.to_owned());
+            let edge = |name: &str| Some(name.strip_circumfix("path[", ']')?.to_owned());
             let edges = table
                 .columns(version)
                 .filter_map(|name| edge(&name))

@@ -524,7 +524,7 @@ fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
         let mut parts = behind.splitn(2, '.');
         for index in parts.next()?.split_inclusive(']') {
             segments.push(Segment::Index(
-                index.strip_prefix('[')?.strip_suffix(']')?.parse().ok()?,
+                index.strip_circumfix('[', ']')?.parse().ok()?,
             ));
         }
         rest = parts.next();

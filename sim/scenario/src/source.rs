@@ -117,9 +117,7 @@ pub fn xml_error(text: &str, error: &roxmltree::Error) -> (usize, usize, String)
     }
     let position = error.pos();
     let reason = error.to_string();
-    let reason = reason
-        .strip_suffix(&format!(" at {position}"))
-        .unwrap_or(&reason);
+    let reason = reason.trim_suffix(&format!(" at {position}"));
     (
         position.row as usize,
         position.col as usize,

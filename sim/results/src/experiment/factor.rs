@@ -255,8 +255,7 @@ impl Decimal {
 /// Whether a text starts like a number.
 fn is_numeric(text: &str) -> bool {
     let text = text.trim().trim_start_matches(['-', '+']);
-    text.strip_prefix('.')
-        .unwrap_or(text)
+    text.trim_prefix('.')
         .starts_with(|character: char| character.is_ascii_digit())
 }
 

@@ -425,7 +425,7 @@ impl Journal {
             .from_writer(&mut line)
             .serialize(row)
             .map_err(io::Error::from)?;
-        self.write(line.strip_suffix(b"\n").unwrap_or(&line))
+        self.write(line.trim_suffix(b"\n"))
     }
 
     /// Forces appended runs to disk, so that they survive a loss of power.

@@ -189,7 +189,7 @@ fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), P
         let position = end
             .name()
             .ok()
-            .and_then(|name| name.strip_suffix(".0").unwrap_or(name).parse().ok());
+            .and_then(|name| name.trim_suffix(".0").parse().ok());
         position.is_some_and(|position: usize| position < nodes.len())
     };
     let mut ends = edges

@@ -14,15 +14,12 @@ use super::draft::Draft;
 
 /// Whether a word is "not a number", by which tools write a missing number.
 pub(super) fn is_nan(word: &str) -> bool {
-    matches!(
-        word.strip_prefix(['+', '-']).unwrap_or(word),
-        "nan" | "NaN" | "NAN"
-    )
+    matches!(word.trim_prefix(['+', '-']), "nan" | "NaN" | "NAN")
 }
 
 /// Whether a word spells infinity, as networkx does for an edge without a limit.
 pub(crate) fn is_infinite(word: &str) -> bool {
-    let word = word.strip_prefix(['+', '-']).unwrap_or(word);
+    let word = word.trim_prefix(['+', '-']);
     ["inf", "infinity"]
         .iter()
         .any(|spelling| word.eq_ignore_ascii_case(spelling))
@@ -35,7 +32,7 @@ pub(super) fn starts_number(first: char) -> bool {
 
 /// The value that a text stands for; `None` when it is missing.
 pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
-    let unsigned = text.strip_prefix('-').unwrap_or(text).as_bytes();
+    let unsigned = text.trim_prefix('-').as_bytes();
     let is_amount = matches!(
         unsigned,
         [b'1'..=b'9' | b'.', ..] | [b'0'] | [b'0', b'.' | b'e' | b'E', ..]
@@ -62,7 +59,7 @@ pub(super) enum ValueError {
 
 /// Parses a number: an integer if the word has only digits, otherwise a float.
 pub(super) fn number(word: &str) -> Result<Value, ValueError> {
-    let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
+    let digits = word.trim_prefix(['+', '-']);
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return float(word);
     }

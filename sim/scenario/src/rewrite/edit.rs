@@ -204,10 +204,7 @@ impl Editor<'_> {
     /// Adds lines that start with a prefix below the line of a byte.
     fn add_lines(&mut self, at: usize, prefix: &str, items: impl IntoIterator<Item: Display>) {
         let rest = self.text[at..].split('\n').next().unwrap_or_default();
-        self.insert(
-            at + rest.strip_suffix('\r').unwrap_or(rest).len(),
-            self.lines(prefix, items),
-        );
+        self.insert(at + rest.trim_suffix('\r').len(), self.lines(prefix, items));
     }
 
     /// Lines that start with a prefix, each after a line break.
