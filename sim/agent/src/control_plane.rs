@@ -341,23 +341,23 @@ impl ControlPlane {
             ParameterSpec::new(AT, ParameterKind::ContainerNodes(7), at),
             seconds(
                 HEARTBEAT,
-                "with `at`: every so many seconds nodes report to the scheduler",
+                "with `at`: the time between two reports of a node to the scheduler",
                 10,
             ),
             seconds(
                 NOT_READY_AFTER,
-                "with `at`: a node that is silent for so many seconds gets no more jobs",
+                "with `at`: a node that is silent for this long gets no more jobs",
                 50,
             ),
             seconds(
                 EVICT_AFTER,
-                "with `at`: after so many further seconds its jobs are started elsewhere, however \
+                "with `at`: after this further time, its jobs are started elsewhere, however \
                  many nodes are silent; Kubernetes also limits the rate of evictions",
                 300,
             ),
             seconds(
                 TAKEOVER_AFTER,
-                "with `at`: a leader that is silent for so many seconds is replaced",
+                "with `at`: a leader that is silent for this long is replaced",
                 15,
             ),
         ]

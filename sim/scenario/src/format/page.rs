@@ -1,5 +1,6 @@
 //! A format as a reference page in Markdown: a heading and a table for every section, in the order
-//! of their first use.
+//! of their first use. What several sections have in common is printed once, and metrics are left
+//! to their own page.
 
 use huddle_problem::parameter::StrategySpec;
 use itertools::Itertools;
@@ -7,13 +8,26 @@ use itertools::Itertools;
 use super::shape::{Form, Key, Rule, Section};
 use super::words::{self, listed};
 use crate::schema::bidding::solvers;
+use crate::schema::{expect, lookup};
+
+/// With fewer keys in common than this, a link to another section is no shorter than their rows.
+const MIN_SHARED_KEYS: usize = 2;
+
+/// The row that stands for all metrics under `expect`.
+const ANY_METRIC: [&str; 4] = [
+    "any [metric](output.md#metrics)",
+    "a number, inclusive bounds, `true` or `false`, or `null`",
+    "",
+    "its value, or `at_least`, `at_most` or both; `null` if the run must have none. The parts of a \
+     key with dots are nested; such as `welfare: 5`, `messages: {at_least: 2, at_most: 9}`, \
+     `jobs: {refused: 0}`",
+];
 
 /// Renders a format.
 pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
-    let sections = sections_in(Form::Section(root))
-        .into_iter()
-        .unique_by(|section| section.name);
-    let mut page = head(root.name) + &sections.map(section).join("");
+    let sections = sections_of(root);
+    let mut page = head(root.name);
+    page.extend(sections.iter().map(|it| section(it, &sections)));
     if !strategies.is_empty() {
         page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: \
                  `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
@@ -42,8 +56,23 @@ fn head(name: &str) -> String {
     )
 }
 
+/// All sections of a format. Those whose names begin alike stand together.
+fn sections_of(root: &'static Section) -> Vec<&'static Section> {
+    let used = sections_in(Form::Section(root));
+    let topic = |section: &Section| section.name.split('.').next();
+    used.iter()
+        .copied()
+        .unique_by(|section| section.name)
+        .sorted_by_key(|section| used.iter().position(|it| topic(it) == topic(section)))
+        .collect()
+}
+
 /// The sections of a form, each followed by those inside it.
 fn sections_in(form: Form) -> Vec<&'static Section> {
+    let form = match form {
+        Form::Section(section) if is_expect(section) => expect::WITHOUT_METRICS,
+        form => form,
+    };
     let inner = match form {
         Form::List(entry, _) | Form::Pair(entry) => vec![*entry],
         Form::Map(map) => vec![map.to],
@@ -61,101 +90,149 @@ fn sections_in(form: Form) -> Vec<&'static Section> {
         .collect()
 }
 
-fn section(
-    Section {
-        name,
-        about,
-        keys,
-        others,
-        rules,
-    }: &Section,
-) -> String {
-    let mut text = format!(
-        "\n## {name}\n\n{about}\n\n| key | type | default | description |\n|---|---|---|---|\n"
-    );
-    text.extend(keys.iter().map(key));
-    text.extend(
-        others.map(|others| format!("| any other | {} | | an attribute |\n", words::form(others))),
-    );
-    if keys.len() > 1 && !rules.is_empty() {
-        text += &format!("\n{}\n", rules.iter().map(rule).join("\n"));
+fn is_expect(section: &Section) -> bool {
+    section.name == expect::WITHOUT_METRICS.section().name
+}
+
+fn section(section: &Section, all: &[&'static Section]) -> String {
+    let level = if depth(section) == 0 { "##" } else { "###" };
+    let mut text = format!("\n{level} {}\n\n{}\n", section.name, section.about);
+    let mut rows = rows(section);
+    let mut notes = Vec::new();
+    if let Some(model) = model_of(section, all) {
+        let of_model = self::rows(model);
+        let shared = rows.extract_if(.., |row| of_model.contains(row));
+        let names = shared.map(|[name, ..]| name).join(", ");
+        notes.push(format!("- Keys as in {}: {names}.", words::link(model)));
+    }
+    if let Some(others) = section.others {
+        rows.push(["any other", &fitting(others), "", "an attribute"].map(str::to_owned));
+    }
+    if is_expect(section) {
+        rows.push(ANY_METRIC.map(str::to_owned));
+    }
+    text += &table("key", &rows);
+    if section.keys.len() > 1 {
+        notes.extend(section.rules.iter().filter_map(rule_of_section));
+    }
+    if !notes.is_empty() {
+        text += &format!("\n{}\n", notes.join("\n"));
     }
     text
 }
 
-fn key(key: &Key) -> String {
+fn depth(section: &Section) -> usize {
+    section.name.matches('.').count()
+}
+
+/// The section that has the most keys in common with this one, among those that a reader comes to
+/// first: with a shorter path, or with one as long and further up on the page.
+fn model_of(section: &Section, all: &[&'static Section]) -> Option<&'static Section> {
+    let own = rows(section);
+    let shared = |other: &Section| rows(other).iter().filter(|row| own.contains(row)).count();
+    all.iter()
+        .copied()
+        .sorted_by_key(|other| depth(other))
+        .take_while(|other| other.name != section.name)
+        .filter(|other| shared(other) >= MIN_SHARED_KEYS)
+        .min_by_key(|other| std::cmp::Reverse(shared(other)))
+}
+
+/// The name, the type, the default and the description of a key or a parameter.
+type Row = [String; 4];
+
+fn rows(section: &Section) -> Vec<Row> {
+    let keys = section.keys.iter();
+    keys.map(|key| row(key, section.rules)).collect()
+}
+
+fn row(key: &Key, rules: &[Rule]) -> Row {
     let name = if key.is_required {
         format!("**`{}`**", key.name)
     } else {
         format!("`{}`", key.name)
     };
-    let such_as = if key.examples.is_empty() {
-        ""
-    } else {
-        "; such as "
-    };
-    let about = format!("{}{such_as}{}", key.about, listed(key.examples, ", "));
-    row([
-        &name,
-        &words::form(&key.form),
-        &listed(key.default.as_slice(), ""),
-        &about,
-    ])
-}
-
-fn with_parameters(
-    StrategySpec {
-        name,
-        summary,
-        parameters,
-        ..
-    }: &StrategySpec,
-) -> String {
-    let mut rows = parameters.iter().map(|spec| {
-        let default = spec
-            .default
-            .as_ref()
-            .map(|default| format!("`{default}`"))
-            .unwrap_or_default();
-        row([
-            &format!("`{}`", spec.name),
-            &words::parameter(spec.kind),
-            &default,
-            spec.summary,
-        ])
-    });
-    let head = if parameters.is_empty() {
-        ""
-    } else {
-        "\n| parameter | type | default | description |\n|---|---|---|---|\n"
-    };
-    format!("\n**`{name}`**: {summary}\n{head}{}", rows.join(""))
-}
-
-/// A row of a table. A bar would end a cell.
-fn row(cells: [&str; 4]) -> String {
-    format!(
-        "| {} |\n",
-        cells.map(|cell| cell.replace('|', "\\|")).join(" | ")
-    )
-}
-
-/// A rule in sentences, as entries of a list.
-fn rule(rule: &Rule) -> String {
-    match rule {
-        Rule::Single => "- Exactly one of these keys.".to_owned(),
-        Rule::One(keys) => format!("- Exactly one of {}.", listed(keys, ", ")),
-        Rule::Some(keys) => format!("- At least one of {}.", listed(keys, ", ")),
-        Rule::With(key, others) => format!("- `{key}` requires {}.", listed(others, " or ")),
-        Rule::Without(key, others) => {
-            format!(
-                "- `{key}` cannot be combined with {}.",
-                listed(others, ", ")
-            )
-        }
-        Rule::ByWord(key, table, _) => table
-            .iter()
-            .map(|(word, keys)| format!("- `{key}: {word}` takes {}.", listed(keys, " and ")))
-            .join("\n"),
+    let mut about = key.about.to_owned();
+    if !key.examples.is_empty() {
+        about += &format!("; such as {}", listed(key.examples, ", "));
     }
+    for rule in rules {
+        match rule {
+            Rule::With(subject, others) if *subject == key.name => {
+                about += &format!("; requires {}", listed(others, " or "));
+            }
+            Rule::Without(subject, others) if *subject == key.name => {
+                about += &format!("; excludes {}", listed(others, ", "));
+            }
+            _ => {}
+        }
+    }
+    let default = listed(key.default.as_slice(), "");
+    [name, fitting(&key.form), default, about]
+}
+
+/// What fits, in words; the three ways to name container nodes are one term.
+fn fitting(form: &Form) -> String {
+    let selector = words::form(&lookup::NODES);
+    words::form(form).replace(&selector, "a [selector](rules.md#selectors)")
+}
+
+fn with_parameters(spec: &StrategySpec) -> String {
+    let mut rows = Vec::new();
+    for parameter in &spec.parameters {
+        let default = parameter.default.as_ref();
+        rows.push([
+            format!("`{}`", parameter.name),
+            words::parameter(parameter.kind),
+            default.map(|it| format!("`{it}`")).unwrap_or_default(),
+            parameter.summary.to_owned(),
+        ]);
+    }
+    let table = table("parameter", &rows);
+    format!("\n**`{}`**: {}\n{table}", spec.name, spec.summary)
+}
+
+/// A table after a blank line, or nothing if there are no rows. It has a column of defaults only if
+/// there are any.
+fn table(subject: &str, rows: &[Row]) -> String {
+    if rows.is_empty() {
+        return String::new();
+    }
+    let has_defaults = rows.iter().any(|[_, _, default, _]| !default.is_empty());
+    let columns: &[usize] = if has_defaults {
+        &[0, 1, 2, 3]
+    } else {
+        &[0, 1, 3]
+    };
+    let line = |row: &Row| {
+        // A bar would end a cell.
+        let mut cells = columns.iter().map(|&at| row[at].replace('|', "\\|"));
+        format!("| {} |\n", cells.join(" | "))
+    };
+    let head = line(&[subject, "type", "default", "description"].map(str::to_owned));
+    let rule = "---|".repeat(columns.len());
+    format!("\n{head}|{rule}\n{}", rows.iter().map(line).join(""))
+}
+
+/// A rule as an entry of a list, unless it is in the row of its key.
+fn rule_of_section(rule: &Rule) -> Option<String> {
+    let sentence = match rule {
+        Rule::Single => "Exactly one key is required".to_owned(),
+        Rule::One(keys) => format!("Exactly one of {} is required", listed(keys, ", ")),
+        Rule::Some(keys) => format!("At least one of {} is required", listed(keys, ", ")),
+        Rule::With(..) | Rule::Without(..) => return None,
+        Rule::ByWord(key, table, _) => {
+            let alike = table.chunk_by(|one, other| one.1 == other.1);
+            let mut cases = alike.map(|cases| {
+                let words: Vec<&str> = cases.iter().map(|(word, _)| *word).collect();
+                let keys = listed(cases[0].1, ", ");
+                format!("\n  - {}: {keys}", listed(&words, ", "))
+            });
+            return Some(format!(
+                "- Each `{key}` takes its own keys:{}",
+                cases.join("")
+            ));
+        }
+    };
+    Some(format!("- {sentence}."))
 }

@@ -88,7 +88,7 @@ pub fn parameter(kind: ParameterKind) -> String {
 
 /// A link to the heading of a section. Renderers of Markdown leave punctuation out of its anchor,
 /// and write spaces as hyphens.
-fn link(section: &Section) -> String {
+pub fn link(section: &Section) -> String {
     format!(
         "[{}](#{})",
         section.name,

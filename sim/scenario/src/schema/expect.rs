@@ -22,7 +22,8 @@ pub fn form(metrics: &Catalogue) -> Form {
     Form::Section(Box::leak(Box::new(Section { keys, ..section })))
 }
 
-const WITHOUT_METRICS: Form = declare! {
+/// The section without the metrics, which have a reference page of their own.
+pub(crate) const WITHOUT_METRICS: Form = declare! {
     /// The expected outcome; omitted keys are not checked. If one check
     /// fails, the exit code is 1.
     ("expect") {
