@@ -15,6 +15,25 @@ is on this page. The [exit codes](#exit-codes) are the same for all commands.
 
 ";
 
+/// An option that this many commands have in common is described once.
+const MIN_SHARING: usize = 3;
+
+/// The commands whose files the page of the output describes, each with the heading there.
+const OUTPUTS: [(&str, &str); 3] = [
+    ("run", "files-of-a-run"),
+    ("compare", "files-of-a-study"),
+    ("sweep", "files-of-a-study"),
+];
+
+/// An argument as a row of a table.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Row {
+    /// Its name after the two hyphens, unless it is positional.
+    long: Option<String>,
+    syntax: String,
+    meaning: String,
+}
+
 pub fn page() -> String {
     let huddle = huddle::command_line();
     let mut rows = Vec::new();
@@ -23,14 +42,31 @@ pub fn page() -> String {
         rows.push(vec![format!("[`{name}`](#huddle-{name})"), about(command)]);
     }
     let mut text = HEAD.to_owned() + &table(&["Command", "Purpose"], &rows);
-    text += "Every command takes these options:\n\n";
-    text += &options(&huddle);
+    let shared = shared_options(&huddle);
+    text += "## Shared options\n\nEvery command takes these options:\n\n";
+    text += &options(&arguments(&huddle).map(row).collect_vec());
+    text += "These have one meaning in all commands that refer to this table:\n\n";
+    text += &options(&shared);
     for command in huddle.get_subcommands() {
-        text += &section("##", "huddle", command);
+        text += &section("##", "huddle", command, &shared);
     }
     let run = huddle.find_subcommand("run").expect("it is a command");
     let (_, exit_codes) = ending(run).expect("it has examples");
     format!("{text}## Exit codes\n\n```text\n{exit_codes}\n```\n")
+}
+
+fn shared_options(huddle: &Command) -> Vec<Row> {
+    let all = huddle.get_subcommands().flat_map(arguments);
+    let all: Vec<Row> = all.filter(|it| !it.is_positional()).map(row).collect();
+    let counts = all.iter().counts();
+    let shared = all.iter().filter(|row| counts[row] >= MIN_SHARING);
+    let mut shared: Vec<Row> = shared.unique().cloned().collect();
+    shared.sort_by(|one, other| one.long.cmp(&other.long));
+    assert!(
+        shared.iter().map(|row| &row.long).all_unique(),
+        "commands refer to shared options by name"
+    );
+    shared
 }
 
 /// The examples at the end of the long help, and the exit codes that follow them.
@@ -44,29 +80,62 @@ fn about(command: &Command) -> String {
     command.get_about().expect("it is documented").to_string()
 }
 
-fn section(level: &str, parent: &str, command: &Command) -> String {
+fn section(level: &str, parent: &str, command: &Command, shared: &[Row]) -> String {
     let name = format!("{parent} {}", command.get_name());
     let usage = command.clone().bin_name(&name).render_usage().to_string();
     let usage = usage.trim_start_matches("Usage: ");
     let about = about(command);
     let stop = if about.ends_with('?') { "" } else { "." };
     let mut text = format!("{level} {name}\n\n{about}{stop}\n\n```text\n{usage}\n```\n\n");
-    text += &options(command);
+    let rows = arguments(command).map(row);
+    let (common, own): (Vec<Row>, Vec<Row>) = rows.partition(|row| shared.contains(row));
+    text += &options(&own);
+    if !common.is_empty() {
+        let names = common.iter().flat_map(|row| &row.long).sorted();
+        let names = names.map(|long| format!("`--{long}`")).join(", ");
+        text += &format!("[Shared options](#shared-options): {names}.\n\n");
+    }
     if let Some((examples, _)) = ending(command) {
-        text += &format!("```text\n{examples}\n```\n\n");
+        text += &notes(command, &examples);
     }
     for inner in command.get_subcommands() {
-        text += &section("###", &name, inner);
+        text += &section("###", &name, inner, shared);
     }
     text
 }
 
-fn options(command: &Command) -> String {
-    let mut rows = Vec::new();
-    for option in command.get_arguments().filter(|it| !it.is_hide_set()) {
-        rows.push(vec![format!("`{}`", syntax(option)), meaning(option)]);
+/// The examples and notes of a command, with a link in place of a list of its files.
+fn notes(command: &Command, notes: &str) -> String {
+    let Some((_, heading)) = OUTPUTS.iter().find(|(name, _)| *name == command.get_name()) else {
+        return format!("```text\n{notes}\n```\n\n");
+    };
+    let paragraphs = notes.split("\n\n");
+    let notes = paragraphs
+        .filter(|it| !it.starts_with("Output:\n"))
+        .join("\n\n");
+    format!(
+        "```text\n{notes}\n```\n\n[Output and metrics](output.md#{heading}) describes its files.\n\n"
+    )
+}
+
+fn arguments(command: &Command) -> impl Iterator<Item = &Arg> {
+    command.get_arguments().filter(|it| !it.is_hide_set())
+}
+
+fn options(rows: &[Row]) -> String {
+    let cells = |row: &Row| vec![format!("`{}`", row.syntax), row.meaning.clone()];
+    table(
+        &["Argument", "Meaning"],
+        &rows.iter().map(cells).collect_vec(),
+    )
+}
+
+fn row(option: &Arg) -> Row {
+    Row {
+        long: option.get_long().map(str::to_owned),
+        syntax: syntax(option),
+        meaning: meaning(option),
     }
-    table(&["Argument", "Meaning"], &rows)
 }
 
 fn syntax(option: &Arg) -> String {
@@ -100,8 +169,10 @@ fn meaning(option: &Arg) -> String {
 
 /// A paragraph of help as sentences in the cell of a table.
 fn sentence(paragraph: &str) -> String {
-    if paragraph.starts_with("- ") {
-        return paragraph.lines().map(|item| format!("<br>{item}")).join("");
+    if paragraph.starts_with("- ascending: ") {
+        // The help lists all contenders, as the scenario reference does with their parameters.
+        return "See the [strategies](scenario.md#strategies) and [solvers](scenario.md#solvers)."
+            .to_owned();
     }
     let mut text = paragraph.replace('*', "\\*");
     while let Some((before, rest)) = text.split_once("[default: ") {
