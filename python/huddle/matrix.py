@@ -5,10 +5,16 @@ from __future__ import annotations
 import csv
 import io
 import math
+from array import array
 from collections.abc import Hashable, Sequence
 from typing import Any
 
+from huddle import _huddle
+
 _BIDS = ["bidder", "item", "value"]
+
+_NO_MATRIX = "`scores` must be a data frame, or an array with rows and columns"
+_INFINITE = "`scores` has inf, but scores are gains: `-inf` forbids a pair"
 
 
 def write_scores(
@@ -23,21 +29,39 @@ def write_scores(
         return _write_sparse(file, scores, nodes, requests, has_formula), {"bids": _BIDS}
     is_frame = hasattr(scores, "columns") and hasattr(scores, "index")
     if is_frame:
-        rows = scores.to_numpy(dtype=float, na_value=math.nan).tolist()
+        numbers, height, width = _numbers(scores.to_numpy(dtype=float, na_value=math.nan), has_formula)
     else:
-        # A masked array has `None` for what is masked.
-        rows = scores.tolist() if hasattr(scores, "tolist") else scores
-    if not (isinstance(rows, Sequence) and rows and all(isinstance(row, (list, tuple)) for row in rows)):
-        raise TypeError("`scores` must be a data frame, or an array with rows and columns")
-    columns: list[Hashable] = list(scores.columns if is_frame else requests or range(len(rows[0])))
-    names = scores.index if is_frame else [""] * len(rows)
-    table = csv.writer(file, quoting=csv.QUOTE_NONNUMERIC)
-    table.writerow(["", *map(str, columns)])
-    for name, row in zip(names, rows, strict=True):
-        if len(row) != len(columns):
-            raise ValueError(f"`scores` has {len(row)} columns for {len(columns)} request nodes")
-        table.writerow([str(name), *(_cell(score, has_formula) for score in row)])
+        numbers, height, width = _numbers(scores, has_formula)
+    columns: list[Hashable] = list(scores.columns if is_frame else requests or range(width))
+    if width != len(columns):
+        raise ValueError(f"`scores` has {width} columns for {len(columns)} request nodes")
+    file.write(",".join(map(_quoted, ["", *columns])) + "\n")
+    names = scores.index if is_frame else [""] * height
+    for name, row in zip(names, _huddle.score_rows(numbers, width), strict=True):
+        file.write(f"{_quoted(name)},{row}\n")
     return columns, {"header": True, "row_names": True}
+
+
+def _numbers(scores: Any, has_formula: bool) -> tuple[bytes, int, int]:
+    """All scores as doubles, row by row, and the numbers of rows and of columns."""
+    if hasattr(scores, "astype") and getattr(scores, "ndim", 0) == 2 and 0 not in scores.shape:
+        doubles = scores.astype(float)
+        if hasattr(doubles, "filled"):
+            doubles = doubles.filled(math.nan)
+        if not has_formula and (doubles == math.inf).any():
+            raise ValueError(_INFINITE)
+        return doubles.tobytes(), *doubles.shape
+
+    rows = scores.tolist() if hasattr(scores, "tolist") else scores
+    is_table = isinstance(rows, Sequence) and rows and all(isinstance(row, (list, tuple)) for row in rows)
+    if not (is_table and rows[0]):
+        raise TypeError(_NO_MATRIX)
+    width = len(rows[0])
+    for row in rows:
+        if len(row) != width:
+            raise ValueError(f"`scores` has rows with {width} and with {len(row)} columns")
+    numbers = array("d", (_number(score, has_formula) for row in rows for score in row))
+    return numbers.tobytes(), len(rows), width
 
 
 def _write_sparse(
@@ -45,7 +69,7 @@ def _write_sparse(
 ) -> list[Hashable]:
     """Writes a row for each stored entry. As in SciPy's matchings, any other pair is forbidden."""
     if len(scores.shape) != 2 or 0 in scores.shape:
-        raise TypeError("`scores` must be a data frame, or an array with rows and columns")
+        raise TypeError(_NO_MATRIX)
     height, width = scores.shape
     rows = list(nodes or map(str, range(height)))
     columns: list[Hashable] = list(requests or range(width))
@@ -60,15 +84,20 @@ def _write_sparse(
     entries = scores.tocoo(copy=True)
     entries.sum_duplicates()
     for row, column, score in zip(entries.row.tolist(), entries.col.tolist(), entries.data, strict=True):
-        cells[row, column] = _cell(score, has_formula)
+        number = _number(score, has_formula)
+        cells[row, column] = number if math.isfinite(number) else "forbidden"
     table = csv.writer(file, quoting=csv.QUOTE_NONNUMERIC)
     table.writerow(_BIDS)
     table.writerows([rows[row], str(columns[column]), cell] for (row, column), cell in cells.items())
     return columns
 
 
-def _cell(score: Any, has_formula: bool) -> float | str:
+def _number(score: Any, has_formula: bool) -> float:
     number = math.nan if score is None else float(score)
     if number == math.inf and not has_formula:
-        raise ValueError("`scores` has inf, but scores are gains: `-inf` forbids a pair")
-    return number if math.isfinite(number) else "forbidden"
+        raise ValueError(_INFINITE)
+    return number
+
+
+def _quoted(name: Hashable) -> str:
+    return '"' + str(name).replace('"', '""') + '"'

@@ -10,6 +10,7 @@ mod bidder;
 mod deal;
 mod job;
 mod job_protocol;
+mod matrix;
 mod memory;
 mod mission;
 mod node;
@@ -62,6 +63,7 @@ fn _huddle(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_function(wrap_pyfunction!(screen, module)?)?;
     module.add_function(wrap_pyfunction!(folder_name, module)?)?;
     module.add_function(wrap_pyfunction!(draw_charts, module)?)?;
+    module.add_function(wrap_pyfunction!(matrix::score_rows, module)?)?;
     let py = module.py();
     let interpreter: PathBuf = py
         .import("sys")?

@@ -7,6 +7,7 @@ import networkx as nx
 import numpy as np
 import pandas as pd
 import pytest
+from scipy.optimize import linear_sum_assignment
 
 import huddle
 
@@ -67,3 +68,18 @@ def test_a_sparse_array_gives_the_result_of_a_dense_one_with_its_gaps_forbidden(
     runs = [huddle.Scenario(container, scores=scores).run() for scores in (stored, dense)]
     assert runs[0].stitching == runs[1].stitching
     assert runs[0].metrics["welfare"] == 11
+
+
+@pytest.mark.parametrize("form", [np.array, np.asfortranarray, np.ma.masked_invalid, np.ndarray.tolist])
+def test_every_layout_of_an_array_has_the_optimum_that_scipy_finds(form):
+    scores = np.random.default_rng(1).uniform(1, 1e6, (7, 5)).round(5)
+    scores[2, 3] = math.nan
+    container = {"generate": {"topology": "ring", "nodes": 7}, "attributes": {"type": {"constant": "worker"}}}
+    run = huddle.Scenario(container, scores=form(scores), mapping={"task": "worker"}, capacity=1).run()
+    rows, columns = linear_sum_assignment(np.where(np.isnan(scores), -math.inf, scores), maximize=True)
+    assert run.welfare == pytest.approx(scores[rows, columns].sum(), abs=1e-6)
+
+
+def test_rows_of_different_lengths_are_refused():
+    with pytest.raises(ValueError, match="rows with 2 and with 1 columns"):
+        huddle.Scenario(workers("A", "B"), scores=[[1, 2], [3]])
