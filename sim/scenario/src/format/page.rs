@@ -153,7 +153,10 @@ fn row(key: &Key, rules: &[Rule]) -> Row {
         format!("`{}`", key.name)
     };
     let mut about = key.about.to_owned();
-    if !key.examples.is_empty() {
+    // The type says all that an example of a number or a duration would.
+    let is_plain =
+        matches!(key.form, Form::Integer(..) | Form::Number(..)) || key.form.is_duration();
+    if !is_plain && !key.examples.is_empty() {
         about += &format!("; such as {}", listed(key.examples, ", "));
     }
     for rule in rules {
@@ -171,10 +174,12 @@ fn row(key: &Key, rules: &[Rule]) -> Row {
     [name, fitting(&key.form), default, about]
 }
 
-/// What fits, in words; the three ways to name container nodes are one term.
+/// What fits, in fewer words than a diagnostic has for it.
 fn fitting(form: &Form) -> String {
     let selector = words::form(&lookup::NODES);
-    words::form(form).replace(&selector, "a [selector](rules.md#selectors)")
+    words::form(form)
+        .replace(&selector, "a [selector](rules.md#selectors)")
+        .replace("a list of at least 1,", "a non-empty list,")
 }
 
 fn with_parameters(spec: &StrategySpec) -> String {
