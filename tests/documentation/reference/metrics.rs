@@ -14,13 +14,17 @@ pub fn tables() -> String {
     for subject in subjects.unique() {
         let mut rows = Vec::new();
         let mut last_group = "";
-        for metric in all.iter().filter(|metric| subject_of(metric) == subject) {
-            let group = metric.key.rsplit_once('.').map_or("", |(group, _)| group);
+        let own = all.iter().filter(|metric| subject_of(metric) == subject);
+        for metric in own.clone() {
+            let group = group_of(metric);
+            let members = own.clone().filter(|it| group_of(it) == group);
+            let absent = members.map(|it| it.absent).all_equal_value().ok().flatten();
+            let absent = absent.filter(|_| !group.is_empty());
             if group != last_group && !group.is_empty() {
-                rows.push(group_row(group));
+                rows.push(group_row(group, absent));
             }
             last_group = group;
-            rows.push(row(metric));
+            rows.push(row(metric, metric.absent.filter(|_| absent.is_none())));
         }
         text += &match subject {
             Some(subject) => format!("### Runs with {subject}\n\n"),
@@ -31,9 +35,21 @@ pub fn tables() -> String {
     text
 }
 
+/// The key of a metric up to its last dot; empty if it has none.
+fn group_of(metric: &Metric) -> &str {
+    metric.key.rsplit_once('.').map_or("", |(group, _)| group)
+}
+
+fn meaning(about: &str, absent: Option<&str>) -> String {
+    match absent {
+        Some(reason) => format!("{about}; `null` if {reason}"),
+        None => about.to_owned(),
+    }
+}
+
 /// What the metrics of a group have in common; their own rows only say how they differ.
-fn group_row(group: &str) -> Vec<String> {
-    let about = Facets::default().metrics().about_group(group).to_owned();
+fn group_row(group: &str, absent: Option<&str>) -> Vec<String> {
+    let about = meaning(Facets::default().metrics().about_group(group), absent);
     vec![
         format!("**`{group}`**"),
         String::new(),
@@ -42,7 +58,7 @@ fn group_row(group: &str) -> Vec<String> {
     ]
 }
 
-fn row(metric: &Metric) -> Vec<String> {
+fn row(metric: &Metric, absent: Option<&str>) -> Vec<String> {
     let unit = match metric.unit {
         Unit::Boolean => "Boolean",
         Unit::Share => "share",
@@ -55,14 +71,10 @@ fn row(metric: &Metric) -> Vec<String> {
         Better::Less => "lower",
         Better::Neither => "",
     };
-    let mut meaning = metric.about.to_owned();
-    if let Some(reason) = metric.absent {
-        meaning += &format!("; `null` if {reason}");
-    }
     vec![
         format!("`{}`", metric.key),
         unit.to_owned(),
         better.to_owned(),
-        meaning,
+        meaning(metric.about, absent),
     ]
 }
