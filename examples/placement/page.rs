@@ -2,7 +2,7 @@
 
 use huddle_sim::results::experiment::Estimate;
 
-use crate::{ALLOCATED, Compared, LISTS, List, MESSAGES, Means, Price, Variation};
+use crate::{ALLOCATED, LISTS, List, MESSAGES, Means, Price, Variation};
 
 /// GPU allocation in percent, by rule and list of jobs: Weng et al., 2023, figure 9, from
 /// `analysis_allo_discrete.csv` in their repository.
