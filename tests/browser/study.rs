@@ -9,7 +9,7 @@ use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use crate::accessible::assert_accessible;
-use crate::browser::Browser;
+use crate::browser::{Browser, address_of};
 use crate::place::Place;
 use crate::serving::Serving;
 use crate::tab::Tab;
@@ -163,6 +163,138 @@ fn the_table_has_all_runs_of_the_file_in_any_order_and_with_any_filter() {
     tab.click("#runs-table td button");
     assert_accessible(&mut tab);
     tab.assert_no_errors();
+}
+
+/// The numbers of the runs for which something holds.
+fn runs_where(rows: &[Row], is_wanted: impl Fn(&Row) -> bool) -> Vec<String> {
+    let wanted = rows.iter().filter(|row| is_wanted(row));
+    let runs = wanted.map(|row| row["run"].clone()).collect_vec();
+    assert!(!runs.is_empty() && runs.len() < rows.len(), "{runs:?}");
+    runs
+}
+
+fn found_by(tab: &mut Tab, filter: &str) -> Vec<String> {
+    search(tab, filter);
+    assert_eq!(tab.text("#search-error"), "", "{filter}");
+    column(&shown(tab), "run")
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn a_filter_takes_the_names_and_numbers_that_the_page_shows_and_durations_sort_by_length() {
+    let place = Place::with(&[("it.yaml", RING)]);
+    let field = "bidding.gossip_interval";
+    let sweep = format!("huddle sweep it.yaml --seeds 3 --vary {field}=1s,900us,20ms");
+    let (_, rows, mut tab) = studied(&place, &sweep);
+    tab.click("#runs-table [data-key=gossip_interval]");
+    let table = shown(&mut tab);
+    let intervals = column(&table, "gossip_interval").into_iter().dedup();
+    assert_eq!(intervals.collect_vec(), ["900us", "20ms", "1s"]);
+    tab.click("#runs-table [data-key=run]");
+
+    let time = |row: &Row| number(&row["converged_at_ms"]);
+    let heading = tab.text("#runs-table [data-key=converged_at_ms]");
+    for cell in &table {
+        let text = &cell["converged_at_ms"];
+        let alike = runs_where(&rows, |row| (time(row) / number(text) - 1.0).abs() < 5e-5);
+        assert_eq!(found_by(&mut tab, &format!("{heading} = {text}")), alike);
+    }
+    let slow = runs_where(&rows, |row| time(row) > 500.0);
+    for filter in ["time to converge > 0.5 s", "converged_at_ms>500"] {
+        assert_eq!(found_by(&mut tab, filter), slow, "{filter}");
+    }
+    let short = runs_where(&rows, |row| row[field] != "1s");
+    for filter in ["gossip_interval<=20ms", "bidding.gossip_interval < 1s"] {
+        assert_eq!(found_by(&mut tab, filter), short, "{filter}");
+    }
+    let bytes = rows.iter().map(|row| number(&row["bytes"]));
+    let most = bytes.fold(0.0, f64::max);
+    assert_eq!(
+        found_by(&mut tab, &format!("messages>1 bytes ≥ {} kB", most / 1e3)),
+        runs_where(&rows, |row| number(&row["bytes"]) == most)
+    );
+    search(&mut tab, "messages > 3 ms");
+    assert!(tab.text("#search-error").contains("without a unit"));
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn the_filter_of_the_guide_finds_its_runs_also_after_back() {
+    let guide = include_str!("../../docs/how-to/compare.md");
+    let after = |start: &str, end: &str| {
+        let (_, rest) = guide.split_once(start).unwrap();
+        rest.split_once(end).unwrap().0
+    };
+    let place = Place::with(&[("sites.yaml", after("```yaml\n", "```"))]);
+    let sweep = format!(
+        "huddle sweep sites.yaml{}",
+        after("huddle sweep sites.yaml", "\n```")
+    );
+    let (_, rows, mut tab) = studied(&place, &sweep);
+    let wanted = runs_where(&rows, |row| {
+        row["bidding.strategy"] == "contract_net"
+            && row["network.loss"] == "0.3"
+            && number(&row["converged_at_ms"]) > 500.0
+    });
+    let filter = after("comparisons, such as `", "`");
+    assert_eq!(found_by(&mut tab, filter), wanted);
+
+    // A browser only fills in again what a user has entered.
+    search(&mut tab, "");
+    tab.click("#search");
+    tab.call(
+        "Input.insertText",
+        json!({"text": "time to converge > 500 ms loss=0.3"}),
+    );
+    tab.value("document.querySelector('#menus select').focus()");
+    tab.press("End");
+    assert_eq!(column(&shown(&mut tab), "run"), wanted);
+    tab.assert_no_errors();
+    // With such a listener, the page is loaded again instead of being kept as it is.
+    tab.value("window.addEventListener('unload', () => {})");
+    fs::write(place.path("other.html"), "<p id=other>Another page</p>").unwrap();
+    tab.go_to(&address_of(&place.path("other.html")));
+    tab.value("setTimeout(() => history.back())");
+    tab.wait_until(
+        "document.readyState === 'complete' && document.getElementById('search')?.value",
+    );
+    tab.settle();
+    assert_eq!(
+        tab.value("document.querySelector('#menus select').value"),
+        "contract_net"
+    );
+    assert_eq!(column(&shown(&mut tab), "run"), wanted);
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn the_mean_payment_of_a_market_is_in_sight_on_a_phone_and_in_a_narrow_terminal() {
+    let place = Place::with(&[]);
+    let sweep = format!(
+        "sweep {}/scenarios/jobs/market.yaml --name it --seeds 1 --set workload.until.jobs=60 \
+         --set workload.warm_up=0s --vary workload.arrivals.rate=1,2,4,8 \
+         --vary bidding.payment=vcg,first_price",
+        env!("CARGO_MANIFEST_DIR")
+    );
+    let printed = place.run_at_default_width(&sweep).output;
+    let rows = rows_of(&place, "output/it/sweep");
+    let mut tab = Browser::shared().open(&place.path("output/it/sweep/report.html"));
+    tab.resize(390, 800);
+    let cells = tab.value(
+        "[...document.querySelectorAll('#result td')]
+            .filter(cell => getComputedStyle(cell, '::before').content === '\"mean payment\"')
+            .map(cell => [cell.innerText, cell.getBoundingClientRect().right])",
+    );
+    let cells: Vec<(String, f64)> = serde_json::from_value(cells).unwrap();
+    assert_eq!(cells.len(), rows.len());
+    assert!(printed.contains("mean payment"), "{printed}");
+    for ((text, right), row) in cells.iter().zip(&rows) {
+        let error = number(&text.replace('−', "-")) - number(&row["mean_payment"]);
+        assert!(error.abs() < 1e-3 && *right <= 390.0, "{text} at {right}");
+        assert!(printed.contains(text), "{text}: {printed}");
+    }
+    assert_accessible(&mut tab);
 }
 
 #[test]
