@@ -40,6 +40,10 @@ fn a_job_lists_its_bids_its_worth_and_its_payment() {
     for fact in ["worth\n10\n", "its owner pays\n5\n", "cheap is paid 5."] {
         assert!(details.contains(fact), "{fact}: {details}");
     }
+    assert_eq!(
+        tab.text("#paid"),
+        "Payment rule: vcg, with total spending of 5; 5 for a job on average."
+    );
     assert!(tab.text("#charts").contains("Price of a job"));
     assert_accessible(&mut tab);
 }

@@ -187,7 +187,7 @@ impl Presentation for Market {
     }
 
     fn modules(&self) -> &'static [Module] {
-        modules!["market-page.js"]
+        modules!["market-page.js", "payments.js", "prices.js"]
     }
 
     fn entry_module(&self) -> Option<&'static str> {

@@ -303,6 +303,19 @@ export const definitionList = (pairs) =>
     ]),
   );
 
+/**
+ * Adds to the parts of the inspector, before the lists that fill it.
+ *
+ * @param {HTMLElement[]} parts
+ * @param {HTMLElement[]} added
+ */
+export function afterFirstSection(parts, added) {
+  const second = parts.findIndex(
+    (part, index) => index > 0 && part.tagName === "H3",
+  );
+  return parts.toSpliced(second < 0 ? parts.length : second, 0, ...added);
+}
+
 export const KEYS = {
   " ": () => play(!CLOCK.playing),
   ArrowLeft: (event) =>

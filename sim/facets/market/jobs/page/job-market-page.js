@@ -1,6 +1,6 @@
 // Adds prices and payments to the viewer of jobs.
 
-import { COLORS, byId, element, sumOf } from "huddle/basics.js";
+import { COLORS, build, byId, element, sumOf } from "huddle/basics.js";
 import { addChart, addLegend, addLine, addYAxis } from "huddle/charts.js";
 import { STAGE } from "huddle/cluster.js";
 import { foldedTable, resultTable } from "huddle/folded.js";
@@ -11,7 +11,7 @@ import {
   formatNumber,
   formatSignificant,
 } from "huddle/format.js";
-import { definitionList } from "huddle/frame.js";
+import { afterFirstSection, definitionList } from "huddle/frame.js";
 import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
 
 /**
@@ -286,17 +286,19 @@ function inspectMoney() {
   return SELECTION.node === null ? [] : inspectEarnings(SELECTION.node);
 }
 
-/**
- * Money follows the first section of the inspector, since the lists after that fill it.
- *
- * @param {HTMLElement[]} parts
- */
-function withMoney(parts) {
-  const second = parts.findIndex(
-    (part, index) => index > 0 && part.tagName === "H3",
+/** Says on the first screen under which rule how much was paid. */
+function showTotals() {
+  const sum = `Payment rule: ${SUMMARY.payment_rule}, with total ${words().total} of ${amountText(SUMMARY.revenue)}`;
+  const mean =
+    SUMMARY.mean_payment === null
+      ? ""
+      : `; ${amountText(SUMMARY.mean_payment)} for a job on average`;
+  const refused = SUMMARY.refused.too_expensive;
+  const expensive =
+    refused > 0 ? ` Too expensive: ${counted(refused, "job")}.` : "";
+  byId("outcome")?.after(
+    build("p", { id: "paid" }, `${sum}${mean}.${expensive}`),
   );
-  const place = second < 0 ? parts.length : second;
-  return parts.toSpliced(place, 0, ...inspectMoney());
 }
 
 // The table of payments has the revenue, and the utilities, of which there may be hundreds.
@@ -314,10 +316,13 @@ extendViewer((/** @type {any} */ viewer) => ({
   inspect: (/** @type {number} */ time) =>
     RUN.isLive
       ? [...inspectPrices(time), ...viewer.inspect(time)]
-      : withMoney(viewer.inspect(time)),
+      : afterFirstSection(viewer.inspect(time), inspectMoney()),
   begin() {
     addPriceChart();
     viewer.begin();
     addPayments();
+    if (!RUN.isLive) {
+      showTotals();
+    }
   },
 }));
