@@ -85,6 +85,17 @@ function timeText(seconds) {
   return seconds === 0 ? "0 s" : formatDuration(seconds * 1e6);
 }
 
+/**
+ * An end of a robot's shift as a time; undefined for any other attribute.
+ *
+ * @param {{name: string, value: string}} attribute
+ */
+export function shiftText({ name, value }) {
+  const isShift = GRAPH.tasks && ["earliest", "latest"].includes(name);
+  const seconds = Number(value);
+  return isShift && Number.isFinite(seconds) ? timeText(seconds) : undefined;
+}
+
 /** @param {Visit} visit */
 function windowText({ earliest_s: earliest, latest_s: latest }) {
   if (latest !== null) {

@@ -48,7 +48,7 @@ import {
 } from "huddle/problem.js";
 import { labelOf } from "huddle/replay.js";
 import { SUMMARY } from "huddle/run.js";
-import { inspectRoute, visitsOf } from "huddle/schedule.js";
+import { inspectRoute, shiftText, visitsOf } from "huddle/schedule.js";
 import { momentText } from "huddle/time.js";
 import { holderRows, viewAt } from "huddle/views.js";
 
@@ -204,7 +204,7 @@ export function inspectNode(place, time) {
   known.push(
     ...attributesAt(place, time).map((it) => [
       it.name,
-      formatAttribute(it.value),
+      shiftText(it) ?? formatAttribute(it.value),
     ]),
   );
   const holds = REQUESTS.filter((_, request) =>
