@@ -20,6 +20,8 @@ mod first_screen;
 mod job_market;
 mod jobs;
 mod live;
+mod live_missions;
+mod live_prices;
 mod missions;
 mod moments;
 #[allow(dead_code, reason = "the tests of the command line use the rest of it")]
@@ -36,5 +38,6 @@ mod serve;
 #[path = "../command_line/serving.rs"]
 mod serving;
 mod shipped;
+mod shown;
 mod study;
 mod tab;
