@@ -9,6 +9,7 @@ use std::process::Command;
 
 use huddle_sim::Registry;
 use huddle_sim::results::experiment::Contender;
+use itertools::Itertools;
 use serde_json::Value as Json;
 
 use super::table;
@@ -34,7 +35,7 @@ run: {until: {time: 20s}}
 /// The features of requests, each with the keys that it changes.
 const OF_REQUESTS: &[(&str, &str)] = &[
     (
-        "Attribute conditions",
+        "attribute conditions",
         "conditions: [lt: {node: p, attribute: cores, value: 6}]",
     ),
     (
@@ -61,7 +62,7 @@ const OF_REQUESTS: &[(&str, &str)] = &[
         "resources: {cpu: {}}\nrequest: {nodes: {p: {type: task, replicas: 2, demand: {cpu: 1}}}}",
     ),
     (
-        "Edges with paths",
+        "edges with paths",
         "capacity: 1\nlink_cost: 0.5\nrequest: {nodes: {p: {type: task}, q: {type: task}}, edges: [[p, q]]}",
     ),
     (
@@ -86,13 +87,13 @@ const JOB_STRATEGIES: [(&str, &str); 3] = [
 ];
 
 const OF_JOBS: &[(&str, &str)] = &[
-    ("Jobs of one task", ""),
+    ("jobs of one task", ""),
     (
-        "Jobs of several tasks",
+        "jobs of several tasks",
         "workload: {jobs: {shop: {request: {nodes: {web: {demand: {cpu: 1}}, db: {demand: {cpu: 1}}}}}}, until: {jobs: 1}}",
     ),
     (
-        "Edges with paths",
+        "edges with paths",
         "link_cost: 1\nworkload: {jobs: {shop: {request: {nodes: {web: {demand: {cpu: 1}}, db: {demand: {cpu: 1}}}, edges: [[web, db]]}}}, until: {jobs: 1}}",
     ),
     (
@@ -107,21 +108,21 @@ const OF_JOBS: &[(&str, &str)] = &[
 
 /// The ways to run a scenario: the keys that each changes, and its command.
 const WAYS: &[(&str, &str, &str)] = &[
-    ("Message loss", "network: {loss: 0.1}", RUN),
-    ("Crashes", "events: [{at: 1s, crash: C, lasts: 1s}]", RUN),
+    ("message loss", "network: {loss: 0.1}", RUN),
+    ("crashes", "events: [{at: 1s, crash: C, lasts: 1s}]", RUN),
     (
-        "Live runtime",
+        "the live runtime",
         "network: {latency: 1ms}\nrun: {runtime: live, until: {time: 200ms}}",
         RUN,
     ),
-    ("Several processes", "", "run --no-charts --processes 2"),
+    ("several processes", "", "run --no-charts --processes 2"),
     (
-        "Model checking",
+        "model checking",
         "",
         "check --max-states 20 --random-schedules 1",
     ),
     (
-        "… with restarts",
+        "model checking with restarts",
         "",
         "check --max-states 20 --random-schedules 1 --crashes 1 --restarts",
     ),
@@ -147,10 +148,9 @@ pub fn tables() -> String {
         }
     }
     let mut text = format!(
-        "A dash means that the scenario is refused with an error. *{VIOLATED}* means that it runs, but that the \
-         rule is not enforced.\n\n"
+        "## Strategies for a request\n\nA dash means that the scenario is refused with an error. *{VIOLATED}* means that \
+         it runs, but that the rule is not enforced.\n\n"
     );
-    text += "## Strategies for a request\n\n";
     let mut rows = of_requests(&strategies);
     rows.extend(ways(REQUEST, &strategies));
     text += &with_head(&as_code(&strategies), &rows);
@@ -173,10 +173,16 @@ fn as_code(names: &[String]) -> Vec<String> {
     names.iter().map(|name| format!("`{name}`")).collect()
 }
 
+/// A list of what all contenders support, and a table of the rest.
 fn with_head(contenders: &[String], rows: &[Vec<String>]) -> String {
+    let is_common = |row: &Vec<String>| row[1..].iter().all(|cell| cell == YES);
+    let (common, others): (Vec<_>, Vec<_>) = rows.iter().cloned().partition(is_common);
+    let (last, common) = common.split_last().expect("all support something");
+    let common = common.iter().map(|row| &row[0]).join(", ");
     let mut head = vec![""];
     head.extend(contenders.iter().map(String::as_str));
-    table(&head, rows)
+    let others = table(&head, &others);
+    format!("All support {common} and {}.\n\n{others}", last[0])
 }
 
 fn row(feature: &str, contenders: &[String], cell: impl Fn(&str) -> &'static str) -> Vec<String> {
