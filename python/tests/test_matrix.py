@@ -77,7 +77,7 @@ def test_every_layout_of_an_array_has_the_optimum_that_scipy_finds(form):
     container = {"generate": {"topology": "ring", "nodes": 7}, "attributes": {"type": {"constant": "worker"}}}
     run = huddle.Scenario(container, scores=form(scores), mapping={"task": "worker"}, capacity=1).run()
     rows, columns = linear_sum_assignment(np.where(np.isnan(scores), -math.inf, scores), maximize=True)
-    assert run.summary["welfare"] == pytest.approx(scores[rows, columns].sum(), abs=1e-6)
+    assert run.metrics["welfare"] == pytest.approx(scores[rows, columns].sum(), abs=1e-6)
 
 
 def test_rows_of_different_lengths_are_refused():
