@@ -62,13 +62,15 @@ Seconds for the small and the tenfold input, with default options. The study is 
 - Program: {version}, from `{program}`.
 - Seconds are the CPU time of the whole process on all cores together, from reading its input to writing its
   results. Each is the least of up to {repetitions} runs. `MiB` is the peak memory with the large input.
-- Inputs are generated from the seed {seed}. [`cases.py`](../benches/commands/cases.py) has all options, and
-  [`inputs.py`](../benches/commands/inputs.py) the problems. Among the commands, `run` records only the
+- Inputs are generated from the seed {seed}. `benches/commands/cases.py` has all options, and
+  `inputs.py` the problems. Among the commands, `run` records only the
   summary, except with imported pods and where the row says otherwise. Python's times include its start.
-- [`peers.py`](../benches/commands/peers.py) says what is timed beside each peer.
+- Beside peers, times are those of the solver alone, on the wall clock. Huddle's include looking up each
+  bid, while a peer gets a finished matrix. Routes count as equal within 0.1%, and each solver has the least
+  effort that reaches that length. `peers.py` has the details.
 - Times on one machine vary by a third from day to day, so compare builds side by side: `--program` takes any.
 
-`just bench` compares the runtimes with [bare event loops and actors](design/runtimes.md#benchmarks).
+`just bench` compares the runtimes with bare event loops and actors; `docs/design/runtimes.md` has the method.
 """
 
 
