@@ -110,7 +110,7 @@ impl Face {
                 }
             } else {
                 for glyph in dejavu.shape(&run, self.size) {
-                    advances[glyph.cluster] += glyph.advance;
+                    advances[run.start + glyph.cluster] += glyph.advance;
                 }
             }
         }

@@ -16,8 +16,18 @@ pub struct Glyph {
     pub origin: Point,
     /// How much it adds to the width of the text.
     pub(super) advance: f64,
-    /// The byte of the text at which its first character starts.
+    /// The byte of its run at which its first character starts.
     pub(super) cluster: usize,
+}
+
+impl Glyph {
+    /// The same in a text that is larger by a factor.
+    pub(super) fn scaled(mut self, factor: f64) -> Self {
+        self.form.scale *= factor;
+        self.origin = self.origin * factor;
+        self.advance *= factor;
+        self
+    }
 }
 
 /// A glyph of a font at a size, wherever it is drawn.

@@ -7,6 +7,7 @@
 //! `unicode-bidi` orders the runs (Unicode Standard Annex 9). `harfrust` shapes each one: it joins
 //! Arabic letters, mirrors brackets, places accents and kerns.
 
+use std::collections::HashMap;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use harfrust::{
@@ -17,6 +18,9 @@ use unicode_bidi::{Level, ParagraphBidiInfo};
 
 use super::glyph::{Form, Glyph};
 use crate::geometry::point;
+
+/// A font forgets its shaped runs when it has this many, since a server draws charts without end.
+const MAX_KEPT_RUNS: usize = 1_000;
 
 static REGULAR: LazyLock<Shaper> = LazyLock::new(|| Shaper::built_in(dejavu::sans::regular()));
 static BOLD: LazyLock<Shaper> = LazyLock::new(|| Shaper::built_in(dejavu::sans::bold()));
@@ -66,6 +70,15 @@ pub(super) struct Shaper {
     font: Font,
     /// One for each direction and script so far. Planning takes longer than shaping a label.
     plans: Mutex<Vec<Arc<ShapePlan>>>,
+    /// The glyphs of recent runs, in ems. A label is measured several times before it is drawn.
+    kept: Mutex<HashMap<RunKey, Vec<Glyph>>>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct RunKey {
+    text: String,
+    direction: Direction,
+    script: Script,
 }
 
 impl Shaper {
@@ -73,6 +86,7 @@ impl Shaper {
         Self {
             font,
             plans: Mutex::default(),
+            kept: Mutex::default(),
         }
     }
 
@@ -122,6 +136,20 @@ impl Shaper {
 
     /// The glyphs of a run from left to right, at a size of the em.
     pub fn shape(&'static self, run: &Run<'_>, size: f64) -> Vec<Glyph> {
+        let key = RunKey {
+            text: run.text.to_owned(),
+            direction: run.direction,
+            script: run.script,
+        };
+        let mut kept = self.kept.lock().expect("shaping does not panic");
+        if kept.len() >= MAX_KEPT_RUNS {
+            kept.clear();
+        }
+        let glyphs = kept.entry(key).or_insert_with(|| self.shape_in_ems(run));
+        glyphs.iter().map(|glyph| glyph.scaled(size)).collect()
+    }
+
+    fn shape_in_ems(&'static self, run: &Run<'_>) -> Vec<Glyph> {
         let mut buffer = Buffer::new();
         buffer.push_str(run.text);
         buffer.set_direction(run.direction);
@@ -131,7 +159,7 @@ impl Shaper {
         harfrust::shape(&ShaperFont::new(&self.font), &mut buffer, options)
             .expect("the plan is for this direction and script");
 
-        let scale = size / f64::from(self.font.units_per_em());
+        let scale = 1.0 / f64::from(self.font.units_per_em());
         let shaped = buffer.glyph_infos().iter().zip(buffer.glyph_positions());
         let mut pen = 0.0;
         let mut glyphs = Vec::with_capacity(buffer.len());
@@ -146,7 +174,7 @@ impl Shaper {
                 },
                 origin: point(pen, 0.0) + offset,
                 advance,
-                cluster: run.start + info.cluster as usize,
+                cluster: info.cluster as usize,
             });
             pen += advance;
         }

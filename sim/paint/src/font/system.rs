@@ -10,7 +10,6 @@ use itertools::Itertools;
 
 use super::shaping::{self, Run, Shaper};
 use super::{Face, Glyph};
-use crate::geometry::point;
 
 static FONTS: LazyLock<Database> = LazyLock::new(|| {
     let mut fonts = Database::new();
@@ -98,8 +97,8 @@ fn fitted(mut glyphs: Vec<Glyph>, space: f64) -> Vec<Glyph> {
     let margin = (space - width * factor) / 2.0;
     let advance = space / glyphs.len() as f64;
     for glyph in &mut glyphs {
-        glyph.form.scale *= factor;
-        glyph.origin = point(margin, 0.0) + glyph.origin * factor;
+        *glyph = glyph.scaled(factor);
+        glyph.origin.x += margin;
         glyph.advance = advance;
     }
     glyphs
