@@ -1,24 +1,27 @@
-//! The generalised assignment problems of OR-Library, under the default strategy and the exact
-//! solver.
+//! The generalised assignment problems of OR-Library, and sampled ones like them, under the default
+//! strategy, `prices` and the exact solver.
 
 use std::error::Error;
 use std::path::Path;
 use std::time::Duration;
 
-use huddle_sim::Registry;
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::Plan;
-use huddle_sim::runtime::Control;
-use huddle_sim::scenario::gap::{self, Sense};
-use huddle_sim::scenario::{Overrides, load_text};
+use huddle_sim::scenario::gap::{self, Problem, Sense};
 use huddle_sim::solver::{Limits, Status, exact};
 use itertools::Itertools;
 use serde::Deserialize;
 
 use crate::cpu::timed;
+use crate::estimates::{mean, with_margin};
+use crate::runs::{self, read};
+use crate::sampler::Sampler;
 
 /// The limit of the exact solver. Unlike a time limit, it gives the same result on every machine.
 const EXACT_STEPS: u64 = 5_000;
+
+/// The number of sampled problems for each size of the small instances.
+const SAMPLED_PER_SIZE: usize = 5;
 
 /// A row of `optima.csv`: the published bounds on the highest profit and on the lowest cost.
 #[derive(Deserialize)]
@@ -56,48 +59,57 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let folder = data.join("assignment");
     let optima = read(&folder.join("optima.csv"))?;
     let mut small = Vec::new();
-    let mut by_prices = Vec::new();
     let mut large = String::new();
     for published in csv::Reader::from_reader(optima.as_bytes()).deserialize() {
         let published: Published = published?;
-        eprintln!("{}", published.instance);
         let file = folder.join(format!("{}.txt", published.instance));
         if published.instance.contains('_') {
             let plan = plan(&file, Sense::Maximise)?;
             small.push(measure_small(&plan, &published)?);
-            by_prices.push(share_by_prices(plan, published.max_upper)?);
         } else {
             large += &large_row(&plan(&file, Sense::Minimise)?, &published)?;
         }
     }
 
     let mut families = String::new();
-    for family in small.chunk_by(|one, next| one.size == next.size) {
-        let (agents, tasks) = family[0].size;
-        families += &small_row(&format!("{agents} × {tasks}"), family);
+    for family in small.chunk_by(|one, next| one.size.0 == next.size.0) {
+        let (agents, fewest) = family[0].size;
+        let (_, most) = family[family.len() - 1].size;
+        families += &small_row(&format!("{agents} × {fewest} to {most}"), family);
     }
     families += &small_row("**all**", &small);
     let count = small.len();
-    let complete = by_prices.iter().filter(|share| **share > 0.0).count();
-    let optimal = by_prices.iter().filter(|share| **share == 100.0).count();
-    let mean = percent(by_prices.iter().sum::<f64>() / count as f64);
+    let sizes = small.iter().map(|it| it.size).dedup().collect_vec();
+    let sampled = sampled_problems(&sizes)?;
+    let sampled_count = sampled.len();
+    let by_coalition = sampled_cells(&sampled, "coalition")?;
+    let by_prices = sampled_cells(&sampled, "prices")?;
     Ok(format!(
         "## Generalised assignment
 
-Each task goes to one agent. Its profit and its demand depend on the agent, and each agent has a capacity. Here, agents are
-container nodes and tasks are request nodes, as `huddle import` writes them. Each result is that of one run of the default
-strategy with default settings, in which the nodes bid, gossip and agree. The *reported gap* is what the run itself says: how
-many credits it may be from the optimum at most. It is 0 if the run has proven its result.
+Each task goes to one agent. Its profit and its demand depend on the agent, and each agent has a capacity. Agents are
+container nodes and tasks are request nodes, as `huddle import` writes them. The instances are those of
+[OR-Library](http://people.brunel.ac.uk/~mastjjb/jeb/orlib/gapinfo.html) (J. E. Beasley; types A to D by Chu and Beasley, 1997)
+and of [M. Yagiura](http://www.al.cm.is.nagoya-u.ac.jp/~yagiura/gap/) (type E). They run under the default strategy,
+`coalition`. The *reported gap* is what the run itself says: how many credits it may be from the optimum at most. It is 0 if
+the run has proven its result.
 
 ### The {count} small instances, maximised
 
-Five instances of each size. Shares are of the published optimum, rounded down; an incomplete stitching counts as 0. Times are per instance.
+Shares are of the published optimum, rounded down; an incomplete stitching counts as 0.
 
 | agents × tasks | complete | optimal | proven by the run | mean share | worst share | largest reported gap | time, s: mean | longest | proven by `exact` | its time, s: mean | longest |
 |---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|
 {families}
-Under `prices`, in which no node learns the problem, {complete} are complete and {optimal} optimal, and the mean share is {mean}.
-Its rules for resources were tuned on these instances.
+### {sampled_count} sampled problems, maximised
+
+These have the same sizes, profits from 15 to 25, and demands from 5 to 25. An agent's capacity is 80% of the sum of its
+demands, divided by the number of agents. `exact` proves the optima. Under `prices`, no node learns the problem.
+
+| strategy | complete | optimal | % of the optimum |
+|---|--:|--:|--:|
+| `coalition` | {by_coalition} |
+| `prices` | {by_prices} |
 
 ### Types A to E, minimised
 
@@ -106,32 +118,18 @@ which makes them hard. Where the data gives no proven optimum, it gives a range,
 
 | instance | agents × tasks | published | Huddle | excess | reported gap | time, s |
 |---|---|--:|--:|--:|--:|--:|
-{large}
-### The data
-
-The instances are those of [OR-Library](http://people.brunel.ac.uk/~mastjjb/jeb/orlib/gapinfo.html) (J. E. Beasley; types A to
-D by Chu and Beasley, 1997) and of [M. Yagiura](http://www.al.cm.is.nagoya-u.ac.jp/~yagiura/gap/) (type E).
-[AssignmentProblems.jl](https://github.com/rafaelmartinelli/AssignmentProblems.jl)
-publishes them one per file, with the bounds that are used here. The folder `assignment` has each as `NAME.txt`, and `optima.csv`
-with the columns `instance`, `max_lower`, `max_upper`, `min_lower` and `min_upper`.
-"
+{large}"
     ))
-}
-
-fn read(file: &Path) -> Result<String, String> {
-    std::fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
 }
 
 fn plan(file: &Path, sense: Sense) -> Result<Plan, Box<dyn Error>> {
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let scenario = gap::parse(&read(file)?, file)?[0].scenario(&name, sense);
-    let specs = Registry::default().specs();
-    Ok(load_text(&scenario, file, &Overrides::default(), &specs)?)
+    runs::plan(&scenario)
 }
 
 fn run(plan: &Plan) -> Result<Run, Box<dyn Error>> {
-    let registry = Registry::default();
-    let (outcome, time) = timed(|| registry.run(plan, plan.run.seed, None, &Control::default()));
+    let (outcome, time) = timed(|| runs::run(plan, plan.run.seed));
     let outcome = outcome?;
     let stitching = outcome.stitching();
     if outcome.verdict != Verdict::Converged || !plan.instance.is_valid(stitching) {
@@ -146,15 +144,64 @@ fn run(plan: &Plan) -> Result<Run, Box<dyn Error>> {
     })
 }
 
-/// The percentage of the optimum that `prices` reaches; 0 if it leaves a task out.
-fn share_by_prices(mut plan: Plan, optimum: f64) -> Result<f64, Box<dyn Error>> {
-    plan.bidding.strategy = "prices".to_owned();
-    let outcome = Registry::default().run(&plan, plan.run.seed, None, &Control::default())?;
-    let stitching = outcome.stitching();
-    if !stitching.is_complete() || !plan.instance.is_valid(stitching) {
-        return Ok(0.0);
+/// Problems of these numbers of agents and tasks, each with its optimum.
+fn sampled_problems(sizes: &[(usize, usize)]) -> Result<Vec<(Plan, f64)>, Box<dyn Error>> {
+    let mut problems = Vec::new();
+    for &(agents, tasks) in sizes {
+        for number in 0..SAMPLED_PER_SIZE {
+            let name = format!("assignment-{agents}-{tasks}-{number}");
+            let problem = sample(&mut Sampler::new(&name, 0), agents, tasks);
+            let plan = runs::plan(&problem.scenario(&name, Sense::Maximise))?;
+            let solved = exact::solve(&plan.instance, Limits::NONE);
+            let is_proven = matches!(solved.status(), Status::Optimal { .. });
+            if !is_proven || !solved.stitching().is_complete() {
+                return Err(format!("{name}: `exact` proves no complete optimum").into());
+            }
+            problems.push((plan, solved.welfare().to_f64()));
+        }
     }
-    Ok(100.0 * plan.instance.welfare(stitching).to_f64() / optimum)
+    Ok(problems)
+}
+
+fn sample(sampler: &mut Sampler, agents: usize, tasks: usize) -> Problem {
+    let mut matrix = |least, most| {
+        let mut row = || {
+            (0..tasks)
+                .map(|_| sampler.whole(least, most) as f64)
+                .collect_vec()
+        };
+        (0..agents).map(|_| row()).collect_vec()
+    };
+    let values = matrix(15, 25);
+    let demands = matrix(5, 25);
+    let capacity = |row: &Vec<f64>| (0.8 * row.iter().sum::<f64>() / agents as f64).floor();
+    Problem {
+        values,
+        capacities: demands.iter().map(capacity).collect(),
+        demands,
+    }
+}
+
+/// The cells for a strategy. A stitching that leaves a task out counts as 0.
+fn sampled_cells(problems: &[(Plan, f64)], strategy: &str) -> Result<String, Box<dyn Error>> {
+    let mut percents = Vec::new();
+    for (plan, optimum) in problems {
+        let mut plan = plan.clone();
+        plan.bidding.strategy = strategy.to_owned();
+        let outcome = runs::run(&plan, plan.run.seed)?;
+        let stitching = outcome.stitching();
+        if stitching.is_complete() && plan.instance.is_valid(stitching) {
+            percents.push(100.0 * plan.instance.welfare(stitching).to_f64() / optimum);
+        } else {
+            percents.push(0.0);
+        }
+    }
+    let complete = percents.iter().filter(|it| **it > 0.0).count();
+    let optimal = percents.iter().filter(|it| **it == 100.0).count();
+    Ok(format!(
+        "{complete} | {optimal} | {}",
+        with_margin(percents, 3)
+    ))
 }
 
 /// Fails if a run contradicts the published bounds on the highest welfare.
@@ -195,7 +242,6 @@ fn measure_small(plan: &Plan, published: &Published) -> Result<Small, Box<dyn Er
 fn small_row(name: &str, results: &[Small]) -> String {
     let count = |holds: fn(&Small) -> bool| results.iter().filter(|it| holds(it)).count();
     let all = |of: fn(&Small) -> f64| results.iter().map(of).collect_vec();
-    let mean = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
     let largest = |values: &[f64]| values.iter().copied().fold(0.0, f64::max);
 
     let shares = all(|it| match it.run.missing {
@@ -208,13 +254,13 @@ fn small_row(name: &str, results: &[Small]) -> String {
         count(|it| it.run.missing == 0).to_string(),
         count(|it| it.run.missing == 0 && it.run.welfare == it.optimum).to_string(),
         count(|it| it.run.missing == 0 && it.run.gap == 0.0).to_string(),
-        percent(mean(&shares)),
+        percent(mean(shares.iter().copied())),
         percent(shares.iter().copied().fold(100.0, f64::min)),
         rounded_up(largest(&all(|it| it.run.gap))),
-        format!("{:.2}", mean(&times)),
+        format!("{:.2}", mean(times.iter().copied())),
         format!("{:.2}", largest(&times)),
         count(|it| it.is_proven).to_string(),
-        format!("{:.2}", mean(&exact_times)),
+        format!("{:.2}", mean(exact_times.iter().copied())),
         format!("{:.2}", largest(&exact_times)),
     ];
     format!("| {name} | {} |\n", cells.join(" | "))

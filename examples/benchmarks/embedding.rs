@@ -1,5 +1,5 @@
 //! Virtual network embedding: `contract_net`, `central` and GRC on the three instances of the
-//! benchmark Virne, beside its published table.
+//! benchmark Virne, beside its published table, and on sampled instances with its settings.
 
 use std::error::Error;
 use std::fmt::Write;
@@ -12,14 +12,37 @@ use huddle_sim::plan::{Plan, SECOND};
 use huddle_sim::record::jobs::EmbeddingSummary;
 use huddle_sim::record::{Measured, Summary};
 use huddle_sim::results::summarise;
-use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 
 use crate::cpu::timed;
+use crate::estimates::with_margin;
+use crate::runs::{in_repository, run};
+use crate::sampler::SEED;
 
 /// The names of the instances in files, and on the page.
 const NETWORKS: [(&str, &str); 3] = [("wx100", "WX100"), ("geant", "GEANT"), ("brain", "BRAIN")];
+
+/// For each network, the acceptance ratio in percent, the revenue-to-cost ratio and the average
+/// revenue of GRC in Table 3 of Wang et al., arXiv 2507.19234.
+const PUBLISHED_GRC: [[f64; 3]; 3] = [
+    [58.9, 0.56, 9_269.03],
+    [36.7, 0.47, 353.21],
+    [48.4, 0.64, 144.55],
+];
+
+/// The best value of each metric in that table. All are those of PPO-DualGAT or PPO-DualGCN.
+const BEST_PUBLISHED: [[f64; 3]; 3] = [
+    [78.1, 0.74, 14_938.60],
+    [60.4, 0.75, 791.75],
+    [58.9, 0.78, 180.78],
+];
+
+/// It generates instances with the settings of WX100.
+const GENERATOR: &str = "scenarios/paths/network-embedding.yaml";
+
+/// The number of sampled instances.
+const SAMPLED: u64 = 5;
 
 const AUCTIONS: &str = "bidding: {strategy: {contract_net: {reach: 3}}}\n";
 const CENTRAL: &str = "bidding: {strategy: central}\n";
@@ -42,7 +65,6 @@ enum Faults {
 /// The section of the page, from the published data in a folder.
 pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let data = std::path::absolute(data.join("embedding"))?;
-    let published = std::fs::read_to_string(data.join("published.csv"))?;
     let runs = |strategy, faults| -> Result<Vec<Run>, Box<dyn Error>> {
         let names = NETWORKS.iter().map(|(name, _)| name);
         names
@@ -59,20 +81,14 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let mut text = String::from(
         "## Virtual network embedding\n\n\
          The three instances behind Table 3 of the benchmark \
-         [Virne](https://github.com/GeminiLight/virne) (Wang et al., arXiv 2507.19234), each with \
-         1,000 request graphs of 2 to 10 nodes. Every request node needs CPU on a host of its own, \
+         Virne (Wang et al., arXiv 2507.19234) each have \
+         1,000 request graphs of 2 to 10 nodes; on WX100, 0.16 arrive per second. Every request node needs CPU on a host of its own, \
          and every edge one path with bandwidth. A request is embedded when it arrives, or \
          refused. Each cell has the acceptance ratio, the revenue-to-cost ratio and the average \
-         revenue of one run.\n\n",
+         revenue.\n\n",
     );
     text.push_str(&head());
-    let of_grc = |name| best_published(&published, name, |solver| solver == "GRC-Rank");
-    let of_all = |name| best_published(&published, name, |_| true);
-    row(
-        &mut text,
-        "GRC, as published",
-        NETWORKS.map(|(name, _)| of_grc(name)),
-    )?;
+    row(&mut text, "GRC, as published", PUBLISHED_GRC.map(cell))?;
     row(
         &mut text,
         "GRC in Huddle (`central`, `credits: grc`)",
@@ -81,7 +97,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     row(
         &mut text,
         "the best published value of each metric",
-        NETWORKS.map(|(name, _)| of_all(name)),
+        BEST_PUBLISHED.map(cell),
     )?;
     row(
         &mut text,
@@ -163,16 +179,46 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
          runs for its whole lifetime. It earns its revenue once, and costs what all of its runs \
          held. `central` knows of a failure at once. Under `contract_net`, a request counts as \
          running until the owner of the link notices, which takes about 10 s; one that ends \
-         within that time is not interrupted.\n\n\
-         ### The data\n\n\
-         The instances are the output of Virne's generator for seed 0, with an arrival rate of \
-         0.16 for WX100. The folder `embedding` has each network as `NAME.json` (node-link, with \
-         `cpu` on nodes and `bw` on links), its requests as `NAME-requests.jsonl` (a node-link \
-         graph per line, with `arrival` and `lifetime`), and Table 3 as `published.csv`. \
-         `scenarios/paths/network-embedding.yaml` needs no data: it generates input with the \
-         benchmark's settings.\n",
+         within that time is not interrupted.\n\n",
         100.0 * UNAVAILABILITY
     )?;
+    Ok(text + &sampled()?)
+}
+
+/// The part on sampled instances.
+fn sampled() -> Result<String, Box<dyn Error>> {
+    let mut text = format!(
+        "{SAMPLED} sampled instances have the settings of WX100, but Poisson arrivals. They are those of \
+         `{GENERATOR}` with 1,000 requests.\n\n\
+         | | accepted, % | revenue-to-cost ratio | average revenue |\n|---|--:|--:|--:|\n"
+    );
+    let central = ("bidding.strategy", "central");
+    for (name, settings) in [
+        ("GRC in Huddle", vec![central, ("credits", "grc")]),
+        ("`contract_net`, `reach: 3`", vec![]),
+        ("`central`", vec![central]),
+    ] {
+        let mut results = Vec::new();
+        for seed in SEED..SEED + SAMPLED {
+            let seed = seed.to_string();
+            let instance = [("run.seed", seed.as_str()), ("workload.until.jobs", "1000")];
+            let set = instance.iter().chain(&settings);
+            let overrides = Overrides {
+                set: set
+                    .map(|&(path, value)| (path.into(), value.into()))
+                    .collect(),
+                ..Overrides::default()
+            };
+            let specs = Registry::default().specs();
+            let plan = scenario::load(&in_repository(GENERATOR), &overrides, &specs)?;
+            results.push(Run::of_plan(&plan)?.values());
+        }
+        let cells = [1, 3, 0]
+            .into_iter()
+            .enumerate()
+            .map(|(metric, decimals)| with_margin(results.iter().map(|it| it[metric]), decimals));
+        row(&mut text, name, cells)?;
+    }
     Ok(text)
 }
 
@@ -190,20 +236,6 @@ fn cell([percent, ratio, revenue]: [f64; 3]) -> String {
         "{percent:.1}%, {ratio:.2}, {}",
         count(revenue.round() as u64)
     )
-}
-
-/// The best value of each metric among the published rows of these solvers.
-fn best_published(table: &str, network: &str, counts: impl Fn(&str) -> bool) -> String {
-    let mut best = [0.0_f64; 3];
-    for line in table.lines() {
-        let cells = line.split(',').collect_vec();
-        if cells.len() > 5 && counts(cells[0]) && cells[1] == network {
-            for (best, cell) in best.iter_mut().zip(&cells[3..]) {
-                *best = best.max(cell.parse().unwrap_or(0.0));
-            }
-        }
-    }
-    cell(best)
 }
 
 /// One strategy on one instance.
@@ -226,16 +258,19 @@ impl Run {
             Faults::Loss => format!("{strategy}network: {{latency: 1ms, loss: 0.3}}\n"),
             Faults::FailingLinks => failing_links(&load(data, network, &calm)?) + &calm,
         };
-        let plan = load(data, network, &rest)?;
-        let seed = plan.run.seed;
-        let (outcome, cpu) =
-            timed(|| Registry::default().run(&plan, seed, None, &Control::default()));
-        let summary = summarise(&plan, seed, &outcome?, Measured::default());
+        let run = Self::of_plan(&load(data, network, &rest)?);
+        Ok(run.map_err(|error| format!("{error}\n{rest}"))?)
+    }
+
+    fn of_plan(plan: &Plan) -> Result<Self, Box<dyn Error>> {
+        let (name, seed) = (&plan.name, plan.run.seed);
+        let (outcome, cpu) = timed(|| run(plan, seed));
+        let summary = summarise(plan, seed, &outcome?, Measured::default());
         if let Some(broken) = summary.invariants.iter().find(|it| it.is_violated()) {
-            return Err(format!("{network}: {}\n{rest}", broken.message).into());
+            return Err(format!("{name}: {}", broken.message).into());
         }
         if summary.verdict != "completed" {
-            return Err(format!("{network}: the run is {}\n{rest}", summary.verdict).into());
+            return Err(format!("{name}: the run is {}", summary.verdict).into());
         }
         let embedding = summary.jobs().embedding.ok_or("no edge has a demand")?;
         Ok(Self {
@@ -245,12 +280,17 @@ impl Run {
         })
     }
 
-    fn metrics(&self) -> String {
-        cell([
+    /// The acceptance ratio in percent, the revenue-to-cost ratio and the average revenue.
+    fn values(&self) -> [f64; 3] {
+        [
             100.0 * self.embedding.acceptance_ratio,
             self.embedding.revenue_to_cost_ratio.unwrap_or(0.0),
             self.embedding.average_revenue.unwrap_or(0.0),
-        ])
+        ]
+    }
+
+    fn metrics(&self) -> String {
+        cell(self.values())
     }
 
     fn messages(&self) -> String {

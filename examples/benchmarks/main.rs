@@ -1,14 +1,18 @@
 //! The program behind `docs/explanation/benchmarks.md`: Huddle on published and random problems.
 //!
-//! `just benchmarks` writes the page anew from the data in `HUDDLE_DATA`. Each section of the page
-//! is one module here, and one entry of [`SECTIONS`].
+//! `just benchmarks` writes the page anew. Each section of the page is one module here, and one
+//! entry of [`SECTIONS`]. It reads public problems from the folder that `prepare.py` fills, and
+//! samples the others from [`SEED`].
 
 mod assignment;
 mod cpu;
 mod embedding;
+mod estimates;
 mod missions;
 mod mtsplib;
 mod routes;
+mod runs;
+mod sampler;
 mod strategies;
 mod teams;
 mod tours;
@@ -20,7 +24,10 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::builder::PossibleValuesParser;
 
-/// Measures with the data in a folder, and returns Markdown that begins with its own heading.
+use crate::cpu::timed;
+use crate::sampler::SEED;
+
+/// Measures with the public problems in a folder, and returns Markdown that begins with its own heading.
 type Section = fn(&Path) -> Result<String, Box<dyn Error>>;
 
 /// The sections by name, in the order of the page.
@@ -35,14 +42,6 @@ const SECTIONS: &[(&str, Section)] = &[
     ("teams", teams::section),
 ];
 
-const INTRODUCTION: &str = "# Benchmarks
-
-Huddle on published problems, and on random ones. `HUDDLE_DATA=FOLDER just benchmarks` runs everything and writes this page.
-The repository has none of the data; each section says where it comes from. The 24 tours, the problems with 5 robots and 10
-tasks, and the missions without teams were drawn for Huddle, and are not published. Times are CPU times on an AMD EPYC. All other numbers are the
-same on every machine.
-";
-
 /// Begins the comment by which a section is found in the page.
 const MARK: &str = "\n<!-- section ";
 
@@ -52,8 +51,8 @@ struct Arguments {
     /// Measure only these sections, and leave the others on the page as they are
     #[arg(value_parser = PossibleValuesParser::new(SECTIONS.iter().map(|(name, _)| *name)))]
     sections: Vec<String>,
-    /// The folder with the published data
-    #[arg(long, env = "HUDDLE_DATA")]
+    /// The folder with the public problems, as examples/benchmarks/prepare.py writes it
+    #[arg(long, env = "HUDDLE_DATA", default_value = "target/benchmark-data")]
     data: PathBuf,
     /// The page to write
     #[arg(long, default_value = "docs/explanation/benchmarks.md")]
@@ -72,7 +71,7 @@ fn main() -> ExitCode {
 
 fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
     let before = std::fs::read_to_string(&arguments.output).unwrap_or_default();
-    let mut page = INTRODUCTION.to_owned();
+    let mut page = introduction();
     for (name, section) in SECTIONS {
         let head = format!("{name} -->\n\n");
         let is_selected =
@@ -80,9 +79,45 @@ fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
         let kept = before.split(MARK).find_map(|it| it.strip_prefix(&head));
         let text = match kept {
             Some(text) if !is_selected => text.to_owned(),
-            _ => section(&arguments.data)?,
+            _ => {
+                let (text, time) = timed(|| section(&arguments.data));
+                eprintln!("{name}: {:.0} s", time.as_secs_f64());
+                text?
+            }
         };
         page += &format!("{MARK}{head}{}\n", text.trim_end());
     }
     Ok(std::fs::write(&arguments.output, page)?)
+}
+
+fn introduction() -> String {
+    format!(
+        "# Benchmarks
+
+In a clone, these commands get the public problems, run everything, and write this page:
+
+```sh
+pip install numpy networkx
+python3 examples/benchmarks/prepare.py
+cargo run --release --example benchmarks
+```
+
+The script clones the repositories below at fixed commits, and converts their files into `target/benchmark-data`, without
+running their code. For another folder, name it to the script and in `HUDDLE_DATA`. To measure one section, add its name, such as
+`-- missions`; `-- --help` lists the names.
+
+| public set | from | what the script does |
+|---|---|---|
+| generalised assignment | [AssignmentProblems.jl](https://github.com/rafaelmartinelli/AssignmentProblems.jl) | unpacks the instances, and lists their bounds |
+| Virne | [virne](https://github.com/GeminiLight/virne) | reads two topologies, and repeats the random numbers of its generator for seed 0 |
+| mTSPLib | [tsplib](https://github.com/mastqe/tsplib) | copies four files |
+| Chao's set 4 | [VRPCofarte](https://github.com/mattianeroni/VRPCofarte); scores from [ASS_TOP](https://github.com/DarioDaF/ASS_TOP) | copies them |
+| DCMRTA | [DCMRTA](https://github.com/marmotlab/DCMRTA) | turns the pickled problems into a table, and copies the authors' results |
+
+The public sets were used while Huddle was developed, so its defaults may favour them. No strategy was tuned on the *sampled*
+problems, which the program generates from the seed {SEED}. Each problem is run once, with default settings. A number after ±
+is half the width of the 95% t interval of a mean over problems. Ratios compare means on the same problems, and have a 95%
+Fieller interval. Times are CPU times of one run on an AMD EPYC; all other numbers are the same on every machine.
+"
+    )
 }

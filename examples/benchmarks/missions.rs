@@ -1,177 +1,185 @@
-//! The strategies for missions, on the example missions of the simulator SPACE.
+//! The strategies for missions, on missions that are sampled with the example settings of the
+//! simulator SPACE.
 
 use std::error::Error;
 use std::fmt::Write;
 use std::path::Path;
 
-use huddle_sim::Registry;
 use huddle_sim::missions::log::MissionLog;
-use huddle_sim::plan::{Plan, SECOND};
-use huddle_sim::runtime::Control;
-use huddle_sim::scenario::{Overrides, load_text};
-use serde::Deserialize;
+use huddle_sim::plan::SECOND;
+use itertools::Itertools;
 
 use crate::cpu::timed;
+use crate::estimates::{mean, ratio, with_margin};
+use crate::runs::{plan, run};
+use crate::sampler::Sampler;
 
-const STRATEGIES: [&str; 5] = [
-    "exchange",
-    "cbba",
-    "nearest",
-    "{nearest: {relay: false}}",
-    "central",
+/// The strategies as a scenario names them, and as the page does.
+const STRATEGIES: [(&str, &str); 4] = [
+    ("cbba", "cbba"),
+    ("exchange", "exchange"),
+    ("nearest", "nearest"),
+    ("{nearest: {relay: false}}", "relay: false"),
 ];
 
-/// A row of the table.
-struct Setting {
+const AREA: [f64; 2] = [1_400.0, 1_000.0];
+
+/// The number of tasks that appear at 0 s, at 1,000 s, and so on.
+const BATCHES: [usize; 4] = [250, 50, 50, 50];
+
+/// Some rows of the table.
+#[derive(Clone, Copy)]
+struct Fleet {
     robots: u32,
     range: u32,
-    /// The number of missions that were drawn for it.
     missions: u64,
 }
 
-const SETTINGS: [Setting; 3] = [
-    Setting {
+const FLEETS: [Fleet; 3] = [
+    Fleet {
         robots: 10,
         range: 300,
-        missions: 3,
+        missions: 20,
     },
-    Setting {
+    Fleet {
         robots: 10,
         range: 100,
-        missions: 3,
+        missions: 20,
     },
-    Setting {
+    Fleet {
         robots: 50,
         range: 300,
-        missions: 1,
+        missions: 5,
     },
 ];
 
-/// A mission as SPACE has drawn it.
-#[derive(Deserialize)]
-struct Drawn {
-    /// Where they start.
-    robots: Vec<[f64; 2]>,
-    /// The `x`, `y` and seconds of work of tasks; a batch appears every 1,000 s.
-    batches: Vec<Vec<[f64; 3]>>,
+/// The oracle is slow, so it gets only the first few missions.
+const WITH_ORACLE: Fleet = Fleet {
+    missions: 4,
+    ..FLEETS[0]
+};
+
+/// What a mission takes until the last task is done.
+struct Costs {
+    seconds: f64,
+    megabytes: f64,
+    transmissions: f64,
+    cpu_seconds: f64,
 }
 
-/// The section of the page, from the published data in a folder.
-pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
+/// The section of the page.
+pub fn section(_data: &Path) -> Result<String, Box<dyn Error>> {
     let mut rows = String::new();
-    let mut traffic_rows = String::new();
-    for setting in SETTINGS {
-        let Setting {
-            robots,
-            range,
-            missions,
-        } = setting;
-        write!(rows, "| {robots} | {range} | {missions} |")?;
-        write!(traffic_rows, "| {robots} | {range} |")?;
-        for strategy in STRATEGIES {
-            let mut makespans = 0.0;
-            let (mut bytes, mut transmissions) = (0, 0);
-            let mut cpu_seconds = 0.0;
-            for seed in 1..=missions {
-                let file = data.join(format!("missions/{robots}-robots-seed{seed}.json"));
-                let plan = plan(&file, range, strategy)?;
-                let (costs, time) = timed(|| run(&plan, seed));
-                let costs = costs?;
-                makespans += costs.seconds;
-                bytes += costs.bytes;
-                transmissions += costs.transmissions;
-                cpu_seconds += time.as_secs_f64();
-            }
-            let [makespan, cpu] = [makespans, cpu_seconds].map(|sum| sum / missions as f64);
-            write!(rows, " {makespan:.0} s ({cpu:.2} s) |")?;
-            if strategy != "central" {
-                let megabytes = (bytes / missions) as f64 / 1e6;
-                let transmissions = transmissions / missions;
-                write!(traffic_rows, " {megabytes:.2} MB ({transmissions}) |")?;
-            }
-        }
-        rows.push('\n');
-        traffic_rows.push('\n');
+    for fleet in FLEETS {
+        rows += &rows_of(fleet)?;
     }
+    let oracle = measure(WITH_ORACLE, "central")?;
+    let exchange = measure(WITH_ORACLE, "exchange")?;
+    let of_exchange = ratio(&makespans(&oracle), &makespans(&exchange))?;
+    let [first, second, third, fourth] = BATCHES;
     Ok(format!(
         "## Missions
 
-Robots explore an area of 1,400 × 1,000 at a speed of 0.25, and see the tasks within 300. A hundred tasks appear at once, four
-times, 1,000 s apart. A message takes 10 ms, and none is lost. A cell has the mean time until all 400 tasks are done, and in
-parentheses the mean CPU time of a run. `central` is an oracle: it sees all tasks, and needs no radio. `relay: false` is
+The missions are sampled with the example settings of [SPACE](https://github.com/inmo-jang/space-simulator) (arXiv 2409.04230),
+whose own times are not comparable, since its robots accelerate and brake. Robots start at random places in an area of
+1,400 × 1,000, explore it at a speed of 0.25, and see the tasks within 300. Batches of {first}, {second}, {third} and {fourth} tasks appear
+1,000 s apart, at random places, and each task takes 6 to 60 s. A message takes 10 ms, and none is lost. `relay: false` is
 `nearest` as the greedy rule of SPACE has it: a robot sends only its own claim, and nothing about tasks.
 
-| robots | radio range | missions | `exchange` | `cbba` | `nearest` | `relay: false` | `central` |
-|--:|--:|--:|--:|--:|--:|--:|--:|
+| robots, radio range, missions | strategy | makespan, s | ratio to `cbba` | MB | transmissions | time, s |
+|---|---|--:|--:|--:|--:|--:|
 {rows}
-The same runs send these mean bytes, counted for each receiver, and in parentheses transmissions. Both include greetings and
-acknowledgements.
-
-| robots | radio range | `exchange` | `cbba` | `nearest` | `relay: false` |
-|--:|--:|--:|--:|--:|--:|
-{traffic_rows}
-The missions are few, and `exchange` was tuned on them; [the tutorial](../tutorials/missions.md#3-compare-strategies) shows how to
-compare on new ones, with confidence intervals. They were drawn with the example settings of
-[SPACE](https://github.com/inmo-jang/space-simulator) (arXiv 2409.04230), whose own times are not comparable, since its robots
-accelerate and brake. The folder `missions` has each as `N-robots-seedK.json`, with `robots` (x, y) and four `batches` of tasks (x, y,
-seconds of work).
-"
+Bytes are counted for each receiver. Bytes and transmissions include greetings and acknowledgements. The oracle `central` sees
+all tasks, and needs no radio. On the first {} missions of {} robots, its makespan is {of_exchange} of that of `exchange`
+at a range of {}.
+",
+        WITH_ORACLE.missions, WITH_ORACLE.robots, WITH_ORACLE.range
     ))
 }
 
-fn plan(file: &Path, range: u32, strategy: &str) -> Result<Plan, Box<dyn Error>> {
-    let json = std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
-    let drawn: Drawn = serde_json::from_slice(&json)?;
+fn rows_of(fleet: Fleet) -> Result<String, Box<dyn Error>> {
+    let mut rows = String::new();
+    let mut of_cbba = Vec::new();
+    for (strategy, name) in STRATEGIES {
+        let costs = measure(fleet, strategy)?;
+        let makespans = makespans(&costs);
+        let makespan = with_margin(makespans.iter().copied(), 0);
+        if strategy == "cbba" {
+            let head = format!("{}, {}, {}", fleet.robots, fleet.range, fleet.missions);
+            write!(rows, "| {head} | `{name}` | {makespan} | |")?;
+            of_cbba = makespans;
+        } else {
+            let ratio = ratio(&makespans, &of_cbba)?;
+            write!(rows, "| | `{name}` | {makespan} | {ratio} |")?;
+        }
+        writeln!(
+            rows,
+            " {:.2} | {:.0} | {:.2} |",
+            mean(costs.iter().map(|it| it.megabytes)),
+            mean(costs.iter().map(|it| it.transmissions)),
+            mean(costs.iter().map(|it| it.cpu_seconds)),
+        )?;
+    }
+    Ok(rows)
+}
+
+fn makespans(costs: &[Costs]) -> Vec<f64> {
+    costs.iter().map(|it| it.seconds).collect_vec()
+}
+
+/// One run of each mission. It fails if a task is left.
+fn measure(fleet: Fleet, strategy: &str) -> Result<Vec<Costs>, Box<dyn Error>> {
+    let mut costs = Vec::new();
+    for number in 0..fleet.missions {
+        let plan = plan(&scenario(fleet, number, strategy)?)?;
+        let (outcome, time) = timed(|| run(&plan, number));
+        let outcome = outcome?;
+        let log: &MissionLog = outcome.sections.get().ok_or("the run is no mission")?;
+        if log.done().count() != plan.instance.request.nodes.len() {
+            return Err(format!("`{strategy}` leaves tasks of mission {number} undone").into());
+        }
+        costs.push(Costs {
+            seconds: log.makespan.ok_or("no task is done")? as f64 / SECOND as f64,
+            megabytes: outcome.bytes as f64 / 1e6,
+            transmissions: log.transmissions as f64,
+            cpu_seconds: time.as_secs_f64(),
+        });
+    }
+    Ok(costs)
+}
+
+fn scenario(fleet: Fleet, number: u64, strategy: &str) -> Result<String, std::fmt::Error> {
+    let mut sampler = Sampler::new("missions", number);
     let mut text = format!(
         "version: 1
 name: mission
 mapping: {{task: robot}}
 routes: {{objective: makespan}}
-mission: {{tasks: discovered, sensing: 300, idle: explore, area: [1400, 1000]}}
+mission: {{tasks: discovered, sensing: 300, idle: explore, area: {AREA:?}}}
 network: {{latency: 10ms}}
 bidding: {{strategy: {strategy}}}
-container:
-  range: {range}
+request:
   nodes:
 "
     );
-    for (robot, [x, y]) in drawn.robots.iter().enumerate() {
-        writeln!(
-            text,
-            "    r{robot}: {{type: robot, speed: 0.25, x: {x}, y: {y}}}"
-        )?;
-    }
-    text += "request:\n  nodes:\n";
-    for (batch, tasks) in drawn.batches.iter().enumerate() {
-        let appears = batch * 1000;
-        for (task, [x, y, work]) in tasks.iter().enumerate() {
+    for (batch, tasks) in BATCHES.into_iter().enumerate() {
+        let appears = batch * 1_000;
+        for task in 0..tasks {
+            let [x, y] = sampler.place(AREA);
+            let work = sampler.between(6.0, 60.0);
             writeln!(
                 text,
                 "    t{batch}-{task}: {{type: task, x: {x}, y: {y}, duration: {work}, appears: {appears}}}"
             )?;
         }
     }
-    let specs = Registry::default().specs();
-    Ok(load_text(&text, file, &Overrides::default(), &specs)?)
-}
-
-/// What a mission takes until the last task is done.
-struct Costs {
-    seconds: f64,
-    bytes: u64,
-    transmissions: u64,
-}
-
-/// It fails if a task is left.
-fn run(plan: &Plan, seed: u64) -> Result<Costs, Box<dyn Error>> {
-    let outcome = Registry::default().run(plan, seed, None, &Control::default())?;
-    let log: &MissionLog = outcome.sections.get().ok_or("the run is no mission")?;
-    if log.done().count() != plan.instance.request.nodes.len() {
-        return Err(format!("`{}` leaves tasks undone", plan.bidding.strategy).into());
+    writeln!(text, "container:\n  range: {}\n  nodes:", fleet.range)?;
+    for robot in 0..fleet.robots {
+        let [x, y] = sampler.place(AREA);
+        writeln!(
+            text,
+            "    r{robot}: {{type: robot, speed: 0.25, x: {x}, y: {y}}}"
+        )?;
     }
-    Ok(Costs {
-        seconds: log.makespan.ok_or("no task is done")? as f64 / SECOND as f64,
-        bytes: outcome.bytes,
-        transmissions: log.transmissions,
-    })
+    Ok(text)
 }

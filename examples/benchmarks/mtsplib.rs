@@ -2,34 +2,41 @@
 
 use std::error::Error;
 use std::fmt::Write;
-use std::fs;
 use std::path::Path;
 
 use huddle_samples::missions::{Mission, Robot, Task};
-use huddle_sim::Registry;
 use huddle_sim::outcome::Verdict;
-use huddle_sim::runtime::Control;
 use huddle_sim::scenario::tsplib::{self, Problem};
 
 use crate::cpu::timed;
-use crate::tours::{NETWORK, plan};
+use crate::estimates::mean;
+use crate::runs::{NETWORK, plan, read, run};
+
+const ROBOTS: [u16; 4] = [2, 3, 5, 7];
+
+/// For each number of robots, the longest tour in the solution of CPLEX that mTSPLib publishes
+/// (Necula, Breaban and Raschip, 2015).
+const PUBLISHED: [(&str, [f64; 4]); 4] = [
+    ("eil51", [222.73, 159.57, 123.96, 112.07]),
+    ("berlin52", [4110.21, 3244.37, 2441.39, 2440.92]),
+    ("eil76", [280.85, 197.34, 150.30, 139.62]),
+    ("rat99", [728.75, 587.17, 469.25, 443.91]),
+];
 
 /// The section of the page, from the published data in a folder.
 pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let folder = data.join("routes/mtsplib");
     let mut rows = String::new();
     let mut ratios = Vec::new();
-    let published = fs::read_to_string(folder.join("published.csv"))?;
-    for line in published.lines().skip(1) {
-        let [name, robots, published] = line.split(',').collect::<Vec<_>>()[..] else {
-            return Err(format!("`{line}` is no row of published.csv").into());
-        };
-        let (robots, published): (u16, f64) = (robots.parse()?, published.parse()?);
+    let problems = PUBLISHED.into_iter().flat_map(|(name, lengths)| {
+        let by_robots = ROBOTS.into_iter().zip(lengths);
+        by_robots.map(move |(robots, length)| (name, robots, length))
+    });
+    for (name, robots, published) in problems {
         let file = folder.join(format!("{name}.tsp"));
-        let problem = tsplib::parse(&fs::read_to_string(&file)?, &file)?;
+        let problem = tsplib::parse(&read(&file)?, &file)?;
         let plan = plan(&(problem.scenario(name, robots) + NETWORK))?;
-        let (outcome, time) =
-            timed(|| Registry::default().run(&plan, 0, None, &Control::default()));
+        let (outcome, time) = timed(|| run(&plan, 0));
         let outcome = outcome?;
 
         let mission = mission(&problem, robots);
@@ -50,19 +57,18 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
         )?;
         ratios.push(ratio);
     }
-    let mean = ratios.iter().sum::<f64>() / ratios.len() as f64;
+    let mean = mean(ratios);
     Ok(format!(
         "## Tours from one depot\n\n\
          The min-max problems of mTSPLib (Necula, Breaban and Raschip, 2015): robots start and end at the first city of an \
-         instance of TSPLIB, and the longest tour is to be short. Each is run once under `exchange`, as \
-         `huddle import FILE.tsp --robots N` writes it, with default settings and latencies from 1 to 10 ms. A checker that \
-         shares no code with Huddle's model drives all tours.\n\n\
+         instance of TSPLIB, and the longest tour is to be short. Each runs under `exchange`, as \
+         `huddle import FILE.tsp --robots N` writes it, with latencies from 1 to 10 ms. Here and in the next two sections, a \
+         checker that shares no code with Huddle's model drives all routes.\n\n\
          | instance | robots | published | Huddle | ratio | messages | kB | time, s |\n\
          |---|--:|--:|--:|--:|--:|--:|--:|\n\
          {rows}| **mean** | | | | {mean:.3} | | | |\n\n\
          The published tours are those that CPLEX found. Only eil51 and eil76 with two robots are proven optimal; the others \
-         are upper bounds, and shorter tours are known for some. The folder `routes/mtsplib` has each instance as `NAME.tsp`, \
-         and `published.csv` with the columns `instance`, `robots` and `cplex`.\n"
+         are upper bounds, and shorter tours are known for some.\n"
     ))
 }
 

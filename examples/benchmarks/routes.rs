@@ -1,155 +1,130 @@
-//! `cbba` beside the optimum and beside published routes, and the messages of a large fleet.
+//! `cbba` on a bad network beside the optimum, and the messages of a large fleet.
 
 use std::error::Error;
-use std::fmt::Write;
 use std::path::Path;
 
-use huddle_samples::missions::{self, Published};
+use huddle_samples::missions::{Mission, Robot, Task};
 use huddle_sim::Registry;
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::Plan;
-use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::solver::routes::{exact, greedy};
 use huddle_sim::solver::{Limits, Status};
 
-/// Runs of each mission.
-const SEEDS: u64 = 20;
+use crate::estimates::{mean, with_margin};
+use crate::runs::{in_repository, plan, run};
+use crate::sampler::Sampler;
+
+/// The number of problems of each kind.
+const PROBLEMS: u64 = 100;
+
+const ROBOTS: u32 = 5;
+const TASKS: u32 = 10;
 
 const NETWORK: &str = "network: {latency: {uniform: [1ms, 50ms]}, loss: 0.3}\n";
 
 const FLEET: &str = "scenarios/robots/robot-fleet.yaml";
 
-/// The section of the page, from the published data in a folder.
-pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
-    let discounted = Tally::of(&missions::discounted(data)?)?;
-    let windows = Tally::of(&missions::with_windows(data)?)?;
-    let mut text = format!(
-        "## CBBA beside published routes\n\n\
-         Each problem has 5 robots and 10 tasks. `cbba` runs it with {SEEDS} seeds, with the \
-         robots linked in a line, latencies from 1 to 50 ms, and 30% loss. A checker that shares \
-         no code with Huddle's model flies all routes and computes their worth. Shares are means \
-         over runs.\n\n\
-         | | discounted rewards | time windows |\n|---|--:|--:|\n"
-    );
-    for ((name, one), (_, other)) in discounted.rows().into_iter().zip(windows.rows()) {
-        writeln!(text, "| {name} | {one} | {other} |")?;
-    }
-    text.push_str(
-        "\nIn `routes/discounted-5x10.jsonl`, a task is worth 0.95 ^ (second of arrival); the \
-         given routes are those of sequential greedy. In `routes/windows-5x10.jsonl`, tasks have \
-         types, windows and durations; the given routes are the output of \
-         [CBBA-Python](https://github.com/zehuilu/CBBA-Python). The optimum is that of `exact`; \
-         where a file gives one, both are equal.\n\n",
-    );
-    text.push_str(&fleet()?);
-    Ok(text)
+/// The section of the page.
+pub fn section(_data: &Path) -> Result<String, Box<dyn Error>> {
+    Ok(format!(
+        "## CBBA beside the optimum
+
+{PROBLEMS} problems of each kind are sampled, with {ROBOTS} robots and {TASKS} tasks. The robots are linked in a line, with latencies from
+1 to 50 ms and 30% loss. Every run of `cbba` ends with the routes of sequential greedy. `exact` proves the optima.
+
+| problems | % of the optimum | on the worst problem | the protocol's messages |
+|---|--:|--:|--:|
+| discounted | {} |
+| time windows | {} |
+
+In a discounted problem, robots cross a square in 50 s, and a task is worth 0.95 ^ (second of arrival). With time windows, they
+cross it in 3 s, robots and tasks are of two types, and a task loses a tenth of its worth per second in a window that opens
+within 100 s. Its window and its duration are both 15 s for one type, and 5 s for the other.
+
+{}",
+        cells(discounted)?,
+        cells(with_windows)?,
+        fleet()?
+    ))
 }
 
-/// The results on one file. Shares are summed over runs.
-#[derive(Default)]
-struct Tally {
-    missions: usize,
-    runs: usize,
-    converged: usize,
-    feasible: usize,
-    like_greedy: usize,
-    like_given: usize,
-    of_optimum: f64,
-    worst: f64,
-    of_given: f64,
-    messages: u64,
+/// A problem in which the tasks lose their worth from the start.
+pub fn discounted(number: u64) -> Mission {
+    let mut sampler = Sampler::new("discounted", number);
+    let mut place = || sampler.place([2_000.0; 2]);
+    Mission {
+        robots: (0..ROBOTS).map(|_| Robot::at(place(), 40.0)).collect(),
+        tasks: (0..TASKS).map(|_| Task::at(place(), 1.0)).collect(),
+        discount: 0.95,
+        ..Mission::default()
+    }
 }
 
-impl Tally {
-    fn of(missions: &[Published]) -> Result<Self, Box<dyn Error>> {
-        let mut tally = Self {
-            missions: missions.len(),
-            worst: 1.0,
-            ..Self::default()
-        };
-        for published in missions {
-            tally.add(published)?;
-        }
-        Ok(tally)
+fn with_windows(number: u64) -> Mission {
+    let mut sampler = Sampler::new("windows", number);
+    let area = [6.0; 2];
+    let mut mission = Mission {
+        discount: 0.9,
+        ..Mission::default()
+    };
+    for robot in 0..ROBOTS {
+        mission.robots.push(Robot {
+            kind: robot % 2,
+            ..Robot::at(sampler.place(area), 2.0)
+        });
     }
-
-    fn add(&mut self, published: &Published) -> Result<(), Box<dyn Error>> {
-        let mission = &published.mission;
-        let text = mission.scenario() + NETWORK;
-        let specs = Registry::default().specs();
-        let plan = scenario::load_text(&text, Path::new("mission"), &Overrides::default(), &specs)?;
-
-        let solved = exact::solve(&plan.instance, Limits::NONE);
-        let optimum = solved.welfare().to_f64();
-        let differs = published
-            .optimum
-            .is_some_and(|it| (it - optimum).abs() > 1e-5);
-        if differs || !matches!(solved.status(), Status::Optimal { .. }) {
-            return Err("`exact` does not confirm the optimum of a mission".into());
-        }
-        let greedy = greedy::solve(&plan.instance, Limits::NONE);
-        let given = mission
-            .welfare(&published.routes)
-            .ok_or("the given routes of a mission cannot be flown")?;
-
-        for seed in 0..SEEDS {
-            let outcome = run(&plan, seed)?;
-            let routes = mission.routes_of(outcome.stitching());
-            let flown = mission.welfare(&routes);
-            let welfare = flown.unwrap_or(0.0);
-            self.runs += 1;
-            self.converged += usize::from(outcome.verdict == Verdict::Converged);
-            self.feasible += usize::from(flown.is_some());
-            self.like_greedy += usize::from(outcome.stitching() == greedy.stitching());
-            self.like_given += usize::from(routes == published.routes);
-            self.of_optimum += welfare / optimum;
-            self.worst = self.worst.min(welfare / optimum);
-            self.of_given += welfare / given;
-            self.messages += outcome.messages;
-        }
-        Ok(())
+    for task in 0..TASKS {
+        let kind = task % 2;
+        let duration = if kind == 0 { 15.0 } else { 5.0 };
+        let earliest = sampler.whole(0, 100) as f64;
+        mission.tasks.push(Task {
+            kind,
+            earliest,
+            latest: Some(earliest + duration),
+            duration,
+            ..Task::at(sampler.place(area), 100.0)
+        });
     }
+    mission
+}
 
-    fn rows(&self) -> Vec<(&'static str, String)> {
-        let runs = self.runs as f64;
-        let count = |count: usize| format!("{count} of {}", self.runs);
-        let percent = |share: f64| format!("{:.1}%", 100.0 * share);
-        vec![
-            ("problems", self.missions.to_string()),
-            ("runs that converge", count(self.converged)),
-            ("with routes that can be flown", count(self.feasible)),
-            (
-                "with the routes of the solver `greedy`",
-                count(self.like_greedy),
-            ),
-            ("with the given routes", count(self.like_given)),
-            ("share of the optimum", percent(self.of_optimum / runs)),
-            ("in the worst run", percent(self.worst)),
-            (
-                "share of the given routes' worth",
-                percent(self.of_given / runs),
-            ),
-            (
-                "the protocol's messages per run",
-                format!("{:.0}", self.messages as f64 / runs),
-            ),
-        ]
+/// The highest welfare of a problem, as `exact` proves it.
+pub fn optimum(mission: &Mission) -> Result<f64, Box<dyn Error>> {
+    let solved = exact::solve(&plan(&mission.scenario())?.instance, Limits::NONE);
+    if !matches!(solved.status(), Status::Optimal { .. }) {
+        return Err("`exact` proves no optimum of a problem with routes".into());
     }
+    let welfare = mission.welfare(&mission.routes_of(solved.stitching()));
+    Ok(welfare.ok_or("the routes of `exact` cannot be driven")?)
+}
+
+/// The cells of the row for one kind of problem.
+fn cells(sample: fn(u64) -> Mission) -> Result<String, Box<dyn Error>> {
+    let mut percents = Vec::new();
+    let mut messages = Vec::new();
+    for number in 0..PROBLEMS {
+        let mission = sample(number);
+        let outcome = agree(&plan(&(mission.scenario() + NETWORK))?, number)?;
+        let welfare = mission.welfare(&mission.routes_of(outcome.stitching()));
+        let welfare = welfare.ok_or("the routes of `cbba` cannot be driven")?;
+        percents.push(100.0 * welfare / optimum(&mission)?);
+        messages.push(outcome.messages as f64);
+    }
+    let worst = percents.iter().copied().fold(100.0, f64::min);
+    let percent = with_margin(percents, 2);
+    Ok(format!("{percent} | {worst:.2} | {:.0}", mean(messages)))
 }
 
 /// A paragraph on the shipped scenario with a large fleet.
 fn fleet() -> Result<String, Box<dyn Error>> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(FLEET);
-    let plan = scenario::load(&path, &Overrides::default(), &Registry::default().specs())?;
-    let outcome = run(&plan, plan.run.seed)?;
+    let specs = Registry::default().specs();
+    let plan = scenario::load(&in_repository(FLEET), &Overrides::default(), &specs)?;
+    let outcome = agree(&plan, plan.run.seed)?;
     let converged_at = outcome
         .request()
         .converged_at
         .ok_or("the fleet does not agree")?;
-    if outcome.stitching() != greedy::solve(&plan.instance, Limits::NONE).stitching() {
-        return Err("the fleet does not end with the routes of sequential greedy".into());
-    }
     Ok(format!(
         "In `{FLEET}`, {} robots agree on the routes of sequential greedy for {} \
          tasks after {:.0} ms of simulated time, with {} messages.\n",
@@ -160,6 +135,13 @@ fn fleet() -> Result<String, Box<dyn Error>> {
     ))
 }
 
-fn run(plan: &Plan, seed: u64) -> Result<Outcome, Box<dyn Error>> {
-    Ok(Registry::default().run(plan, seed, None, &Control::default())?)
+/// A run that ends with the routes of sequential greedy; any other is an error.
+fn agree(plan: &Plan, seed: u64) -> Result<Outcome, Box<dyn Error>> {
+    let outcome = run(plan, seed)?;
+    let greedy = greedy::solve(&plan.instance, Limits::NONE);
+    if outcome.verdict != Verdict::Converged || outcome.stitching() != greedy.stitching() {
+        let name = &plan.name;
+        return Err(format!("{name}, seed {seed}: `cbba` differs from sequential greedy").into());
+    }
+    Ok(outcome)
 }

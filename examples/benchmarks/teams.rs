@@ -5,14 +5,14 @@ use std::fmt::Write;
 use std::path::Path;
 use std::time::Duration;
 
-use huddle_sim::Registry;
 use huddle_sim::missions::log::MissionLog;
 use huddle_sim::plan::SECOND;
-use huddle_sim::runtime::Control;
-use huddle_sim::scenario::{Overrides, load_text};
+use itertools::Itertools;
 use serde::Deserialize;
 
 use crate::cpu::timed;
+use crate::estimates::{mean, ratio, with_margin};
+use crate::runs::{plan, read, run};
 
 const ROBOTS: usize = 20;
 
@@ -23,7 +23,7 @@ const SECONDS: f64 = 100.0;
 /// No two places are further apart, in metres.
 const EVERYWHERE: u32 = 1_500;
 
-/// The tables of the authors, and what they call each method.
+/// The tables of the authors, and what they call each method. The last one is the best.
 const PUBLISHED: [(&str, &str); 3] = [
     ("OR-Tools", "OR-Tools"),
     ("CTAS-D_300s", "CTAS-D, in 300 s"),
@@ -49,11 +49,11 @@ struct PublishedResult {
     makespan: f64,
 }
 
-/// Means over all problems, and the longest CPU time of a run.
+/// The runs of all problems.
 #[derive(Default)]
-struct Means {
-    makespan: f64,
-    megabytes: f64,
+struct Runs {
+    makespans: Vec<f64>,
+    megabytes: Vec<f64>,
     max_cpu: Duration,
 }
 
@@ -62,26 +62,30 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let folder = data.join("missions/dcmrta");
     let sites: Vec<Site> = rows(&folder.join("instances.csv"))?;
     let mut methods = String::new();
+    let mut best_published = Vec::new();
     for (file, name) in PUBLISHED {
         let results: Vec<PublishedResult> = rows(&folder.join(format!("{file}.csv")))?;
-        let mean = results.iter().map(|it| it.makespan).sum::<f64>() / results.len() as f64;
-        writeln!(methods, "| {name} (published) | {mean:.2} | |")?;
+        best_published = results.iter().map(|it| it.makespan).collect_vec();
+        let makespan = with_margin(best_published.iter().copied(), 2);
+        writeln!(methods, "| {name} (published) | {makespan} | | |")?;
     }
     for strategy in ["nearest", "ssi", "central"] {
-        let means = measure(&sites, strategy, EVERYWHERE, 0.0)?;
-        let (makespan, cpu) = (means.makespan, means.max_cpu.as_secs_f64());
-        writeln!(methods, "| `{strategy}` | {makespan:.2} | {cpu:.2} s |")?;
+        let runs = measure(&sites, strategy, EVERYWHERE, 0.0)?;
+        let ratio = ratio(&runs.makespans, &best_published)?;
+        let makespan = with_margin(runs.makespans, 2);
+        let cpu = runs.max_cpu.as_secs_f64();
+        writeln!(
+            methods,
+            "| `{strategy}` | {makespan} | {ratio} | {cpu:.2} |"
+        )?;
     }
     let mut radios = String::new();
     for loss in LOSSES {
         write!(radios, "| {}% |", loss * 100.0)?;
         for range in RANGES {
-            let means = measure(&sites, "ssi", range, loss)?;
-            write!(
-                radios,
-                " {:.2} ({:.1} MB) |",
-                means.makespan, means.megabytes
-            )?;
+            let runs = measure(&sites, "ssi", range, loss)?;
+            let (makespan, megabytes) = (mean(runs.makespans), mean(runs.megabytes));
+            write!(radios, " {makespan:.2} ({megabytes:.1} MB) |")?;
         }
         radios.push('\n');
     }
@@ -93,8 +97,8 @@ In each of the 50 test problems of [DCMRTA](https://github.com/marmotlab/DCMRTA)
 message takes 10 ms. Makespans are in the units of the problems, which are 100 s. The published methods need no messages. In
 the first table, all robots hear each other and nothing is lost. The weights of `ssi` were tuned on other, random problems.
 
-| method | mean makespan | longest CPU time of a run |
-|---|--:|--:|
+| method | makespan | ratio to the learned policy | longest time, s |
+|---|--:|--:|--:|
 {methods}
 With a worse radio, `ssi` still does every task. A cell has the mean makespan, and in parentheses the mean bytes, counted for
 each receiver. Loss costs bytes long before it costs time. All robots start in one place, and can hold the auction before
@@ -102,42 +106,34 @@ they part; a short range costs more where they start apart.
 
 | loss | all in range | range of 300 m | range of 100 m |
 |--:|--:|--:|--:|
-{radios}
-The folder `missions/dcmrta` has the problems as `instances.csv` (`instance`, `name`, `x`, `y`, `robots`, `duration`; each
-begins with its `depot`), and the authors' tables of results.
-"
+{radios}"
     ))
 }
 
 fn rows<T: for<'de> Deserialize<'de>>(file: &Path) -> Result<Vec<T>, Box<dyn Error>> {
-    let reader = csv::Reader::from_path(file);
-    let reader = reader.map_err(|error| format!("{}: {error}", file.display()))?;
+    let text = read(file)?;
+    let reader = csv::Reader::from_reader(text.as_bytes());
     Ok(reader.into_deserialize().collect::<Result<_, _>>()?)
 }
 
 /// It fails if a task is left.
-fn measure(sites: &[Site], strategy: &str, range: u32, loss: f64) -> Result<Means, Box<dyn Error>> {
-    let registry = Registry::default();
-    let problems = sites.chunk_by(|one, other| one.instance == other.instance);
-    let count = problems.clone().count() as f64;
-    let mut means = Means::default();
-    for problem in problems {
-        let text = scenario(problem, strategy, range, loss)?;
-        let file = Path::new("teams.yaml");
-        let plan = load_text(&text, file, &Overrides::default(), &registry.specs())?;
+fn measure(sites: &[Site], strategy: &str, range: u32, loss: f64) -> Result<Runs, Box<dyn Error>> {
+    let mut runs = Runs::default();
+    for problem in sites.chunk_by(|one, other| one.instance == other.instance) {
+        let plan = plan(&scenario(problem, strategy, range, loss)?)?;
         let seed = problem[0].instance;
-        let (outcome, cpu) = timed(|| registry.run(&plan, seed, None, &Control::default()));
+        let (outcome, cpu) = timed(|| run(&plan, seed));
         let outcome = outcome?;
         let log: &MissionLog = outcome.sections.get().ok_or("the run is no mission")?;
         if !log.undone.is_empty() || !log.away.is_empty() {
             return Err(format!("`{strategy}` does not complete problem {seed}").into());
         }
         let seconds = log.makespan.ok_or("no task is done")? as f64 / SECOND as f64;
-        means.makespan += seconds / SECONDS / count;
-        means.megabytes += outcome.bytes as f64 / 1e6 / count;
-        means.max_cpu = means.max_cpu.max(cpu);
+        runs.makespans.push(seconds / SECONDS);
+        runs.megabytes.push(outcome.bytes as f64 / 1e6);
+        runs.max_cpu = runs.max_cpu.max(cpu);
     }
-    Ok(means)
+    Ok(runs)
 }
 
 fn scenario(
