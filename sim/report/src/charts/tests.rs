@@ -12,8 +12,8 @@ use huddle_facets::routes;
 use huddle_facets::views::chart::{CONVERGENCE, STABILITY, STITCHING};
 
 use super::*;
+use crate::figure;
 use crate::tests::example::{self, clash};
-use crate::{figure, style};
 
 const CHARTS: [Chart; 5] = [
     CONVERGENCE,

@@ -22,7 +22,7 @@ fn overlay(times: &[Vec<f64>], runs: usize) -> Scene {
     };
     let curves: Vec<Curve> = times.iter().enumerate().map(named).collect();
     ecdf::compose(
-        style::WIDTH,
+        crate::style::WIDTH,
         "who converges",
         "ten runs each",
         &curves,
