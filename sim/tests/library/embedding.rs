@@ -95,7 +95,7 @@ fn a_job_that_no_link_could_carry_says_so() {
         assert_eq!(
             outcome.refusal(0).unwrap().to_string(),
             "insufficient bw, even on idle links: the link A–B has 10 free, but would need 11 for \
-             x → y"
+             x → y, and no path is wider"
         );
     }
 }
