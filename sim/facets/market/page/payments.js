@@ -96,11 +96,17 @@ function paymentText({ payment, estimated }) {
 const limitText = ({ limit }) => (limit ? ` (limited ${LIMITS[limit]})` : "");
 
 /** The positions of the request nodes that each node holds in the end. */
-const lotsByNode = () =>
-  Map.groupBy(
-    [...REQUESTS.keys()],
-    (lot) => finalHolders(REQUESTS[lot].name)[0],
-  );
+function lotsByNode() {
+  /** @type {Map<string, number[]>} */
+  const lots = new Map();
+  for (const lot of REQUESTS.keys()) {
+    const [holder] = finalHolders(REQUESTS[lot].name);
+    const own = lots.get(holder) ?? [];
+    own.push(lot);
+    lots.set(holder, own);
+  }
+  return lots;
+}
 
 /**
  * Some items in words, and the number of the others.
