@@ -2,7 +2,8 @@
 
     python3 benches/commands/main.py --program target/release/huddle
 
-It needs only the standard library, on Linux or macOS; `--peers` needs SciPy and PyVRP. `--write` replaces docs/performance.md.
+It needs only the standard library, on Linux or macOS; `--peers` needs SciPy and PyVRP.
+`--write` replaces docs/performance.md.
 """
 
 import argparse
@@ -119,7 +120,6 @@ def execute(words: list[str], folder: Path, limit: float) -> Usage:
 
 def measure(case: Case, size: int, options: argparse.Namespace) -> Usage:
     """Makes the input of a case in a folder of its own, and times the command on it."""
-
     python = str(options.python and options.python.absolute())
 
     def huddle(line: str) -> list[str]:
