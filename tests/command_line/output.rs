@@ -298,7 +298,7 @@ network: {latency: {uniform: [1ms, 10ms]}}
     // Each message is sent and delivered.
     assert!(by_default["messages"].as_u64().unwrap() > 250_000);
     assert!(
-        by_default["warnings"]
+        by_default["notices"]
             .to_string()
             .contains("more than 500,000")
     );
@@ -307,7 +307,7 @@ network: {latency: {uniform: [1ms, 10ms]}}
 
     place.run("run --no-charts --record events long.yaml");
     assert!(folder.join("events.parquet").exists());
-    assert!(!summary()["warnings"].to_string().contains("500,000"));
+    assert!(!summary()["notices"].to_string().contains("500,000"));
     assert_eq!(summary()["invariants"], by_default["invariants"]);
 }
 
