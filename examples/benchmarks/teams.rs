@@ -33,6 +33,9 @@ const PUBLISHED: [(&str, &str); 3] = [
 const RANGES: [u32; 3] = [EVERYWHERE, 300, 100];
 const LOSSES: [f64; 4] = [0.0, 0.5, 0.75, 0.9];
 
+/// The oracle and the runs with a worse radio are slow, so they get only this many problems.
+const FEW_PROBLEMS: u64 = 10;
+
 /// A row of `instances.csv`: a task, or the depot before the tasks of its problem.
 #[derive(Deserialize)]
 struct Site {
@@ -69,7 +72,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
         let makespan = with_margin(best_published.iter().copied(), 2);
         writeln!(methods, "| {name} (published) | {makespan} | | |")?;
     }
-    for strategy in ["nearest", "ssi", "central"] {
+    for strategy in ["nearest", "ssi"] {
         let runs = measure(&sites, strategy, EVERYWHERE, 0.0)?;
         let ratio = ratio(&runs.makespans, &best_published)?;
         let makespan = with_margin(runs.makespans, 2);
@@ -79,11 +82,15 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
             "| `{strategy}` | {makespan} | {ratio} | {cpu:.2} |"
         )?;
     }
+    let first = &sites[..sites.partition_point(|it| it.instance < FEW_PROBLEMS)];
+    let oracle = measure(first, "central", EVERYWHERE, 0.0)?;
+    let auction = measure(first, "ssi", EVERYWHERE, 0.0)?;
+    let of_auction = ratio(&oracle.makespans, &auction.makespans)?;
     let mut radios = String::new();
     for loss in LOSSES {
         write!(radios, "| {}% |", loss * 100.0)?;
         for range in RANGES {
-            let runs = measure(&sites, "ssi", range, loss)?;
+            let runs = measure(first, "ssi", range, loss)?;
             let (makespan, megabytes) = (mean(runs.makespans), mean(runs.megabytes));
             write!(radios, " {makespan:.2} ({megabytes:.1} MB) |")?;
         }
@@ -100,9 +107,10 @@ the first table, all robots hear each other and nothing is lost. The weights of 
 | method | makespan | ratio to the learned policy | longest time, s |
 |---|--:|--:|--:|
 {methods}
-With a worse radio, `ssi` still does every task. A cell has the mean makespan, and in parentheses the mean bytes, counted for
-each receiver. Loss costs bytes long before it costs time. All robots start in one place, and can hold the auction before
-they part; a short range costs more where they start apart.
+On the first {FEW_PROBLEMS} problems, the makespan of the oracle `central` is {of_auction} of that of `ssi`. With a worse radio,
+`ssi` still does every task of these problems. A cell has their mean makespan, and in parentheses the mean bytes, counted for each
+receiver. Loss costs bytes long before it costs time. All robots start in one place, and can hold the auction before they part;
+a short range costs more where they start apart.
 
 | loss | all in range | range of 300 m | range of 100 m |
 |--:|--:|--:|--:|

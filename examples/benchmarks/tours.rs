@@ -43,7 +43,7 @@ const SIDE: f64 = 100.0;
 const RANGE: f64 = 40.0;
 
 /// The `effort` of the long search for the best known tours.
-const LONG_EFFORT: i64 = 5_000;
+const LONG_EFFORT: i64 = 2_500;
 
 /// What a run or a solver reaches on one problem.
 #[derive(Clone, Copy)]
