@@ -286,7 +286,8 @@ mod tests {
         ] {
             let file = folder.join(name).with_extension("yaml");
             let plan = scenario::load(&file, &Overrides::default(), &registry.specs()).unwrap();
-            let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
+            let length = length_of_jobs(&plan, plan.workload().unwrap()).unwrap();
+            let pace = pace_to_watch(&plan, length).expect("it has a pace");
             let outcome = registry
                 .run(&plan, plan.run.seed, None, &Default::default())
                 .unwrap();
@@ -305,7 +306,8 @@ workload: {jobs: {w: {demand: {cpu: 1}, lifetime: 1h}}, until: {jobs: 200}, when
         std::fs::write(&file, text).unwrap();
         let plan =
             scenario::load(&file, &Overrides::default(), &Registry::default().specs()).unwrap();
-        let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
+        let length = length_of_jobs(&plan, plan.workload().unwrap()).unwrap();
+        let pace = pace_to_watch(&plan, length).expect("it has a pace");
         assert!(
             (6..=60).contains(&(100 * 3_600_000 * MILLISECOND / pace)),
             "{pace}"

@@ -128,8 +128,9 @@ impl Arguments {
         let font_size = self
             .font_size
             .unwrap_or(FONT_POINTS.clamp(smallest, largest));
+        let fits = font_size <= largest;
         ensure!(
-            font_size <= largest,
+            fits,
             "--width: in a font of {font_size} points, a chart needs {} mm or more; choose a \
              smaller --font-size",
             (WIDTHS_PER_POINT.start() * font_size).ceil()

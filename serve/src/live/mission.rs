@@ -45,7 +45,7 @@ impl LiveView for Mission {
             let record = log.map(|log| json!(record_so_far(&run, log)));
             let now = now(snapshot.at, snapshot.traffic.sent);
             update(&status, |status| {
-                status.update(now, record, snapshot.is_held)
+                status.update(now, record, snapshot.is_held);
             });
         })
     }

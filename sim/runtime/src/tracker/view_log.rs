@@ -105,6 +105,10 @@ impl ViewLog {
     }
 
     /// The history up to a moment, with numbered views. `problem_at` gives the problem of a moment.
+    #[expect(
+        clippy::mutable_key_type,
+        reason = "what a view caches is no part of its key"
+    )]
     pub fn history<'a>(
         &self,
         until: Nanos,
