@@ -54,12 +54,21 @@ struct Small {
     exact_time: Duration,
 }
 
+/// The result for one instance of the types A to E.
+struct Large {
+    kind: char,
+    size: (usize, usize),
+    /// The lowest published cost.
+    published: f64,
+    run: Run,
+}
+
 /// The section as Markdown.
 pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     let folder = data.join("assignment");
     let optima = read(&folder.join("optima.csv"))?;
     let mut small = Vec::new();
-    let mut large = String::new();
+    let mut large = Vec::new();
     for published in csv::Reader::from_reader(optima.as_bytes()).deserialize() {
         let published: Published = published?;
         let file = folder.join(format!("{}.txt", published.instance));
@@ -67,7 +76,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
             let plan = plan(&file, Sense::Maximise)?;
             small.push(measure_small(&plan, &published)?);
         } else {
-            large += &large_row(&plan(&file, Sense::Minimise)?, &published)?;
+            large.push(measure_large(&plan(&file, Sense::Minimise)?, &published)?);
         }
     }
 
@@ -79,6 +88,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
     }
     families += &small_row("**all**", &small);
     let count = small.len();
+    let large = large_table(&large);
     let sizes = small.iter().map(|it| it.size).dedup().collect_vec();
     let sampled = sampled_problems(&sizes)?;
     let sampled_count = sampled.len();
@@ -114,10 +124,9 @@ demands, divided by the number of agents. `exact` proves the optima. Under `pric
 ### Types A to E, minimised
 
 Profits are costs here, as is usual for these instances. In types D and E, a task costs less where it needs more capacity,
-which makes them hard. Where the data gives no proven optimum, it gives a range, and the excess is over its upper end.
+which makes them hard. A cell has the cost for this many agents × tasks, and in parentheses its excess over the lowest published
+cost, which is not proven optimal for some instances of these two types.
 
-| instance | agents × tasks | published | Huddle | excess | reported gap | time, s |
-|---|---|--:|--:|--:|--:|--:|
 {large}"
     ))
 }
@@ -266,32 +275,48 @@ fn small_row(name: &str, results: &[Small]) -> String {
     format!("| {name} | {} |\n", cells.join(" | "))
 }
 
-fn large_row(plan: &Plan, published: &Published) -> Result<String, Box<dyn Error>> {
-    let Published {
-        instance,
-        min_lower: lower,
-        min_upper: upper,
-        ..
-    } = published;
+fn measure_large(plan: &Plan, published: &Published) -> Result<Large, Box<dyn Error>> {
     let run = run(plan)?;
-    check(plan, &run, -upper, -lower)?;
-    let range = if lower == upper {
-        upper.to_string()
-    } else {
-        format!("{lower} to {upper}")
-    };
-    let result = if run.missing == 0 {
-        let cost = -run.welfare;
-        let excess = 100.0 * (cost - upper) / upper;
-        format!("{cost} | {excess:.2}% | {}", rounded_up(run.gap))
-    } else {
-        format!("{} left out | | ", run.missing)
-    };
-    let (agents, tasks) = size(plan);
-    let seconds = run.time.as_secs_f64();
-    Ok(format!(
-        "| {instance} | {agents} × {tasks} | {range} | {result} | {seconds:.2} |\n"
-    ))
+    check(plan, &run, -published.min_upper, -published.min_lower)?;
+    if run.missing > 0 {
+        return Err(format!("{}: {} tasks are left out", plan.name, run.missing).into());
+    }
+    let kind = published.instance.chars().next();
+    Ok(Large {
+        kind: kind.ok_or("an instance has no name")?.to_ascii_uppercase(),
+        size: size(plan),
+        published: published.min_upper,
+        run,
+    })
+}
+
+/// A row for each type, and a column for each size. All types have the same sizes, in one order.
+fn large_table(results: &[Large]) -> String {
+    let sizes = results.iter().map(|it| it.size).unique();
+    let sizes = sizes
+        .map(|(agents, tasks)| format!("{agents} × {tasks}"))
+        .collect_vec();
+    let mut table = format!(
+        "| type | {} | largest reported gap | longest time, s |\n|---|{}\n",
+        sizes.join(" | "),
+        "--:|".repeat(sizes.len() + 2)
+    );
+    for row in results.chunk_by(|one, next| one.kind == next.kind) {
+        let cell = |it: &Large| {
+            let cost = -it.run.welfare;
+            let excess = 100.0 * (cost - it.published) / it.published;
+            format!("{cost} ({excess:.2}%)")
+        };
+        let largest = |of: fn(&Run) -> f64| row.iter().map(|it| of(&it.run)).fold(0.0, f64::max);
+        table += &format!(
+            "| {} | {} | {} | {:.2} |\n",
+            row[0].kind,
+            row.iter().map(cell).join(" | "),
+            rounded_up(largest(|run| run.gap)),
+            largest(|run| run.time.as_secs_f64()),
+        );
+    }
+    table
 }
 
 /// A percentage, rounded down so that only the optimum has 100%.

@@ -41,8 +41,9 @@ const BEST_PUBLISHED: [[f64; 3]; 3] = [
 /// It generates instances with the settings of WX100.
 const GENERATOR: &str = "scenarios/paths/network-embedding.yaml";
 
-/// The number of sampled instances.
+/// The number of sampled instances, and that of the requests in each.
 const SAMPLED: u64 = 5;
+const REQUESTS: &str = "500";
 
 const AUCTIONS: &str = "bidding: {strategy: {contract_net: {reach: 3}}}\n";
 const CENTRAL: &str = "bidding: {strategy: central}\n";
@@ -189,7 +190,7 @@ pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
 fn sampled() -> Result<String, Box<dyn Error>> {
     let mut text = format!(
         "{SAMPLED} sampled instances have the settings of WX100, but Poisson arrivals. They are those of \
-         `{GENERATOR}` with 1,000 requests.\n\n\
+         `{GENERATOR}` with {REQUESTS} requests.\n\n\
          | | accepted, % | revenue-to-cost ratio | average revenue |\n|---|--:|--:|--:|\n"
     );
     let central = ("bidding.strategy", "central");
@@ -201,7 +202,10 @@ fn sampled() -> Result<String, Box<dyn Error>> {
         let mut results = Vec::new();
         for seed in SEED..SEED + SAMPLED {
             let seed = seed.to_string();
-            let instance = [("run.seed", seed.as_str()), ("workload.until.jobs", "1000")];
+            let instance = [
+                ("run.seed", seed.as_str()),
+                ("workload.until.jobs", REQUESTS),
+            ];
             let set = instance.iter().chain(&settings);
             let overrides = Overrides {
                 set: set

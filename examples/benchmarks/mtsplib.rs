@@ -3,13 +3,15 @@
 use std::error::Error;
 use std::fmt::Write;
 use std::path::Path;
+use std::time::Duration;
 
 use huddle_samples::missions::{Mission, Robot, Task};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::scenario::tsplib::{self, Problem};
+use itertools::Itertools;
 
 use crate::cpu::timed;
-use crate::estimates::mean;
+use crate::estimates::with_margin;
 use crate::runs::{NETWORK, plan, read, run};
 
 const ROBOTS: [u16; 4] = [2, 3, 5, 7];
@@ -25,50 +27,53 @@ const PUBLISHED: [(&str, [f64; 4]); 4] = [
 
 /// The section of the page, from the published data in a folder.
 pub fn section(data: &Path) -> Result<String, Box<dyn Error>> {
-    let folder = data.join("routes/mtsplib");
     let mut rows = String::new();
     let mut ratios = Vec::new();
-    let problems = PUBLISHED.into_iter().flat_map(|(name, lengths)| {
-        let by_robots = ROBOTS.into_iter().zip(lengths);
-        by_robots.map(move |(robots, length)| (name, robots, length))
-    });
-    for (name, robots, published) in problems {
-        let file = folder.join(format!("{name}.tsp"));
+    let (mut max_messages, mut max_bytes, mut max_time) = (0, 0, Duration::ZERO);
+    for (name, lengths) in PUBLISHED {
+        let file = data.join(format!("routes/mtsplib/{name}.tsp"));
         let problem = tsplib::parse(&read(&file)?, &file)?;
-        let plan = plan(&(problem.scenario(name, robots) + NETWORK))?;
-        let (outcome, time) = timed(|| run(&plan, 0));
-        let outcome = outcome?;
+        write!(rows, "| {name} |")?;
+        for (robots, published) in ROBOTS.into_iter().zip(lengths) {
+            let plan = plan(&(problem.scenario(name, robots) + NETWORK))?;
+            let (outcome, time) = timed(|| run(&plan, 0));
+            let outcome = outcome?;
 
-        let mission = mission(&problem, robots);
-        let totals = mission.totals(&mission.routes_of(outcome.stitching()));
-        let totals = totals.filter(|it| it.tasks == mission.tasks.len());
-        let (Verdict::Converged, Some(totals)) = (outcome.verdict, totals) else {
-            return Err(format!("`exchange` fails on {name} with {robots} robots").into());
-        };
-        // At a speed of 1, the makespan is the length of the longest tour.
-        let longest = totals.makespan;
-        let ratio = longest / published;
-        writeln!(
-            rows,
-            "| {name} | {robots} | {published:.2} | {longest:.2} | {ratio:.3} | {} | {:.0} | {:.2} |",
-            outcome.messages,
-            outcome.bytes as f64 / 1e3,
-            time.as_secs_f64()
-        )?;
-        ratios.push(ratio);
+            let mission = mission(&problem, robots);
+            let totals = mission.totals(&mission.routes_of(outcome.stitching()));
+            let totals = totals.filter(|it| it.tasks == mission.tasks.len());
+            let (Verdict::Converged, Some(totals)) = (outcome.verdict, totals) else {
+                return Err(format!("`exchange` fails on {name} with {robots} robots").into());
+            };
+            // At a speed of 1, the makespan is the length of the longest tour.
+            let longest = totals.makespan;
+            write!(rows, " {longest:.2} ({published:.2}) |")?;
+            ratios.push(longest / published);
+            max_messages = max_messages.max(outcome.messages);
+            max_bytes = max_bytes.max(outcome.bytes);
+            max_time = max_time.max(time);
+        }
+        rows.push('\n');
     }
-    let mean = mean(ratios);
     Ok(format!(
-        "## Tours from one depot\n\n\
-         The min-max problems of mTSPLib (Necula, Breaban and Raschip, 2015): robots start and end at the first city of an \
-         instance of TSPLIB, and the longest tour is to be short. Each runs under `exchange`, as \
-         `huddle import FILE.tsp --robots N` writes it, with latencies from 1 to 10 ms. Here and in the next two sections, a \
-         checker that shares no code with Huddle's model drives all routes.\n\n\
-         | instance | robots | published | Huddle | ratio | messages | kB | time, s |\n\
-         |---|--:|--:|--:|--:|--:|--:|--:|\n\
-         {rows}| **mean** | | | | {mean:.3} | | | |\n\n\
-         The published tours are those that CPLEX found. Only eil51 and eil76 with two robots are proven optimal; the others \
-         are upper bounds, and shorter tours are known for some.\n"
+        "## Tours from one depot
+
+In the min-max problems of mTSPLib (Necula, Breaban and Raschip, 2015), robots start and end at the first city of an instance of
+TSPLIB, and the longest tour is to be short. Each runs under `exchange`, as `huddle import FILE.tsp --robots N` writes it, with
+latencies from 1 to 10 ms. Here and in the next two sections, a checker that shares no code with Huddle's model drives all
+routes. A cell has Huddle's longest tour, and in parentheses the published one.
+
+| robots | {} |
+|---|--:|--:|--:|--:|
+{rows}
+The mean ratio of the two is {}. A run takes at most {max_messages} messages, {:.0} kB and {:.1} s. The published tours are
+those that CPLEX found. Only eil51 and eil76 with two robots are proven optimal; the others are upper bounds, and shorter tours
+are known for some.
+",
+        ROBOTS.iter().join(" | "),
+        with_margin(ratios, 3),
+        max_bytes as f64 / 1e3,
+        max_time.as_secs_f64(),
     ))
 }
 

@@ -31,7 +31,7 @@ const PUBLISHED: [(&str, &str); 3] = [
 ];
 
 const RANGES: [u32; 3] = [EVERYWHERE, 300, 100];
-const LOSSES: [f64; 4] = [0.0, 0.5, 0.75, 0.9];
+const LOSSES: [f64; 3] = [0.0, 0.5, 0.9];
 
 /// The oracle and the runs with a worse radio are slow, so they get only this many problems.
 const FEW_PROBLEMS: u64 = 10;

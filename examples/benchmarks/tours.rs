@@ -33,7 +33,7 @@ const CHART: &str = "routes-quality";
 const TITLE: &str = "The quality of routes against the bytes that are sent for them";
 
 /// The number of sampled tours, and that of discounted problems.
-const TOURS: u64 = 18;
+const TOURS: u64 = 15;
 const DISCOUNTED: u64 = 30;
 
 /// The tours take turns with these numbers of robots and tasks.
