@@ -54,10 +54,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let mut scene = heading::begin_run(summary, width, &title, &reading);
     draw_prices(&mut scene, series, end_ms, is_rate);
     draw_load(&mut scene, recording, series, end_ms);
-    Some(heading::end(
-        scene,
-        ["market.csv and load.csv have the numbers."],
-    ))
+    Some(heading::end(scene, None::<&str>))
 }
 
 fn draw_prices(scene: &mut Scene, series: &Series, end_ms: f64, is_rate: bool) {
