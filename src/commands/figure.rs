@@ -189,6 +189,11 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     let make = |file: &PathBuf| {
         let failed =
             |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", file.display()));
+        if file.is_dir() {
+            let hint =
+                "this is a folder; name a chart in it, such as convergence.svg, or its study.json";
+            return Err(failed(&hint));
+        }
         let text = fs::read_to_string(file).map_err(|error| failed(&error))?;
         if file
             .extension()

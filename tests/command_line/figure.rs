@@ -84,6 +84,7 @@ fn what_is_no_chart_is_refused_before_any_figure_is_written() {
         "{ended:?}"
     );
     assert!(!place.path("other.pdf").exists());
+    assert!(place.run("figure .").error.contains("name a chart in it"));
     assert!(
         place
             .run("figure --width 3cm other.svg")
