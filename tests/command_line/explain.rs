@@ -500,6 +500,20 @@ fn a_task_is_explained_by_what_it_would_cost_each_robot() {
     assert!(changes.contains(",a,0,shop\n"), "{changes}");
 }
 
+#[test]
+fn a_narrow_miss_of_a_window_or_a_shift_is_not_rounded_away() {
+    let scenario = "version: 1\nname: van\nmapping: {t: van}\nroutes: {objective: distance}\n\
+        container: {nodes: {a: {type: van, pos: [0, 0], speed: 1, latest: 2h}}}\n\
+        request: {nodes: {long: {type: t, pos: [5, 0], duration: 2h}, \
+          far: {type: t, pos: [3601, 0], latest: 1h}}}";
+    let place = Place::with(&[("van.yaml", scenario)]);
+    place.run("run --no-charts van.yaml");
+    let lines = place.run("explain --format json output/van").json_lines();
+    let [long, far] = [0, 1].map(|task| lines[task]["undone"].as_str().unwrap());
+    assert!(long.contains("done at 2 h (5 s too late), and"), "{long}");
+    assert!(far.contains("there at 60 min (1 s too late);"), "{far}");
+}
+
 /// An auction of nodes with one slot each, on the scores of `scores.csv`.
 const AUCTION: &str = "\
 version: 1

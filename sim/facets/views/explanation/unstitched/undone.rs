@@ -103,7 +103,11 @@ impl Unstitched<'_> {
             Infeasible::Late(_) => (
                 Limit::Window,
                 after(visit.starts, visit.task.latest)?,
-                format!("{name} would be there at {}", self.moment(visit.starts)),
+                format!(
+                    "{name} would be there at {}{}",
+                    self.moment(visit.starts),
+                    self.hidden_delay(visit.starts, visit.task.latest?)
+                ),
             ),
             Infeasible::TooLong => (
                 Limit::Length,
@@ -118,8 +122,9 @@ impl Unstitched<'_> {
                 Limit::ShiftEnds,
                 after(finish.ends, robot.latest)?,
                 format!(
-                    "{name} would be done at {}, and its shift ends at {}",
+                    "{name} would be done at {}{}, and its shift ends at {}",
                     self.moment(finish.ends),
+                    self.hidden_delay(finish.ends, robot.latest?),
                     self.moment(robot.latest?)
                 ),
             ),
@@ -162,6 +167,15 @@ impl Unstitched<'_> {
         } else {
             milliseconds(crate::milliseconds(time))
         }
+    }
+
+    /// By how much a time is after its limit, if both are rounded to the same text.
+    fn hidden_delay(&self, time: Nanos, limit: Nanos) -> String {
+        if self.moment(time) != self.moment(limit) {
+            return String::new();
+        }
+        let delay = milliseconds(crate::milliseconds(time - limit));
+        format!(" ({delay} too late)")
     }
 
     /// What follows the words for being late, if a discount can take a bid below its reserve.
