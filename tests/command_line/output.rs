@@ -484,3 +484,15 @@ bidding: {{strategy: prices}}",
         assert_eq!(chart.contains("A row for each holder"), is_matrix);
     }
 }
+
+#[test]
+fn the_stitching_chart_takes_no_reserve_for_a_resource() {
+    let scenario = "version: 1\nname: lot\nmapping: {t: c}\nresources: {cpu: {}}\ncredits: 9\n\
+        container: {nodes: {A: {type: c, cpu: 4}}}\n\
+        request: {nodes: {x: {type: t, reserve: 7, weight: 2, demand: {cpu: 3}}}}";
+    let place = Place::with(&[("lot.yaml", scenario)]);
+    place.run("run --record summary lot.yaml");
+    let chart = place.path("output/lot/seed0-coalition-virtual/stitching.svg");
+    let chart = std::fs::read_to_string(chart).unwrap();
+    assert!(chart.lines().any(|line| line == "cpu 3 of 4"), "{chart}");
+}

@@ -449,11 +449,10 @@ fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
 fn in_use<'a>(holder: &GraphNode, held: impl Iterator<Item = &'a GraphNode>) -> String {
     let mut taken: BTreeMap<&str, f64> = BTreeMap::new();
     for request in held {
-        // The place and the times of a task on a route are no demands.
+        // A place is no demand, and nor is what the holder does not have, such as a reserve.
         let is_task = request.attributes.contains_key("x") && holder.attributes.contains_key("x");
-        let is_demand = |name: &str| {
-            !is_task || (!["x", "y"].contains(&name) && amount_of(holder, name).is_some())
-        };
+        let is_place = |name: &str| is_task && ["x", "y"].contains(&name);
+        let is_demand = |name: &str| !is_place(name) && amount_of(holder, name).is_some();
         for (resource, demand) in &request.attributes {
             if let Some(demand) = demand.as_f64().filter(|_| is_demand(resource)) {
                 *taken.entry(resource).or_default() += demand;
