@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use huddle_missions::Briefing;
 use huddle_missions::log::{MissionLog, Obstacle, Visit, VisitOutcome};
-use huddle_problem::model::route::Team;
+use huddle_problem::model::route::{Route, Team};
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
@@ -14,6 +14,7 @@ use itertools::Itertools;
 use super::record::{
     Cut, MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
 };
+use crate::routes::limits::RouteLimits;
 use crate::{milliseconds, percentile};
 
 /// About so many tasks of all planned routes together are recorded for the replay.
@@ -55,6 +56,7 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         let name = instance.request.name(*task);
         let reason = match log.standstills.iter().find(|it| it.task == *task) {
             Some(standstill) => standstill.describe(instance),
+            None if *obstacle == Obstacle::OutOfReach => why_out_of_reach(briefing, *task),
             None => reason(*obstacle).to_owned(),
         };
         (name.to_owned(), reason)
@@ -88,6 +90,17 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         transmissions: log.transmissions,
         most_transmissions: log.transmissions_by_node.iter().copied().max(),
     }
+}
+
+/// Which limit keeps each robot from a task, even without any other.
+fn why_out_of_reach(briefing: &Briefing, task: RequestId) -> String {
+    let problem = &briefing.instance;
+    let alone = problem.container.nodes().filter_map(|node| {
+        let valued = briefing.task(problem.container.host(node), task)?;
+        Some((node, Route::new(briefing.robot(node)?, [valued])))
+    });
+    let why = RouteLimits { problem }.why_infeasible(task, alone);
+    why.unwrap_or_else(|| reason(Obstacle::OutOfReach).to_owned())
 }
 
 fn reason(obstacle: Obstacle) -> &'static str {

@@ -188,7 +188,7 @@ impl<'a> TaskExplainer<'a> {
     }
 
     fn obstacle(&self, task: RequestId, reason: Infeasible) -> String {
-        let expiry = self.unstitched.expiry();
+        let expiry = self.unstitched.limits().expiry();
         match reason {
             Infeasible::Late(late) if late == task => {
                 format!("it would be too late for this task{expiry}")

@@ -3,6 +3,7 @@
 //! They are part of the problem, so [`huddle_scenario`] reads the key `routes` with the request.
 
 pub mod explanation;
+pub(crate) mod limits;
 pub mod map;
 mod metrics;
 mod schedule;

@@ -128,7 +128,16 @@ fn each_task_that_is_not_done_has_its_reason() {
             "mission: {}\nconditions: [{gt: {node: a, attribute: speed, value: 2}}]",
             "no robot bids",
         ),
-        ("latest: 20", "mission: {}", "out of reach from the start"),
+        (
+            "latest: 20",
+            "mission: {}",
+            "no robot can reach it in time: at best, A would be there at 30 s",
+        ),
+        (
+            "latest: 20, duration: 5",
+            "mission: {}",
+            "it takes 5 s, and may start from 0 s to 20 s",
+        ),
         (
             "duration: 1",
             "mission: {tasks: discovered, sensing: 9}",

@@ -2,15 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use huddle_problem::model::route::{Infeasible, Route, RouteObjective, Task};
+use huddle_problem::model::route::{Infeasible, Route, RouteObjective};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
-use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::wording::{amount, count, counted, milliseconds};
-use huddle_scenario::schema::calendar::clock_text;
+use huddle_problem::wording::{count, counted};
 use huddle_screen::wording::only_if;
 use itertools::Itertools;
 
 use super::Unstitched;
+use crate::routes::limits::RouteLimits;
 
 impl Unstitched<'_> {
     /// Why none of the robots that bid on a task has it on its route.
@@ -41,14 +40,14 @@ impl Unstitched<'_> {
             Some(_) => {
                 let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
                     let expiry = if insertion == Insertion::Late {
-                        self.expiry()
+                        self.limits().expiry()
                     } else {
                         ""
                     };
                     format!("{} {}{expiry}", count(robots), insertion.words())
                 });
                 let obstacles = obstacles.join(", ");
-                let times = only_if(is_timed, self.times_of(task));
+                let times = only_if(is_timed, self.limits().times_of(task));
                 format!(
                     "{able} could do it alone, but none added it to its route: {obstacles}{times}"
                 )
@@ -58,133 +57,19 @@ impl Unstitched<'_> {
 
     /// Why a task fits on no route, even if it is the only one.
     fn why_infeasible_alone(&self, robots: &[ContainerId], task: RequestId) -> String {
-        let misses = robots.iter().filter_map(|robot| self.miss(*robot, task));
-        let by_limit = misses.into_group_map_by(|miss| miss.limit);
-        let is_only = by_limit.len() == 1;
-        let reasons = by_limit.into_iter().sorted_by_key(|(limit, _)| *limit);
-        let reasons = reasons.filter_map(|(limit, misses)| {
-            let robots = counted(misses.len() as u64, "robot");
-            let nearest = misses
-                .into_iter()
-                .min_by(|one, other| one.excess.total_cmp(&other.excess))?;
-            let (of_all, of_some) = limit.words();
-            let expiry = if limit == Limit::Window {
-                self.expiry()
-            } else {
-                ""
-            };
-            Some(if is_only {
-                format!("{of_all}{expiry}: at best, {}", nearest.words)
-            } else {
-                format!("{robots} {of_some}{expiry}: at best, {}", nearest.words)
-            })
+        let alone = robots.iter().filter_map(|&node| {
+            let host = self.problem.container.host(node);
+            let robot = self.problem.robot(host)?;
+            Some((node, Route::new(robot, [self.problem.task(host, task)?])))
         });
-        match reasons.collect_vec().join("; ") {
-            reasons if reasons.is_empty() => "no node that bids on it is a robot".to_owned(),
-            reasons => reasons + &self.times_of(task),
-        }
+        let why = self.limits().why_infeasible(task, alone);
+        why.unwrap_or_else(|| "no node that bids on it is a robot".to_owned())
     }
 
-    /// What a robot misses on a route with only this task; `None` if nothing, or if it is no robot.
-    fn miss(&self, node: ContainerId, task: RequestId) -> Option<Miss> {
-        let name = self.problem.container.name(node);
-        let host = self.problem.container.host(node);
-        let robot = self.problem.robot(host)?;
-        let route = Route::new(robot, [self.problem.task(host, task)?]);
-        let visit = route.visits[0];
-        let finish = route.finish();
-        let after = |time: Nanos, limit: Option<Nanos>| Some((time - limit?) as f64);
-        let (limit, excess, words) = match route.check().err()? {
-            Infeasible::Late(_) if visit.task.latest < Some(robot.earliest) => (
-                Limit::ShiftBegins,
-                after(robot.earliest, visit.task.latest)?,
-                format!("{name} sets off at {}", self.moment(robot.earliest)),
-            ),
-            Infeasible::Late(_) => (
-                Limit::Window,
-                after(visit.starts, visit.task.latest)?,
-                format!(
-                    "{name} would be there at {}{}",
-                    self.moment(visit.starts),
-                    self.hidden_delay(visit.starts, visit.task.latest?)
-                ),
-            ),
-            Infeasible::TooLong => (
-                Limit::Length,
-                finish.length - robot.max_length?,
-                format!(
-                    "{name} would travel {}, and its `max_length` is {}",
-                    amount(finish.length),
-                    amount(robot.max_length?)
-                ),
-            ),
-            _ => (
-                Limit::ShiftEnds,
-                after(finish.ends, robot.latest)?,
-                format!(
-                    "{name} would be done at {}{}, and its shift ends at {}",
-                    self.moment(finish.ends),
-                    self.hidden_delay(finish.ends, robot.latest?),
-                    self.moment(robot.latest?)
-                ),
-            ),
-        };
-        Some(Miss {
-            limit,
-            excess,
-            words,
-        })
-    }
-
-    /// The duration and the window of a task, to follow a reason.
-    fn times_of(&self, task: RequestId) -> String {
-        let node = &self.problem.request.nodes[task.index()];
-        let Ok(task) = Task::read(task, node, Credits::ZERO) else {
-            return String::new();
-        };
-        let duration = match task.duration {
-            0 => "no time".to_owned(),
-            duration => milliseconds(crate::milliseconds(duration)),
-        };
-        let opens = task.earliest.max(self.problem.start_of_routes());
-        let window = match task.latest {
-            Some(latest) if latest < opens => format!("until {}", self.moment(latest)),
-            Some(latest) => format!("from {} to {}", self.moment(opens), self.moment(latest)),
-            None if opens > self.problem.start_of_routes() => {
-                format!("from {}", self.moment(opens))
-            }
-            None => "at any time".to_owned(),
-        };
-        format!("; it takes {duration}, and may start {window}")
-    }
-
-    /// A time on the clock of the scenario.
-    fn moment(&self, time: Nanos) -> String {
-        if self.problem.start_of_routes() > 0 {
-            clock_text(time as f64 / SECOND as f64)
-        } else if time == 0 {
-            "0 s".to_owned()
-        } else {
-            milliseconds(crate::milliseconds(time))
-        }
-    }
-
-    /// By how much a time is after its limit, if both are rounded to the same text.
-    fn hidden_delay(&self, time: Nanos, limit: Nanos) -> String {
-        if self.moment(time) != self.moment(limit) {
-            return String::new();
-        }
-        let delay = milliseconds(crate::milliseconds(time - limit));
-        format!(" ({delay} too late)")
-    }
-
-    /// What follows the words for being late, if a discount can take a bid below its reserve.
-    pub fn expiry(&self) -> &'static str {
-        let routes = self.problem.routes.as_ref();
-        if routes.is_some_and(|it| it.discount < 1.0) && self.problem.request.has_reserves() {
-            " (by a window or a reserve)"
-        } else {
-            ""
+    /// What keeps robots from tasks, in words.
+    pub(crate) fn limits(&self) -> RouteLimits<'_> {
+        RouteLimits {
+            problem: &self.problem,
         }
     }
 
@@ -227,38 +112,6 @@ impl Insertion {
             Self::Overtime => "would end after the shift",
             Self::NoGain => "would gain nothing, as other tasks start later",
             Self::Gain => "could add it at a gain",
-        }
-    }
-}
-
-/// By how much a robot fails to do a task, even without any other.
-struct Miss {
-    limit: Limit,
-    /// In the unit of the limit.
-    excess: f64,
-    words: String,
-}
-
-/// What rules out a route with a single task.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Limit {
-    ShiftEnds,
-    ShiftBegins,
-    Window,
-    Length,
-}
-
-impl Limit {
-    /// If it rules out all robots, and in words that follow a number of them.
-    fn words(self) -> (&'static str, &'static str) {
-        match self {
-            Self::ShiftEnds => ("it fits no shift", "would end after the shift"),
-            Self::ShiftBegins => (
-                "its window closes before any shift begins",
-                "would begin the shift too late",
-            ),
-            Self::Window => ("no robot can reach it in time", "cannot reach it in time"),
-            Self::Length => ("no robot can travel so far", "cannot travel so far"),
         }
     }
 }
