@@ -177,7 +177,7 @@ fn reassignments(all: &[Reassignment]) -> String {
     let more = all.len().saturating_sub(MAX_REASSIGNMENTS) as u64;
     let more = only_if(
         more > 0,
-        format!(", and {} more", counted(more, "reassignment")),
+        format!("; the samples show {} more", counted(more, "change")),
     );
     format!(
         "held, in the leading view, by {}{more}",
