@@ -190,7 +190,7 @@ impl Briefing {
 
     /// A task with the bid of a node as its credits, and with its duration; `None` if the node cannot
     /// do it.
-    pub(crate) fn task(&self, host: Host, task: RequestId) -> Option<Task> {
+    pub fn task(&self, host: Host, task: RequestId) -> Option<Task> {
         Some(Task {
             credits: self.as_bid.base_credits(host, task).ok()?,
             duration: self.duration(host, task)?,
