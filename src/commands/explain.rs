@@ -50,11 +50,11 @@ pub struct Arguments {
     /// Jobs are named by their numbers or kinds.
     #[arg(value_name = "REQUEST-NODE")]
     requests: Vec<String>,
-    /// The most rivals per request node
+    /// The most rivals per request node [default: 10]
     ///
     /// Rivals are container nodes that could hold it; those with the most credits come first.
-    #[arg(long, value_name = "NUMBER", default_value_t = 10)]
-    rivals: usize,
+    #[arg(long, value_name = "NUMBER")]
+    rivals: Option<usize>,
     /// The number of rivals for which to find the best stitching in which they hold the request
     /// node [default: 5]
     #[arg(long, hide_short_help = true, value_name = "NUMBER")]

@@ -17,8 +17,8 @@ pub struct Question<'a> {
     pub path: &'a Path,
     /// The request nodes or jobs.
     pub names: &'a [String],
-    /// The most rivals for each.
-    pub rivals: usize,
+    /// The most rivals for each, if the user says.
+    pub rivals: Option<usize>,
     /// For how many of these the best other stitching is searched, if the user says.
     pub alternatives: Option<usize>,
     /// The time for each such search, if the user says.
@@ -28,6 +28,11 @@ pub struct Question<'a> {
 }
 
 impl Question<'_> {
+    /// The most rivals that are shown.
+    pub(super) fn max_rivals(&self) -> usize {
+        self.rivals.unwrap_or(10)
+    }
+
     /// Refuses the options about searches for other stitchings, where there are none for this reason.
     pub(super) fn refuse_searches(&self, reason: &str) -> Result<(), Unexplained> {
         let option = match (self.alternatives, self.exact_limit) {

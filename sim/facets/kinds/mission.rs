@@ -80,6 +80,11 @@ impl Kind for MissionKind {
         answers: &mut dyn Answers,
     ) -> Result<(), Unexplained> {
         question.refuse_searches("a mission has no stitching")?;
+        if question.rivals.is_some() {
+            return Err(Unexplained::refused(
+                "--rivals has no effect here: a mission is explained by its visits",
+            ));
+        }
         missions::explain::explain(stored, question, answers)
     }
 

@@ -110,8 +110,13 @@ pub fn explain(
         let terms = Terms::of(outcome, job);
         let screen = Screen { moment, terms };
         answers.show(&match kind(&jobs[job]).demands.len() {
-            1 => screen.explain(scorer, stranded, question.rivals, question.is_json),
-            _ => screen.explain_tasks(scorer, refusal.as_ref(), question.rivals, question.is_json),
+            1 => screen.explain(scorer, stranded, question.max_rivals(), question.is_json),
+            _ => screen.explain_tasks(
+                scorer,
+                refusal.as_ref(),
+                question.max_rivals(),
+                question.is_json,
+            ),
         })?;
     }
     Ok(())

@@ -59,7 +59,7 @@ pub fn explain(
         question.refuse_searches("a task is explained by what it would add to each route")?;
     }
     let settings = Settings {
-        rivals: question.rivals,
+        rivals: question.max_rivals(),
         alternatives: question.alternatives.unwrap_or(5),
         after_valid_moves: question.is_json,
         time: question.exact_limit,
@@ -119,7 +119,7 @@ pub fn explain(
     for (done, request) in (1..).zip(&requests) {
         let text = match &tasks {
             Some(tasks) => routes::text(
-                &tasks.explain(*request, question.rivals),
+                &tasks.explain(*request, question.max_rivals()),
                 start_s,
                 question.is_json,
             ),

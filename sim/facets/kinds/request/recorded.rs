@@ -34,8 +34,8 @@ pub fn explain(
         let holder = result.stitching.get(name);
         let why = recording.unstitched.get(name);
         let reasons = all_reasons.get(name).into_iter().flatten();
-        let rivals = reasons.clone().take(question.rivals);
-        let more = reasons.count().saturating_sub(question.rivals);
+        let rivals = reasons.clone().take(question.max_rivals());
+        let more = reasons.count().saturating_sub(question.max_rivals());
         if question.is_json {
             let rivals = rivals.map(|(node, why)| json!({"node": node, "why": why}));
             answers.show(&json_line(&json!({
