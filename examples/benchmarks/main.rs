@@ -90,7 +90,15 @@ fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
     Ok(std::fs::write(&arguments.output, page)?)
 }
 
+/// The name of this machine's processor, where the system tells it.
+fn processor() -> Option<String> {
+    let details = std::fs::read_to_string("/proc/cpuinfo").ok()?;
+    let line = details.lines().find(|it| it.starts_with("model name"))?;
+    Some(line.split_once(": ")?.1.to_owned())
+}
+
 fn introduction() -> String {
+    let processor = processor().unwrap_or_else(|| std::env::consts::ARCH.to_owned());
     format!(
         "# Benchmarks
 
@@ -117,7 +125,7 @@ running their code. For another folder, name it to the script and in `HUDDLE_DAT
 The public sets were used while Huddle was developed, so its defaults may favour them. No strategy was tuned on the *sampled*
 problems, which the program generates from the seed {SEED}. Each problem is run once, with default settings. A number after ±
 is half the width of the 95% t interval of a mean over problems. Ratios compare means on the same problems, and have a 95%
-Fieller interval. Times are CPU times of one run on an AMD EPYC; all other numbers are the same on every machine.
+Fieller interval. Times are CPU times of one run on {processor}; all other numbers are the same on every machine.
 "
     )
 }
