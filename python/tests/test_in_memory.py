@@ -65,8 +65,12 @@ def test_a_run_keeps_the_files_of_its_scenario_as_they_were(tmp_path):
     assert huddle.Scenario.load(run.folder / "scenario.yaml").run().metrics["welfare"] == 1
 
 
-def test_a_run_with_many_events_goes_on_in_its_folder(temporary):
-    run = market("contract_net").replace({"workload.until.jobs": 25_000}).run()
+def test_a_run_with_many_events_drops_them_or_goes_on_in_its_folder(temporary):
+    scenario = market("contract_net").replace({"workload.until.jobs": 25_000})
+    by_default = scenario.run()
+    assert not list(temporary.iterdir())
+    assert by_default.table("jobs").num_rows == 25_000
+    run = scenario.run(record="events")
     assert len(list(temporary.iterdir())) == 1
     events = run.table("events")
     assert events.num_rows > 500_000
