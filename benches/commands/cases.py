@@ -41,9 +41,19 @@ MATRIX = (
 )
 
 
-def run(what: str, size: int, make: Callable[[int], Document]) -> Case:
+# Why some rows grow faster than their input.
+CBBA = "Under `cbba`, each host sends more and larger messages in a larger container."
+CLASSIC = "`classic` need not settle. A run that does not goes on until its limit of messages."
+JOBS = "Under `contract_net`, hosts grow with the jobs, and a message takes longer among more hosts."
+ASK = "For `ask`, nodes grow with the pods, and each pod that moves is tried on the nodes that are left."
+ASCENDING = "Under `ascending`, every node hears every raise, so bytes grow with the square of the hosts."
+ROUTES = "With more tasks for as many robots, routes are longer, and each insertion tries more positions."
+REPLANNING = "In a mission, `central` plans all open tasks again and again, and so does `ssi` in each round."
+
+
+def run(what: str, size: int, make: Callable[[int], Document], why: str | None = None) -> Case:
     """A run that records only its summary."""
-    return Case("run", what, size, make, SUMMARY)
+    return Case("run", what, size, make, SUMMARY, why=why)
 
 
 def ways_in(feature: Case) -> list[Case]:
@@ -66,7 +76,7 @@ def features() -> list[Case]:
             "run", f"`first_price`, {lots}", 10, lambda size: inputs.auction(size, "coalition", "first_price")
         ),
         Case("run", f"`vcg`, {lots}", 10, lambda size: inputs.auction(size, "coalition", "vcg")),
-        Case("run", f"`ascending`, {PARTS}", 10, inputs.english_auction),
+        Case("run", f"`ascending`, {PARTS}", 10, inputs.english_auction, why=ASCENDING),
         Case(
             "run",
             "a market of {} jobs, `contract_net`, `first_price`",
@@ -80,12 +90,24 @@ def features() -> list[Case]:
             lambda size: inputs.market(size, "central", "vcg"),
         ),
         Case("run", "20 bidders in Python, {} jobs", 1_000, inputs.learners, needs_python=True),
-        Case("run", "`exchange`, routes of {} tasks", 20, lambda size: inputs.routes(size, "exchange")),
+        Case(
+            "run",
+            "`exchange`, routes of {} tasks",
+            20,
+            lambda size: inputs.routes(size, "exchange"),
+            why=ROUTES,
+        ),
         Case("run", "`ssi`, routes of {} tasks", 20, lambda size: inputs.routes(size, "ssi")),
         Case("run", "a mission of {} tasks, `exchange`", 20, lambda size: inputs.mission(size, "exchange")),
         Case("run", "a mission of {} tasks, `cbba`", 20, lambda size: inputs.mission(size, "cbba")),
-        Case("run", "a mission of {} tasks, `central`", 20, lambda size: inputs.mission(size, "central")),
-        Case("run", "{} tasks for teams, `ssi`", 20, inputs.teams),
+        Case(
+            "run",
+            "a mission of {} tasks, `central`",
+            20,
+            lambda size: inputs.mission(size, "central"),
+            why=REPLANNING,
+        ),
+        Case("run", "{} tasks for teams, `ssi`", 20, inputs.teams, why=REPLANNING),
     ]
 
 
@@ -94,9 +116,6 @@ def all_cases(seed: int) -> list[Case]:
 
     def cluster(pods: int) -> Document:
         return inputs.cluster(pods, seed)
-
-    def asking_once(hosts: int) -> Document:
-        return {**inputs.services(hosts), "bidding": {"strategy": {"contract_net": {"reach": "all"}}}}
 
     def expecting(tasks: int) -> Document:
         return {**inputs.assignment(100, tasks), "expect": {"optimal": True}}
@@ -112,16 +131,18 @@ def all_cases(seed: int) -> list[Case]:
         Case("import", "{} pods", 1_000, cluster),
         Case("validate", PARTS, 10_000, inputs.services),
         Case("run", PARTS + ", with events, charts and page", 100, inputs.services),
-        run(PARTS + ", `contract_net`", 100_000, asking_once),
+        run(
+            PARTS + ", `contract_net`", 100_000, lambda hosts: inputs.services(hosts, strategy="contract_net")
+        ),
         run(PARTS + ", `coalition`", 10_000, inputs.services),
-        run(PARTS + ", `cbba`", 500, lambda hosts: inputs.services(hosts, strategy="cbba")),
-        run(PARTS + ", `classic`", 10, lambda hosts: inputs.services(hosts, strategy="classic")),
+        run(PARTS + ", `cbba`", 500, lambda hosts: inputs.services(hosts, strategy="cbba"), CBBA),
+        run(PARTS + ", `classic`", 10, lambda hosts: inputs.services(hosts, strategy="classic"), CLASSIC),
         run(PARTS + ", `classic_sync`", 10, lambda hosts: inputs.services(hosts, strategy="classic_sync")),
         run("5 parts with paths on {} hosts, `coalition`", 100, inputs.services_with_paths),
         run("{} parts on 1,000 hosts, `coalition`", 5, lambda parts: inputs.services(1_000, parts)),
         run("{} tasks for 10 robots, `cbba`", 25, inputs.robots),
         run("{} jobs, `central`", 10_000, lambda count: inputs.jobs(count, "central")),
-        run("{} jobs, `contract_net`", 3_000, lambda count: inputs.jobs(count, "contract_net")),
+        run("{} jobs, `contract_net`", 3_000, lambda count: inputs.jobs(count, "contract_net"), JOBS),
         run("{} waiting graph jobs, `central`", 300, inputs.waiting_graphs),
         Case(
             "run", "{} imported pods", 1_000, cluster, "pods.yaml --no-charts", "import it.yaml -o pods.yaml"
@@ -182,8 +203,8 @@ def all_cases(seed: int) -> list[Case]:
             "--port 0",
             "run it.yaml --no-charts --seeds {size}",
         ),
-        Case("ask", "`lose --each zone`, {} pods", 200, cluster, "lose --each zone -f it.yaml"),
-        Case("ask", "`shrink`, {} pods", 50, cluster, "shrink -f it.yaml"),
+        Case("ask", "`lose --each zone`, {} pods", 200, cluster, "lose --each zone -f it.yaml", why=ASK),
+        Case("ask", "`shrink`, {} pods", 50, cluster, "shrink -f it.yaml", why=ASK),
         Case("python", PARTS + ", `Scenario.run`", 100, inputs.services, RUN_IN_PYTHON),
         Case(
             "python",
