@@ -177,7 +177,7 @@ impl Valued {
 
 /// What a request node adds to the welfare on its holder.
 fn gain(instance: &Instance, request: RequestId, holder: Option<ContainerId>) -> Credits {
-    let credits = holder.and_then(|node| instance.value(node, request).ok());
-    let reserve = instance.request.total_reserve([request]);
-    credits.map_or(Credits::ZERO, |credits| credits - reserve)
+    holder.map_or(Credits::ZERO, |node| {
+        instance.welfare_of_stitch(request, node)
+    })
 }
