@@ -1,4 +1,4 @@
-//! Writes the numbers of a matrix of scores, which takes Python ten times as long.
+//! Writes the numbers of a matrix of scores, since Python is slow to format them one by one.
 
 use pyo3::prelude::*;
 

@@ -218,9 +218,11 @@ impl Runs {
 /// The pace at which a run of about this length takes at most a minute; `None` if it takes no time.
 fn pace_to_watch(plan: &Plan, length: Nanos) -> Option<Nanos> {
     let length = length.min(plan.run.until.time);
+    if length == 0 {
+        return None;
+    }
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
-    let pace = paces.find(|pace| length / pace <= 60 || *pace == MAX_PACE);
-    pace.filter(|_| length > 0)
+    paces.find(|pace| length / pace <= 60 || *pace == MAX_PACE)
 }
 
 /// A rough length of a mission: the longest way from the start of a robot to a task.

@@ -369,7 +369,8 @@ impl ViewTracker {
     fn set_view(&mut self, at: Nanos, node: ContainerId, view: Option<Arc<DecidedView>>) -> bool {
         let tracked = &mut self.nodes[node.index()];
         let before = std::mem::replace(&mut tracked.view, view);
-        let (before, after) = (before.as_ref(), tracked.view.as_ref());
+        let before = before.as_ref();
+        let after = tracked.view.as_ref();
         let is_changed = before != after;
         if is_changed && tracked.is_watched {
             if let Some(after) = after {
