@@ -73,7 +73,7 @@ pub fn explain(
     if question.names.is_empty() && chosen.len() < record.tasks.len() {
         let others = counted((record.tasks.len() - chosen.len()) as u64, "task");
         answers.remark(&format!(
-            "note: not shown are {others} that robots did without a duplicate visit; name one to \
+            "note: this leaves out {others} that robots did without a duplicate visit; name one to \
              see who did it\n"
         ));
     }
