@@ -293,13 +293,15 @@ fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
 
 #[test]
 fn the_run_of_an_older_checkpoint_is_repeated_with_a_note() {
-    let place = files_of("0.2.0");
-    let run = "run ring.yaml --record summary --no-charts --format json";
-    let repeated = done(&place, &format!("{run} --processes 1 --checkpoint 1ms"));
-    assert!(repeated.error.contains("starts over"), "{repeated:?}");
-    let fresh = done(&place, &format!("{run} -o fresh"));
-    for key in ["verdict", "stitching", "messages", "converged_at_ms"] {
-        assert_eq!(repeated.json_lines()[0][key], fresh.json_lines()[0][key]);
+    for release in ["0.2.0", "0.3.0"] {
+        let place = files_of(release);
+        let run = "run ring.yaml --record summary --no-charts --format json";
+        let repeated = done(&place, &format!("{run} --processes 1 --checkpoint 1ms"));
+        assert!(repeated.error.contains("starts over"), "{repeated:?}");
+        let fresh = done(&place, &format!("{run} -o fresh"));
+        for key in ["verdict", "stitching", "messages", "converged_at_ms"] {
+            assert_eq!(repeated.json_lines()[0][key], fresh.json_lines()[0][key]);
+        }
     }
 }
 
@@ -336,6 +338,17 @@ fn a_stored_table_makes_the_same_decisions() {
     assert_includes(&ended.json_lines()[0], &stored, "");
 }
 
+/// Asserts that the summary of a folder is read whole, and that its page has this text.
+#[track_caller]
+fn assert_opens(place: &Place, folder: &str, shown: &str) {
+    let recording = Facets::default().read(&place.path(folder)).unwrap();
+    let stored = read_json(place, &format!("{folder}/summary.json"));
+    assert_includes(&json!(recording.summary), &stored, folder);
+    done(place, &format!("report {folder}"));
+    let page = text(place, &format!("{folder}/report.html"));
+    assert!(page.contains(shown), "{folder}");
+}
+
 #[test]
 fn the_folders_and_the_journal_of_0_2_0_open() {
     let place = files_of("0.2.0");
@@ -348,12 +361,7 @@ fn the_folders_and_the_journal_of_0_2_0_open() {
         ("output/mission/seed0-exchange-virtual", r#""tasks_done":2"#),
         ("output/jobs/seed0-contract_net-virtual", "too little cpu"),
     ] {
-        let recording = Facets::default().read(&place.path(folder)).unwrap();
-        let stored = read_json(&place, &format!("{folder}/summary.json"));
-        assert_includes(&json!(recording.summary), &stored, folder);
-        done(&place, &format!("report {folder}"));
-        let page = text(&place, &format!("{folder}/report.html"));
-        assert!(page.contains(shown), "{folder}");
+        assert_opens(&place, folder, shown);
     }
 
     // The folder has its own copy of the matrix.
@@ -367,6 +375,49 @@ fn the_folders_and_the_journal_of_0_2_0_open() {
     );
     let revenues = column(&place, "merged/study/sweep/runs.csv", "revenue");
     assert_eq!(revenues, ["15", "15", "8", "8"]);
+}
+
+#[test]
+fn the_folders_and_the_journal_of_0_3_0_open() {
+    let place = files_of("0.3.0");
+    // The folders have their own copies.
+    for input in ["lots.csv", "jobs.csv"] {
+        fs::remove_file(place.path(input)).unwrap();
+    }
+    for (run, shown, part, explained) in [
+        (
+            "auction/seed0-ascending-virtual",
+            "below its reserve of 8",
+            "vase",
+            "stopped at a bid of 7",
+        ),
+        (
+            "market/seed0-contract_net-virtual",
+            r#""payment_rule":"vcg""#,
+            "1",
+            "too expensive",
+        ),
+        (
+            "teams/seed0-ssi-virtual",
+            r#""tasks_done":1"#,
+            "beam",
+            "done by A and B after 11 s",
+        ),
+    ] {
+        assert_opens(&place, &format!("output/{run}"), shown);
+        let ended = done(&place, &format!("explain output/{run} {part}"));
+        assert!(ended.output.contains(explained), "{ended:?}");
+    }
+
+    done(
+        &place,
+        &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
+    );
+    let table = format!("{STUDY}/runs.csv");
+    for name in text(&place, &table).lines().next().unwrap().split(',') {
+        let again = column(&place, "merged/study/sweep/runs.csv", name);
+        assert_eq!(again, column(&place, &table, name), "{name}");
+    }
 }
 
 #[test]
