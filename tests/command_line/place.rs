@@ -157,10 +157,7 @@ impl Running {
     /// Sends the signal with this name.
     #[cfg(unix)]
     pub fn signal(&self, name: &str) {
-        let kill = std::process::Command::new("kill")
-            .args(["-s", name, &self.0.id().to_string()])
-            .status();
-        assert!(kill.expect("kill runs").success());
+        send_signal(name, &self.0.id().to_string());
     }
 
     /// Waits until the process ends.
@@ -287,4 +284,13 @@ pub fn summary(text: &str, options: &str) -> serde_json::Value {
         .run(&format!("run --no-charts --format json it.yaml {options}"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     ended.json_lines().remove(0)
+}
+
+/// Sends a signal by the shell's own `kill`, since minimal systems have no program of that name.
+#[cfg(unix)]
+pub fn send_signal(name: &str, process: &str) {
+    let sent = std::process::Command::new("sh")
+        .args(["-c", r#"kill -s "$1" "$2""#, "sh", name, process])
+        .status();
+    assert!(sent.expect("sh runs").success());
 }

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::place::{Ended, LONG, Place, Running, TWO_GROUPS, files_below};
+use crate::place::{Ended, LONG, Place, Running, TWO_GROUPS, files_below, send_signal};
 
 /// All processes end within this time after something went wrong.
 const SECONDS: Duration = Duration::from_secs(15);
@@ -182,8 +182,7 @@ fn a_killed_child_is_named_with_its_signal_and_no_child_outlives_a_killed_parent
     let mut running = start(&place, "run -v --no-charts --processes 3 long.yaml");
     wait_for_run(&mut running);
     let killed = children(&running);
-    let status = Command::new("kill").args(["-KILL", &killed[1]]).status();
-    assert!(status.unwrap().success());
+    send_signal("KILL", &killed[1]);
     let ended = running.ended();
     assert_eq!(ended.code, Some(3), "{ended:?}");
     assert!(
