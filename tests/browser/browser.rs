@@ -26,11 +26,9 @@ const NAMES: [&str; 7] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
 
-/// Headless, without a sandbox (which containers and root do not have), and without requests of its
-/// own.
-const OPTIONS: [&str; 13] = [
+/// Headless, and without requests of its own.
+const OPTIONS: [&str; 12] = [
     "--headless",
-    "--no-sandbox",
     "--disable-gpu",
     "--disable-dev-shm-usage",
     "--no-first-run",
@@ -51,6 +49,8 @@ const OPTIONS: [&str; 13] = [
 /// whole process group, and waits until all have closed their output.
 const GUARD: &str = r#"
 folder=$1; shift
+# For root, the browser does not start with its sandbox.
+if [ "$(id -u)" = 0 ]; then set -- "$@" --no-sandbox; fi
 { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }
 "#;
 
