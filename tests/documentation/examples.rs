@@ -3,9 +3,7 @@
 
 use std::fs;
 
-use huddle_samples::effort::is_thorough;
-
-use crate::page::{Item, Page, book, is_updating, pages_below, workspace};
+use crate::page::{Item, Page, book, pages_below, workspace};
 use crate::reader::{Commands, NEEDS_PYTHON, Reader};
 
 /// The studies of these guides take longer than the commands of all others together.
@@ -47,20 +45,30 @@ fn follow_all(pages: &[Page], commands: Commands) {
     assert!(mismatches.is_empty(), "\n{}", mismatches.join("\n\n"));
 }
 
-#[test]
-fn the_readme_the_tutorials_and_the_how_to_guides_can_be_followed() {
+/// The slow guides and the others, without their parts that need Python.
+fn slow_and_quick_guides() -> (Vec<Page>, Vec<Page>) {
     let mut pages = guides();
     for page in &mut pages {
         if let Some(start) = start_of_python(page) {
             page.items.truncate(start);
         }
     }
-    if !is_thorough() && !is_updating() {
-        let is_slow = |page: &mut Page| SLOW_GUIDES.iter().any(|it| page.path.ends_with(it));
-        let slow: Vec<Page> = pages.extract_if(.., is_slow).collect();
-        follow_all(&slow, Commands::Parse);
-    }
-    follow_all(&pages, Commands::Run);
+    let is_slow = |page: &Page| SLOW_GUIDES.iter().any(|it| page.path.ends_with(it));
+    pages.into_iter().partition(is_slow)
+}
+
+#[test]
+fn the_readme_the_tutorials_and_the_how_to_guides_can_be_followed() {
+    let (slow, quick) = slow_and_quick_guides();
+    follow_all(&slow, Commands::Parse);
+    follow_all(&quick, Commands::Run);
+}
+
+#[test]
+#[ignore = "needs time for long studies"]
+fn the_slow_guides_can_be_followed() {
+    let (slow, _) = slow_and_quick_guides();
+    follow_all(&slow, Commands::Run);
 }
 
 #[test]
