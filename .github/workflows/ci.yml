@@ -29,6 +29,9 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       # The cache keeps ~/.cargo/bin. Of target/, where .ci/install would put these, it keeps only compiled dependencies.
       - run: cargo install --locked --debug cargo-deny@0.22.3 mdbook@0.5.4
+      - name: Let slow tests try all their cases, unless a pull request waits for them
+        if: github.event_name != 'pull_request'
+        run: echo HUDDLE_THOROUGH=1 >> "$GITHUB_ENV"
       - name: Run all checks, and build the book
         run: .ci/run
         env:

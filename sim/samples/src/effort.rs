@@ -1,5 +1,5 @@
-//! How much slow tests try: all of their cases if `HUDDLE_THOROUGH` is set, as in CI, and otherwise
-//! only some.
+//! How much slow tests try: all of their cases if `HUDDLE_THOROUGH` is set, as before a release, and
+//! otherwise only some.
 
 /// Whether tests try all their cases.
 pub fn is_thorough() -> bool {
