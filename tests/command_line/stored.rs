@@ -293,6 +293,7 @@ fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
 
 #[test]
 fn the_run_of_an_older_checkpoint_is_repeated_with_a_note() {
+    // Only the build that saved a checkpoint resumes it, so even that of this release is older.
     for release in ["0.2.0", "0.3.0"] {
         let place = files_of(release);
         let run = "run ring.yaml --record summary --no-charts --format json";
