@@ -96,7 +96,8 @@ fn an_interrupted_search_for_the_optimum_neither_fails_a_test_nor_is_blessed() {
     let place = hard();
     let text = || std::fs::read_to_string(place.path("hard.yaml")).unwrap();
     let before = text();
-    let running = start(&place, "test -v --bless --junit results.xml hard.yaml");
+    let arguments = "test -v --bless --junit results.xml hard.yaml";
+    let running = run_until(&place, arguments, "search for the optimum begins");
     running.interrupt();
     assert_eq!(running.ended().code, Some(130));
     let results = std::fs::read_to_string(place.path("results.xml")).unwrap();

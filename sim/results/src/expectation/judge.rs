@@ -244,6 +244,7 @@ impl Judge {
             Some(watcher) => Budget::new(PROOF_WORK).watched(Arc::clone(watcher)),
             None => Budget::new(PROOF_WORK),
         };
+        tracing::info!("search for the optimum begins");
         let started = Instant::now();
         let limits = Limits::work(budget.clone()).until(Arc::clone(&self.cancelled));
         let solved = exact::any_optimum(&problem.undivided(), limits);
