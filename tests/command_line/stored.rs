@@ -262,6 +262,16 @@ fn jobs_are_explained_from_the_recording_unless_their_file_gives_the_same_run() 
     assert_as_stored(true);
 }
 
+/// Asserts that the study in `merged` has every column of the stored runs, with the same cells.
+#[track_caller]
+fn assert_merged_as_stored(place: &Place) {
+    let table = format!("{STUDY}/runs.csv");
+    for name in text(place, &table).lines().next().unwrap().split(',') {
+        let again = column(place, "merged/study/sweep/runs.csv", name);
+        assert_eq!(again, column(place, &table, name), "{name}");
+    }
+}
+
 #[test]
 fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
     for (release, format, sweep) in [("0.1.0", 7, SWEEP), ("0.2.0", 8, SWEEP_OF_AUCTIONS)] {
@@ -272,11 +282,7 @@ fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
             &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
         );
         assert!(merged.output.contains("earlier release"), "{merged:?}");
-        let table = format!("{STUDY}/runs.csv");
-        for name in text(&place, &table).lines().next().unwrap().split(',') {
-            let again = column(&place, "merged/study/sweep/runs.csv", name);
-            assert_eq!(again, column(&place, &table, name), "{name}");
-        }
+        assert_merged_as_stored(&place);
 
         let resumed = done(&place, sweep);
         let kept = format!("output/study/journal/runs-v{format}.journal");
@@ -414,11 +420,7 @@ fn the_folders_and_the_journal_of_0_3_0_open() {
         &place,
         &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
     );
-    let table = format!("{STUDY}/runs.csv");
-    for name in text(&place, &table).lines().next().unwrap().split(',') {
-        let again = column(&place, "merged/study/sweep/runs.csv", name);
-        assert_eq!(again, column(&place, &table, name), "{name}");
-    }
+    assert_merged_as_stored(&place);
 }
 
 #[test]
