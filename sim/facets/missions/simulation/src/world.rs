@@ -23,7 +23,7 @@ mod sensing;
 mod teams;
 
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BinaryHeap, VecDeque};
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
@@ -82,8 +82,9 @@ struct Body {
     /// `None` if it only relays messages.
     robot: Option<Robot>,
     is_up: bool,
-    /// When it comes up for the last time.
-    last_restart: Nanos,
+    /// When it is yet to come up. The faults of one moment happen one by one, so the clock cannot tell
+    /// whether such a moment has passed.
+    restarts: VecDeque<Nanos>,
     status: Status,
     /// Counts its changes of course.
     course: u64,
@@ -135,7 +136,7 @@ impl MissionWorld {
         let body = |node| Body {
             robot: briefing.robot(node),
             is_up: false,
-            last_restart: last_restart(run, node),
+            restarts: restarts(run, node),
             status: Status::at(briefing.start(node)),
             course: 0,
             goal: None,
@@ -370,7 +371,10 @@ impl World for MissionWorld {
     fn apply_fault(&mut self, node: ContainerId, fault: Step) {
         match fault {
             Step::Down { .. } => self.switch_off(node),
-            Step::Up { memory } => self.switch_on(node, memory),
+            Step::Up { memory } => {
+                self.body(node).restarts.pop_front();
+                self.switch_on(node, memory);
+            }
             Step::ProblemChanged(_) => return,
         }
         self.changed_at = self.now;
@@ -423,11 +427,8 @@ impl World for MissionWorld {
     }
 }
 
-fn last_restart(run: &Run, node: ContainerId) -> Nanos {
+fn restarts(run: &Run, node: ContainerId) -> VecDeque<Nanos> {
     let outages = run.events().map(|events| events.outages(node));
     let restarts = outages.into_iter().flatten().map(|(_, until)| until);
-    restarts
-        .filter(|at| *at < FaultTimeline::END)
-        .max()
-        .unwrap_or(0)
+    restarts.filter(|at| *at < FaultTimeline::END).collect()
 }

@@ -1,7 +1,7 @@
 //! The end of a mission: once no task is left that anybody can do, the robots go home.
 
 use huddle_model::ContainerId;
-use huddle_model::route::{Place, Robot};
+use huddle_model::route::Place;
 
 use super::MissionWorld;
 use crate::Idle;
@@ -69,8 +69,8 @@ impl MissionWorld {
                 // One that stands after the recall is stranded.
                 self.phase != Phase::Recalled || body.status.leg.is_moving()
             } else {
-                let is_on_duty = |robot: Robot| !robot.is_off_duty(body.last_restart);
-                body.last_restart > self.now && body.robot.is_some_and(is_on_duty)
+                let next = body.robot.zip(body.restarts.front());
+                next.is_some_and(|(robot, restart)| !robot.is_off_duty(*restart))
             };
             can_drive && self.is_away(node)
         })

@@ -67,7 +67,7 @@ impl MissionWorld {
         }
         let able = self.briefing.instance.container.nodes().filter(|&node| {
             let body = &self.bodies[node.index()];
-            let is_gone = !body.is_up && body.last_restart <= self.now;
+            let is_gone = !body.is_up && body.restarts.is_empty();
             if is_gone || self.obstacle_from_the_start(node, task).is_some() {
                 return false;
             }
