@@ -56,7 +56,9 @@ fn replay_under(
     let mut replay = Replayer {
         resolved: Arc::clone(resolved),
         run: Run::new(&rules),
-        tracker: ViewTracker::new(&left, judged).of_strategy(strategy),
+        tracker: ViewTracker::new(&left, judged)
+            .with_crashes()
+            .of_strategy(strategy),
         traffic: Traffic::default(),
         hops: vec![0; rules.container().len()],
         in_flight: BTreeMap::new(),

@@ -126,6 +126,16 @@ const GROUPS: &[Group] = &[Group {
         )
         .measures(Effort)
         .or_none(NOT_CHECKED),
+        metric(
+            "held_twice_ms",
+            "time held twice",
+            Milliseconds,
+            Less,
+            "split brain: the time during which live nodes in different partitions hold the same \
+             request node, each by its own view. If `held_twice` is not 0, it is only the time so \
+             far, and meets no upper bound",
+        )
+        .or_none(NOT_CHECKED),
         main(
             "converged_at_ms",
             "time to converge",
@@ -139,7 +149,8 @@ const GROUPS: &[Group] = &[Group {
             "longest time to recover",
             Milliseconds,
             Less,
-            "the longest time from an event until all nodes agreed on a valid stitching again",
+            "the longest time from the end of a fault, or from a lasting change, until all nodes agreed \
+             on a valid stitching again. A fault counts as a lasting change if they did while it lasted",
         )
         .or_none("there was no event, or they never did after the last one"),
         metric(

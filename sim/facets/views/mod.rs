@@ -76,8 +76,8 @@ impl Results for Views {
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {
         let request = outcome.request();
-        let mut section = summary::summarise(plan, request, outcome.messages);
-        section.longest_recovery_ms = recovery::measure(&mut summary.disruptions, request);
+        let section = summary::summarise(plan, request, outcome.messages);
+        recovery::enter(&mut summary.disruptions, &request.recoveries);
         summary.request = Some(Box::new(section));
         summary
             .disruptions

@@ -1,61 +1,68 @@
-//! How long the nodes take to recover from each event.
-//!
-//! They have *recovered* when all nodes that are up agree on a valid stitching, and keep it until
-//! the next event or the end of the run. An event that changes no view takes no time. While the
-//! network is partitioned for a time, nodes do not agree, and so have not recovered.
+//! The times to recover from events, in the summary and in words.
 
-use huddle_problem::outcome::{RequestOutcome, Sample};
-use huddle_record::Disruption;
+use huddle_problem::outcome::Recovery;
+use huddle_record::{Disruption, Summary};
+use huddle_screen::console::printable;
+use huddle_screen::wording::{self, only_if};
 
 use crate::milliseconds;
 
-/// Enters the time to recover into each of the events of a run, which are in time order. Returns
-/// the longest time from an event to the next recovery, even if other events came in between.
-pub(crate) fn measure(events: &mut [Disruption], outcome: &RequestOutcome) -> Option<f64> {
-    let samples = &outcome.time_series.samples;
-    let before = |at_ms: f64| samples.partition_point(|sample| milliseconds(sample.at) < at_ms);
-    let mut moments: Vec<_> = events
-        .chunk_by_mut(|one, other| one.at_ms == other.at_ms)
-        .collect();
+/// The longest time to recover; `None` unless the nodes have recovered from the last event.
+pub(super) fn longest_ms(recoveries: &[Recovery]) -> Option<f64> {
+    recoveries.last()?.took?;
+    let longest = recoveries.iter().filter_map(|it| it.took).max();
+    longest.map(milliseconds)
+}
 
-    // From the last event backwards, so that the next event and the next recovery are known.
-    let mut next_event_ms = None;
-    let mut next_recovery_ms = None;
-    let mut longest: f64 = 0.0;
-    let mut has_recovered = !moments.is_empty();
-    for events in moments.iter_mut().rev() {
-        let at_ms = events[0].at_ms;
-        let settled_ms = match next_event_ms {
-            Some(next_ms) => settled_at_ms(&samples[..before(next_ms)]),
-            None => settled_at_ms(samples).and(outcome.converged_at.map(milliseconds)),
-        };
-        for event in events.iter_mut() {
-            event.recovery_ms = settled_ms.map(|settled_ms| elapsed(at_ms, settled_ms));
-        }
-        next_event_ms = Some(at_ms);
-        next_recovery_ms = settled_ms.or(next_recovery_ms);
-        match next_recovery_ms {
-            Some(recovered_ms) => longest = longest.max(elapsed(at_ms, recovered_ms)),
-            None => has_recovered = false,
+/// Enters what followed them into the events of a run.
+pub(super) fn enter(events: &mut [Disruption], recoveries: &[Recovery]) {
+    for event in events {
+        let found = recoveries.binary_search_by(|it| milliseconds(it.at).total_cmp(&event.at_ms));
+        if let Ok(position) = found {
+            event.recovery_ms = recoveries[position].took.map(milliseconds);
+            event.invalid_after_ms = recoveries[position].invalid_after.map(milliseconds);
         }
     }
-    has_recovered.then_some(longest)
 }
 
-/// Since when all nodes have agreed on the valid stitching of the last sample, if they do.
-fn settled_at_ms(samples: &[Sample]) -> Option<f64> {
-    let last = samples.last()?;
-    let is_settled = |sample: &&Sample| {
-        sample.agreement.is_none_or(|share| share == 1.0)
-            && sample.is_valid
-            && sample.holders == last.holders
-            && sample.paths == last.paths
-    };
-    let first = samples.iter().rev().take_while(is_settled).last()?;
-    Some(milliseconds(first.at))
+/// A row for each moment with events.
+pub(super) fn rows(summary: &Summary) -> Vec<String> {
+    let all = &summary.disruptions;
+    let mut rows = Vec::new();
+    for events in all.chunk_by(|one, other| one.at_ms == other.at_ms) {
+        let event = &events[0];
+        let at = wording::milliseconds(event.at_ms);
+        let what = printable(&event.to_string());
+        let more = only_if(
+            events.len() > 1,
+            format!(" (and {} more)", events.len() - 1),
+        );
+        let is_last = all.last().is_some_and(|last| last.at_ms == event.at_ms);
+        rows.push(format!("at {at}, {what}{more}: {}", words(event, is_last)));
+    }
+    rows
 }
 
-/// The time between two moments in whole nanoseconds, or 0 if the second is earlier.
-fn elapsed(from_ms: f64, to_ms: f64) -> f64 {
-    ((to_ms - from_ms).max(0.0) * 1e6).round() / 1e6
+/// "Recovered" would suggest that nothing was lost, but the nodes may agree on fewer stitches.
+fn words(event: &Disruption, is_last: bool) -> String {
+    let invalid = event.invalid_after_ms.map(|after_ms| {
+        if after_ms == 0.0 {
+            "still agreed, on an invalid stitching"
+        } else {
+            "agreed again, on an invalid stitching"
+        }
+    });
+    match (invalid, event.recovery_ms) {
+        (Some(invalid), None) => invalid.to_owned(),
+        (Some(invalid), Some(time)) => {
+            format!(
+                "{invalid}; on a valid one after {}",
+                wording::milliseconds(time)
+            )
+        }
+        (None, Some(0.0)) => "no view changed".to_owned(),
+        (None, Some(time)) => format!("agreed again after {}", wording::milliseconds(time)),
+        (None, None) if is_last => "no agreement afterwards".to_owned(),
+        (None, None) => "no agreement before the next event".to_owned(),
+    }
 }

@@ -24,6 +24,7 @@ pub fn disruptions(run: &Run) -> Vec<Disruption> {
             partition: None,
             until_ms: None,
             recovery_ms: None,
+            invalid_after_ms: None,
         })
     });
     changes.collect()

@@ -2,7 +2,7 @@
 
 use huddle_problem::model::{Condition, Enforce, Instance, Necessity, Violation};
 use huddle_record::file::read_json;
-use huddle_record::{CycleSummary, Recording, RequestSummary, Summary};
+use huddle_record::{CycleSummary, HeldTwiceSummary, Recording, RequestSummary, Summary};
 use huddle_scenario::shell;
 use huddle_screen::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use huddle_screen::table::Rows;
@@ -14,6 +14,7 @@ use itertools::Itertools;
 
 use super::chart::headline::is_valid_in_disagreement;
 use super::explanation::Unstitched;
+use super::recovery;
 use crate::Shown;
 
 /// The most rows of one kind; the others are counted.
@@ -147,32 +148,26 @@ pub(super) fn add_details(rows: &mut Rows, run: &Shown, request: &RequestSummary
         ),
     };
     rows.add("times", [converged.unwrap_or_default() + &ended]);
-    rows.add("recovery", first_rows(recoveries(summary).into_iter()));
+    rows.add("recovery", first_rows(recovery::rows(summary).into_iter()));
+    rows.add("split brain", split_brain(request));
     rows.add("cycle", request.cycle.iter().flat_map(cycle_rows));
 }
 
-/// How long the nodes took to recover, for each moment with events.
-fn recoveries(summary: &Summary) -> Vec<String> {
-    let mut rows = Vec::new();
-    for events in summary
-        .disruptions
-        .chunk_by(|one, other| one.at_ms == other.at_ms)
-    {
-        let at = milliseconds(events[0].at_ms);
-        let what = printable(&events[0].to_string());
-        let more = only_if(
-            events.len() > 1,
-            format!(" (and {} more)", events.len() - 1),
-        );
-        let recovery = match events[0].recovery_ms {
-            // "Recovered" would suggest that nothing was lost, but they may agree on fewer stitches.
-            None => "no agreement afterwards".to_owned(),
-            Some(0.0) => "no view changed".to_owned(),
-            Some(time) => format!("agreed again after {}", milliseconds(time)),
-        };
-        rows.push(format!("at {at}, {what}{more}: {recovery}"));
-    }
-    rows
+/// For how long request nodes had holders in several partitions, and the longest case of it.
+fn split_brain(request: &RequestSummary) -> Option<String> {
+    let length_ms = |span: &HeldTwiceSummary| span.until_ms - span.from_ms;
+    let spans = request.split_brain.iter();
+    let longest = spans.min_by(|one, other| length_ms(other).total_cmp(&length_ms(one)))?;
+    let total = milliseconds(request.held_twice_ms?);
+    let so_far = only_if(request.is_any_held_twice(), " so far");
+    let which = only_if(request.split_brain.len() > 1, "the longest case is ");
+    Some(format!(
+        "{total}{so_far}; {which}{}, held by {} from {} to {}",
+        styled_name(STRONG, &longest.request),
+        holders_in_words(&longest.holders),
+        milliseconds(longest.from_ms),
+        milliseconds(longest.until_ms)
+    ))
 }
 
 fn holders_in_words(holders: &[String]) -> String {

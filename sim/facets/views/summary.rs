@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{Bid, ContainerId, Instance, RequestId, Stitching, Violation};
-use huddle_problem::outcome::{ComponentOutcome, Cycle, Holdings, RequestOutcome};
+use huddle_problem::outcome::{ComponentOutcome, Cycle, HeldTwice, Holdings, RequestOutcome};
 use huddle_problem::plan::Plan;
 use huddle_problem::plan::faults::Fault;
 use huddle_record::*;
@@ -12,6 +12,7 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::conditions::judge_conditions;
+use super::recovery;
 use crate::milliseconds;
 
 /// Summarises what became of a request. `messages` are the protocol's own.
@@ -54,13 +55,15 @@ pub(crate) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) ->
         hops: outcome.hops,
         reassignments: outcome.reassignments,
         held_twice: outcome.is_checked.then_some(holdings.held_twice.len()),
+        held_twice_ms: (outcome.is_checked).then(|| milliseconds(outcome.split_brain.duration)),
+        split_brain: split_brain(instance, &outcome.split_brain.spans),
         held_elsewhere: held_elsewhere(instance, holdings),
         agreement: outcome.agreement,
         sampling_interval_ms: milliseconds(outcome.time_series.interval),
         sampled_nodes: outcome.time_series.watched,
         converged_at_ms: outcome.converged_at.map(milliseconds),
         quiescent_at_ms: outcome.quiescent_at.map(milliseconds),
-        longest_recovery_ms: None,
+        longest_recovery_ms: recovery::longest_ms(&outcome.recoveries),
         retained_max: outcome.retained_max,
         retention_capped: outcome.retention_capped,
         decision_budget_exhausted: outcome.decision_budget_exhausted,
@@ -164,6 +167,17 @@ fn held_elsewhere(instance: &Instance, holdings: &Holdings) -> IndexMap<String, 
         );
     }
     held
+}
+
+fn split_brain(instance: &Instance, spans: &[HeldTwice]) -> Vec<HeldTwiceSummary> {
+    let name = |holder: &ContainerId| instance.container.name(*holder).to_owned();
+    let named = spans.iter().map(|span| HeldTwiceSummary {
+        request: instance.request.name(span.request).to_owned(),
+        from_ms: milliseconds(span.from),
+        until_ms: milliseconds(span.until),
+        holders: span.holders.iter().map(name).collect(),
+    });
+    named.collect()
 }
 
 /// The largest parts; of equal size, those with the lower lowest node first.

@@ -455,14 +455,16 @@ fn follow(value: &Value, key: String, path: &[&str], metrics: &mut Metrics) {
     }
 }
 
-/// If a metric is a time for which jobs have waited, the metrics that count those that still do.
-pub fn waiting_jobs(key: &str) -> Vec<String> {
+/// If a metric is a time that the end of a run can cut off, the metrics that count what is still going
+/// on then, such as the jobs that wait. Unless these are 0, the time is only a lower bound.
+pub fn censored_by(key: &str) -> Vec<String> {
     match key.split_once(".wait_s.") {
         Some((queue, _)) => vec![format!("{queue}.jobs.waiting")],
         None if key.starts_with("time_to_place_ms.") => vec!["jobs.waiting".to_owned()],
         None if key.ends_with("longest_outage_ms") => {
             vec!["disturbed.waiting".into(), "disturbed.lost".into()]
         }
+        None if key == "held_twice_ms" => vec!["held_twice".to_owned()],
         None => Vec::new(),
     }
 }

@@ -158,8 +158,58 @@ pub struct RequestOutcome {
     pub gap: Option<Gap>,
     /// One period of an oscillation, if a whole one was observed.
     pub cycle: Option<Cycle>,
+    /// What followed each moment with events, in time order.
+    pub recoveries: Vec<Recovery>,
+    /// When request nodes had holders in several partitions.
+    pub split_brain: SplitBrain,
     /// The time series of the run.
     pub time_series: TimeSeries,
+}
+
+/// What followed the events of one moment.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Recovery {
+    /// When the events happened.
+    pub at: Nanos,
+    /// The time until all nodes that were up agreed on a valid stitching, and kept it until an event
+    /// or the end of the run. `None` if they never did, or if the events only began faults, and these
+    /// ended first.
+    pub took: Option<Nanos>,
+    /// If they agreed on an invalid stitching before the next event, the time until then.
+    pub invalid_after: Option<Nanos>,
+}
+
+/// The times at which live nodes in different partitions held the same request node, each by its own
+/// view.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct SplitBrain {
+    /// For how long that was so for any request node.
+    pub duration: Nanos,
+    /// The longest [`MAX_SPANS`](Self::MAX_SPANS) of these times, by their beginnings.
+    pub spans: Vec<HeldTwice>,
+}
+
+impl SplitBrain {
+    /// The maximum number of spans that are kept.
+    pub const MAX_SPANS: usize = 200;
+}
+
+/// A span of time in which a request node had holders in several partitions.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HeldTwice {
+    /// The request node.
+    pub request: RequestId,
+    /// When the span begins.
+    pub from: Nanos,
+    /// When it ends, at the latest with the run.
+    pub until: Nanos,
+    /// One holder in each partition at the end of the span; at most [`MAX_HOLDERS`](Self::MAX_HOLDERS).
+    pub holders: Vec<ContainerId>,
+}
+
+impl HeldTwice {
+    /// The maximum number of holders that are named.
+    pub const MAX_HOLDERS: usize = 8;
 }
 
 /// One period of an oscillation.

@@ -194,6 +194,14 @@ pub struct RequestSummary {
     /// The number of request nodes that end with several holders; `null` if the outcome is not
     /// checked.
     pub held_twice: Option<usize>,
+    /// For how long live nodes in different partitions held the same request node, each by its own
+    /// view, in milliseconds; `null` if the outcome is not checked.
+    #[serde(default)]
+    pub held_twice_ms: Option<f64>,
+    /// When they did: the longest [`SplitBrain::MAX_SPANS`](huddle_problem::outcome::SplitBrain::MAX_SPANS)
+    /// spans, by their beginnings. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub split_brain: Vec<HeldTwiceSummary>,
     /// The request nodes that have a holder besides the one in `stitching`, each with all its
     /// holders (at most [`RequestSummary::MAX_PARTS`]). Absent if there are none.
     #[serde(default, skip_serializing_if = "indexmap::IndexMap::is_empty")]
@@ -210,8 +218,8 @@ pub struct RequestSummary {
     pub converged_at_ms: Option<f64>,
     /// When the run became quiescent, in milliseconds.
     pub quiescent_at_ms: Option<f64>,
-    /// The longest time to recover from an event, in milliseconds; `null` if there was no event, or
-    /// no recovery from the last one.
+    /// The longest [`Disruption::recovery_ms`]; `null` if there was no event, or no recovery from
+    /// the last one.
     #[serde(default)]
     pub longest_recovery_ms: Option<f64>,
     /// The largest number of bids in any node's shared state.
@@ -422,9 +430,25 @@ pub struct Disruption {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<f64>,
     /// For a request, the milliseconds until all nodes that were up agreed on a valid stitching and
-    /// kept it; absent if they did not before the next event.
+    /// kept it; absent if they never did, or if this begins a fault that ended first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery_ms: Option<f64>,
+    /// If they agreed on an invalid stitching before the next event, the milliseconds until then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invalid_after_ms: Option<f64>,
+}
+
+/// A span of time in which a request node had holders in several partitions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct HeldTwiceSummary {
+    /// The request node.
+    pub request: String,
+    /// When the span begins, in milliseconds.
+    pub from_ms: f64,
+    /// When it ends, at the latest with the run.
+    pub until_ms: f64,
+    /// One holder in each partition at the end of the span; at most 8.
+    pub holders: Vec<String>,
 }
 
 /// What happens to a node or to links.

@@ -113,7 +113,7 @@ fn metrics(recording: &Recording) -> Vec<Value> {
         let name = metric.label(key);
         let unit = metric.unit.symbol();
         let about = metric.about;
-        let is_open = metric::waiting_jobs(key)
+        let is_open = metric::censored_by(key)
             .iter()
             .any(|jobs| all.get(jobs) > Some(&Some(0.0)));
         Some(json!({

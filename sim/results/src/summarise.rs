@@ -157,6 +157,7 @@ fn disruptions(run: &Run, ended_at: Nanos) -> Vec<Disruption> {
             },
             until_ms,
             recovery_ms: None,
+            invalid_after_ms: None,
         }
     };
     all.sorted_by_key(|(at, ..)| *at)

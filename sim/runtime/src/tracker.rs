@@ -4,6 +4,7 @@
 //! runtime ── ViewChange ──▶ ViewTracker ── sample ──▶ decide the views of changed nodes
 //!                                                   ├─▶ Views: who holds what now
 //!                                                   ├─▶ Holders, Samples: the leading view
+//!                                                   ├─▶ Recoveries, SplitBrainMeter: faults
 //!                                                   └─▶ ViewLog: every change
 //! ```
 //!
@@ -19,7 +20,9 @@ mod cuts;
 mod decided;
 mod holders;
 mod outcome;
+mod recovery;
 mod samples;
+mod split_brain;
 #[cfg(test)]
 mod tests;
 mod view_log;
@@ -39,8 +42,10 @@ use serde::{Deserialize, Serialize};
 use self::cuts::Cuts;
 use self::decided::DecidedView;
 use self::holders::Holders;
+use self::recovery::Recoveries;
 pub use self::samples::GRID;
 use self::samples::{Samples, TakenSample};
+use self::split_brain::SplitBrainMeter;
 use self::view_log::ViewLog;
 use self::views::Views;
 use crate::error::RuntimeError;
@@ -168,6 +173,9 @@ pub struct ViewTracker {
     holders: Holders,
     samples: Samples,
     log: ViewLog,
+    recoveries: Recoveries,
+    /// `None` if the container is never partitioned.
+    split_brain: Option<SplitBrainMeter>,
     messages: MessageHistogram,
     /// The number of messages in that histogram.
     counted_messages: u64,
@@ -204,6 +212,7 @@ impl ViewTracker {
                 ..TrackedNode::default()
             });
         }
+        let is_partitioned = judged.all().len() > 1;
         Self {
             instance: Arc::clone(instance),
             earlier: Vec::new(),
@@ -228,6 +237,8 @@ impl ViewTracker {
             holders: Holders::new(instance),
             samples: Samples::new(container.len()),
             log,
+            recoveries: Recoveries::default(),
+            split_brain: is_partitioned.then(|| SplitBrainMeter::new(instance, None)),
             messages: MessageHistogram::default(),
             counted_messages: 0,
             last_view_change: 0,
@@ -235,9 +246,22 @@ impl ViewTracker {
         }
     }
 
-    /// The same for a run whose problem may change before it ends, at `end` at the latest.
+    /// The same for a run in which nodes go down, although it has no timeline of faults.
     #[must_use]
-    pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
+    pub fn with_crashes(self) -> Self {
+        Self {
+            split_brain: Some(SplitBrainMeter::new(&self.instance, None)),
+            ..self
+        }
+    }
+
+    /// The same for a run with faults and changes of the problem, which ends at `end` at the latest.
+    #[must_use]
+    pub fn changing(mut self, faults: &Arc<FaultTimeline>, end: Nanos) -> Self {
+        self.recoveries = Recoveries::of(faults, &self.instance.container);
+        if faults.has_outages() {
+            self.split_brain = Some(SplitBrainMeter::new(&self.instance, Some(faults)));
+        }
         let earlier = faults
             .problem_changes()
             .iter()
@@ -372,6 +396,10 @@ impl ViewTracker {
         let before = before.as_ref();
         let after = tracked.view.as_ref();
         let is_changed = before != after;
+        if is_changed && let Some(split_brain) = &mut self.split_brain {
+            let [before, after] = [before, after].map(|view| Some(&view?.stitching));
+            split_brain.change_view(at, node, before, after);
+        }
         if is_changed && tracked.is_watched {
             if let Some(after) = after {
                 self.views.count(after, tracked.component, 1);
@@ -483,6 +511,11 @@ impl ViewTracker {
             bytes: traffic.bytes,
             in_flight: traffic.in_flight(),
         };
+        if self.recoveries.are_needed() {
+            let is_agreed = sample.agreement.is_none_or(|share| share == 1.0);
+            let agreed = is_agreed.then(|| (&sample.leading.stitching, sample.is_valid()));
+            self.recoveries.observe(at, agreed);
+        }
         let is_news = std::mem::take(&mut self.has_news);
         self.samples.push(sample, traffic.peak_in_flight, is_news);
         Ok(())

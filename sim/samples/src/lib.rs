@@ -185,6 +185,8 @@ pub fn outcome() -> Outcome {
         decision_budget_exhausted: false,
         gap: None,
         cycle: None,
+        recoveries: Vec::new(),
+        split_brain: Default::default(),
         time_series: TimeSeries {
             routes: Vec::new(),
             interval: 0,

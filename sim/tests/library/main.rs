@@ -62,6 +62,7 @@ mod score_tables;
 mod shipped_scenarios;
 mod sites;
 mod soft_conditions;
+mod split_brain;
 mod support;
 mod takes_effect;
 mod transport;

@@ -131,8 +131,8 @@ fn nodes_have_not_recovered_while_they_are_partitioned() {
     ));
     let [cut, healed] = [0, 1].map(|event| summary.disruptions[event].recovery_ms);
     assert_eq!(cut, None);
-    let longest = summary.request().longest_recovery_ms.expect("they recover");
-    assert!((longest - 2_000.0 - healed.expect("they recover")).abs() < 1e-6);
+    assert!(healed.expect("they recover") < 500.0);
+    assert_eq!(summary.request().longest_recovery_ms, healed);
 }
 
 #[test]

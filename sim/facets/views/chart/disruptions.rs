@@ -38,6 +38,7 @@ mod tests {
             partition: None,
             until_ms: None,
             recovery_ms: None,
+            invalid_after_ms: None,
         };
         let all = [
             change(2.0, Change::Crashes, "A"),

@@ -4,7 +4,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use huddle_record::{PriceSummary, Recording, RequestSeries, Summary, TimeSeriesRecord};
+use huddle_problem::outcome::SplitBrain;
+use huddle_problem::wording::list;
+use huddle_record::{
+    HeldTwiceSummary, PriceSummary, Recording, RequestSeries, Summary, TimeSeriesRecord,
+};
 use itertools::Itertools;
 
 use super::headline::{Headline, has_converged, is_failure};
@@ -30,6 +34,8 @@ const MAX_ROWS: usize = 40;
 const MAX_BANDS: usize = 150;
 /// Number of slices in such a row.
 const SLICES: usize = 96;
+/// The colour of the times at which a request node is held twice.
+const HELD_TWICE: Color = style::VERMILLION;
 /// From the start of any run to its end.
 const ALWAYS: (f64, f64) = (0.0, f64::MAX);
 
@@ -39,6 +45,8 @@ struct Row<'a> {
     bands: Vec<Band<'a>>,
     /// Its holder in the reported stitching.
     final_holder: Option<&'a str>,
+    /// When it has holders in several partitions.
+    held_twice: Vec<&'a HeldTwiceSummary>,
 }
 
 /// The chart; `None` without a time series.
@@ -84,7 +92,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         .widest(&names)
         .clamp(118.0 * of_usual, 320.0 * of_usual);
     let left = scene.margin() + 8.0 + name_width;
-    let plot = |area: Area| Plot {
+    let plot_in = |area: Area| Plot {
         area: Area {
             left,
             right: area.right - 12.0,
@@ -101,10 +109,10 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     };
     let mut markers = Markers::of(summary);
     let above = scene.row(8.0);
-    markers.write_labels(&mut scene, &plot(above));
+    markers.write_labels(&mut scene, &plot_in(above));
     let above = scene.row(6.0);
     for row in &rows {
-        let plot = plot(scene.row(pitch));
+        let plot = plot_in(scene.row(pitch));
         row.write_name(&mut scene, plot.area, &names, &holders);
         if row.is_sliced() {
             row.draw_slices(&mut scene, &plot);
@@ -112,8 +120,12 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
             row.draw_bands(&mut scene, &plot, &holders);
         }
         row.underline(&mut scene, &plot, &series.time_ms);
+        if !row.held_twice.is_empty() {
+            let area = scene.row(pitch.min(26.0));
+            row.draw_held_twice(&mut scene, &plot_in(area), end_ms);
+        }
     }
-    let all_rows = plot(Area {
+    let all_rows = plot_in(Area {
         top: above.bottom,
         bottom: scene.height,
         ..above
@@ -156,6 +168,10 @@ fn reassignments_in_words(summary: &Summary, series: &TimeSeriesRecord) -> Strin
         (1, Some(last)) => format!("1 reassignment, at {last}"),
         (_, Some(last)) => format!("{}, the last at {last}", counted(total, "reassignment")),
     };
+    let reassigned = match summary.request().held_twice_ms {
+        Some(time) if time > 0.0 => format!("{reassigned}; split brain for {}", milliseconds(time)),
+        _ => reassigned,
+    };
     // Losing a holder for good is no reassignment, but the run was not stable either.
     match requests.iter().filter(|it| has_lost_its_holder(it)).count() {
         0 => reassigned,
@@ -183,10 +199,29 @@ fn notes(series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<
             "The container ends with several components, and each has its own holders.".to_owned(),
         );
     }
+    let split_brain = &summary.request().split_brain;
+    if !split_brain.is_empty() {
+        notes.push(
+            "Held twice (split brain): live nodes in different partitions hold the request node \
+             above, each by its own view."
+                .to_owned(),
+        );
+    }
+    if split_brain.len() >= SplitBrain::MAX_SPANS {
+        let most = count(SplitBrain::MAX_SPANS);
+        notes.push(format!(
+            "Only the {most} longest of these times are recorded."
+        ));
+    }
     if series.requests.len() > MAX_ROWS {
         let all = counted(series.requests.len(), "request node");
+        let which = if split_brain.is_empty() {
+            "those"
+        } else {
+            "first those that are held twice, then those"
+        };
         notes.push(format!(
-            "{} of {all} are drawn: those with the most reassignments. The bars count all.",
+            "{} of {all} are drawn: {which} with the most reassignments. The bars count all.",
             count(MAX_ROWS)
         ));
     }
@@ -211,10 +246,13 @@ fn notes(series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<
     notes
 }
 
-/// The request nodes to draw: all, or those with the most reassignments, in request order.
+/// The request nodes to draw: all, or the least stable ones, in request order.
 fn rows<'a>(time_series: &'a TimeSeriesRecord, summary: &'a Summary, end_ms: f64) -> Vec<Row<'a>> {
+    let split_brain = summary.request().split_brain.iter();
+    let mut split_brain = split_brain.into_group_map_by(|span| &span.request);
     let rows = time_series.requests.iter().map(|request| Row {
         request,
+        held_twice: split_brain.remove(&request.name).unwrap_or_default(),
         bands: bands(request, &time_series.time_ms, end_ms),
         final_holder: summary
             .request()
@@ -224,7 +262,7 @@ fn rows<'a>(time_series: &'a TimeSeriesRecord, summary: &'a Summary, end_ms: f64
     });
     let most = rows
         .enumerate()
-        .sorted_by_key(|(_, row)| Reverse(row.bands.len()))
+        .sorted_by_key(|(_, row)| (row.held_twice.is_empty(), Reverse(row.bands.len())))
         .take(MAX_ROWS);
     most.sorted_by_key(|(position, _)| *position)
         .map(|(_, row)| row)
@@ -244,6 +282,9 @@ fn draw_legend(scene: &mut Scene, summary: &Summary) {
     legend.add_color(last, FINAL);
     legend.add_color(others, OTHER);
     legend.add("nobody", 12.0, hatch);
+    if !summary.request().split_brain.is_empty() {
+        legend.add_color("held twice", HELD_TWICE);
+    }
 }
 
 impl Row<'_> {
@@ -288,6 +329,27 @@ impl Row<'_> {
             let name = face.shorten_among(holder, holders, (area.width() - 8.0).min(260.0));
             if !name.contains('…') || area.width() > 60.0 {
                 scene.text(&name, point(area.left + 4.0, area.centre().y), face);
+            }
+        }
+    }
+
+    /// Draws the times at which it is held twice, each with its holders, in a row of their own.
+    fn draw_held_twice(&self, scene: &mut Scene, plot: &Plot, end_ms: f64) {
+        let beside = point(plot.area.left - 8.0, plot.area.centre().y);
+        scene.text("held twice", beside, NOTE.right_aligned());
+        for span in &self.held_twice {
+            let mut area = plot.between((span.from_ms, span.until_ms), (0.0, 1.0));
+            // As the last band of a holder does, it runs on if the run ends with it.
+            if span.until_ms >= end_ms {
+                area.right = plot.area.right;
+            }
+            area.right = area.right.max(area.left + 1.0);
+            scene.fill(area, HELD_TWICE);
+            let size = LABEL.size.min(area.height() - 2.0);
+            let face = Face::new(size).color(style::readable_on(HELD_TWICE));
+            let holders = face.cut(&list(&span.holders), area.width() - 8.0);
+            if !holders.contains('…') || area.width() > 60.0 {
+                scene.text(&holders, point(area.left + 4.0, area.centre().y), face);
             }
         }
     }

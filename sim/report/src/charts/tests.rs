@@ -241,6 +241,7 @@ fn in_one_column_no_text_of_the_convergence_chart_overlaps_another_or_is_below_t
             partition: None,
             until_ms: None,
             recovery_ms: None,
+            invalid_after_ms: None,
         })
         .collect();
     let singles = Panel::ALL.iter().map(std::slice::from_ref);

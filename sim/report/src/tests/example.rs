@@ -371,6 +371,8 @@ impl Run {
                 .filter_map(|request| request.reassignments.last())
                 .sum(),
             held_twice: Some(0),
+            held_twice_ms: Some(0.0),
+            split_brain: Vec::new(),
             held_elsewhere: Default::default(),
             agreement: self.time_series.agreement.last().copied().or(Some(0.0)),
             sampling_interval_ms: 0.05,

@@ -119,6 +119,7 @@ impl Judge {
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
         let has_no_interruptions = !is_any("disturbed.interrupted");
         let is_open = is_any("disturbed.waiting") || is_any("disturbed.lost");
+        let is_split = is_any("held_twice");
         if let (Some(found), Verdict::Completed) = (&outcome.jobs, outcome.verdict)
             && summary.jobs().counts.waiting > 0
             && let Some(Quantiles { median, p99, mean }) =
@@ -143,7 +144,13 @@ impl Judge {
                 has_no_interruptions,
             );
             // An outage that has not ended is within no bounds, and `null` does not fit it either.
-            if is_open && key == "disturbed.longest_outage_ms" {
+            // Split brain that has not ended is only known to be longer than some time.
+            let is_endless = match key.as_str() {
+                "disturbed.longest_outage_ms" => is_open,
+                "held_twice_ms" => is_split && !expected.is_met(Some(f64::MAX)),
+                _ => false,
+            };
+            if is_endless {
                 ExpectationSummary {
                     ok: false,
                     found: json!("one that has not ended"),

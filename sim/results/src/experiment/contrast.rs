@@ -360,7 +360,7 @@ impl<'a> PairedRuns<'a> {
     }
 
     fn has_waiting(&self, key: &str) -> bool {
-        metric::waiting_jobs(key).iter().any(|jobs| {
+        metric::censored_by(key).iter().any(|jobs| {
             let mut runs = self.sides.into_iter().flatten();
             runs.any(|run| self.study.value(run, jobs) > Some(0.0))
         })

@@ -475,7 +475,7 @@ impl VariantSummary {
                 .get(jobs)
                 .is_some_and(|waiting| waiting.spread.max > 0.0)
         };
-        metric::waiting_jobs(key).iter().any(waits)
+        metric::censored_by(key).iter().any(waits)
     }
 
     fn of(study: &Study, variant: u64, runs: &[Run], summary: &StudySummary) -> Self {

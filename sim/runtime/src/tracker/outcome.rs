@@ -3,6 +3,7 @@
 use huddle_problem::model::{ContainerId, Gap, Stitching};
 use huddle_problem::outcome::{ComponentOutcome, Holdings, Outcome, RequestOutcome, Verdict};
 
+use super::recovery::Agreement;
 use super::views::Views;
 use super::{Decide, TrackedNode, ViewTracker};
 use crate::ending::{Ended, Ending};
@@ -111,6 +112,11 @@ impl ViewTracker {
         } else {
             None
         };
+        let last_agreement = converged_at.map(|since| Agreement {
+            since,
+            is_valid: time_series.samples.last().is_some_and(|it| it.is_valid),
+        });
+        let split_brain = self.split_brain.map(|meter| meter.finish(at));
         let request = RequestOutcome {
             problem: self.instance,
             holdings,
@@ -129,6 +135,8 @@ impl ViewTracker {
                 .any(|node| node.is_judged && node.is_unsure),
             gap,
             cycle: ended.cycle.take(),
+            recoveries: self.recoveries.finish(at, last_agreement),
+            split_brain: split_brain.unwrap_or_default(),
             time_series,
         };
         Ok(Outcome {

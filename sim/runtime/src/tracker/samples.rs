@@ -26,17 +26,21 @@ pub struct TakenSample {
 }
 
 impl TakenSample {
+    /// Whether the leading view is valid.
+    pub fn is_valid(&self) -> bool {
+        self.is_up && self.leading.judgement().is_valid
+    }
+
     pub fn judged(&self) -> Sample {
         let leading = &self.leading;
-        let judgement = leading.judgement();
         Sample {
             at: self.at,
             agreement: self.agreement,
             views: self.views,
             holders: leading.stitching.entries().to_vec(),
             paths: leading.stitching.paths().clone(),
-            welfare: judgement.welfare,
-            is_valid: judgement.is_valid && self.is_up,
+            welfare: leading.judgement().welfare,
+            is_valid: self.is_valid(),
             reassignments: leading.reassignments.clone(),
             messages: self.messages,
             bytes: self.bytes,
