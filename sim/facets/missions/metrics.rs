@@ -28,7 +28,7 @@ const OUTCOME: Group = Group {
         )
         .measures(Completion)
         .blessed(),
-        metric(
+        main(
             "tasks_missed",
             "tasks missed",
             Count,

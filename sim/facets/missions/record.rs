@@ -28,7 +28,7 @@ pub struct MissionSummary {
     /// Visits of tasks that had expired.
     pub late_visits: u64,
     /// From the earliest shift until the last task was done, and the robots were at their end
-    /// points; `None` if no task was done.
+    /// points; `None` if the mission was not completed, or no task was done.
     pub makespan_ms: Option<f64>,
     /// How far all robots have driven until then, or else in all.
     pub distance: f64,

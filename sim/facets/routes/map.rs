@@ -58,10 +58,14 @@ pub fn title(summary: &Summary) -> String {
     let totals = match (request.travel, request.route_objective) {
         (None, _) => welfare,
         (Some(travel), Some(RouteObjective::Distance)) => distance(travel),
-        (Some(travel), Some(RouteObjective::Makespan)) => {
-            let makespan = milliseconds(travel.makespan_ms);
-            format!("a makespan of {makespan} and {}", distance(travel))
-        }
+        (Some(travel), Some(RouteObjective::Makespan)) => match travel.makespan_ms {
+            Some(time) => format!(
+                "a makespan of {} and {}",
+                milliseconds(time),
+                distance(travel)
+            ),
+            None => distance(travel),
+        },
         (Some(travel), _) => format!("{welfare} and {}", distance(travel)),
     };
     format!(

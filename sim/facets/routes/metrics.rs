@@ -43,6 +43,6 @@ const GROUPS: &[Group] = &[Group {
              is at its end point",
         )
         .measures(Effort)
-        .or_none("a mission has done no task"),
+        .or_none("the run is `exhausted` or `oscillating`, or a mission has done no task"),
     ],
 }];

@@ -65,6 +65,12 @@ impl Results for Routes {
         section.trips = summary::trips(&request.problem, &request.holdings);
         section.route_objective = Some(request.problem.route_objective());
         section.travel = summary::travel(&request.problem, &request.holdings);
+        // Routes that are still being planned may lack tasks, and would then look fast.
+        if request.quiescent_at.is_none()
+            && let Some(travel) = &mut section.travel
+        {
+            travel.makespan_ms = None;
+        }
     }
 }
 

@@ -45,10 +45,13 @@ pub fn done_s(request: &RequestSummary, robot: &str) -> f64 {
 }
 
 pub fn travel(travel: Travel) -> String {
+    let end = match travel.makespan_ms {
+        Some(makespan) => format!("all are done after {}", milliseconds(makespan)),
+        None => "no makespan, since the routes are not final".to_owned(),
+    };
     format!(
-        "{} in all, {} on the longest route; all are done after {}",
+        "{} in all, {} on the longest route; {end}",
         Unit::Number.text(travel.distance),
         Unit::Number.text(travel.longest_distance),
-        milliseconds(travel.makespan_ms)
     )
 }

@@ -64,11 +64,12 @@ pub fn travel(instance: &Instance, holdings: &Holdings) -> Option<Travel> {
         start_s: seconds(start),
         ..Travel::default()
     };
+    let mut makespan = 0;
     for (_, route) in holdings.routes(instance) {
-        let ends = route.finish().ends.saturating_sub(start);
         travel.distance += route.length();
         travel.longest_distance = travel.longest_distance.max(route.length());
-        travel.makespan_ms = travel.makespan_ms.max(milliseconds(ends));
+        makespan = makespan.max(route.finish().ends.saturating_sub(start));
     }
+    travel.makespan_ms = Some(milliseconds(makespan));
     Some(travel)
 }

@@ -508,8 +508,9 @@ pub struct Travel {
     pub distance: f64,
     /// The length of the longest route.
     pub longest_distance: f64,
-    /// When the last robot is done, in milliseconds since `start_s`.
-    pub makespan_ms: f64,
+    /// When the last robot is done, in milliseconds since `start_s`; `null` if the run was cut
+    /// short, or oscillates.
+    pub makespan_ms: Option<f64>,
     /// When the earliest shift begins, in seconds on the clock of the scenario; absent if that is 0.
     #[serde(default, skip_serializing_if = "is_origin")]
     pub start_s: f64,

@@ -306,7 +306,12 @@ impl Case {
             let longest = lengths.iter().copied().fold(0.0, f64::max);
             assert!((travel.distance - lengths.iter().sum::<f64>()).abs() < 1e-9);
             assert!((travel.longest_distance - longest).abs() < 1e-9, "{text}");
-            assert!((travel.makespan_ms - longest * 1e3).abs() < 1e-3, "{text}");
+            if found.quiescent_at_ms.is_some() {
+                let makespan_ms = travel.makespan_ms.expect("the run has ended by itself");
+                assert!((makespan_ms - longest * 1e3).abs() < 1e-3, "{text}");
+            } else {
+                assert_eq!(travel.makespan_ms, None, "{text}");
+            }
         }
     }
 }

@@ -510,10 +510,14 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
         }
     };
     let waiting = named(&|variant| columns.iter().any(|column| variant.has_waiting(column.key)));
-    let waiting = waiting.map(|it| {
-        format!("Jobs still wait at the end with {it}, so their waits are lower bounds.")
-    });
     let shows = |keys: &[&str]| columns.iter().any(|column| keys.contains(&column.key));
+    let waiting = waiting.map(|it| {
+        if shows(&["held_twice_ms"]) {
+            format!("Request nodes are still held twice at the end with {it}, so that time is a lower bound.")
+        } else {
+            format!("Jobs still wait at the end with {it}, so their waits are lower bounds.")
+        }
+    });
     let cut = named(&|variant| variant.verdicts.contains_key("exhausted"));
     // A request that is cut short has no traffic at all.
     let has_jobs = summary

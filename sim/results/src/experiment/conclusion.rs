@@ -738,7 +738,8 @@ fn average_over(contrast: &Contrast) -> String {
 /// does less, or has only stopped earlier.
 fn is_fit_for_title(effect: &Effect, metrics: &Catalogue) -> bool {
     let contrast = effect.contrast;
-    if contrast.cut_pairs > 0 && TRAFFIC.contains(&effect.key) {
+    let grows_with_a_run = TRAFFIC.contains(&effect.key) || effect.metric.aspect == Aspect::Effort;
+    if contrast.cut_pairs > 0 && grows_with_a_run {
         return false;
     }
     let other_wins = effect.is_increase() == (effect.better == Better::More);

@@ -1,11 +1,14 @@
 //! The table of a study that people read: the mean of each main metric for each variant.
 
-use huddle_problem::metric::Metric;
+use huddle_problem::metric::{Aspect, Metric};
 use huddle_problem::outcome::Verdict;
-use huddle_problem::wording::{count, with_interval};
+use huddle_problem::wording::{count, counted, list, with_interval};
 use itertools::{Itertools, chain};
 
 use super::{StudySummary, VariantSummary};
+
+/// The most variants that a warning names.
+const MAX_NAMED: usize = 5;
 
 /// The means of all variants as text, for a terminal or a page.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,7 +67,12 @@ impl StudySummary {
         if any_cell(&|variant, key| variant.part_with(key).is_some()) {
             legend.push(("(n=…)", "only so many runs have the metric"));
         }
-        if any_cell(&VariantSummary::has_waiting) {
+        if any_cell(&|variant, key| key == "held_twice_ms" && variant.has_waiting(key)) {
+            legend.push((
+                "≥",
+                "some request nodes are still held twice, and count with their time so far",
+            ));
+        } else if any_cell(&VariantSummary::has_waiting) {
             legend.push((
                 "≥",
                 "some jobs still wait, and count with their wait so far",
@@ -87,6 +95,40 @@ impl StudySummary {
             ));
         }
         legend
+    }
+
+    /// Says how many runs lack a main metric such as the makespan. Unlike the time to converge, it has no
+    /// share of successful runs beside it, and a variant whose runs all lack it has no mean at all.
+    pub(super) fn lacking_efforts(&self) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for key in &self.main_metrics {
+            let metric = self.facets.metrics().find(key);
+            let Some(metric) = metric.filter(|metric| metric.aspect == Aspect::Effort) else {
+                continue;
+            };
+            let missing =
+                |it: &VariantSummary| it.metrics.get(key).map_or(it.runs, |it| it.missing);
+            let lacking = self.variants.iter().filter(|it| missing(it) > 0);
+            let lacking = lacking.collect_vec();
+            if lacking.is_empty() || metric.absent.is_none() {
+                continue;
+            }
+            let share = |missing, all| format!("{} of {}", count(missing), counted(all, "run"));
+            let runs = if self.variants.len() == 1 || lacking.len() > MAX_NAMED {
+                let all = self.variants.iter().map(|it| it.runs).sum::<u64>();
+                share(self.variants.iter().map(missing).sum::<u64>(), all)
+            } else {
+                let named = |it: &&VariantSummary| {
+                    format!("{} with {}", share(missing(it), it.runs), it.name)
+                };
+                list(&lacking.iter().map(named).collect_vec())
+            };
+            let label = metric.label(key);
+            warnings.push(format!(
+                "there is no {label} in {runs}, so no mean of it counts them"
+            ));
+        }
+        warnings
     }
 }
 

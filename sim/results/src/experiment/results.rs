@@ -380,12 +380,11 @@ impl Results {
             .iter()
             .filter(|run| study.value(run, "welfare").is_some())
             .any(|run| study.value(run, "optimality").is_none());
+        let mut nonzero = Study::SHOWN_UNLESS_ZERO.to_vec();
+        nonzero.retain(|key| summary.variants.iter().any(|it| it.mean(key) > Some(0.0)));
         let study = &Study {
             lacks_optimality,
-            holds_twice: summary
-                .variants
-                .iter()
-                .any(|it| it.mean("held_twice") > Some(0.0)),
+            nonzero,
             ..study.clone()
         };
         let fields = study
@@ -419,6 +418,8 @@ impl Results {
             contrasts: contrasts.unwrap_or_default(),
             ..summary
         };
+        let lacking = summary.lacking_efforts();
+        summary.about.warnings.extend(lacking);
         if !summary.is_random && summary.seeds > 1 {
             summary.about.warnings.push(ALL_EQUAL.to_owned());
         }
@@ -468,7 +469,7 @@ impl VariantSummary {
         })
     }
 
-    /// Whether a metric is a censored waiting time: some jobs still wait, so it is a lower bound.
+    /// Whether a metric is a censored time, and so a lower bound: for instance, some jobs still wait.
     pub fn has_waiting(&self, key: &str) -> bool {
         let waits = |jobs| {
             self.metrics

@@ -60,10 +60,10 @@ pub struct Study {
     /// optimum, or that is not proven or not above 0. This is known once they are done.
     #[serde(skip)]
     pub lacks_optimality: bool,
-    /// Whether some run ends with a request node that has several holders. This, too, is known once
+    /// Those of [`Study::SHOWN_UNLESS_ZERO`] that are above 0 in some run. This, too, is known once
     /// they are done.
     #[serde(skip)]
-    pub holds_twice: bool,
+    pub nonzero: Vec<&'static str>,
     /// The facets that declare its metrics.
     #[serde(skip)]
     pub facets: Facets,
@@ -99,6 +99,9 @@ fn canonical(field: &str) -> String {
 }
 
 impl Study {
+    /// The metrics that are main ones only in the studies in which they are not always 0.
+    pub const SHOWN_UNLESS_ZERO: [&str; 2] = ["held_twice", "held_twice_ms"];
+
     /// Number of variants, that is, combinations of values.
     pub fn variants(&self) -> u64 {
         self.design.points(&self.factors)
@@ -185,7 +188,7 @@ impl Study {
                 && compared.any(|key| is_amount || key == metric.key)
         };
         match metric.key {
-            "held_twice" => self.holds_twice,
+            key if Self::SHOWN_UNLESS_ZERO.contains(&key) => self.nonzero.contains(&key),
             _ if is_replaced() => false,
             "welfare" => !has_share(),
             _ => metric.is_main,

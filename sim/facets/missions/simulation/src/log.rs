@@ -18,7 +18,7 @@ pub struct MissionLog {
     /// When the mission ended.
     pub ended_at: Nanos,
     /// When the last task was done, or a robot last drove towards its end point, whichever is later;
-    /// `None` if no task was done.
+    /// `None` if the mission was not completed, or no task was done.
     pub makespan: Option<Nanos>,
     /// The tasks that are not done, in the order of the request.
     pub undone: Vec<(RequestId, Obstacle)>,

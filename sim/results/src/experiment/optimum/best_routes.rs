@@ -61,6 +61,8 @@ impl BestRoutes {
     pub(super) fn of_summary(&self, summary: &Json) -> Option<Self> {
         self.with_values(|key| match key {
             "stitched" => Some(summary["stitching"].as_object()?.len() as f64),
+            // A run that is cut short has none, but can be compared under the other objectives.
+            "makespan_ms" if self.objective != RouteObjective::Makespan => Some(self.makespan_ms),
             _ => summary[key].as_f64(),
         })
     }

@@ -24,7 +24,7 @@ impl MissionWorld {
         } else {
             ended.at
         };
-        let log = self.close_log(last_moment);
+        let mut log = self.close_log(last_moment);
 
         ended.at = log.ended_at;
         let is_final = ended.ending == Ending::Quiescent || log.given_up == Some(GivenUp::Stalled);
@@ -32,12 +32,17 @@ impl MissionWorld {
         let is_complete = log.given_up.is_none() && deadlock.is_none();
         let given_up = log.given_up.map(|cause| warning(cause, plan));
         ended.warnings.extend(deadlock.or(given_up));
-        ended.warnings.extend(warn_of_absence(&log.away, plan));
         let verdict = if ended.ending == Ending::Quiescent && is_complete {
             Verdict::Completed
         } else {
             Verdict::Exhausted
         };
+        // The last task that an unfinished mission has done would make it look fast.
+        if verdict == Verdict::Completed {
+            let last_done = log.done().map(|visit| visit.ended).max();
+            log.makespan = last_done.map(|at| at.max(self.homeward_until));
+            ended.warnings.extend(warn_of_absence(&log.away, plan));
+        }
         let mut outcome = ended.into_outcome(verdict);
         outcome.sections.insert(log);
         outcome
@@ -81,8 +86,6 @@ impl MissionWorld {
             self.add_waypoint(node);
         }
         self.log.ended_at = self.now;
-        let last_done = self.log.done().map(|visit| visit.ended).max();
-        self.log.makespan = last_done.map(|at| at.max(self.homeward_until));
         std::mem::take(&mut self.log)
     }
 }
