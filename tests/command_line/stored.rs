@@ -274,7 +274,11 @@ fn assert_merged_as_stored(place: &Place) {
 
 #[test]
 fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
-    for (release, format, sweep) in [("0.1.0", 7, SWEEP), ("0.2.0", 8, SWEEP_OF_AUCTIONS)] {
+    for (release, format, sweep) in [
+        ("0.1.0", 7, SWEEP),
+        ("0.2.0", 8, SWEEP_OF_AUCTIONS),
+        ("0.3.0", 9, SWEEP_OF_AUCTIONS),
+    ] {
         let place = files_of(release);
         let stored = text(&place, JOURNAL);
         let merged = done(
@@ -299,7 +303,6 @@ fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
 
 #[test]
 fn the_run_of_an_older_checkpoint_is_repeated_with_a_note() {
-    // Only the build that saved a checkpoint resumes it, so even that of this release is older.
     for release in ["0.2.0", "0.3.0"] {
         let place = files_of(release);
         let run = "run ring.yaml --record summary --no-charts --format json";

@@ -90,7 +90,7 @@ struct SavedSoFar {
 impl Checkpoints {
     /// The version of their format, and of the simulation whose state they hold. Checkpoints of
     /// another version are not resumed.
-    pub const VERSION: u32 = 3;
+    pub const VERSION: u32 = 4;
 
     /// Resumes from the last checkpoint in a folder that all processes have, each in a folder of
     /// its own. Without one, the run begins anew. The folder must belong to this run alone. A state

@@ -25,7 +25,7 @@ use super::{About, Run, Study};
 
 /// The version of the format, and of the simulation. It rises with each release that changes a
 /// result, so that the runs of two releases are never mixed.
-const VERSION: u32 = 9;
+const VERSION: u32 = 10;
 
 /// The position of [`Run::recorded`] in a line.
 const RECORDED: usize = 10;
