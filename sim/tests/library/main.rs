@@ -35,6 +35,7 @@ mod learning;
 mod limits_of_jobs;
 mod live;
 mod message_sizes;
+mod metamorphic;
 mod missions;
 mod mobility;
 mod model;
