@@ -60,3 +60,38 @@ fn descriptions_cannot_control_a_terminal() {
     assert_eq!(ended.code, Some(0), "{ended:?}");
     assert!(!ended.output.contains('\u{1b}'), "{}", ended.output);
 }
+
+#[test]
+fn a_run_tells_of_split_brain_and_of_what_the_nodes_agreed_on_after_each_event() {
+    let line = "version: 1
+name: line
+container:
+  nodes: {A: {type: h, v: 9}, B: {type: h, v: 1}, C: {type: h, v: 5}}
+  edges: [[A, B], [B, C]]
+request: {nodes: {x: {type: s}, y: {type: s}}}
+mapping: {s: h}
+credits: v
+conditions: [{diff: {nodes: [x, y]}}]
+events: [{at: 1s, partition: [C], lasts: 10s}]
+";
+    let place = Place::with(&[("line.yaml", line)]);
+    let screen = |options: &str| {
+        let screen = place.run(&format!("run line.yaml {options}")).output;
+        screen.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let exact = screen("");
+    for told in [
+        "C is cut off: no agreement before the next event",
+        "1 link works again: agreed again after",
+        "split brain 9.7 s; x, held by A and C from 1.3 s to 11 s",
+    ] {
+        assert!(exact.contains(told), "`{told}` is missing: {exact}");
+    }
+    let chart = place.path("output/line/seed0-coalition-virtual/stability.svg");
+    let chart = std::fs::read_to_string(chart).unwrap();
+    assert!(chart.contains("held twice") && chart.contains("A and C"));
+
+    let greedy = screen("--no-charts --set bidding.strategy=cbba");
+    let told = "1 link works again: agreed again, on an invalid stitching";
+    assert!(greedy.contains(told), "{greedy}");
+}

@@ -7,7 +7,7 @@ use huddle_sim::facets::Facets;
 use huddle_sim::record::FormatVersion;
 use serde_json::{Value as Json, json};
 
-use crate::place::{Ended, Place, files_below};
+use crate::place::{Ended, Place};
 use crate::serving::Serving;
 
 pub const REQUEST: &str = "output/request/seed0-coalition-virtual";
@@ -30,10 +30,15 @@ fn files_of(release: &str) -> Place {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/command_line/stored");
     let stored = stored.join(release);
     let place = Place::with(&[]);
-    for file in files_below(&stored) {
-        let copy = place.path("").join(&file);
-        fs::create_dir_all(copy.parent().unwrap()).unwrap();
-        fs::copy(stored.join(file), copy).unwrap();
+    // With the manifests, which say that Huddle may replace the files.
+    for entry in walkdir::WalkDir::new(&stored) {
+        let file = entry.unwrap().into_path();
+        let copy = place.path("").join(file.strip_prefix(&stored).unwrap());
+        if file.is_dir() {
+            fs::create_dir_all(copy).unwrap();
+        } else {
+            fs::copy(file, copy).unwrap();
+        }
     }
     place
 }

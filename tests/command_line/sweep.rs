@@ -472,3 +472,31 @@ fn a_small_study_is_refused_before_its_first_run_if_it_cannot_be_finished_or_cou
         assert!(!place.path("output").exists(), "{study}");
     }
 }
+
+#[test]
+fn a_sweep_counts_no_makespan_of_a_mission_that_is_cut_short_and_says_so() {
+    let mission = "version: 1
+name: far
+container: {nodes: {r: {type: r, x: 0, y: 0, speed: 1}}}
+request: {nodes: {near: {type: t, x: 10, y: 0}, far: {type: t, x: 1000, y: 0}}}
+mapping: {t: r}
+routes: {objective: makespan}
+mission: {}
+";
+    let place = Place::with(&[("far.yaml", mission)]);
+    let sweep = "sweep far.yaml --vary run.until.time=500s,2000s --seeds 3 --name it --no-charts";
+    let screen = place.run(sweep).output;
+    let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+    for told in [
+        "time distance makespan tasks done tasks missed",
+        "500s 500 – 1 1",
+        "2000s 1,000 16.7 min 2 0",
+        "no makespan in 3 of 3 runs with 500s",
+    ] {
+        assert!(screen.contains(told), "`{told}` is missing: {screen}");
+    }
+    let study = fs::read(place.path("output/it/sweep/study.json")).unwrap();
+    let study: serde_json::Value = serde_json::from_slice(&study).unwrap();
+    assert!(study["variants"][0]["metrics"]["makespan_ms"].is_null());
+    assert!(study["contrasts"][0]["metrics"]["makespan_ms"].is_null());
+}
