@@ -2,8 +2,9 @@
 //! node's attributes.
 //!
 //! [`syntax`] turns the text into instructions and locates errors; [`operation`] has the
-//! operators and functions.
+//! operators and functions; [`bounds`] says which values a formula can have.
 
+mod bounds;
 mod operation;
 mod syntax;
 #[cfg(test)]
@@ -14,6 +15,7 @@ use std::fmt;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use smallvec::SmallVec;
 
+pub use self::bounds::Bounds;
 use self::operation::Operation;
 use crate::{AttributesRef, Value};
 

@@ -69,7 +69,7 @@ pub use condition::*;
 pub use credits::Credits;
 pub use demand::{Amount, DemandError, DemandSpec, MAX_DEMAND};
 pub use edge::RequestEdge;
-pub use expression::{Expression, ExpressionError, Variable};
+pub use expression::{Bounds, Expression, ExpressionError, Variable};
 pub use gap::Gap;
 pub use id::{ContainerId, EdgeId, RequestId};
 pub use link::LinkOffer;

@@ -6,15 +6,17 @@
 //! Results do not depend on the machine: +, −, ×, ÷, %, square roots and rounding are exact in IEEE
 //! 754, and exponentials and logarithms come from `libm`.
 
-use Operation::{Distance, If, Many, One, Or, Two};
+use Operation::{Distance, If, Irregular, Many, One, Or, Two};
 
 /// What an operator or a function does with its operands.
 #[derive(Clone, Copy)]
 pub(super) enum Operation {
-    /// A function of one operand.
+    /// A function of one operand, which is monotonic on either side of 0.
     One(fn(f64) -> f64),
-    /// A function of two.
+    /// A function of two, which is monotonic in each of them on either side of 0.
     Two(fn(f64, f64) -> f64),
+    /// Any other function of two.
+    Irregular(fn(f64, f64) -> f64),
     /// A function of two that is applied to two or more, from left to right.
     Many(fn(f64, f64) -> f64),
     /// The first of two or more that is not missing, even if it is NaN.
@@ -41,7 +43,7 @@ pub(super) const FUNCTIONS: &[(&str, Operation)] = &[
     ("max", Many(f64::max)),
     ("min", Many(f64::min)),
     ("or", Or),
-    ("pow", Two(libm::pow)),
+    ("pow", Irregular(libm::pow)),
     ("round", One(f64::round)),
     ("sqrt", One(f64::sqrt)),
 ];
@@ -54,15 +56,15 @@ pub(super) const COMPARISON: u8 = 1;
 pub(super) const OPERATORS: &[(&str, u8, Operation)] = &[
     ("<=", COMPARISON, Two(|a, b| f64::from(a <= b))),
     (">=", COMPARISON, Two(|a, b| f64::from(a >= b))),
-    ("==", COMPARISON, Two(|a, b| f64::from(a == b))),
-    ("!=", COMPARISON, Two(|a, b| f64::from(a != b))),
+    ("==", COMPARISON, Irregular(|a, b| f64::from(a == b))),
+    ("!=", COMPARISON, Irregular(|a, b| f64::from(a != b))),
     ("<", COMPARISON, Two(|a, b| f64::from(a < b))),
     (">", COMPARISON, Two(|a, b| f64::from(a > b))),
     ("+", 2, Two(|a, b| a + b)),
     ("-", 2, Two(|a, b| a - b)),
     ("*", 3, Two(|a, b| a * b)),
     ("/", 3, Two(|a, b| a / b)),
-    ("%", 3, Two(|a, b| a % b)),
+    ("%", 3, Irregular(|a, b| a % b)),
 ];
 
 impl Operation {
@@ -71,15 +73,17 @@ impl Operation {
         let first = operands[0];
         match self {
             One(apply) => first.map(|a| if a.is_finite() { apply(a) } else { f64::NAN }),
-            Two(apply) | Many(apply) => operands[1..].iter().try_fold(first?, |a, b| {
-                b.map(|b| {
-                    if a.is_finite() && b.is_finite() {
-                        apply(a, b)
-                    } else {
-                        f64::NAN
-                    }
+            Two(apply) | Irregular(apply) | Many(apply) => {
+                operands[1..].iter().try_fold(first?, |a, b| {
+                    b.map(|b| {
+                        if a.is_finite() && b.is_finite() {
+                            apply(a, b)
+                        } else {
+                            f64::NAN
+                        }
+                    })
                 })
-            }),
+            }
             Or => operands.iter().find_map(|operand| *operand),
             If => Some(match (first?, operands[1]?, operands[2]?) {
                 (0.0, _, otherwise) => otherwise,
@@ -103,7 +107,7 @@ impl Operation {
     pub fn takes_other_than(self, count: usize) -> Option<&'static str> {
         match self {
             One(_) => (count != 1).then_some("1 argument"),
-            Two(_) => (count != 2).then_some("2 arguments"),
+            Two(_) | Irregular(_) => (count != 2).then_some("2 arguments"),
             Many(_) | Or => (count < 2).then_some("2 or more arguments"),
             If => (count != 3).then_some("3 arguments"),
             Distance => (count != 4).then_some("4 arguments"),
