@@ -12,6 +12,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::job::JobRef;
+use crate::route::Place;
 use crate::time::Nanos;
 use crate::{Attributes, ContainerId, Demand, Expression, RequestNode, Resource, Value};
 
@@ -103,8 +104,12 @@ pub struct Seat {
     pub id: ContainerId,
     /// Its name.
     pub name: Arc<str>,
-    /// Its attributes.
+    /// Its attributes. In a mission, `x`, `y` and `z` stay those of the start.
     pub attributes: Attributes,
+    /// In a mission, where the robot is: at its start in `bid`, and where it has ended in `outcome`.
+    pub position: Option<Place>,
+    /// In a mission, the names of the tasks on the route that the robot drives, in order.
+    pub route: Vec<Arc<str>>,
     /// The resources of the scenario.
     pub resources: Arc<[Resource]>,
     /// What it had free of each when it last bid, in millionths.

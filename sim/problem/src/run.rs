@@ -9,7 +9,9 @@ use std::sync::{Arc, OnceLock};
 
 use crate::faults::{FaultError, FaultTimeline};
 use crate::model::bidder::Bidders;
+use crate::model::route::Place;
 use crate::model::{Bid, ContainerId, Instance};
+use crate::parameter::WorkKinds;
 use crate::plan::{Nanos, Plan};
 use crate::sections::Sections;
 
@@ -98,6 +100,13 @@ fn seat(bidders: &Bidders, plan: &Plan, problems: &[Arc<Instance>], seed: u64) -
         .workload()
         .map_or(&plan.instance.resources, |it| &it.resources);
     let mut seated = bidders.seated(nodes, resources, seed);
+    if plan.work.kind() == WorkKinds::World {
+        for node in container.nodes() {
+            if let Some(start) = Place::of(container.attributes_of(node)) {
+                seated.locate(node, start, &plan.instance.request, &[]);
+            }
+        }
+    }
     for problem in problems {
         let container = &problem.container;
         for node in container.nodes() {

@@ -17,8 +17,8 @@ use crate::job::{Deal, JobRef, Kind, Place, Shape};
 use crate::random::{Purpose, draw};
 use crate::time::Nanos;
 use crate::{
-    Attributes, ContainerId, Credits, Demand, FreeCapacity, Host, RequestId, RequestNode, Resource,
-    Tender,
+    Attributes, ContainerId, Credits, Demand, FreeCapacity, Host, Request, RequestId, RequestNode,
+    Resource, Tender, route,
 };
 
 /// A node as it is when it bids.
@@ -140,6 +140,8 @@ impl Bidders {
                 name: name.into(),
                 free: resources.iter().map(amount).collect(),
                 attributes,
+                position: None,
+                route: Vec::new(),
                 resources: Arc::clone(&resources),
                 now: 0,
                 seed: draw(seed, Purpose::Bidders, id.0.into(), 0),
@@ -181,6 +183,23 @@ impl Bidders {
         self.now.load(Ordering::Relaxed)
     }
 
+    /// Tells the bidder of a robot in a mission where it is, and which tasks of the request are on
+    /// its route.
+    pub fn locate(
+        &self,
+        robot: ContainerId,
+        position: route::Place,
+        request: &Request,
+        route: &[RequestId],
+    ) {
+        if let Some(Some(Member { seat, .. })) = self.state().members.get_mut(robot.index()) {
+            let name = |task: &RequestId| Arc::clone(&request.nodes[task.index()].name);
+            seat.position = Some(position);
+            seat.route.clear();
+            seat.route.extend(route.iter().map(name));
+        }
+    }
+
     /// Asks a node for its bids on all that it can take of a request, unless it has seen the same
     /// before. The tender has the true credits.
     pub fn ask_for_bids(&mut self, tender: &Tender, host: Host, attributes: &Attributes) {
@@ -191,6 +210,10 @@ impl Bidders {
             free: &free,
         };
         for request in tender.request.requested() {
+            if self.has_failed.load(Ordering::Relaxed) {
+                // The run will not begin, and the failure may be that the user has interrupted it.
+                return;
+            }
             let Ok((credits, demand)) = tender.credits_and_demand(host, request) else {
                 continue;
             };

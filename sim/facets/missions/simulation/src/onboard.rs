@@ -253,7 +253,9 @@ impl Onboard {
     /// The number by which it ranks a task, higher being better: that of its bidder, or else this one.
     pub(crate) fn score(&self, task: RequestId, built_in: f64) -> f64 {
         self.briefing.scorers().map_or(built_in, |bidders| {
-            bidders.score(&self.briefing.instance, self.local().host(), task, built_in)
+            let instance = &self.briefing.instance;
+            bidders.locate(self.id(), self.position(), &instance.request, &self.route);
+            bidders.score(instance, self.local().host(), task, built_in)
         })
     }
 
