@@ -141,6 +141,7 @@ fn sources(arguments: &[OsString]) -> Result<Sources, clap::Error> {
         values: values.map(|it| it.to_string_lossy().into_owned()).collect(),
         files: files.map(PathBuf::from).collect(),
         tested_folders: Vec::new(),
+        takes_studies: command == "sweep",
     };
     if command == "test" {
         let folders = sources.files.iter().filter(|path| path.is_dir());

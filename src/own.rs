@@ -21,7 +21,8 @@ use huddle_sim::random::combine;
 use huddle_sim::results::experiment::read_study;
 use huddle_sim::scenario::files::{find, is_yaml};
 use huddle_sim::scenario::source::held;
-use huddle_sim::scenario::strategy_file::{self, SEPARATOR};
+use huddle_sim::scenario::strategy_file::{self, SEPARATOR, Unavailable};
+use itertools::Itertools;
 
 use crate::exit::{Failure, bail};
 
@@ -31,7 +32,7 @@ pub type Registration = Arc<dyn Fn(&mut Registry) + Send + Sync>;
 /// The interpreter of the process, if it has one.
 pub struct Python {
     /// Loads a strategy from its name, such as `mine.py:Loudest`.
-    pub load: fn(&str) -> Result<Registration, Failure>,
+    pub load: fn(&str) -> Result<Registration, Unavailable>,
     /// The command that starts this program again, without its arguments.
     pub command: Vec<OsString>,
     /// The file with the compiled code.
@@ -74,6 +75,8 @@ pub struct Sources {
     pub files: Vec<PathBuf>,
     /// Folders of which all scenarios are tested.
     pub tested_folders: Vec<PathBuf>,
+    /// Whether the command runs the studies among the files.
+    pub takes_studies: bool,
 }
 
 /// A checksum of the files that the strategies and bidders of this registry come from; 0 if there are none.
@@ -103,30 +106,23 @@ pub fn program_date() -> std::io::Result<SystemTime> {
 }
 
 impl Strategies {
-    /// The built-in strategies, the given ones, and the classes that the sources name.
+    /// The built-in strategies, the given ones, and the classes that the sources name. If one that
+    /// a scenario names cannot be loaded, only that scenario is invalid.
     ///
     /// # Errors
-    /// If a class cannot be loaded, unless only a scenario in a tested folder names it.
+    /// If a class that an option or a study names cannot be loaded.
     pub fn load(mut own: Vec<Registration>, sources: &Sources) -> Result<Self, Failure> {
-        for name in named(sources) {
-            let Some(python) = PYTHON.get() else {
-                bail!(
-                    "`{name}` is written in Python, and this program has none; install the Python \
-                     package, whose command `huddle` has it: pip install ./python"
-                );
-            };
-            own.push((python.load)(&name)?);
-        }
-        if let Some(python) = PYTHON.get() {
-            for name in named_in_folders(&sources.tested_folders) {
-                match (python.load)(&name) {
-                    Ok(registration) => own.push(registration),
-                    // Its scenario then fails, and the others are still tested.
-                    Err(failure) => failure.print(),
+        let mut registry = Registry::default();
+        let (needed, of_scenarios) = named(sources);
+        for name in needed.union(&of_scenarios) {
+            match load_class(name) {
+                Ok(registration) => own.push(registration),
+                Err(Unavailable { message, hint, .. }) if needed.contains(name) => {
+                    bail!("{}", [message].into_iter().chain(hint).join("; "));
                 }
+                Err(class) => registry.register_unavailable(class),
             }
         }
-        let mut registry = Registry::default();
         for register in &own {
             register(&mut registry);
         }
@@ -137,31 +133,46 @@ impl Strategies {
     }
 }
 
-/// The names of strategies in Python files. Without Python, those of recorded runs are left out,
-/// since their recordings can still be read.
-fn named(sources: &Sources) -> BTreeSet<String> {
+fn load_class(name: &str) -> Result<Registration, Unavailable> {
+    let Some(python) = PYTHON.get() else {
+        let hint =
+            "install the Python package, whose command `huddle` has it: pip install ./python";
+        return Err(Unavailable {
+            name: name.to_owned(),
+            message: format!("`{name}` is written in Python, and this program has none"),
+            hint: Some(hint.to_owned()),
+        });
+    };
+    (python.load)(name)
+}
+
+/// The names of classes: those that options and studies name, and those of scenarios. Without
+/// Python, those of recorded runs are left out, since their recordings can still be read.
+fn named(sources: &Sources) -> (BTreeSet<String>, BTreeSet<String>) {
     let values = sources.values.iter();
-    let mut names: BTreeSet<String> = values.flat_map(|value| names_in(value)).collect();
+    let mut needed: BTreeSet<String> = values.flat_map(|value| names_in(value)).collect();
+    let mut of_scenarios = named_in_folders(&sources.tested_folders);
     for (file, text) in sources.files.iter().filter_map(|file| scenario(file)) {
-        names.extend(strategy_file::named_in(&text, &file));
+        of_scenarios.extend(strategy_file::named_in(&text, &file));
         // Large scenarios are not read as studies.
-        if text.contains("vary")
+        if sources.takes_studies
+            && text.contains("vary")
             && let Ok(study) = read_study(&file)
         {
-            names.extend(study.scenarios.iter().flat_map(|file| named_by(file)));
+            of_scenarios.extend(study.scenarios.iter().flat_map(|file| named_by(file)));
             let levels = study
                 .factors
                 .iter()
                 .filter_map(|factor| factor.levels.listed());
             let values = study.set.iter().map(|(_, value)| value);
-            names.extend(
+            needed.extend(
                 values
                     .chain(levels.flatten())
                     .flat_map(|value| names_in(value)),
             );
         }
     }
-    names
+    (needed, of_scenarios)
 }
 
 /// The classes that the scenarios in these folders name.

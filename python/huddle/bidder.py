@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import difflib
 import inspect
 import random
 from collections.abc import Hashable, Mapping
@@ -10,6 +11,8 @@ from functools import cached_property
 from typing import Any, TypeAlias
 
 from huddle._huddle import Lot, Seat
+
+_METHODS = ("bid", "outcome", "score")
 
 
 class Bidder:
@@ -62,7 +65,7 @@ class Bidder:
 
     @property
     def attributes(self) -> dict[str, Any]:
-        """The attributes of its node."""
+        """The attributes of its node. In a mission, `x`, `y` and `z` stay those of the start."""
         return self._node.attributes
 
     @property
@@ -74,6 +77,14 @@ class Bidder:
     def now(self) -> float:
         """The time of the run, in seconds."""
         return self._node.now
+
+    def position(self) -> tuple[float, float, float]:
+        """In a mission, where its robot is: at its start in `bid`, and where it has ended in `outcome`."""
+        return self._node.position()
+
+    def route(self) -> list[str]:
+        """In a mission, the tasks that its robot is driving to, in order, with the one at which it is."""
+        return self._node.route()
 
     @cached_property
     def random(self) -> random.Random:
@@ -133,13 +144,31 @@ def by_name(bidders: Mapping[Hashable, Any], nodes: list[str], what: str) -> dic
     return named
 
 
+def check_bidder(bidder: object) -> Bidder:
+    """The object itself. Raises `TypeError` if it is no bidder, or one that would have no effect."""
+    if not isinstance(bidder, Bidder):
+        raise TypeError(f"a bidder is an object of a class derived from huddle.Bidder, not {bidder!r}")
+    if any(_has_own(bidder, name) for name in _METHODS):
+        return bidder
+    hint = "write `def bid(self, lot)`, or name no bidder for true bids"
+    for name in sorted(set(dir(bidder)) - set(dir(Bidder))):
+        if meant := difflib.get_close_matches(name.lower(), _METHODS, n=1):
+            hint = f"did you mean `{meant[0]}` for `{name}`?"
+    raise TypeError(
+        f"`{type(bidder).__name__}` has none of the methods `bid`, `outcome` and `score`, so it would have "
+        f"no effect; {hint}"
+    )
+
+
+def _has_own(bidder: Bidder, method: str) -> bool:
+    return getattr(getattr(bidder, method), "__func__", None) is not getattr(Bidder, method)
+
+
 def methods_of(prototype: Bidder | dict[str, Bidder]) -> list[bool]:
     """Whether any of them bids, learns outcomes, and scores. One that only scores does not bid."""
-    bidders = prototype.values() if isinstance(prototype, dict) else [prototype]
-    bids, learns, scores = (
-        any(getattr(getattr(one, name), "__func__", None) is not getattr(Bidder, name) for one in bidders)
-        for name in ("bid", "outcome", "score")
-    )
+    given = prototype.values() if isinstance(prototype, dict) else [prototype]
+    bidders = [check_bidder(one) for one in given]
+    bids, learns, scores = (any(_has_own(one, name) for one in bidders) for name in _METHODS)
     return [bids or not scores, learns, scores]
 
 

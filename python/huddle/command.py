@@ -25,11 +25,12 @@ from decimal import Decimal
 from fractions import Fraction
 from pathlib import Path
 from tempfile import gettempdir
+from types import FrameType
 from typing import Any, TypeAlias
 
 from huddle import _huddle
 from huddle._huddle import JobNode, Node
-from huddle.bidder import Bidder, Bidders, by_name
+from huddle.bidder import Bidder, Bidders, by_name, check_bidder
 
 #: A strategy: an object of your own class, or the name of one that `huddle compare --help` lists. `compare`
 #: also takes settings with it: `classic:bid_boost=2`. `run` also takes an object for each node.
@@ -178,8 +179,7 @@ class Strategies:
             return bidder
         prototype = by_name(bidder, nodes, "bidder") if isinstance(bidder, Mapping) else bidder
         for one in _objects(prototype):
-            if not isinstance(one, Bidder):
-                raise TypeError(f"a bidder is an object of a class derived from huddle.Bidder, not {one!r}")
+            check_bidder(one)
         classes = sorted({type(one).__name__ for one in _objects(prototype)})
         return line({"bidder": self._name(prototype, name or "-".join(classes), "bidder")})
 
@@ -224,17 +224,26 @@ def check_class(strategy: type[Node | Bidder]) -> None:
             )
 
 
-def interrupt_nodes() -> None:
-    """Raises `KeyboardInterrupt` in every thread that is in a method of a node or a bidder."""
+def interrupt_nodes(of_thread: int | None = None) -> bool:
+    """Raises `KeyboardInterrupt` in methods of nodes and bidders, and returns whether any was running.
+
+    That concerns the threads that the simulator has started, and the thread of Python that is named.
+    """
+    has_found = False
     for thread, top in sys._current_frames().items():
-        *_, (first, _) = traceback.walk_stack(top)
-        if (
-            any(isinstance(value, (Node, Bidder)) for value in first.f_locals.values())
-            and thread != threading.get_ident()
-        ):
+        frames = [frame for frame, _ in traceback.walk_stack(top)]
+        # The simulator calls such a method as the first function of its threads.
+        callees = frames if thread == of_thread else frames[-1:]
+        if thread != threading.get_ident() and any(map(_is_method, callees)):
             ctypes.pythonapi.PyThreadState_SetAsyncExc(
                 ctypes.c_ulong(thread), ctypes.py_object(KeyboardInterrupt)
             )
+            has_found = True
+    return has_found
+
+
+def _is_method(frame: FrameType) -> bool:
+    return any(isinstance(value, (Node, Bidder)) for value in [*frame.f_locals.values()])
 
 
 def call(

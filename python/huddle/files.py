@@ -42,10 +42,13 @@ def load(name: str) -> tuple[type[Node | Bidder], str, list[tuple[str, bool | in
     return found, about.splitlines()[0], defaults
 
 
-def describe(error: BaseException) -> str:
-    """Why a class could not be loaded, with the part of the traceback that is the user's."""
-    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != __file__]
-    return f"{type(error).__name__}: {error}\n{''.join(traceback.format_list(frames))}".rstrip()
+def describe(error: BaseException) -> tuple[str, str | None]:
+    """Why a class could not be loaded, and the part of the traceback that is the user's, as two lines."""
+    frames = traceback.extract_tb(error.__traceback__)
+    own = (frame for frame in frames if Path(frame.filename).parent != Path(__file__).parent)
+    places = [f"{frame.filename}:{frame.lineno}: {frame.line}" for frame in own if frame.line]
+    reason = " ".join(f"{type(error).__name__}: {error}".split())
+    return reason, f"raised at {', then '.join(places)}" if places else None
 
 
 def _module(file: Path) -> object:

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use huddle_sim::agent::{Description, Effects, Input, Timer};
 use huddle_sim::model::{ContainerId, Local, NodeNames, Request};
 use huddle_sim::plan::{Nanos, SECOND};
-use pyo3::exceptions::PyValueError;
+use pyo3::exceptions::{PyKeyboardInterrupt, PyValueError};
 use pyo3::intern;
 use pyo3::prelude::*;
 use pyo3::types::{PyDict, PyString};
@@ -28,7 +28,10 @@ const HEADER_BYTES: usize = 16;
 
 /// What the classes of one call hand back to the program that has made it.
 #[derive(Clone, Default)]
-pub struct Session(Arc<Mutex<Returned>>);
+pub struct Session {
+    returned: Arc<Mutex<Returned>>,
+    is_interrupted: Arc<AtomicBool>,
+}
 
 #[derive(Default)]
 struct Returned {
@@ -59,7 +62,20 @@ impl Session {
 
     /// Another thread of the run may have panicked while it held the lock; what is there is still good.
     fn returned(&self) -> MutexGuard<'_, Returned> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.returned.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Lets [`check_interrupt`](Self::check_interrupt) fail from now on, on all threads.
+    pub fn interrupt(&self) {
+        self.is_interrupted.store(true, Ordering::Relaxed);
+    }
+
+    /// Raises `KeyboardInterrupt` if the call has been interrupted.
+    pub fn check_interrupt(&self) -> PyResult<()> {
+        if self.is_interrupted.load(Ordering::Relaxed) {
+            return Err(PyKeyboardInterrupt::new_err(()));
+        }
+        Ok(())
     }
 
     /// An exception as text. The first one is kept.

@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use huddle_sim::model::bidder::{self, Bidder, BidderSpec};
-use huddle_sim::model::{Attributes, Demand, Resource, UNLIMITED, WHOLE};
+use huddle_sim::model::route::Place;
+use huddle_sim::model::{Attributes, Demand, Resource};
 use huddle_sim::plan::SECOND;
 use pyo3::exceptions::{PyAttributeError, PyTypeError};
 use pyo3::intern;
@@ -12,6 +13,8 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyDict, PyString};
 
 use crate::agent::Session;
+use crate::node::no_mission;
+use crate::request::in_units;
 use crate::value::set_item;
 
 /// A request node, or a task of a job, as one node sees it.
@@ -124,6 +127,8 @@ pub struct Seat {
     attributes: Attributes,
     resources: Arc<[Resource]>,
     free: Demand,
+    position: Option<Place>,
+    route: Vec<Arc<str>>,
     recorded: Vec<(String, f64)>,
 }
 
@@ -143,6 +148,16 @@ impl Seat {
         amounts(py, &self.resources, &self.free)
     }
 
+    fn position(&self) -> PyResult<(f64, f64, f64)> {
+        let place = self.position.ok_or_else(no_mission)?;
+        Ok((place.x, place.y, place.z))
+    }
+
+    fn route(&self) -> PyResult<Vec<&str>> {
+        self.position.ok_or_else(no_mission)?;
+        Ok(self.route.iter().map(|task| &**task).collect())
+    }
+
     fn record(&mut self, name: String, number: f64) {
         self.recorded.push((name, number));
     }
@@ -155,11 +170,7 @@ fn amounts<'py>(
 ) -> PyResult<Bound<'py, PyDict>> {
     let by_name = PyDict::new(py);
     for (resource, amount) in resources.iter().zip(all) {
-        let amount = match *amount {
-            UNLIMITED => f64::INFINITY,
-            amount => amount as f64 / WHOLE as f64,
-        };
-        by_name.set_item(&*resource.name, amount)?;
+        by_name.set_item(&*resource.name, in_units(*amount))?;
     }
     Ok(by_name)
 }
@@ -181,6 +192,7 @@ pub fn spec(name: String, prototype: &Bound<'_, PyAny>, session: &Session) -> Py
     let (module, prototype) = (module.unbind(), prototype.clone().unbind());
     let session = session.clone();
     let make = move |py: Python<'_>, node: &bidder::Seat, session: &Session| {
+        session.check_interrupt()?;
         let seat = Seat {
             name: PyString::new(py, &node.name).unbind(),
             now: 0.0,
@@ -188,6 +200,8 @@ pub fn spec(name: String, prototype: &Bound<'_, PyAny>, session: &Session) -> Py
             attributes: node.attributes.clone(),
             resources: Arc::clone(&node.resources),
             free: node.free.clone(),
+            position: node.position,
+            route: Vec::new(),
             recorded: Vec::new(),
         };
         let seat = Py::new(py, seat)?;
@@ -224,8 +238,11 @@ impl PythonBidder {
             seat.now = node.now as f64 / SECOND as f64;
             seat.free.clone_from(&node.free);
             seat.attributes.clone_from(&node.attributes);
+            seat.position = node.position;
+            seat.route.clone_from(&node.route);
             drop(seat);
-            let result = call(self, py, Arc::clone(&node.resources));
+            let result = self.session.check_interrupt();
+            let result = result.and_then(|()| call(self, py, Arc::clone(&node.resources)));
             for (name, number) in self.seat.borrow_mut(py).recorded.drain(..) {
                 node.record(&name, number);
             }

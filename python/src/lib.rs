@@ -7,6 +7,7 @@
 
 mod agent;
 mod bidder;
+mod bounds;
 mod deal;
 mod job;
 mod job_protocol;
@@ -31,6 +32,7 @@ use huddle_sim::model::{Container, Request, Value};
 use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, WorkKinds};
 use huddle_sim::plan::SECOND;
 use huddle_sim::report::charts::{Chart, draw_all};
+use huddle_sim::scenario::strategy_file::Unavailable;
 use huddle_sim::{Registry, solver};
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyKeyboardInterrupt, PyOSError, PyValueError};
@@ -97,7 +99,7 @@ fn call(
     let own = registrations(py, strategies, &session)?;
     let loading = session.clone();
     let command = move |caller: &Caller| loading.during(|| huddle::call(&arguments, own, caller));
-    let ended = waiting::on_another_thread(py, show, command)?;
+    let ended = waiting::on_another_thread(py, show, &session, command)?;
     let (exit, text) = ended.map_err(|failure| exception(py, &failure, &session))?;
     Ok((exit.code(), text))
 }
@@ -304,41 +306,43 @@ fn spec(
 
 /// Loads a strategy or a bidder from its name, such as `mine.py:Loudest`. The arguments of a strategy are its
 /// parameters.
-fn load(name: &str) -> Result<Registration, Failure> {
+fn load(name: &str) -> Result<Registration, Unavailable> {
     Python::attach(|py| {
-        let loaded = py
-            .import("huddle.files")
-            .and_then(|files| files.call_method1("load", (name,)));
-        let loaded = loaded.and_then(|loaded| loaded.extract());
-        let (class, summary, defaults): (Py<PyType>, String, Vec<Named>) =
-            loaded.map_err(|error| {
-                let described = py.import("huddle.files").and_then(|files| {
-                    files.call_method1("describe", (error.clone_ref(py).into_value(py),))
-                });
-                let reason = described.map_or_else(|_| error.to_string(), |text| text.to_string());
-                Failure::Input(format!("cannot load `{name}`: {reason}"))
-            })?;
-        if !class.bind(py).is_subclass_of::<Node>().unwrap_or(false) {
-            let made = class.bind(py).call0();
-            let made =
-                made.and_then(|it| bidder_registration(name.to_owned(), &it, &Session::current()));
-            return made.map_err(|error| Failure::Input(format!("cannot load `{name}`: {error}")));
-        }
-        let parameters = defaults
-            .iter()
-            .filter_map(|(name, default)| parameter(name, default.bind(py)));
-        let spec = spec(
-            class.bind(py),
-            name.to_owned(),
-            summary,
-            parameters.collect(),
-        );
-        Ok(registration(
-            spec,
-            Session::current(),
-            move |py, parameters| instantiate(class.bind(py), parameters),
-        ))
+        load_class(py, name).map_err(|error| {
+            let files = py.import("huddle.files");
+            let arguments = (error.clone_ref(py).into_value(py),);
+            let described = files.and_then(|it| it.call_method1("describe", arguments)?.extract());
+            let (reason, hint): (String, _) = described.unwrap_or((error.to_string(), None));
+            Unavailable {
+                name: name.to_owned(),
+                message: format!("cannot load `{name}`: {reason}"),
+                hint,
+            }
+        })
     })
+}
+
+fn load_class(py: Python<'_>, name: &str) -> PyResult<Registration> {
+    let loaded = py.import("huddle.files")?.call_method1("load", (name,))?;
+    let (class, summary, defaults): (Py<PyType>, String, Vec<Named>) = loaded.extract()?;
+    if !class.bind(py).is_subclass_of::<Node>()? {
+        let bidder = class.bind(py).call0()?;
+        return bidder_registration(name.to_owned(), &bidder, &Session::current());
+    }
+    let parameters = defaults
+        .iter()
+        .filter_map(|(name, default)| parameter(name, default.bind(py)));
+    let spec = spec(
+        class.bind(py),
+        name.to_owned(),
+        summary,
+        parameters.collect(),
+    );
+    Ok(registration(
+        spec,
+        Session::current(),
+        move |py, parameters| instantiate(class.bind(py), parameters),
+    ))
 }
 
 /// An argument of a class as a parameter; `None` if scenarios cannot write its default down.

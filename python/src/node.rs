@@ -675,7 +675,7 @@ impl Node {
     }
 }
 
-fn no_mission() -> PyErr {
+pub fn no_mission() -> PyErr {
     PyValueError::new_err("the scenario has no `mission`")
 }
 

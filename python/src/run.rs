@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use huddle::embedded::{self, Settings, Variation};
 use huddle::{Caller, Failure};
-use huddle_sim::plan::{RecordLevel, RuntimeKind};
+use huddle_sim::model::{Bounds, Expression};
+use huddle_sim::plan::{Payment, RecordLevel, RuntimeKind};
 use huddle_sim::record::GraphRecord;
 use huddle_sim::recorder::FinishedRun;
 use huddle_sim::scenario::source::held;
+use huddle_sim::workload::Workload;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -17,7 +19,7 @@ use pyo3::types::{PyBytes, PyDict};
 use crate::agent::Session;
 use crate::bidder::PythonBidder;
 use crate::waiting::{on_another_thread, on_this_thread};
-use crate::{Named, exception, memory, registrations};
+use crate::{Named, bounds, exception, memory, registrations};
 
 /// The contents of files, by their endings.
 type Files = BTreeMap<String, Py<PyBytes>>;
@@ -65,9 +67,18 @@ impl Plan {
         [&*bidding.strategy].into_iter().chain(bidder).collect()
     }
 
+    /// The formula of `bidding.bid`, if it has one.
     #[getter]
-    fn seed(&self) -> u64 {
-        self.0.plan.run.seed
+    fn bid_formula(&self) -> Option<&str> {
+        self.0.plan.bidding.formula().map(Expression::source)
+    }
+
+    /// Whether jobs are paid for, and any states a worth.
+    #[getter]
+    fn is_market_with_worth(&self) -> bool {
+        let plan = &self.0.plan;
+        let has_worth = |workload: &Arc<Workload>| bounds::of_worth(workload) != Bounds::EMPTY;
+        plan.bidding.payment != Payment::None && plan.workload().is_some_and(has_worth)
     }
 
     #[getter]
@@ -96,13 +107,26 @@ impl Plan {
         self.0.plan.instance.container.names().iter().collect()
     }
 
-    /// The names of the resources of nodes.
-    fn resources(&self) -> Vec<&str> {
+    /// The bounds of what the bidders of these nodes see in any of its problems: the credits, the
+    /// worth, and then the demand and the limited capacity for each resource.
+    fn bounds(&self, nodes: Vec<String>) -> Vec<(f64, f64)> {
+        let all = bounds::of_lots(&self.0.plan, &nodes).into_iter();
+        all.map(|Bounds { low, high }| (low, high)).collect()
+    }
+
+    /// Whether more jobs would arrive under this seed, if it were not for `workload.until.time`.
+    fn has_jobs_after_time_limit(&self, seed: u64) -> bool {
         let plan = &self.0.plan;
-        let all = plan
-            .workload()
-            .map_or(&plan.instance.resources, |it| &it.resources);
-        all.iter().map(|resource| &*resource.name).collect()
+        let Some(workload) = plan.workload().filter(|it| it.until.time.is_some()) else {
+            return false;
+        };
+        let count =
+            |workload: &Workload| workload.jobs(&plan.instance.container, seed).len() as u64;
+        let arrived = count(workload);
+        let mut longer = Workload::clone(workload);
+        longer.until.time = None;
+        longer.until.jobs = Some((arrived + 1).min(workload.until.jobs.unwrap_or(u64::MAX)));
+        count(&longer) > arrived
     }
 
     /// Its graphs as JSON.
@@ -159,7 +183,7 @@ impl Plan {
         let finished = if is_small && !has_threads {
             on_this_thread(py, show, |caller, poll| run(caller, Some(poll)))
         } else {
-            on_another_thread(py, show, move |caller| run(caller, None))
+            on_another_thread(py, show, &session, move |caller| run(caller, None))
         };
         Ended::new(py, finished?.map_err(fail)?, &session, is_small)
     }

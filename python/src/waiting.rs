@@ -10,10 +10,18 @@ use huddle::Caller;
 use huddle_sim::runtime::Poll;
 use pyo3::prelude::*;
 
+use crate::agent::Session;
 use crate::memory;
 
 /// How often signals and progress are polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// After Ctrl-C, work gets this many polls to stop by itself, before its classes are interrupted.
+const POLLS_OF_GRACE: u32 = 3;
+
+/// A class that is still in a method after this many interrupts is left behind. It waits outside of
+/// Python, or catches them.
+const MAX_POLLS_IN_VAIN: u32 = 10;
 
 /// Gives `show` the progress: runs done and all runs, and a text.
 fn show_progress(py: Python<'_>, show: Option<&Py<PyAny>>, caller: &Caller) -> PyResult<()> {
@@ -60,10 +68,11 @@ pub fn on_this_thread<T: Send>(
     interrupt.map_or(Ok(result), Err)
 }
 
-/// Does any work, while this thread waits for it. A second Ctrl-C leaves it behind.
+/// Does any work, while this thread waits for it. Ctrl-C stops it, and a second one leaves it behind.
 pub fn on_another_thread<T: Send + 'static>(
     py: Python<'_>,
     show: Option<Py<PyAny>>,
+    session: &Session,
     work: impl FnOnce(&Caller) -> T + Send + 'static,
 ) -> PyResult<T> {
     let caller = Caller::default();
@@ -73,41 +82,53 @@ pub fn on_another_thread<T: Send + 'static>(
         let run = || memory::released_after(|| work(&called));
         // While it is attached once, a thread attaches again much faster.
         let result = Python::attach(|py| py.detach(|| catch_unwind(AssertUnwindSafe(run))));
-        // After a second interrupt, nobody waits for the result.
+        // Once it is left behind, nobody waits for the result.
         let _ = sender.send(result);
     })?;
-    let mut interrupt = None;
     // The thread sends a result, whatever happens. A receiver can only go to another thread by a
     // unique reference.
     let mut wait = || {
         let receiver = &mut receiver;
-        py.detach(move || receiver.recv_timeout(POLL_INTERVAL))
+        let result = py.detach(move || receiver.recv_timeout(POLL_INTERVAL));
+        let result = result.ok()?;
+        Some(result.unwrap_or_else(|panic| resume_unwind(panic)))
     };
-    loop {
-        if let Ok(result) = wait() {
-            let result = result.unwrap_or_else(|panic| resume_unwind(panic));
-            return interrupt.map_or(Ok(result), Err);
+    let interrupt = loop {
+        if let Some(result) = wait() {
+            return Ok(result);
         }
         let shown = show_progress(py, show.as_ref(), &caller);
-        match py.check_signals() {
-            Err(second) if interrupt.is_some() => {
-                // A class in an endless loop never lets the run stop. One that waits outside of
-                // Python is left behind after a second.
-                for _ in 0..20 {
-                    py.import("huddle.command")?
-                        .call_method0("interrupt_nodes")?;
-                    if wait().is_ok() {
-                        break;
-                    }
-                }
-                return Err(second);
-            }
-            signalled => {
-                if let Err(error) = signalled.and(shown) {
-                    caller.stop();
-                    interrupt.get_or_insert(error);
-                }
-            }
+        if let Err(error) = py.check_signals().and(shown) {
+            break error;
         }
+    };
+    caller.stop();
+    stop_classes(py, session, || wait().is_some())?;
+    Err(interrupt)
+}
+
+/// Waits for work that has been told to stop. It notices that only between the steps of a run, so
+/// not while bids are asked before the run, or a class is in an endless loop.
+fn stop_classes(
+    py: Python<'_>,
+    session: &Session,
+    mut has_ended: impl FnMut() -> bool,
+) -> PyResult<()> {
+    if (0..POLLS_OF_GRACE).any(|_| has_ended()) {
+        return Ok(());
     }
+    session.interrupt();
+    let command = py.import("huddle.command")?;
+    let mut polls_in_vain = 0;
+    while polls_in_vain < MAX_POLLS_IN_VAIN {
+        // Work that is in no class may be saving its results, and is waited for.
+        if command.call_method0("interrupt_nodes")?.is_truthy()? {
+            polls_in_vain += 1;
+        }
+        if has_ended() {
+            break;
+        }
+        py.check_signals()?;
+    }
+    Ok(())
 }

@@ -18,6 +18,7 @@ use huddle_screen::wording::amount;
 use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
 
+use crate::bidders::Checksum;
 use crate::views::screen::first_rows;
 use crate::{Facet, FacetObserver, Keys, Presentation, Results, Shown};
 
@@ -106,6 +107,9 @@ impl Results for Recorded {
     }
 
     fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
+        if let Some(checksum) = Checksum::of(&outcome.run) {
+            summary.sections.add(&checksum);
+        }
         let bidders = outcome.run.plan.bidding.bidders();
         let mut all = bidders.map(|it| it.recorded()).unwrap_or_default();
         for (name, (sum, count)) in outcome.sections.get::<Sums>().iter().flat_map(|it| &it.0) {

@@ -20,6 +20,7 @@ use huddle_runtime::jobs::{JobSetup, Served};
 use huddle_runtime::schedule::Replay;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_scenario::Specs;
+use huddle_scenario::strategy_file::Unavailable;
 use huddle_strategies::{Describe, Entry, ForJobs, ForRequests, builtin};
 
 use crate::kinds::{JobsKind, Kind, MissionKind, RequestKind};
@@ -32,6 +33,7 @@ pub struct Registry {
     jobs: JobsKind,
     pub(crate) mission: MissionKind,
     bidders: Vec<BidderSpec>,
+    unavailable: Vec<Unavailable>,
     facets: Facets,
 }
 
@@ -48,6 +50,7 @@ impl Default for Registry {
                 table: huddle_missions::built_in(),
             },
             bidders: Vec::new(),
+            unavailable: Vec::new(),
             facets: Facets::default(),
         }
     }
@@ -85,6 +88,11 @@ impl Registry {
         self.bidders.push(spec);
     }
 
+    /// Notes why a class could not be added. A scenario that names it gets that as a diagnostic.
+    pub fn register_unavailable(&mut self, class: Unavailable) {
+        self.unavailable.push(class);
+    }
+
     /// Lets the protocols that have this name so far say more about themselves than their specs do:
     /// what they support, how long they can be silent, and what they promise.
     pub fn describe(&mut self, name: &str, description: impl Describe + 'static) {
@@ -119,6 +127,15 @@ impl Registry {
         self.kind_named(plan.work.kind())
     }
 
+    /// What the strategy of a plan says about itself.
+    pub(crate) fn description(&self, plan: &Plan) -> Result<&dyn Describe, Unsupported> {
+        Ok(match plan.work.kind() {
+            WorkKinds::Request => &*self.request.table.entry(plan)?.description,
+            WorkKinds::Jobs => &*self.jobs.table.entry(plan)?.description,
+            WorkKinds::World => &*self.mission.table.entry(plan)?.description,
+        })
+    }
+
     /// The kind of work that the run of a summary had.
     pub fn kind_of(&self, summary: &Summary) -> &dyn Kind {
         let found = self.kinds().into_iter().find(|kind| kind.is_in(summary));
@@ -138,6 +155,7 @@ impl Registry {
         Specs {
             strategies,
             bidders: self.bidders.clone(),
+            unavailable: self.unavailable.clone(),
             format: self.facets.format(),
             sections,
         }
@@ -148,7 +166,7 @@ impl Registry {
     /// # Errors
     /// The first reason why not.
     pub fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
-        bidders::can_run(plan)?;
+        bidders::can_run(plan, self)?;
         self.kind(plan).can_run(plan)
     }
 
@@ -270,7 +288,7 @@ impl Registry {
     /// # Errors
     /// The first reason why not.
     pub fn can_check(&self, plan: &Plan, settings: &Settings) -> Result<(), Unsupported> {
-        bidders::can_run(plan)?;
+        bidders::can_run(plan, self)?;
         self.kind(plan).can_check(plan, settings)
     }
 

@@ -163,6 +163,41 @@ fn validate_says_what_is_to_be_placed() {
 }
 
 #[test]
+fn a_class_in_python_is_an_error_of_its_file_and_the_others_are_checked() {
+    let named = |bidding: &str| {
+        format!(
+            "version: 1\nname: own\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nmapping: {{a: a}}\n\
+             request: {{nodes: {{x: {{type: a}}}}}}\nbidding: {{{bidding}}}\nexpect: {{welfare: 1}}"
+        )
+    };
+    let place = Place::with(&[
+        ("bid.yaml", &named("bid: 'mine.py:Shader'")),
+        ("strategy.yaml", &named("strategy: 'mine.py:Loud'")),
+        ("plain.yaml", &named("strategy: cbba")),
+    ]);
+    for (command, of_other) in [
+        (
+            "validate bid.yaml strategy.yaml plain.yaml",
+            "ok plain.yaml",
+        ),
+        (
+            "test bid.yaml strategy.yaml plain.yaml",
+            "1 expectation met",
+        ),
+        ("test .", "1 expectation met"),
+    ] {
+        let ended = place.run(command);
+        assert_eq!(ended.code, Some(2), "{command}");
+        for part in ["bid.yaml:6:16", "strategy.yaml:6:21", of_other] {
+            assert!(ended.output.contains(part), "{}", ended.output);
+        }
+        assert_eq!(ended.output.matches("is written in Python").count(), 2);
+    }
+    let replaced = place.run("validate strategy.yaml --strategy cbba");
+    assert_eq!(replaced.code, Some(0), "{}", replaced.output);
+}
+
+#[test]
 fn validate_ends_with_0_or_2() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("bad.yaml", BAD)]);
     let good = place.run("validate two.yaml");

@@ -15,6 +15,7 @@ use super::pattern::Patterns;
 use super::schema::node_table::NodeTable;
 use super::schema::routes::clock::Notations;
 use super::source::streams;
+use super::strategy_file::Unavailable;
 use super::tree::{self, Mark, Node};
 
 /// Names that a hint lists.
@@ -51,6 +52,8 @@ pub struct Context<'t> {
     defaults: RefCell<HashMap<&'static str, Rc<Node>>>,
     /// The bidders that the scenario may name.
     pub(crate) bidders: &'t [BidderSpec],
+    /// The classes that cannot be loaded.
+    pub(crate) unavailable: &'t [Unavailable],
     /// How much a container may generate.
     pub limits: Limits,
     /// See [`Overrides::is_stored`](crate::Overrides::is_stored).

@@ -94,6 +94,7 @@ pub fn load_text(
     context.limits = overrides.generated;
     context.is_stored = overrides.is_stored;
     context.bidders = &specs.bidders;
+    context.unavailable = &specs.unavailable;
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
     for name in strategy_file::names_mut(&mut root) {
         *name = strategy_file::resolve(name, context.folder());

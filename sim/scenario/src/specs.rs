@@ -17,6 +17,7 @@ use itertools::Itertools;
 use crate::format::shape::{Form, Key, Rule, Section};
 use crate::schema::reader::Cursor;
 use crate::schema::{self, expect};
+use crate::strategy_file::Unavailable;
 use crate::tree::Node;
 
 /// The keys that a facet adds to scenarios.
@@ -118,6 +119,8 @@ pub struct Specs {
     pub strategies: Vec<StrategySpec>,
     /// The bidders that they may name.
     pub bidders: Vec<BidderSpec>,
+    /// The classes that they name, but that cannot be loaded.
+    pub unavailable: Vec<Unavailable>,
     /// The keys that they may have.
     pub format: &'static Format,
     /// The sections that every plan starts with.
@@ -132,6 +135,7 @@ impl Default for Specs {
         Self {
             strategies: Vec::new(),
             bidders: Vec::new(),
+            unavailable: Vec::new(),
             format: &FORMAT,
             sections: Sections::default(),
         }

@@ -11,6 +11,17 @@ use super::tree::{self, Content, Node};
 /// What stands between the stem of the file and the class.
 pub const SEPARATOR: &str = ".py:";
 
+/// A class that cannot be loaded. That is an error of each scenario that names it, and of no other.
+#[derive(Clone, Debug)]
+pub struct Unavailable {
+    /// Its name from the current folder.
+    pub name: String,
+    /// Why it cannot be loaded, in one line.
+    pub message: String,
+    /// What would help, or where its file has failed.
+    pub hint: Option<String>,
+}
+
 /// The name of a strategy from the current folder, if a file in `folder` calls it `name`. Names of
 /// built-in strategies stay as they are.
 pub fn resolve(name: &str, folder: &Path) -> String {

@@ -39,6 +39,16 @@ pub trait Describe: Send + Sync {
         false
     }
 
+    /// Whether its nodes bid, so that `bidding.bid` and `bidding.payment` have an effect.
+    fn reads_bids(&self) -> bool {
+        true
+    }
+
+    /// Whether its robots rank tasks by one number, which the `score` of a bidder can replace.
+    fn takes_scores(&self) -> bool {
+        false
+    }
+
     /// For a protocol for jobs, the rules of payment under which it reports a
     /// `JobEvent::Deal` for each job that it starts.
     fn payments(&self) -> &'static [Payment] {

@@ -262,6 +262,10 @@ impl Describe for Routing {
         }
     }
 
+    fn reads_bids(&self) -> bool {
+        false
+    }
+
     fn always_ends(&self, _: &Plan) -> bool {
         true
     }

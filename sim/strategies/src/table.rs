@@ -97,6 +97,13 @@ impl<M> Table<M> {
         self.entries.values().map(|entry| &entry.spec)
     }
 
+    /// The names of its protocols that have a capability, sorted.
+    pub fn able_to(&self, capability: impl Fn(&dyn Describe) -> bool) -> Vec<&str> {
+        let entries = self.entries.values();
+        let able = entries.filter(|entry| capability(&*entry.description));
+        able.map(|entry| &*entry.spec.name).collect()
+    }
+
     /// The protocol that a plan names.
     ///
     /// # Errors

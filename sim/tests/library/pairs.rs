@@ -3,8 +3,10 @@
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::model::{Credits, Necessity, RequestId};
+use huddle_sim::missions::log::MissionLog;
+use huddle_sim::model::{ContainerId, Credits, Necessity, RequestId};
 use huddle_sim::outcome::Verdict;
+use huddle_sim::parameter::WorkKinds;
 use huddle_sim::plan::Plan;
 
 use crate::support::{outcome, plan_of_text, run, stitches};
@@ -98,6 +100,66 @@ fn q_routing_refuses_the_keys_that_a_route_cannot_honour() {
     let plan = two_robots("q_routing", "request: {nodes: {B: {type: t, only: A}}}");
     let refusal = Registry::default().can_run(&plan).unwrap_err().to_string();
     assert!(refusal.contains("does not take `only`"), "{refusal}");
+}
+
+/// Two nodes compete for one piece of work. A is the better one, but bids less than B.
+#[test]
+fn under_every_strategy_a_bid_changes_who_gets_the_work_or_is_refused() {
+    let request = "mapping: {t: a}\nrequest: {nodes: {B: {type: t, x: 1, y: 0}}}";
+    let routes = format!("{request}\nroutes: {{objective: reward, discount: 0.999}}");
+    let mission = format!("{routes}\nmission: {{}}");
+    let jobs = "resources: {cpu: {}}\nworkload: {jobs: {job: {demand: {cpu: 1}}}, arrivals: \
+                {interval: 1s}, lifetime: 1s, until: {jobs: 1}}";
+    let registry = Registry::default();
+    let mut refused = Vec::new();
+    for spec in registry.specs().strategies {
+        let work = match spec.takes {
+            WorkKinds::Request if spec.plans_routes => &routes,
+            WorkKinds::Request => request,
+            WorkKinds::Jobs => jobs,
+            WorkKinds::World => &mission,
+        };
+        let plan = |bid: &str| {
+            let text = format!(
+                "version: 1\nname: bids\ncontainer:\n  edges: [[A, B]]\n  nodes:
+    A: {{type: a, value: 9, cpu: 1, x: 0, y: 0, speed: 1}}
+    B: {{type: a, value: 5, cpu: 1, x: 3, y: 0, speed: 1}}
+credits: value\nbidding: {{strategy: {}, bid: {bid}}}\n{work}",
+                spec.name
+            );
+            plan_of_text("bids", &text)
+        };
+        let (truthful, lying) = (plan("credits"), plan("7 - credits"));
+        if let Err(refusal) = registry.can_run(&lying) {
+            assert_eq!(refusal.field(), "bidding.bid", "{refusal}");
+            refused.push(spec.name);
+            continue;
+        }
+        let winner = |plan: &Plan| {
+            let outcome = outcome(plan, None);
+            match spec.takes {
+                WorkKinds::Request => outcome.stitching().get(RequestId(0)),
+                WorkKinds::Jobs => Some(outcome.jobs().jobs[0].places[0].node),
+                WorkKinds::World => {
+                    let log = outcome.sections.get::<MissionLog>().unwrap();
+                    log.done().next().map(|visit| visit.robot)
+                }
+            }
+        };
+        let expected = [0, 1].map(|node| Some(ContainerId(node)));
+        assert_eq!([winner(&truthful), winner(&lying)], expected, "{spec:?}");
+    }
+    assert_eq!(refused, ["q_routing"]);
+}
+
+#[test]
+fn nobody_pays_under_a_strategy_without_bids() {
+    let plan = two_robots(
+        "q_routing, payment: first_price",
+        "request: {nodes: {B: {type: t}}}",
+    );
+    let refusal = Registry::default().can_run(&plan).unwrap_err();
+    assert_eq!(refusal.field(), "bidding.payment", "{refusal}");
 }
 
 #[test]

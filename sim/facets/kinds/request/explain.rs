@@ -68,9 +68,9 @@ pub fn explain(
         Ok(plan) => plan,
         Err(cause) => return recorded(&cause, answers),
     };
-    let plan = match crate::bidders::seated(&plan) {
+    let plan = match crate::bidders::as_recorded(&plan, &recording.summary) {
         Ok(plan) => plan,
-        Err(error) => return recorded(&error.to_string(), answers),
+        Err(cause) => return recorded(&cause, answers),
     };
     let explainer = match Explainer::new(&plan, recording, settings) {
         Ok(explainer) => explainer,

@@ -135,10 +135,19 @@ pub(super) fn is_bidder(bid: &Node) -> bool {
 }
 
 fn read_bidder(at: &Cursor) -> Option<Bid> {
+    refuse_unavailable(at.text()?, at)?;
     let known = at.context.bidders;
     let names = known.iter().map(|spec| &*spec.name);
     let position = at.find("unknown bidder", at.text()?, names)?;
     Some(known[position].clone().into())
+}
+
+/// `None`, with the reason as a diagnostic, if this name is that of a class that cannot be loaded.
+fn refuse_unavailable(name: &str, at: &Cursor) -> Option<()> {
+    match at.context.unavailable.iter().find(|it| it.name == name) {
+        Some(class) => at.fail(class.message.clone(), class.hint.clone()),
+        None => Some(()),
+    }
 }
 
 /// A string is a duration when it reads as one, and the name of a node otherwise.
@@ -173,6 +182,7 @@ fn read_strategy(at: &Cursor) -> Option<(String, Parameters)> {
 }
 
 fn find_strategy<'a>(name: &str, at: &Cursor<'a>) -> Option<&'a StrategySpec> {
+    refuse_unavailable(name, at)?;
     let fitting = at.own_strategies();
     if let Some(spec) = fitting.clone().find(|spec| spec.name == name) {
         return Some(spec);

@@ -34,29 +34,68 @@ pub fn built_in() -> Table<Steering> {
         Vec::new(),
     );
     let entries = [
-        exchange::entry().described(WithoutTeams),
-        cbba::entry().described(WithoutTeams),
-        ssi::entry(),
-        nearest::entry(),
+        exchange::entry().described(Capabilities {
+            forms_teams: false,
+            scoring: Scoring::None,
+        }),
+        cbba::entry().described(Capabilities {
+            forms_teams: false,
+            scoring: Scoring::AllTasks,
+        }),
+        ssi::entry().described(Capabilities {
+            forms_teams: true,
+            scoring: Scoring::AllTasks,
+        }),
+        nearest::entry().described(Capabilities {
+            forms_teams: true,
+            scoring: Scoring::TasksForOneRobot,
+        }),
         Entry::new(central, Steering::by_oracle()),
     ];
     Table::new(WorkKinds::World, entries)
 }
 
-/// The description of a strategy that gives each task to one robot.
-struct WithoutTeams;
+/// What a strategy can do.
+struct Capabilities {
+    forms_teams: bool,
+    scoring: Scoring,
+}
 
-impl Describe for WithoutTeams {
+/// The tasks that robots rank by the `score` of their bidders.
+#[derive(PartialEq)]
+enum Scoring {
+    None,
+    TasksForOneRobot,
+    AllTasks,
+}
+
+impl Describe for Capabilities {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
-        let mut tasks = plan.instance.request.nodes.iter();
-        match tasks.find(|task| Team::read(task).is_ok_and(|team| team.is_needed())) {
-            Some(task) => Err(Unsupported::by_strategy(format!(
-                "{} gives each task to one robot, but {} needs a team; use `ssi`",
-                quoted(&plan.bidding.strategy),
+        let strategy = quoted(&plan.bidding.strategy);
+        let tasks = &plan.instance.request.nodes;
+        let needs_team = |task| Team::read(task).is_ok_and(|team| team.is_needed());
+        let Some(task) = tasks.iter().find(|task| needs_team(*task)) else {
+            return Ok(());
+        };
+        if !self.forms_teams {
+            return Err(Unsupported::by_strategy(format!(
+                "{strategy} gives each task to one robot, but {} needs a team; use `ssi`",
                 quoted(&task.name)
-            ))),
-            None => Ok(()),
+            )));
         }
+        let has_scores = plan.bidding.bidders().is_some_and(|it| it.spec().scores);
+        if has_scores && self.scoring == Scoring::TasksForOneRobot && tasks.iter().all(needs_team) {
+            let reason = format!(
+                "under {strategy}, a `score` ranks only the tasks for one robot, but every task \
+                 needs a team; use `ssi`"
+            );
+            return Err(Unsupported::at("bidding.bid", reason));
+        }
+        Ok(())
+    }
+
+    fn takes_scores(&self) -> bool {
+        self.scoring != Scoring::None
     }
 }
 
