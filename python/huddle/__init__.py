@@ -2,7 +2,7 @@
 
 - `Scenario`: a problem, from a networkx graph or a file; `Scenario.run` runs it.
 - `Node`: the base class of your own strategies; `JobNode`: that of your own protocols for jobs.
-- `Bidder`, `env`: bids of your own under the built-in strategies, and an environment to learn them.
+- `Bidder`: bids of your own under the built-in strategies; `env`, `gym_env`: environments to learn them.
 - `compare`, `sweep`, `check`: many runs, and every order of messages.
 
 docs/reference/python.md lists them, and docs/tutorials/python-strategy.md has examples.
@@ -15,7 +15,7 @@ from huddle.bidder import Bidder
 from huddle.charts import Chart
 from huddle.checking import Check, check
 from huddle.errors import Diagnostic, ScenarioError, ScenarioWarning, StrategyError
-from huddle.learning import env
+from huddle.learning import env, gym_env
 from huddle.run import Run
 from huddle.scenario import Scenario, diff, nshare, same, share, where
 from huddle.study import Study, compare, sweep
@@ -42,6 +42,7 @@ __all__ = [
     "compare",
     "diff",
     "env",
+    "gym_env",
     "nshare",
     "same",
     "share",

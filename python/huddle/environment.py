@@ -1,118 +1,40 @@
-"""A scenario as an environment of PettingZoo, in which each bid of a learning node is a step.
-
-The simulator calls bidders, while an environment is called. So each episode runs on a thread of its own,
-which waits in `bid` until `step` brings the action. Only one of the two threads runs at a time.
-"""
+"""A scenario as an environment of PettingZoo, in which each bid of a learning node is a step."""
 
 from __future__ import annotations
 
 import copy
-import threading
+import operator
+import warnings
 import weakref
-from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable
-from queue import SimpleQueue
-from typing import Any, ClassVar
+from collections.abc import Callable, Hashable, Iterable, Mapping
+from typing import Any
 
 import numpy as np
-from gymnasium import spaces
+from gymnasium.utils import EzPickle, seeding
 from pettingzoo import AECEnv
 
+from huddle import default_spaces, files
 from huddle._huddle import Lot
-from huddle.bidder import Bidder, by_name
+from huddle.bidder import Bidder, by_name, check_bidder
+from huddle.episode import Episode, Turn
 from huddle.run import Run
 from huddle.scenario import Scenario
 
-#: Takes the place of an action when an episode is given up.
-_STOP = object()
+#: Seeds and problems are drawn below this number, which JSON and floats still hold exactly.
+_SEEDS = 2**53
+
+#: An episode needs a step, so `reset` skips runs in which no learner bids, but at most this many.
+_MAX_SKIPPED = 100
+
+_RENDER_MODES = ["ansi", "human"]
+
+METADATA = {"name": "huddle", "render_modes": _RENDER_MODES, "render_fps": 4, "is_parallelizable": False}
 
 
-class _GivenUpError(Exception):
-    """Ends the run of an episode."""
+class Environment(AECEnv, EzPickle):  # type: ignore[misc]
+    """See `huddle.env`. A copy is made from the arguments, so it has no episode and no seed."""
 
-
-def default_observation(node: Bidder, lot: Lot) -> Any:
-    """The true credits, the worth of the job or 0, and then the demand and what is free of each resource."""
-    job = lot.job
-    numbers = [lot.credits, (job and job.worth) or 0, *lot.demand.values(), *node.free.values()]
-    return np.array(numbers, dtype=np.float32)
-
-
-def default_bid(lot: Lot, action: Any) -> float:
-    """The true credits times the action."""
-    return lot.credits * float(np.ravel(action)[0])
-
-
-class _Episode:
-    """One run, which tells of each turn, and then waits for its action."""
-
-    def __init__(
-        self, observe: Callable[[Bidder, Lot], Any], bid: Callable[[Lot, Any], float | None]
-    ) -> None:
-        self.observe = observe
-        self.bid = bid
-        #: A node with its observation, or how the run has ended.
-        self.turns: SimpleQueue[tuple[str, Any] | Run | BaseException] = SimpleQueue()
-        self.actions: SimpleQueue[Any] = SimpleQueue()
-        #: The utility of each node since the last turn.
-        self.rewards: defaultdict[str, float] = defaultdict(float)
-        #: The same since the start.
-        self.totals: defaultdict[str, float] = defaultdict(float)
-        self._thread: threading.Thread | None = None
-
-    def start(self, run: Callable[[], Run]) -> None:
-        def work() -> None:
-            try:
-                self.turns.put(self._settled(run()))
-            except BaseException as error:
-                self.turns.put(error)
-
-        self._thread = threading.Thread(target=work, name="huddle-episode", daemon=True)
-        self._thread.start()
-
-    def reward(self, node: str, amount: float) -> None:
-        self.rewards[node] += amount
-        self.totals[node] += amount
-
-    def _settled(self, run: Run) -> Run:
-        """What a job really pays is known only now: it may pay for each second, or have been interrupted."""
-        if "jobs" in run.metrics and "payments" in run.metrics:
-            utilities = {account["node"]: account["utility"] for account in run.metrics["payments"]}
-            for node in list(self.totals):
-                self.reward(node, round(utilities.get(node, 0) - self.totals[node], 6))
-        return run
-
-    def stop(self) -> None:
-        self.actions.put(_STOP)
-        # The collector of garbage may call this on any thread.
-        if self._thread is not None and self._thread is not threading.current_thread():
-            self._thread.join()
-
-
-class _Learner(Bidder):
-    def __init__(self, episode: _Episode) -> None:
-        self._episode = episode
-
-    def __deepcopy__(self, known: dict[int, Any]) -> _Learner:
-        return _Learner(self._episode)
-
-    def bid(self, lot: Lot) -> float | None:
-        episode = self._episode
-        episode.turns.put((self.name, episode.observe(self, lot)))
-        if (action := episode.actions.get()) is _STOP:
-            raise _GivenUpError
-        return episode.bid(lot, action)
-
-    def outcome(self, lot: Lot, won: bool, payment: float) -> None:
-        if won:
-            self._episode.reward(self.name, lot.count * lot.credits - payment)
-
-
-class Environment(AECEnv):  # type: ignore[misc]
-    """See `huddle.env`."""
-
-    metadata: ClassVar[dict[str, Any]] = {"name": "huddle", "render_modes": [], "is_parallelizable": False}
-    render_mode = None
+    metadata = METADATA
 
     def __init__(
         self,
@@ -121,20 +43,33 @@ class Environment(AECEnv):  # type: ignore[misc]
         others: Bidder | None,
         observation: tuple[Callable[[Bidder, Lot], Any] | None, Any],
         action: tuple[Callable[[Lot, Any], float | None] | None, Any],
+        options: Mapping[str, Any] | None,
+        render_mode: str | None,
     ) -> None:
-        super().__init__()
-        nodes = scenario._read_plan().nodes()
+        if render_mode not in (None, *_RENDER_MODES):
+            raise ValueError(f'`render_mode` is {render_mode!r}, expected "ansi", "human" or None')
+        plan = scenario._read_plan()
+        nodes = plan.nodes()
         if isinstance(learners, str):
             learners = [learners]
-        chosen = dict.fromkeys(nodes if learners is None else learners)
-        self.possible_agents: list[str] = list(by_name(chosen, nodes, "learners"))
+        chosen: list[Hashable] = [*(nodes if learners is None else learners)]
+        self.possible_agents: list[str] = list(by_name(dict.fromkeys(chosen), nodes, "learners"))
+        EzPickle.__init__(self, scenario, chosen, others, observation, action, options, render_mode)
+        self.render_mode = render_mode
+        self.agents: list[str] = []
+        #: Draws the seeds and the problems of episodes. Until `reset` seeds it, it differs between copies.
+        self.np_random, _ = seeding.np_random()
+        #: What `Scenario.run` takes as `seed` and `problem` for the latest episode.
+        self.run_seed: int | None = None
+        self.problem: int | None = None
         #: The result of the last episode that has ended.
         self.run: Run | None = None
-        self._scenario = scenario
-        self._others = {} if others is None else dict.fromkeys(nodes, others)
-        self._next_seed = scenario._read_plan().seed
-        self.agents: list[str] = []
+        self._scenario = scenario._accepting_any_problem()
+        self._options = _known(options)
+        self._rivals = _rivals(scenario, [node for node in nodes if node not in self.possible_agents], others)
         self._stop: Callable[[], object] = lambda: None
+        self._observations: dict[str, Any] = {}
+        self._earned: dict[str, float] = {}
 
         observe, seen = observation
         bid, chosen_from = action
@@ -144,19 +79,19 @@ class Environment(AECEnv):  # type: ignore[misc]
         ):
             if (function is None) != (space is None):
                 raise TypeError(f"{names} go together")
-        self._observe = observe or default_observation
-        self._bid = bid or default_bid
+        self._unseen: Any
         if observe is None:
-            size = 2 + 2 * len(scenario._read_plan().resources())
-            seen = spaces.Box(-np.inf, np.inf, (size,), np.float32)
-            self._unseen = np.zeros(size, np.float32)
+            observe = default_spaces.observe
+            seen = default_spaces.observation_space(plan, self.possible_agents)
+            self._unseen = np.zeros(seen.shape, np.float32)
         else:
-            # A node that never bids must have an observation at the end, too.
+            # A node that has not bid yet must have an observation, too.
             sampled = copy.deepcopy(seen)
             sampled.seed(0)
             self._unseen = sampled.sample()
         if bid is None:
-            chosen_from = spaces.Box(0, 2, (1,), np.float32)
+            bid, chosen_from = default_spaces.action(plan)
+        self._observe, self._bid = observe, bid
         self.observation_spaces = {agent: copy.deepcopy(seen) for agent in self.possible_agents}
         self.action_spaces = {agent: copy.deepcopy(chosen_from) for agent in self.possible_agents}
 
@@ -169,31 +104,57 @@ class Environment(AECEnv):  # type: ignore[misc]
         return self.action_spaces[agent]
 
     def observe(self, agent: str) -> Any:
-        """What a node has observed at its latest turn."""
-        return self._observations.get(agent, self._unseen)
+        """What a node has observed at its latest turn. Trainers keep it, so each call gives a new object."""
+        return copy.deepcopy(self._observations.get(agent, self._unseen))
 
     def reset(self, seed: int | None = None, options: dict[str, Any] | None = None) -> None:
-        """Begins a run with this seed, or else the next one. The option `problem` is as for `run`."""
+        """Begins a run on a new problem, unless the option `problem` fixes that.
+
+        `seed` is that of this run, and seeds the generator that draws all later seeds and all problems.
+        """
+        if seed is not None:
+            seed = operator.index(seed)
+            self.np_random, _ = seeding.np_random(seed)
+        self.begin_episode(seed, options)
+
+    def begin_episode(self, seed: int | None, options: Mapping[str, Any] | None) -> None:
+        """The same as `reset`, for a caller that has seeded `np_random` itself."""
+        options = self._options | _known(options)
+        for _ in range(_MAX_SKIPPED):
+            drawn_seed, drawn_problem = self.np_random.integers(_SEEDS, size=2).tolist()
+            self._start(drawn_seed if seed is None else seed, options.get("problem", drawn_problem))
+            turn = self._next_turn()
+            if not isinstance(turn, Run):
+                self._take(turn)
+                return
+            seed = None
         self.close()
-        seed = self._next_seed if seed is None else seed
-        self._next_seed = seed + 1
+        raise ValueError(
+            f"none of the learners ({', '.join(self.possible_agents)}) has been asked for a bid in "
+            f"{_MAX_SKIPPED} runs; a node bids only on work for which it has the type and the resources"
+        )
+
+    def _start(self, seed: int, problem: int | None) -> None:
+        self.close()
+        self.run_seed, self.problem = seed, problem
         self.agents = list(self.possible_agents)
-        self.rewards = dict.fromkeys(self.agents, 0.0)
         self._cumulative_rewards = dict.fromkeys(self.agents, 0.0)
         self.terminations = dict.fromkeys(self.agents, False)
         self.truncations = dict.fromkeys(self.agents, False)
-        self.infos: dict[str, dict[str, Any]] = {agent: {} for agent in self.agents}
-        self._observations: dict[str, Any] = {}
+        self._observations = {}
+        self._earned = dict.fromkeys(self.agents, 0.0)
         self._skip_agent_selection = None
 
-        self._episode = episode = _Episode(self._observe, self._bid)
-        self._stop = weakref.finalize(self, episode.stop)
-        bidders = self._others | dict.fromkeys(self.agents, _Learner(episode))
-        scenario, problem = self._scenario, (options or {}).get("problem")
-        episode.start(
-            lambda: scenario.run(seed, bidder=bidders, problem=problem, record="metrics", progress=False)
-        )
-        self._await_turn()
+        # The thread must not refer to the environment, or that would never be collected.
+        scenario, rivals, learners = self._scenario, self._rivals, self.possible_agents
+
+        def run(learner: Bidder) -> Run:
+            bidders = rivals | dict.fromkeys(learners, learner)
+            return scenario.run(seed, bidder=bidders, problem=problem, record="metrics", progress=False)
+
+        self._episode = Episode(self._observe, self._bid)
+        self._stop = weakref.finalize(self, self._episode.stop)
+        self._episode.start(run)
 
     def step(self, action: Any) -> None:
         """Lets the selected node bid, and the run go on until the next bid."""
@@ -204,30 +165,96 @@ class Environment(AECEnv):  # type: ignore[misc]
             self._was_dead_step(action)
             return
         self._cumulative_rewards[agent] = 0.0
-        self._episode.actions.put(action)
-        self._await_turn()
+        self._episode.act(action)
+        self._take(self._next_turn())
 
-    def _await_turn(self) -> None:
-        turn = self._episode.turns.get()
-        rewards = self._episode.rewards
-        self.rewards = {agent: rewards.pop(agent, 0.0) for agent in self.agents}
+    def _next_turn(self) -> Turn | Run | BaseException:
+        try:
+            return self._episode.next_turn()
+        except KeyboardInterrupt:
+            # Another step would answer a turn that nobody has seen.
+            self.agents = []
+            raise
+
+    def _take(self, turn: Turn | Run | BaseException) -> None:
+        """Selects the node whose turn it is, or ends the episode."""
+        if isinstance(turn, Turn):
+            self.agent_selection = turn.node
+            self._observations[turn.node] = turn.observation
+            self._reward([turn.node])
+        else:
+            self._stop()
+            self.agent_selection = self.agents[0]
+            self._reward(self.agents)
+            is_cut = isinstance(turn, BaseException) or self._is_cut_short(turn)
+            (self.truncations if is_cut else self.terminations).update(dict.fromkeys(self.agents, True))
+            if isinstance(turn, BaseException):
+                raise turn
+            self.run = turn
+        if self.render_mode == "human":
+            self.render()
+
+    def _reward(self, agents: list[str]) -> None:
+        """Tells these nodes of their settled bids.
+
+        A node is told only at its turn, so `last()` and parallel wrappers both show each bid exactly once.
+        An `info` without news is empty: SuperSuit lets that of a reset overwrite the last one of an episode,
+        and TorchRL makes tensors of all keys that a reset gives.
+        """
+        self.rewards = dict.fromkeys(self.agents, 0.0)
+        self.infos: dict[str, dict[str, Any]] = {agent: {} for agent in self.agents}
+        for agent in agents:
+            if settled := self._episode.take_settled(agent):
+                self.infos[agent]["settled"] = settled
+                self.rewards[agent] = sum(bid["utility"] for bid in settled)
+                self._earned[agent] += self.rewards[agent]
         self._accumulate_rewards()
-        if isinstance(turn, tuple):
-            agent, self._observations[turn[0]] = turn
-            self.agent_selection: str = agent
-            return
-        self._stop()
-        is_cut = isinstance(turn, BaseException) or turn.verdict == "exhausted"
-        (self.truncations if is_cut else self.terminations).update(dict.fromkeys(self.agents, True))
-        self.agent_selection = self.agents[0]
-        if isinstance(turn, BaseException):
-            raise turn
-        self.run = turn
 
-    def render(self) -> None:
-        """Shows nothing. The `run` of an episode has charts and a page."""
+    def _is_cut_short(self, run: Run) -> bool:
+        """Whether a limit on time or messages has ended the run, and not the end of its work."""
+        plan = self._scenario._read_plan()
+        return run.verdict == "exhausted" or plan.has_jobs_after_time_limit(run.metrics["seed"])
+
+    def render(self) -> str | None:
+        """Whose turn it is, and what each node has earned. The `run` of an episode has charts and a page."""
+        if self.render_mode is None:
+            warnings.warn("`render` shows nothing without a `render_mode`", stacklevel=2)
+            return None
+        agent = self.agent_selection if self.agents else None
+        if agent is None or self.terminations[agent] or self.truncations[agent]:
+            text = "no node bids"
+        else:
+            text = f"{agent} observes {self._observations[agent]}"
+        text += "".join(f"; {node} has earned {amount:g}" for node, amount in self._earned.items())
+        if self.render_mode == "ansi":
+            return text
+        print(text)
+        return None
 
     def close(self) -> None:
         """Gives up the episode, and waits for its thread to end."""
         self._stop()
         self.agents = []
+
+
+def _known(options: Mapping[str, Any] | None) -> dict[str, Any]:
+    """Warns of unknown options. PettingZoo's tests require that they are accepted."""
+    for name in set(options or ()) - {"problem"}:
+        warnings.warn(f"the option {name!r} has no effect; the only one is 'problem'", stacklevel=4)
+    return dict(options or {})
+
+
+def _rivals(scenario: Scenario, nodes: list[str], others: Bidder | None) -> dict[str, Bidder]:
+    """The bidders of the nodes that do not learn: `others`, or else what the scenario says."""
+    plan = scenario._read_plan()
+    if others is not None and not nodes:
+        raise ValueError("`others` has no effect, since all nodes learn; say which ones do, in `learners`")
+    if others is None and nodes:
+        if plan.bid_formula not in (None, "credits"):
+            raise ValueError(
+                "the other nodes of an environment cannot bid by the formula of `bidding.bid`; write it as a "
+                '`Bidder` and pass that as `others`, or use `scenario.replace({"bidding.bid": "credits"})`'
+            )
+        if named := plan.classes[1:]:
+            others = check_bidder(files.load(named[0])[0]())
+    return {} if others is None else dict.fromkeys(nodes, check_bidder(others))

@@ -325,6 +325,12 @@ class Scenario:
             return []
         return settings([("bidding.bid", known.add_bidder(bidder, self._read_plan().nodes()))])
 
+    def _accepting_any_problem(self) -> Scenario:
+        """A copy whose `run` takes a `problem` also if nothing in it seems to be random."""
+        other = self.__copy__()
+        other._has_problems = True
+        return other
+
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
 

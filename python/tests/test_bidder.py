@@ -1,6 +1,7 @@
 import copy
 import dataclasses
 import math
+import os
 import pickle
 import random
 import subprocess
@@ -294,6 +295,157 @@ def test_a_robot_takes_the_task_that_it_scores_highest(strategy):
     assert scenario.run(bidder=Eastward()).table("visits")["task"].to_pylist() == ["far", "middle", "near"]
 
 
+class Surveyor(huddle.Bidder):
+    """Notes where its robot is, in each method."""
+
+    def __init__(self):
+        self.seen = []
+
+    def note(self, method):
+        self.seen.append((method, self.now, self.position(), self.route()))
+
+    def score(self, task):
+        self.note("score")
+        return task.score
+
+    def bid(self, lot):
+        self.note("bid")
+        return lot.credits
+
+    def outcome(self, lot, won, payment):
+        self.note("outcome")
+
+
+@pytest.mark.parametrize("strategy", ["cbba", "nearest", "ssi"])
+def test_a_bidder_in_a_mission_sees_where_its_robot_is_and_which_tasks_lie_ahead(strategy):
+    tasks = {"a": {"x": 100}, "b": {"x": 110, "appears": "40s"}, "c": {"x": 150, "appears": "200s"}}
+    scenario = huddle.Scenario(
+        {"nodes": {"r": {"type": "t", "speed": 1, "x": 0, "y": 5}}},
+        {name: {"type": "t", "y": 5, **task} for name, task in tasks.items()},
+        routes={"objective": "reward", "discount": 0.999},
+        mission={},
+        bidding={"strategy": strategy},
+    )
+    bidder = scenario.run(bidder=Surveyor()).bidders["r"]
+    assert bidder.attributes["x"] == 0
+    for method, now, position, route in bidder.seen:
+        x = min(now, 110) + max(now - 200, 0)
+        assert position == pytest.approx((x, 5, 0), abs=1e-3)
+        assert method == "score" or route == []
+        assert "a" not in route or now <= 100
+    assert {method for method, *_ in bidder.seen} == {"bid", "score", "outcome"}
+    assert any(method == "score" and now >= 200 for method, now, *_ in bidder.seen)
+    # Under `nearest`, a robot ranks tasks only when it has none.
+    assert any(route[:1] == ["a"] for *_, route in bidder.seen) or strategy == "nearest"
+
+
+def test_a_bidder_has_no_position_outside_a_mission():
+    class Lost(huddle.Bidder):
+        def bid(self, lot):
+            return self.position()[0]
+
+    with pytest.raises(huddle.StrategyError, match="the scenario has no `mission`"):
+        robots("cbba").run(bidder=Lost())
+
+
+class Typo(huddle.Bidder):
+    def bids(self, lot):
+        return lot.credits / 2
+
+
+@pytest.mark.parametrize(
+    "use",
+    [
+        lambda bidder: auction().run(bidder=bidder),
+        lambda bidder: market("central").run(bidder={"n-0": Shader(), "n-1": bidder}),
+        lambda bidder: huddle.compare(["cbba"], auction(), bidder=bidder),
+        lambda bidder: huddle.sweep(auction(), {"bidding.bid": {"one": Shader(), "other": bidder}}),
+        lambda bidder: huddle.check(None, auction(), bidder=bidder),
+        lambda bidder: huddle.env(auction(), "n-0", others=bidder),
+        lambda bidder: huddle.gym_env(auction(), "n-0", others=bidder),
+    ],
+)
+def test_a_bidder_without_any_method_is_refused(use):
+    with pytest.raises(TypeError, match=r"`Typo` has none of the methods .* did you mean `bid` for `bids`"):
+        use(Typo())
+    with pytest.raises(TypeError, match=r"write `def bid\(self, lot\)`"):
+        use(huddle.Bidder())
+
+
+def test_a_class_that_cannot_be_used_is_an_error_of_its_scenario_alone(tmp_path):
+    (tmp_path / "mine.py").write_text(
+        "import huddle\nclass Typo(huddle.Bidder):\n    def Score(self, task): ...\n"
+        "class Fine(huddle.Bidder):\n    def bid(self, lot): return 1\n"
+    )
+    (tmp_path / "broken.py").write_text("\n1 / 0\n")
+    names = {"a": "bid: 'mine.py:Typo'", "b": "strategy: 'broken.py:It'", "c": "bid: 'mine.py:Fine'"}
+    for name, bidding in names.items():
+        (tmp_path / f"{name}.yaml").write_text(
+            f"version: 1\nname: {name}\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nmapping: {{a: a}}\n"
+            f"request: {{nodes: {{lot: {{type: a}}}}}}\nbidding: {{{bidding}}}\nexpect: {{welfare: 1}}\n"
+        )
+    files = [f"{name}.yaml" for name in names]
+    for arguments, of_others in [
+        (["validate", *files], "ok c.yaml"),
+        (["test", *files], "1 expectation met"),
+        (["test", "."], "1 expectation met"),
+        (["run", *files], "2 of 3 scenarios cannot be run"),
+    ]:
+        line = [sys.executable, "-m", "huddle", *arguments]
+        ended = subprocess.run(line, cwd=tmp_path, capture_output=True, encoding="utf-8", check=False)
+        assert ended.returncode == 2
+        told = ["a.yaml:6:16", "did you mean `score` for `Score`?", "b.yaml:6:21", "broken.py:2: 1 / 0"]
+        for part in [*told, of_others]:
+            assert part in ended.stdout + ended.stderr
+    with pytest.raises(huddle.ScenarioError, match="none of the methods"):
+        huddle.Scenario.load(tmp_path / "a.yaml")
+
+
+# The bidder raises the signal itself, once. Unless that stops it, the program does not end in time.
+INTERRUPTED = """
+import huddle, signal, sys, threading, time
+def interrupt_main():
+    if hasattr(signal, "pthread_kill"):
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+    else:
+        signal.raise_signal(signal.SIGINT)
+class Endless(huddle.Bidder):
+    calls = 0
+    def bid(self, lot):
+        Endless.calls += 1
+        if Endless.calls == 9:
+            interrupt_main()
+        {body}
+        return 1
+scenario = huddle.Scenario(
+    {{"generate": {{"topology": "ring", "nodes": 1000}}, "attributes": {{"type": {{"constant": "h"}}}}}},
+    {{"nodes": {{"x": {{"type": "t", "replicas": {lots}}}}}}},
+    {{"t": "h"}},
+)
+try:
+    {call}
+except KeyboardInterrupt:
+    sys.exit(7 if Endless.calls < {lots} * 1000 else 1)
+"""
+
+
+@pytest.mark.parametrize(
+    ("body", "lots", "call"),
+    [
+        ("pass", 2000, "scenario.run(bidder=Endless())"),
+        ("time.sleep(0.01)", 30, "scenario.run(bidder=Endless())"),
+        ("while Endless.calls == 9: pass", 30, "scenario.run(bidder=Endless())"),
+        ("time.sleep(999 * (Endless.calls == 9))", 30, "scenario.run(bidder=Endless())"),
+        ("while Endless.calls == 9: pass", 1, "huddle.compare(['cbba'], scenario, bidder=Endless())"),
+        ("while Endless.calls == 9: pass", 1, "huddle.env(scenario, 'n999', others=Endless()).reset()"),
+        ("time.sleep(0.01)", 30, "huddle.env(scenario, 'n999', others=Endless()).reset()"),
+    ],
+)
+def test_one_ctrl_c_stops_bidders_on_another_thread(body, lots, call):
+    program = INTERRUPTED.format(body=body, lots=lots, call=call)
+    assert subprocess.run([sys.executable, "-c", program], timeout=120, check=False).returncode == 7
+
+
 @pytest.mark.parametrize(
     ("make", "bidder", "message"),
     [
@@ -301,7 +453,14 @@ def test_a_robot_takes_the_task_that_it_scores_highest(strategy):
         (lambda: robots("exchange", "distance"), FORMULA, "a bid has no effect"),
         (lambda: robots("cbba", "makespan", mission={}), Shader(), "a bid has no effect"),
         (lambda: robots("exchange", mission={}), Scorer(), "only counts in a mission under"),
-        (auction, Scorer(), "only counts in a mission under"),
+        (auction, Scorer(), "only counts in a mission under one of `cbba`, `nearest`, `ssi`"),
+        (lambda: auction("q_routing"), Shader(), "bids have no effect"),
+        (lambda: auction("q_routing"), FORMULA, "bids have no effect"),
+        (
+            lambda: robots("nearest", mission={}).replace({"request.nodes.task.robots": 2}),
+            Scorer(),
+            "every task needs a team",
+        ),
     ],
 )
 def test_a_bidder_without_an_effect_is_refused(make, bidder, message):
@@ -362,6 +521,30 @@ def test_a_scenario_names_a_class_from_its_own_folder_for_all_commands(tmp_path)
     assert other.run().bidders["A"].name == "A"
     (tmp_path / "mine.py").unlink()
     assert "its bidder has made no bid" in command("explain", *output.glob("it/seed*"), "other")
+
+
+@pytest.mark.parametrize("is_repeatable", [True, False])
+def test_explain_tells_nothing_of_bids_that_the_run_did_not_have(tmp_path, is_repeatable):
+    (tmp_path / "mine.py").write_text(
+        "import huddle, os\nclass Moody(huddle.Bidder):\n    def bid(self, lot):\n"
+        "        return None if self.name in os.environ['DECLINES'] else self.random.random()\n"
+    )
+    (tmp_path / "it.yaml").write_text(
+        "version: 1\nname: it\ncontainer: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]}\n"
+        "mapping: {a: a}\nrequest: {nodes: {lot: {type: a}}}\nbidding: {bid: 'mine.py:Moody'}\n"
+    )
+
+    def command(declines, *arguments):
+        line, variables = [sys.executable, "-m", "huddle", *arguments], os.environ | {"DECLINES": declines}
+        ended = subprocess.run(line, cwd=tmp_path, env=variables, capture_output=True, check=True)
+        return (ended.stdout + ended.stderr).decode()
+
+    command("-", "run", "it.yaml", "--seeds", "2", "--no-charts")
+    for folder in (tmp_path / "output").glob("it/seed*"):
+        told = command("-" if is_repeatable else "B", "explain", folder, "lot")
+        assert "has made no bid" not in told
+        assert ("its bidders now make other bids" in told) != is_repeatable
+        assert "lot is held by" in told
 
 
 @pytest.mark.parametrize(
@@ -503,7 +686,9 @@ def test_the_learned_score_is_better_on_new_missions():
 
 
 def test_a_bidder_may_read_any_attribute_but_a_misspelt_key_is_refused(tmp_path, recwarn):
-    (tmp_path / "mine.py").write_text("import huddle\n\nclass Mine(huddle.Bidder):\n    pass\n")
+    (tmp_path / "mine.py").write_text(
+        "import huddle\n\nclass Mine(huddle.Bidder):\n    def bid(self, lot): ...\n"
+    )
 
     def scenario(**attributes):
         return huddle.Scenario(
