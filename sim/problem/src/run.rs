@@ -130,6 +130,8 @@ pub struct Characteristics {
     /// For how long nothing may change while it still has something to do. If it does not say, the
     /// run waits for the failure detector or some leases, and for the timers that its nodes set.
     pub quiet_period: Option<Nanos>,
+    /// The same while any job has no place, if that is longer.
+    pub quiet_period_while_jobs_wait: Option<Nanos>,
     /// For how long a node may be silent in a run of jobs before others act on it; by default ten
     /// seconds. Slow links can make that longer.
     pub lease: Option<Nanos>,

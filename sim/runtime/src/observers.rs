@@ -38,6 +38,11 @@ impl Observers {
         self.views.as_ref().is_some_and(ViewTracker::has_changes)
     }
 
+    /// Whether any job has no place.
+    pub fn has_waiting_jobs(&self) -> bool {
+        self.jobs.as_ref().is_some_and(JobLog::has_waiting_jobs)
+    }
+
     /// The outcome of the run.
     ///
     /// # Errors

@@ -79,6 +79,8 @@ impl LongTimer {
 pub struct Standing {
     pub activity: Activity,
     pub traffic: Traffic,
+    /// Whether any job has no place, whether or not a node knows of it.
+    pub has_waiting_jobs: bool,
 }
 
 impl Standing {
@@ -144,6 +146,8 @@ pub struct Quiescence {
     rule: &'static dyn EndRule,
     /// `Nanos::MAX` if the run goes on until its time limit.
     pub quiet_period: Nanos,
+    /// The same while any job has no place.
+    quiet_period_while_jobs_wait: Nanos,
     /// The time of the last fault of a node or a link, if there is any.
     last_fault: Option<Nanos>,
     limits: Limits,
@@ -160,9 +164,11 @@ impl Quiescence {
         } else {
             environment.end_rule.quiet_period(&environment.run)
         };
+        let while_jobs_wait = environment.run.protocol.quiet_period_while_jobs_wait;
         Self {
             rule: environment.end_rule,
             quiet_period,
+            quiet_period_while_jobs_wait: quiet_period.max(while_jobs_wait.unwrap_or(0)),
             last_fault: timeline
                 .filter(|_| !plan.faults.is_empty())
                 .map(FaultTimeline::last),
@@ -197,7 +203,11 @@ impl Quiescence {
             return None;
         }
         let since = self.rule.changed_at(run).max(self.last_fault.unwrap_or(0));
-        let quiet_at = since.saturating_add(self.quiet_period);
+        let quiet_at = since.saturating_add(if run.has_waiting_jobs {
+            self.quiet_period_while_jobs_wait
+        } else {
+            self.quiet_period
+        });
         let deadline = quiet_at.saturating_add(self.wait_for_timers(quiet_at));
         // Once all faults have been detected, an idle request only waits in case of a false alarm.
         // That is no reason to call its run unfinished.

@@ -2,7 +2,7 @@
 //! the container and the network, as an operator would choose them.
 
 use huddle_agent::contract_net::{self, ContractNet, MAX_HOPS, Reliability};
-use huddle_problem::faults::FaultTimeline;
+use huddle_problem::faults::{FaultTimeline, Step};
 use huddle_problem::model::{ContainerId, Local};
 use huddle_problem::plan::{MILLISECOND, Nanos, Parameters, Payment, Plan, SECOND, Transport};
 use huddle_problem::run::{Characteristics, Reach, Run};
@@ -24,8 +24,8 @@ const MISSED_BID_CHANCE: f64 = 1e-4;
 /// So many leases after the last change every job runs again, or waits.
 const LEASES_AFTER: u64 = 8;
 
-/// If a node never returns, the holder of a job may be gone together with all of its neighbours. It
-/// takes longer until somebody asks for the job.
+/// The holder of a job may be gone together with all of its neighbours. It takes longer until somebody
+/// asks for the job.
 const LEASES_AFTER_LOSS: u64 = 42;
 /// In a check, a neighbour answers within so much of a lease.
 const CHECKED_ROUND_TRIPS: u64 = 32;
@@ -199,6 +199,8 @@ impl Describe for Auctions {
         }
         Characteristics {
             quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
+            quiet_period_while_jobs_wait: may_leave_jobs_to_coordinators(run, workload)
+                .then(|| lease.saturating_mul(LEASES_AFTER_LOSS)),
             lease: Some(lease),
             reach: Some(Reach {
                 hops,
@@ -224,6 +226,14 @@ fn quiet_leases(run: &Run) -> u64 {
     } else {
         LEASES_AFTER
     }
+}
+
+/// Whether a job may be known to nobody but the coordinator of its group, since its holder has returned
+/// without memory. The coordinator learns of that only when it asks for the job.
+fn may_leave_jobs_to_coordinators(run: &Run, workload: &Workload) -> bool {
+    let mut steps = run.faults().into_iter().flat_map(FaultTimeline::steps);
+    steps.any(|it| it.step == Step::Up { memory: false })
+        && workload.groups().iter().any(Option::is_some)
 }
 
 /// See [`Characteristics::quorums`].

@@ -206,6 +206,11 @@ impl JobLog {
         since < self.tracker.period.from
     }
 
+    /// Whether any job has no place.
+    pub fn has_waiting_jobs(&self) -> bool {
+        self.tracker.load.waiting > 0
+    }
+
     /// Whether every job so far is over, and all capacity is given back.
     pub fn is_drained(&self) -> bool {
         self.tracker.are_over() && !self.tracker.has_reservations()

@@ -109,6 +109,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
             let standing = Standing {
                 activity: status.activity,
                 traffic,
+                has_waiting_jobs: self.observers.has_waiting_jobs(),
             };
             // Nodes can lag behind the clock, so the run has only come as far as their last step.
             let reached = if now >= until.time { now } else { status.at };
@@ -152,6 +153,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
         let standing = Standing {
             activity: status.activity,
             traffic: status.traffic,
+            has_waiting_jobs: self.observers.has_waiting_jobs(),
         };
         let (at, traffic) = match ending {
             Ending::Quiescent => self.quiescence.end(&standing, status.pending > 0),

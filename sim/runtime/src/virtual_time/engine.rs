@@ -275,6 +275,7 @@ impl Engine<'_> {
         Standing {
             activity: self.activity,
             traffic: self.traffic,
+            has_waiting_jobs: self.observers.has_waiting_jobs(),
         }
     }
 

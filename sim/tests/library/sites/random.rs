@@ -149,6 +149,75 @@ fn harsh_scenario(seed: u64) -> String {
     text
 }
 
+/// A zone crashes, and meanwhile nodes are drained or upgraded. The links ignore the zones, so the crash
+/// cuts some of these nodes off, and their jobs are then known to nobody but a coordinator.
+fn overlapping_scenario(seed: u64) -> String {
+    let dice = &mut Dice { seed, thrown: 0 };
+    let count = 6 + dice.below(19);
+    let zone_of = |node: usize| if node < 3 { node } else { dice.below(3) };
+    let zones = (0..count).map(zone_of).collect_vec();
+    let mut nodes = Vec::new();
+    let mut edges = BTreeSet::new();
+    for node in 0..count {
+        let zone = ZONES[zones[node]];
+        let disk = ["ssd", "hdd"][node % 2];
+        let cpu = 2 + dice.below(8);
+        nodes.push(format!(
+            "n{node}: {{cpu: {cpu}, disk: {disk}, zone: {zone}}}"
+        ));
+        for _ in 0..=dice.below(2) {
+            edges.extend((node > 0).then(|| [dice.below(node), node]));
+        }
+    }
+    let mut listed = edges
+        .iter()
+        .map(|[one, other]| format!("[n{one}, n{other}]"));
+    let mut text = format!(
+        "container:\n  nodes: {{{}}}\n  edges: [{}]\nresources: {{cpu: {{}}}}\n",
+        nodes.join(", "),
+        listed.join(", ")
+    );
+    text += &workload(dice, 3, "zone", 2);
+    let replicas = 1 + dice.below(count);
+    text += &format!(
+        "    apart: {{where: [{{diff: {{}}}}], demand: {{cpu: 1}}, replicas: {replicas}}}\n"
+    );
+    text +=
+        "network: {latency: {uniform: [1ms, 5ms]}}\nbidding: {strategy: contract_net}\nevents:\n";
+
+    let crash = |zone: usize, at: usize, lasts: usize| {
+        let zone = ZONES[zone];
+        format!("  - {{at: {at}ms, crash: {{zone: {zone}}}, lasts: {lasts}ms}}\n")
+    };
+    let crashed = dice.below(3);
+    let crashes_at = 20_000 + dice.below(40_000);
+    let lasts = 5_000 + dice.below(90_000);
+    text += &crash(crashed, crashes_at, lasts);
+    let is_cut_off = |node: &usize| {
+        let ends = edges.iter().filter(|ends| ends.contains(node)).flatten();
+        ends.filter(|end| *end != node)
+            .all(|end| zones[*end] == crashed)
+    };
+    for _ in 0..=dice.below(2) {
+        let mut nodes = BTreeSet::from_iter((0..=dice.below(4)).map(|_| dice.below(count)));
+        nodes.extend((0..count).filter(is_cut_off).take(dice.below(3)));
+        let nodes = nodes.iter().map(|node| format!("n{node}")).join(", ");
+        let seconds = 5 + dice.below(25);
+        let fault = match dice.below(3) {
+            0 => format!("drain: [{nodes}], lasts: {seconds}s"),
+            at_once => {
+                format!("upgrade: {{nodes: [{nodes}], at_once: {at_once}, takes: {seconds}s}}")
+            }
+        };
+        let at = crashes_at - 5_000 + dice.below(lasts);
+        text += &format!("  - {{at: {at}ms, {fault}}}\n");
+    }
+    if dice.below(2) == 0 {
+        text += &crash(dice.below(3), crashes_at + dice.below(200_000), lasts);
+    }
+    text
+}
+
 /// What is wrong with a run: it must end by itself, and each invariant must be checked and hold.
 fn problems(summary: &Summary) -> Vec<String> {
     let mut problems = Vec::new();
@@ -206,6 +275,27 @@ fn an_award_is_not_refused_because_another_holder_has_used_its_version() {
 #[test]
 fn the_promises_hold_in_everyday_runs() {
     try_schedules(everyday_scenario, 20);
+}
+
+#[test]
+fn the_promises_hold_if_drains_overlap_with_the_crash_of_a_zone() {
+    try_schedules(overlapping_scenario, 50);
+}
+
+#[test]
+fn no_job_counts_as_lost_that_would_run_again_if_the_run_went_on() {
+    let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
+    // With this seed, only a coordinator knows of a job, and asks for it after 30 leases.
+    for seed in (first..first + cases("HUDDLE_SCHEDULES", 100)).chain([112]) {
+        let text = overlapping_scenario(seed);
+        let lost = run_unchecked(&text, seed).0.jobs().counts.lost;
+        if lost > 0 {
+            // A link that is down for a nanosecond does no harm, but the run waits for it.
+            let longer = format!("{text}  - {{at: 20min, link_down: [n0, n1], lasts: 1ns}}\n");
+            let lost_in_the_end = run_unchecked(&longer, seed).0.jobs().counts.lost;
+            assert_eq!(lost, lost_in_the_end, "seed {seed}\n{text}");
+        }
+    }
 }
 
 #[test]
