@@ -33,7 +33,9 @@ mod simplex;
 
 use std::rc::Rc;
 
-use huddle_problem::model::{ContainerId, Credits, Instance, Necessity, Objective, Stitching};
+use huddle_problem::model::{
+    ContainerId, Credits, Instance, Necessity, Objective, RequestId, Stitching,
+};
 use itertools::Itertools;
 
 use self::assignment::Assignment;
@@ -82,14 +84,35 @@ pub fn assignments_without(
     absent: &[ContainerId],
     limits: Limits,
 ) -> Option<Assignments> {
+    let meter = Meter::new(limits);
+    pure_assignment(instance, &meter)?.optima_without(instance, absent, &meter)
+}
+
+/// For a pure assignment and each of these container nodes in turn, the value of the best stitching
+/// that has as many request nodes as `target`, of which this node has as few as possible. Only those
+/// request nodes count whose number comes first. Each bid of the node is lowered by its `discount`.
+///
+/// `None` as for [`assignments_without`].
+pub fn assignments_with_fewest(
+    instance: &Instance,
+    needed: &[ContainerId],
+    target: Objective,
+    discount: impl Fn(ContainerId, RequestId) -> Credits,
+    limits: Limits,
+) -> Option<Vec<Objective>> {
+    let meter = Meter::new(limits);
+    let assignment = pure_assignment(instance, &meter)?;
+    assignment.optima_with_fewest(instance, needed, target, discount, &meter)
+}
+
+fn pure_assignment(instance: &Instance, meter: &Meter) -> Option<Assignment> {
     let [nodes] = instance.container.components() else {
         return None;
     };
-    let meter = Meter::new(limits);
-    if instance.routes.is_some() || !pay(&meter, set_up_work(instance)) {
+    if instance.routes.is_some() || !pay(meter, set_up_work(instance)) {
         return None;
     }
-    Assignment::of(instance, nodes)?.optima_without(instance, absent, &meter)
+    Assignment::of(instance, nodes)
 }
 
 /// Whether the limits allow even the set-up of a search.

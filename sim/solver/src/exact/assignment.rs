@@ -10,6 +10,7 @@
 //! highest, and each host with a price is full. Ties are broken among these.
 
 mod absence;
+mod fewest;
 mod pinned;
 
 use std::cmp::Reverse;
@@ -67,6 +68,7 @@ pub struct Assignment {
     taken: Vec<Option<Offer>>,
     /// No stitching is worth more.
     bound: Objective,
+    weights: Weights,
 }
 
 impl Assignment {
@@ -122,6 +124,7 @@ impl Assignment {
             offers,
             hosts: slots.into_iter().chain([u64::MAX]).map(host).collect(),
             bound,
+            weights,
         })
     }
 

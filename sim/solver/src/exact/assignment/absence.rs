@@ -83,6 +83,11 @@ impl Assignment {
         }
 
         // With several slots, a chain could end in one that the host has free, or has just freed.
+        self.evict(host, meter)
+    }
+
+    /// Takes all slots from a host, and finds the best assignment with its prices.
+    pub(super) fn evict(&mut self, host: usize, meter: &Meter) -> Option<()> {
         let held = std::mem::take(&mut self.hosts[host].held);
         self.hosts[host].slots = 0;
         self.hosts[host].price = UNAFFORDABLE;
