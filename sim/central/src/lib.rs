@@ -48,7 +48,6 @@ pub mod grc;
 mod links;
 mod market;
 mod preemption;
-mod queue;
 mod sizes;
 mod waiting;
 
@@ -60,6 +59,7 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::model::job::Queue;
 use huddle_problem::model::{ContainerId, Instance, LinkOffer, Paths};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
@@ -71,7 +71,7 @@ use huddle_problem::workload::initial_placements;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{
-    BidCache, Deal, FreeCapacity, Job, JobRef, NoDeal, PricedOut, Rule, Scorer, WhenFull, Workload,
+    BidCache, Deal, FreeCapacity, Job, JobRef, NoDeal, Rule, Scorer, WhenFull, Workload,
 };
 use huddle_search::placement::{Best, Place, Shape, best_deal_of_all, best_of_all};
 use itertools::Itertools;
@@ -87,7 +87,6 @@ use huddle_runtime::client::Client;
 use huddle_runtime::job_tracker::{JobTracker, full_capacities};
 use huddle_runtime::{Control, Progress, follow};
 use links::Links;
-use queue::Queue;
 use sizes::{Needs, Spare};
 use waiting::Line;
 
@@ -257,8 +256,8 @@ struct Central {
     /// Jobs that wait although no node is left for them. They hold up no others.
     aside: Vec<u32>,
     queue: Queue,
-    /// Jobs that wait for a lower price. They hold up no others either.
-    priced_out: PricedOut,
+    /// How many jobs have joined that queue.
+    queued: u64,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
     /// Jobs that had to leave for others of a higher priority, and have not been placed again yet.
@@ -332,7 +331,7 @@ impl Central {
             lines: waiting::lines(&counted),
             aside: Vec::new(),
             queue: Queue::new(workload.kinds.len()),
-            priced_out: PricedOut::default(),
+            queued: 0,
             next_in_queue: None,
             preempted: Vec::new(),
             restarts: BTreeSet::new(),
@@ -686,9 +685,7 @@ impl Central {
                     false if job >= self.listed => self.refuse(job, JobState::Lost),
                     // Only new jobs are refused. This one was accepted, so it waits, but holds up
                     // no others.
-                    false => self
-                        .queue
-                        .push(job as u32, (self.kind_of(job), self.priority(job as u32))),
+                    false => self.enqueue(job),
                 }
             }
         }
@@ -771,9 +768,13 @@ impl Central {
     /// Starts a job if there is capacity, or if it can preempt others.
     fn start(&mut self, job: usize) -> Result<(), NoDeal> {
         let kind = self.kind_of(job);
-        let found = match self.find(job, kind) {
-            Err(NoDeal::NoPlacement) => self.preempt_for(job, kind),
-            found => found,
+        let found = if self.is_auctioned(kind) {
+            self.auction(job, true)
+        } else {
+            match self.find(job, kind) {
+                Err(NoDeal::NoPlacement) => self.preempt_for(job, kind),
+                found => found,
+            }
         };
         self.run(job, found?);
         // Jobs that wait for others like this one may have a place now.
@@ -828,12 +829,12 @@ impl Central {
                 ..Found::at(places)
             });
         }
+        if self.is_auctioned(kind) {
+            return self.auction(job, false);
+        }
         if self.workload.kinds[kind].demands.len() == 1 {
-            let (node, deal) = self.find_node(job, kind)?;
-            return Ok(Found {
-                deal,
-                ..Found::at(vec![self.take(kind, node)])
-            });
+            let node = self.find_node(job, kind).ok_or(NoDeal::NoPlacement)?;
+            return Ok(Found::at(vec![self.take(kind, node)]));
         }
         let links = self.links.working(&self.is_up);
         let (found, is_truncated) = self.find_among(job, &self.is_up, &links)?;
@@ -843,28 +844,18 @@ impl Central {
         Ok(found)
     }
 
-    /// The best node for a job of one task, and the deal with it if there is a market.
-    fn find_node(
-        &mut self,
-        job: usize,
-        kind: usize,
-    ) -> Result<(ContainerId, Option<Arc<Deal>>), NoDeal> {
+    /// The best node for a job of one task, outside a market.
+    fn find_node(&mut self, job: usize, kind: usize) -> Option<ContainerId> {
         let wanted = (self.reference(job), kind);
         let tally = &self.tallies[kind];
         let is_up = |node: ContainerId| self.is_up[node.index()];
-        if self.scorer.scoring().is_market() {
-            let deal = self.bids.deal(&self.scorer, wanted, tally, is_up)?;
-            return Ok((deal.shares[0].node, Some(deal)));
-        }
         let most = self
             .scorer
             .affinities()
             .max_nodes_to_score(self.free_capacities.len());
         let ties = self.ties(job);
-        let best = self
-            .bids
-            .best(&self.scorer, wanted, tally, is_up, most, ties);
-        Ok((best.ok_or(NoDeal::NoPlacement)?, None))
+        self.bids
+            .best(&self.scorer, wanted, tally, is_up, most, ties)
     }
 
     /// The best places for a job on the nodes that `is_open` marks, and whether the search was cut

@@ -1,12 +1,98 @@
-//! What bidders learn, and jobs that are too expensive: they leave their line, and wait for a lower price.
+//! Auctions, and jobs that are too expensive: they leave their line, and wait for a lower price.
 
 use std::sync::Arc;
 
-use huddle_problem::workload::{Deal, NoDeal, Place};
+use huddle_problem::model::job::ReceivedBids;
+use huddle_problem::model::{ContainerId, Credits};
+use huddle_problem::workload::preemption::Victims;
+use huddle_problem::workload::{Deal, NoDeal, Offer, Offers, Place};
 
-use super::Central;
+use super::{Central, Found};
+
+/// The bids of all nodes on a job of one task.
+struct AllBids<'c> {
+    central: &'c mut Central,
+    job: usize,
+    may_preempt: bool,
+    /// The nodes that would preempt, once they have been asked.
+    preemptions: Vec<(ContainerId, Victims)>,
+}
+
+impl AllBids<'_> {
+    /// The jobs that must leave if this bid wins.
+    fn victims(&self, offer: &Offer) -> &[u32] {
+        let is_its = |(node, _): &&(ContainerId, Victims)| offer.preempts && *node == offer.node;
+        let found = self.preemptions.iter().find(is_its);
+        found.map_or(&[], |(_, victims)| &victims.jobs)
+    }
+}
+
+impl ReceivedBids for AllBids<'_> {
+    fn with_free_capacity(&mut self) -> Offers {
+        let central = &mut *self.central;
+        let kind = central.kind_of(self.job);
+        let wanted = (central.reference(self.job), kind);
+        let is_up = |node: ContainerId| central.is_up[node.index()];
+        central
+            .bids
+            .offers(&central.scorer, wanted, &central.tallies[kind], is_up)
+    }
+
+    fn with_preemption(&mut self) -> Offers {
+        if !self.may_preempt {
+            return Offers::new();
+        }
+        self.preemptions = self.central.preemptions(self.job);
+        let offer = |(node, victims): &(ContainerId, Victims)| {
+            self.central.offer_without(self.job, *node, &victims.jobs)
+        };
+        self.preemptions.iter().filter_map(offer).collect()
+    }
+
+    fn value(&self, offer: &Offer) -> Credits {
+        let central = &*self.central;
+        let wanted = (central.reference(self.job), central.kind_of(self.job));
+        let capacity = central.free_without(offer.node, self.victims(offer));
+        central.scorer.value(wanted, offer.node, &capacity)
+    }
+}
 
 impl Central {
+    /// Whether the jobs of a kind have one task, and pay for it.
+    pub(super) fn is_auctioned(&self, kind: usize) -> bool {
+        self.scorer.scoring().is_market() && self.workload.kinds[kind].demands.len() == 1
+    }
+
+    /// Awards such a job, and takes what it needs from the winner.
+    pub(super) fn auction(&mut self, job: usize, may_preempt: bool) -> Result<Found, NoDeal> {
+        let auctioneer = self.scorer.scoring().auctioneer(self.reference(job));
+        let mut bids = AllBids {
+            central: self,
+            job,
+            may_preempt,
+            preemptions: Vec::new(),
+        };
+        let deal = auctioneer.award(&mut bids)?;
+        let winner = deal.offers[0];
+        let victims = bids.victims(&winner).to_vec();
+        self.evict(winner.node, &victims);
+        Ok(Found {
+            deal: Some(deal),
+            ..Found::at(vec![self.take(self.kind_of(job), winner.node)])
+        })
+    }
+
+    /// What a node bids on a job as if these others had left.
+    fn offer_without(&self, job: usize, node: ContainerId, victims: &[u32]) -> Option<Offer> {
+        let capacity = self.free_without(node, victims);
+        let (reference, kind) = (self.reference(job), self.kind_of(job));
+        let bid = self.scorer.bid(reference, kind, &[0], node, &capacity)?;
+        Some(Offer {
+            preempts: true,
+            ..Offer::new(node, bid)
+        })
+    }
+
     /// Tells the bidders on a job that it has these places and terms. Without any, all have lost.
     pub(super) fn award(&self, job: usize, places: &[Place], deal: Option<&Arc<Deal>>) {
         if let Some(bidders) = self.run.plan.bidding.bidders() {
@@ -35,7 +121,8 @@ impl Central {
         let kind = self.kind_of(job);
         self.award(job, &[], None);
         self.job_tracker.failed(job, why);
-        self.priced_out
+        self.queue
+            .priced_out
             .insert(self.reference(job), kind, &self.workload.kinds[kind]);
     }
 
@@ -48,14 +135,14 @@ impl Central {
     /// Starts such jobs if they are affordable now, and no other is ahead of them. Returns whether
     /// there were any.
     pub(super) fn retry_priced_out(&mut self) -> bool {
-        let mut priced_out = std::mem::take(&mut self.priced_out);
+        let mut priced_out = std::mem::take(&mut self.queue.priced_out);
         let reads_worth = self.scorer.scoring().reads_worth();
         let has_started = priced_out.retry(self.priority_in_turn(), reads_worth, |job| {
             let attempt = self.start(job as usize);
             let failed = |why| self.job_tracker.failed(job as usize, why);
             attempt.map_err(failed).is_ok()
         });
-        self.priced_out = priced_out;
+        self.queue.priced_out = priced_out;
         has_started
     }
 }

@@ -6,8 +6,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::workload::preemption::{PreemptibleNode, Victims};
-use huddle_problem::workload::{Deal, NoDeal, Offer};
-use rustc_hash::FxHashMap;
+use huddle_problem::workload::{FreeCapacity, NoDeal};
 
 use super::{Central, Found};
 
@@ -19,9 +18,18 @@ impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority,
     /// and lets them. They are placed again later.
     pub(super) fn preempt_for(&mut self, job: usize, kind: usize) -> Result<Found, NoDeal> {
+        let best = self.preemptions(job).into_iter().next();
+        let (node, victims) = best.ok_or(NoDeal::NoPlacement)?;
+        self.evict(node, &victims.jobs);
+        Ok(Found::at(vec![self.take(kind, node)]))
+    }
+
+    /// The nodes that would take a job if others left, the one that loses least first.
+    pub(super) fn preemptions(&mut self, job: usize) -> Vec<(ContainerId, Victims)> {
         if !self.has_victims(job) {
-            return Err(NoDeal::NoPlacement);
+            return Vec::new();
         }
+        let kind = self.kind_of(job);
         let most = MIN_CANDIDATES.max(self.free_capacities.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let mut found = Vec::new();
@@ -39,65 +47,26 @@ impl Central {
         let rank =
             |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
         found.sort_by_cached_key(rank);
-        let deal = if self.scorer.scoring().is_market() {
-            Some(self.deal_among(job, &found)?)
-        } else {
-            None
-        };
-        let is_chosen = |(node, _): &(ContainerId, Victims)| {
-            deal.as_ref()
-                .is_none_or(|deal| deal.shares[0].node == *node)
-        };
-        let chosen = found.into_iter().find(is_chosen);
-        let (node, victims) = chosen.ok_or(NoDeal::NoPlacement)?;
-        for victim in victims.jobs {
-            self.release_capacity(victim as usize);
-            self.job_tracker.interrupt(victim as usize);
-            self.job_tracker.preempted(victim as usize, node);
-            self.preempted.push(victim as usize);
-        }
-        Ok(Found {
-            deal,
-            ..Found::at(vec![self.take(kind, node)])
-        })
+        found
     }
 
-    /// The deal with the first of these nodes that the owner of a job can pay. Each bids as if its
-    /// victims had left.
-    fn deal_among(
-        &self,
-        job: usize,
-        nodes: &[(ContainerId, Victims)],
-    ) -> Result<Arc<Deal>, NoDeal> {
-        let reference = self.reference(job);
-        let kind = self.scorer.kind(self.kind_of(job));
-        let mut capacities = FxHashMap::default();
-        for (node, victims) in nodes {
-            let mut free = self.free_capacities[node.index()].clone();
-            for (place, demand) in victims.jobs.iter().flat_map(|it| self.tasks(*it as usize)) {
-                free.release(demand, &place.held);
-            }
-            capacities.insert(*node, free);
+    /// These jobs leave a node for one of a higher priority.
+    pub(super) fn evict(&mut self, node: ContainerId, victims: &[u32]) {
+        for victim in victims.iter().map(|victim| *victim as usize) {
+            self.release_capacity(victim);
+            self.job_tracker.interrupt(victim);
+            self.job_tracker.preempted(victim, node);
+            self.preempted.push(victim);
         }
-        let offer = |&(node, _): &(ContainerId, Victims)| {
-            let bid = self
-                .scorer
-                .bidder(node)
-                .bid(reference, kind, &[0], &capacities[&node])?;
-            Some(Offer {
-                preempts: true,
-                ..Offer::new(node, bid)
-            })
-        };
-        let value = |node: ContainerId| {
-            let value = self
-                .scorer
-                .bidder(node)
-                .value(reference, kind, &[0], &capacities[&node]);
-            value.expect("a node that bids has a value")
-        };
-        let offers = nodes.iter().filter_map(offer).collect();
-        Deal::for_one_task(reference, self.scorer.scoring().payment(), offers, value)
+    }
+
+    /// What a node would have free if these jobs left.
+    pub(super) fn free_without(&self, node: ContainerId, victims: &[u32]) -> FreeCapacity {
+        let mut free = self.free_capacities[node.index()].clone();
+        for (place, demand) in victims.iter().flat_map(|it| self.tasks(*it as usize)) {
+            free.release(demand, &place.held);
+        }
+        free
     }
 
     /// Whether a job preempts lower priorities if it finds no free capacity.

@@ -2,7 +2,7 @@
 //!
 //! Jobs wait by priority, and then in the order of their arrival. A web server that must run beside
 //! a cache would hold up that cache for ever, so such kinds have lines of their own. With
-//! `overtaking`, jobs wait in the [`Queue`](super::queue::Queue) instead.
+//! `overtaking`, jobs wait in the [`Queue`](huddle_problem::model::job::Queue) instead.
 
 use std::cell::OnceCell;
 use std::cmp::Reverse;
@@ -56,9 +56,8 @@ impl Central {
     /// arrived earlier, also if it has run before. With `overtaking`, it joins the end of the
     /// queue.
     pub(super) fn wait(&mut self, job: usize) {
-        let priority = self.priority(job as u32);
         if self.workload.overtaking {
-            return self.queue.push(job as u32, (self.kind_of(job), priority));
+            return self.enqueue(job);
         }
         if !self.fits_empty(self.kind_of(job)) {
             return self.aside.push(job as u32);
@@ -71,6 +70,13 @@ impl Central {
             equals.partition_point(|other| *other < job as u32),
             job as u32,
         );
+    }
+
+    /// A job joins the end of the queue.
+    pub(super) fn enqueue(&mut self, job: usize) {
+        let class = (self.kind_of(job), self.priority(job as u32));
+        self.queued += 1;
+        self.queue.push(job as u32, class, self.queued);
     }
 
     /// Whether some job runs for each condition that keeps a kind near others.
@@ -230,7 +236,7 @@ impl Central {
             .map(|job| self.kind_of(*job as usize));
         let waiting: BTreeSet<usize> = waiting
             .chain(self.queue.kinds())
-            .chain(self.priced_out.kinds())
+            .chain(self.queue.priced_out.kinds())
             .collect();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind, true));

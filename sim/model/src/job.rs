@@ -10,7 +10,7 @@
 //!
 //! A [`Bidder`] reads nothing but the settings, its own attributes and the job. A scheduler keeps a
 //! [`Scorer`] for all nodes that it knows of, and so computes the same bids. In a market, whoever
-//! chooses among the bids also makes the [`Deal`].
+//! chooses among the bids lets an [`Auctioneer`] make the [`Deal`].
 //!
 //! ```
 //! use std::sync::Arc;
@@ -36,12 +36,13 @@
 //! ```
 
 pub mod affinity;
+mod award;
 mod bidder;
 mod bids;
 mod deal;
 mod kind;
 pub mod preemption;
-mod priced_out;
+mod queue;
 pub mod relation;
 mod rule;
 mod scorer;
@@ -50,11 +51,12 @@ mod shape;
 mod worth;
 
 pub use affinity::{Affinities, Relations};
+pub use award::{Auctioneer, ReceivedBids};
 pub use bidder::Bidder;
 pub use bids::BidCache;
 pub use deal::{Deal, NoDeal, Offer, Offers, Share};
 pub use kind::{Kind, Place, WhenFull};
-pub use priced_out::PricedOut;
+pub use queue::{PricedOut, Queue};
 pub use relation::Relation;
 pub use rule::{FREE, Learned, Loss, Row, Rule};
 pub use scorer::Scorer;

@@ -251,8 +251,8 @@ pub fn best_deal_of_all(
         let value = bidder.value(job, wanted, &shape.items[item], capacity(node));
         value.expect("a node that bids has a value")
     };
-    let payment = scorer.scoring().payment();
-    let (found, deal) = deal(job, shape, payment, &candidates, search, value)?;
+    let auctioneer = scorer.scoring().auctioneer(job);
+    let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
     Ok((with_units(found, scorer, kind, free_capacities), deal))
 }
 

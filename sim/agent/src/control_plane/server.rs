@@ -14,11 +14,11 @@
 mod placing;
 mod queue;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_model::event::MessageKind;
-use huddle_model::job::{Deal, PricedOut};
+use huddle_model::job::{Deal, Queue};
 use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{Attributes, ContainerId, FreeCapacity, HeldUnits};
 use serde::{Deserialize, Serialize};
@@ -102,11 +102,6 @@ impl Record {
 
     fn is_on(&self, node: ContainerId) -> bool {
         self.place.as_ref().is_some_and(|place| place.node == node)
-    }
-
-    /// Its key among the jobs that wait.
-    fn in_queue(&self) -> (u32, JobId) {
-        (self.job.kind_id, self.job.id)
     }
 }
 
@@ -220,10 +215,8 @@ pub struct Server {
     views: Tracked<View>,
     /// It follows from the views, and is made when it is needed.
     cache: Option<Cache>,
-    /// The jobs that wait, as (kind, job).
-    waiting: BTreeSet<(u32, JobId)>,
-    /// Those that wait for a lower price instead.
-    priced_out: PricedOut,
+    /// The jobs that wait.
+    queue: Queue,
     beacon: u64,
     /// When its timer for monitoring others expires, if that is set.
     watches_at: Option<Nanos>,
@@ -272,8 +265,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             peers: vec![Peer::default(); self.net.servers.len()],
             views: Tracked::new(Vec::new()),
             cache: None,
-            waiting: BTreeSet::new(),
-            priced_out: PricedOut::default(),
+            queue: Queue::new(self.net.settings.kinds.len()),
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
             watches_at: None,
@@ -417,8 +409,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             server.views[node.index()].lost = Some(since.max(earliest));
         }
         server.list_lost();
-        server.waiting.clear();
-        server.priced_out = PricedOut::default();
+        server.queue = Queue::new(net.settings.kinds.len());
         server.changed.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
             match &record.place {
@@ -427,9 +418,7 @@ impl<E: Effects<Message>> Step<'_, E> {
                     view.attributes = place.attributes.clone();
                     view.jobs.insert(*job, record.version);
                 }
-                None => {
-                    server.waiting.insert(record.in_queue());
-                }
+                None => queue::join(&mut server.queue, &record.job),
             }
         }
         self.place_waiting();
@@ -547,7 +536,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             return;
         };
         if !record.is_over {
-            server.waiting.insert(record.in_queue());
+            queue::join(&mut server.queue, &record.job);
         }
         let version = server.change(job);
         let view = &mut server.views[node.index()];
@@ -885,7 +874,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             (None, JobStatus::Arrived) => {
                 server.records.insert(job, Record::new(spec, 0));
                 server.views[node.index()].latest.needs = server.change(job);
-                server.waiting.insert((spec.kind_id, job));
+                queue::join(&mut server.queue, spec);
                 self.tell_whether_held(job);
             }
             (Some(record), JobStatus::Ended) if !record.is_over => {
@@ -897,12 +886,7 @@ impl<E: Effects<Message>> Step<'_, E> {
                     Some(_) => server.remove(self.net, node, job),
                     // It ended beyond a partition. Another copy waits or runs.
                     None => {
-                        server.waiting.remove(&(spec.kind_id, job));
-                        server.priced_out.remove(
-                            spec.reference(),
-                            spec.kind_id as usize,
-                            &spec.kind,
-                        );
+                        queue::leave(&mut server.queue, spec);
                         self.take_back(job);
                     }
                 }
@@ -1152,7 +1136,7 @@ impl Server {
     fn holds_back(&self, now: Nanos) -> bool {
         let is_missing = |view: &View| view.reported == 0 && view.lost.is_none();
         now < self.leads_since + WATCH
-            && !self.waiting.is_empty()
+            && !self.queue.is_empty()
             && self.views.iter().any(is_missing)
     }
 }

@@ -4,13 +4,12 @@
 use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
 use super::affinity::{Tally, TieBreak, View};
-use super::{Deal, JobRef, NoDeal, Offer, Offers, Scorer};
+use super::{Deal, JobRef, Offer, Offers, Scorer};
 use crate::random::below;
 use crate::{ContainerId, Credits, FreeCapacity};
 
@@ -119,33 +118,22 @@ impl BidCache {
         affinities.best(kind, &view, is_up, open, ties)
     }
 
-    /// In a market, the deal with that node.
-    ///
-    /// # Errors
-    /// If no node bids, or none within the worth of the job.
-    pub fn deal(
+    /// In a market, the best bids of nodes that are up, the best first.
+    pub fn offers(
         &mut self,
         scorer: &Scorer,
         (job, kind): (JobRef, usize),
         tally: &Tally,
         is_up: impl Fn(ContainerId) -> bool + Copy,
-    ) -> Result<Arc<Deal>, NoDeal> {
+    ) -> Offers {
         self.prepare(scorer, kind);
         let affinities = scorer.affinities();
-        let offers = if affinities.is_plain(kind) {
-            self.highest_offers(scorer, (job, kind), is_up)
-        } else {
-            let view = affinities.view(kind, tally, is_up);
-            let open = self.in_turn(scorer, (job, kind), is_up, &view, self.states.len());
-            view.offers(is_up, open)
-        };
-        Deal::for_one_task(job, scorer.scoring().payment(), offers, |node| {
-            let capacity = &self.numbers[self.states[node.index()] as usize].1;
-            let value = scorer
-                .bidder(node)
-                .value(job, scorer.kind(kind), &[0], capacity);
-            value.expect("a node that bids has a value")
-        })
+        if affinities.is_plain(kind) {
+            return self.highest_offers(scorer, (job, kind), is_up);
+        }
+        let view = affinities.view(kind, tally, is_up);
+        let open = self.in_turn(scorer, (job, kind), is_up, &view, self.states.len());
+        view.offers(is_up, open)
     }
 
     /// The round-robin position: the node that is scored next if not all are.

@@ -191,6 +191,22 @@ impl Scorer {
         self.bidder(node).bid(job, self.kind(kind), tasks, capacity)
     }
 
+    /// What the only task of a job is truly worth to a node that has bid on it with this capacity.
+    ///
+    /// # Panics
+    /// When the node would not bid.
+    pub fn value(
+        &self,
+        (job, kind): (JobRef, usize),
+        node: ContainerId,
+        capacity: &FreeCapacity,
+    ) -> Credits {
+        let value = self
+            .bidder(node)
+            .value(job, self.kind(kind), &[0], capacity);
+        value.expect("a node that bids has a value")
+    }
+
     /// See [`Bidder::worth`].
     pub fn worth(&self, node: ContainerId, capacity: &FreeCapacity) -> Option<f64> {
         self.bidder(node).worth(capacity)

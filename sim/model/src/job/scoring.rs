@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::rule::{Allocated, Fragments, Valuer, fragments, learned};
-use super::{JOB_WORTH, Kind, Rule, WhenFull};
+use super::{Auctioneer, JOB_WORTH, JobRef, Kind, Rule, WhenFull};
 use crate::bidder::Bidders;
 use crate::bidding::{Bidding, Payment};
 use crate::{AttributesRef, Bid, Demand, Expression, FreeCapacity, Resource, UNLIMITED};
@@ -140,6 +140,14 @@ impl Scoring {
     /// Whether bids are money, so that the worth of a job is its reserve.
     pub fn is_market(&self) -> bool {
         self.payment != Payment::None
+    }
+
+    /// The rules by which a job is awarded in a market.
+    pub fn auctioneer(&self, job: JobRef) -> Auctioneer {
+        Auctioneer {
+            job,
+            payment: self.payment,
+        }
     }
 
     /// The bidders of one's own, if nodes have any.

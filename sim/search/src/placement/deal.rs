@@ -7,8 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_model::bidding::Payment;
-use huddle_model::job::{Deal, JobRef, NoDeal, Offer, Offers, Shape, Share};
+use huddle_model::job::{Auctioneer, Deal, NoDeal, Offer, Offers, Shape, Share};
 use huddle_model::{ContainerId, Credits};
 
 use super::{Candidate, Placement};
@@ -19,9 +18,8 @@ use super::{Candidate, Placement};
 /// # Errors
 /// If there is no placement, or the best one is too expensive.
 pub fn deal(
-    job: JobRef,
+    Auctioneer { job, payment }: Auctioneer,
     shape: &Shape,
-    payment: Payment,
     candidates: &[Vec<Candidate>],
     search: impl Fn(&[Vec<Candidate>]) -> Placement,
     value: impl Fn(usize, ContainerId) -> Credits,

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_model::job::affinity::Peer;
-use huddle_model::job::{Deal, NoDeal, Offer, Offers};
+use huddle_model::job::{Deal, NoDeal, Offer, Offers, ReceivedBids};
 use huddle_model::{ContainerId, Credits, FreeCapacity, Hosts, LinkOffer, Value, link_loads};
 use huddle_search::placement::{Candidate, deal, place};
 use rustc_hash::FxHashMap;
@@ -71,6 +71,41 @@ fn value_of(bid: &Bid) -> Credits {
         .0
 }
 
+/// The bids on a job of one task in a market.
+struct Received<'r, 's> {
+    step: &'r Step<'s>,
+    job: &'r Job,
+    bids: &'r [Bid],
+}
+
+impl<'r> Received<'r, '_> {
+    fn bid_of(&self, node: ContainerId) -> &'r Bid {
+        let found = self.bids.iter().find(|bid| bid.node == node);
+        found.expect("only bids are chosen")
+    }
+}
+
+impl ReceivedBids for Received<'_, '_> {
+    fn with_free_capacity(&mut self) -> Offers {
+        self.step
+            .offers(self.job, self.bids, |bid| !bid.is_last_resort())
+    }
+
+    fn with_preemption(&mut self) -> Offers {
+        let mut offers = self.step.offers(self.job, self.bids, Bid::is_last_resort);
+        for offer in &mut offers {
+            offer.penalty = Credits::ZERO;
+            offer.preempts = true;
+        }
+        offers.sort_by_key(|offer| (Reverse(self.bid_of(offer.node).credits), offer.node));
+        offers
+    }
+
+    fn value(&self, offer: &Offer) -> Credits {
+        value_of(self.bid_of(offer.node))
+    }
+}
+
 impl Step<'_> {
     /// The best nodes for a job among those that bid.
     ///
@@ -114,24 +149,15 @@ impl Step<'_> {
 
     /// The node for a job of one task, and its payment.
     fn choose_in_market(&self, job: &Job, bids: &[Bid]) -> Result<Workers, NoDeal> {
-        let bid_of = |node: ContainerId| {
-            let found = bids.iter().find(|bid| bid.node == node);
-            found.expect("only bids are chosen")
+        let mut received = Received {
+            step: self,
+            job,
+            bids,
         };
-        let mut offers = self.offers(job, bids, |bid| !bid.is_last_resort());
-        // Others leave only for lack of capacity, and never for a lower price.
-        if offers.is_empty() {
-            offers = self.offers(job, bids, Bid::is_last_resort);
-            for offer in &mut offers {
-                offer.penalty = Credits::ZERO;
-                offer.preempts = true;
-            }
-            offers.sort_by_key(|offer| (Reverse(bid_of(offer.node).credits), offer.node));
-        }
-        let payment = self.net.scoring.payment();
-        let value = |node| value_of(bid_of(node));
-        let deal = Deal::for_one_task(job.reference(), payment, offers, value)?;
-        Ok(with_deal(only_worker(bid_of(deal.shares[0].node)), deal))
+        let auctioneer = self.net.scoring.auctioneer(job.reference());
+        let deal = auctioneer.award(&mut received)?;
+        let winner = received.bid_of(deal.shares[0].node);
+        Ok(with_deal(only_worker(winner), deal))
     }
 
     /// The bids in money that count and that the conditions of a job allow, the best first.
@@ -184,8 +210,8 @@ impl Step<'_> {
                 let is_its = |bid: &&Bid| (usize::from(bid.item), bid.node) == (item, node);
                 value_of(bids.iter().find(is_its).expect("only bids are chosen"))
             };
-            let payment = self.net.scoring.payment();
-            let (found, deal) = deal(job.reference(), shape, payment, &candidates, search, value)?;
+            let auctioneer = self.net.scoring.auctioneer(job.reference());
+            let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
             (found, Some(deal))
         } else {
             (search(&candidates), None)

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use huddle_model::ContainerId;
 use huddle_model::job::affinity::{Tally, TieBreak};
-use huddle_model::job::{BidCache, NoDeal, Scorer};
+use huddle_model::job::{BidCache, NoDeal, Offer, Offers, ReceivedBids, Scorer};
+use huddle_model::{ContainerId, Credits};
 use itertools::Itertools;
 
-use super::{Binding, Server};
+use super::{Binding, Server, View};
 use crate::control_plane::{ControlPlane, refill};
 use crate::job::{JobId, JobSpec};
 
@@ -58,6 +58,38 @@ impl Cache {
     }
 }
 
+impl View {
+    /// A node of which a new leader has not heard may be down, or may never have joined.
+    fn takes_jobs(&self) -> bool {
+        self.is_ready() && self.reported > 0
+    }
+}
+
+/// The bids on a job that follow from what nodes have reported. None of them preempts.
+struct Reported<'r> {
+    cache: &'r mut Cache,
+    views: &'r [View],
+    job: &'r JobSpec,
+}
+
+impl ReceivedBids for Reported<'_> {
+    fn with_free_capacity(&mut self) -> Offers {
+        let kind = self.job.kind_id as usize;
+        let is_there = |node: ContainerId| self.views[node.index()].takes_jobs();
+        let cache = &mut *self.cache;
+        let wanted = (self.job.reference(), kind);
+        cache
+            .bids
+            .offers(&cache.scorer, wanted, &cache.tallies[kind], is_there)
+    }
+
+    fn value(&self, offer: &Offer) -> Credits {
+        let wanted = (self.job.reference(), self.job.kind_id as usize);
+        let capacity = &self.views[offer.node.index()].free_capacity;
+        self.cache.scorer.value(wanted, offer.node, capacity)
+    }
+}
+
 impl Server {
     /// Finds the best node for a job, and takes what it needs. The caller must order the job to
     /// start there.
@@ -70,17 +102,18 @@ impl Server {
         if cache.without_capacity.contains(&kind) {
             return Err(NoDeal::NoPlacement);
         }
-        // A node of which a new leader has not heard may be down, or may never have joined.
-        let is_there = |node: ContainerId| {
-            let view = &self.views[node.index()];
-            view.is_ready() && view.reported > 0
-        };
+        let is_there = |node: ContainerId| self.views[node.index()].takes_jobs();
         let wanted = (job.reference(), kind);
-        let tally = &cache.tallies[kind];
         let found = if net.settings.scoring.is_market() {
-            let deal = cache.bids.deal(&cache.scorer, wanted, tally, is_there);
+            let auctioneer = net.settings.scoring.auctioneer(job.reference());
+            let deal = auctioneer.award(&mut Reported {
+                cache,
+                views: &self.views,
+                job,
+            });
             deal.map(|deal| (deal.shares[0].node, Some(deal)))
         } else {
+            let tally = &cache.tallies[kind];
             let all = self.views.len();
             let ties = TieBreak::default();
             let best = cache

@@ -1,15 +1,26 @@
 //! In which order the leader tries the jobs that wait, and what becomes of those without a place.
 
-use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use huddle_model::job::{NoDeal, WhenFull};
+use huddle_model::job::{NoDeal, Queue, WhenFull};
 
 use super::{Binding, Server};
 use crate::control_plane::{Message, Step};
-use crate::job::{JobEvent, JobId};
+use crate::job::{JobEvent, JobId, JobSpec};
 use crate::protocol::Effects;
+
+/// Among the jobs of its priority, a job waits behind those that arrived earlier.
+pub(super) fn join(queue: &mut Queue, job: &JobSpec) {
+    let kind = job.kind_id as usize;
+    queue.push(job.id, (kind, job.kind.priority), job.id.into());
+}
+
+/// A job waits no longer, neither for capacity nor for a lower price.
+pub(super) fn leave(queue: &mut Queue, job: &JobSpec) {
+    let kind = job.kind_id as usize;
+    queue.remove((kind, job.kind.priority), job.id.into());
+    queue.priced_out.remove(job.reference(), kind, &job.kind);
+}
 
 impl<E: Effects<Message>> Step<'_, E> {
     pub(super) fn place_waiting(&mut self) {
@@ -28,59 +39,49 @@ impl<E: Effects<Message>> Step<'_, E> {
         else {
             return false;
         };
+        let refuses = net.settings.when_full == WhenFull::Refuse;
         let mut is_stuck = vec![false; net.settings.kinds.len()];
         let mut may_fit_now = false;
-        // The next job of each kind, by priority and then first come first. A long queue has few
-        // kinds.
-        let turn = |&(kind, job): &(u32, JobId)| {
-            (
-                Reverse(net.settings.kinds[kind as usize].priority),
-                job,
-                kind,
-            )
-        };
-        let next_kind = |(kind, _): &&(u32, u32)| server.waiting.range((kind + 1, 0)..).next();
-        let mut next: BTreeSet<_> = std::iter::successors(server.waiting.first(), next_kind)
-            .map(turn)
-            .collect();
-        while let Some((_, job, number)) = next.pop_first() {
-            let kind = number as usize;
-            if !is_stuck[kind] || net.settings.when_full == WhenFull::Refuse {
-                next.extend(
-                    server
-                        .waiting
-                        .range((number, job + 1)..(number + 1, 0))
-                        .next()
-                        .map(turn),
-                );
-            }
-            let Some(record) = server.records.get(&job) else {
-                continue;
-            };
-            let may_wait = record.has_run || net.settings.when_full != WhenFull::Refuse;
-            if is_stuck[kind] && may_wait {
-                continue;
-            }
+        let mut passed_over = Vec::new();
+        server.queue.set_all_free();
+        while let Some((job, kind)) = server.queue.next() {
+            let record = &server.records[&job];
+            let may_wait = record.has_run || !refuses;
             let spec = Arc::clone(&record.job);
-            let why = match server.find(net, &spec) {
+            let found = if is_stuck[kind] && may_wait {
+                Err(NoDeal::NoPlacement)
+            } else {
+                server.find(net, &spec)
+            };
+            let why = match found {
                 Ok(place) => {
                     may_fit_now |= server.watchers(kind).any(|watcher| is_stuck[watcher]);
-                    server.waiting.remove(&(number, job));
+                    server.queue.pop(kind);
                     server.bind(job, place);
                     continue;
                 }
                 Err(NoDeal::NoPlacement) if may_wait => {
                     is_stuck[kind] = true;
+                    if refuses {
+                        // New jobs behind it must get their refusal.
+                        server.queue.pop(kind);
+                        passed_over.push(spec);
+                    } else {
+                        server.queue.set_stuck(kind);
+                    }
                     continue;
                 }
                 Err(why) => why,
             };
-            server.waiting.remove(&(number, job));
+            server.queue.pop(kind);
             if why != NoDeal::NoPlacement {
                 self.effects.report(job, JobEvent::NoDeal(why));
             }
             if may_wait {
-                server.priced_out.insert(spec.reference(), kind, &spec.kind);
+                server
+                    .queue
+                    .priced_out
+                    .insert(spec.reference(), kind, &spec.kind);
             } else {
                 server
                     .records
@@ -91,6 +92,9 @@ impl<E: Effects<Message>> Step<'_, E> {
                 self.effects.report(job, JobEvent::Relinquished);
             }
         }
+        for job in passed_over {
+            join(&mut server.queue, &job);
+        }
         may_fit_now
     }
 
@@ -100,7 +104,7 @@ impl<E: Effects<Message>> Step<'_, E> {
         let Some(server) = &mut self.node.server else {
             return false;
         };
-        let mut priced_out = std::mem::take(&mut server.priced_out);
+        let mut priced_out = std::mem::take(&mut server.queue.priced_out);
         let has_started = priced_out.retry(i64::MIN, net.settings.scoring.reads_worth(), |job| {
             let spec = Arc::clone(&server.records[&job].job);
             match server.find(net, &spec) {
@@ -114,7 +118,7 @@ impl<E: Effects<Message>> Step<'_, E> {
                 }
             }
         });
-        server.priced_out = priced_out;
+        server.queue.priced_out = priced_out;
         has_started
     }
 }

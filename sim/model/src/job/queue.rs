@@ -1,45 +1,55 @@
-//! Jobs that wait for capacity, and may overtake each other.
+//! The jobs that wait at a central scheduler, and may overtake each other.
+
+mod priced_out;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The place of a job in the queue: higher priorities first, then first come first.
+pub use priced_out::PricedOut;
+
+/// The place of a job in the queue: higher priorities first, then by the order that it was given.
 type Position = (Reverse<i64>, u64);
 
 /// Jobs that wait, by kind. Of a kind that has found no capacity, none is tried again before
 /// something changes for it.
 #[derive(Clone)]
-pub(super) struct Queue {
+pub struct Queue {
     kinds: Vec<BTreeMap<Position, u32>>,
     count: usize,
     /// The first job of each kind that may find capacity.
     ready: BTreeSet<(Position, usize)>,
     stuck: BTreeSet<usize>,
-    /// The number of the last job that came.
-    last: u64,
+    /// The jobs that wait for a lower price instead.
+    pub priced_out: PricedOut,
 }
 
 impl Queue {
+    /// An empty queue for this many kinds.
     pub fn new(kinds: usize) -> Self {
-        let kinds = vec![BTreeMap::new(); kinds];
         Self {
-            kinds,
+            kinds: vec![BTreeMap::new(); kinds],
             count: 0,
             ready: BTreeSet::new(),
             stuck: BTreeSet::new(),
-            last: 0,
+            priced_out: PricedOut::default(),
         }
     }
 
+    /// Whether no job waits for capacity.
     pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    pub fn push(&mut self, job: u32, (kind, priority): (usize, i64)) {
-        self.last += 1;
-        let position = (Reverse(priority), self.last);
-        self.count += 1;
-        self.change(kind, |jobs| _ = jobs.insert(position, job));
+    /// Adds a job. Among those of its priority, the lowest `order` comes first.
+    pub fn push(&mut self, job: u32, (kind, priority): (usize, i64), order: u64) {
+        self.change(kind, |jobs| {
+            _ = jobs.insert((Reverse(priority), order), job)
+        });
+    }
+
+    /// Removes a job that was added with these arguments, if it still waits for capacity.
+    pub fn remove(&mut self, (kind, priority): (usize, i64), order: u64) {
+        self.change(kind, |jobs| _ = jobs.remove(&(Reverse(priority), order)));
     }
 
     /// The first job that may find capacity, and its kind.
@@ -50,7 +60,6 @@ impl Queue {
 
     /// The first job of a kind no longer waits.
     pub fn pop(&mut self, kind: usize) {
-        self.count -= 1;
         self.change(kind, |jobs| _ = jobs.pop_first());
     }
 
@@ -60,7 +69,9 @@ impl Queue {
                 .map(|(position, _)| (*position, kind))
         };
         let before = first(&self.kinds[kind]);
+        self.count -= self.kinds[kind].len();
         change(&mut self.kinds[kind]);
+        self.count += self.kinds[kind].len();
         if !self.stuck.contains(&kind) {
             if let Some(before) = &before {
                 self.ready.remove(before);
@@ -69,6 +80,7 @@ impl Queue {
         }
     }
 
+    /// Whether a kind has found no capacity, and nothing has changed for it since.
     pub fn is_stuck(&self, kind: usize) -> bool {
         self.stuck.contains(&kind)
     }
@@ -100,7 +112,7 @@ impl Queue {
         }
     }
 
-    /// The kinds of which jobs wait.
+    /// The kinds of which jobs wait for capacity.
     pub fn kinds(&self) -> Vec<usize> {
         (0..self.kinds.len())
             .filter(|kind| !self.kinds[*kind].is_empty())

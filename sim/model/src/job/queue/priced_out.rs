@@ -7,8 +7,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::{JobRef, Kind};
 use crate::Credits;
+use crate::job::{JobRef, Kind};
 
 /// Jobs that were too expensive.
 #[derive(Clone, Default)]

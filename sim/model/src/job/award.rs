@@ -1,0 +1,56 @@
+//! The step from the bids on a job to its award, under every strategy.
+//!
+//! ```text
+//! bids with free capacity ──▶ the best one ──▶ Deal
+//!          ╰─ none ──▶ bids that preempt ──╯
+//! ```
+//!
+//! Strategies differ only in how bids reach the deciding node, and in when that stops waiting for
+//! more. For a job of several tasks, the same step needs a search: see `huddle_search::placement`.
+
+use std::sync::Arc;
+
+use super::{Deal, JobRef, NoDeal, Offer, Offers};
+use crate::Credits;
+use crate::bidding::Payment;
+
+/// The rules by which one job is awarded.
+#[derive(Clone, Copy, Debug)]
+pub struct Auctioneer {
+    /// The job, whose worth is the reserve.
+    pub job: JobRef,
+    /// What the winners pay.
+    pub payment: Payment,
+}
+
+/// The bids on a job of one task that a deciding node has. They are asked for only when needed.
+pub trait ReceivedBids {
+    /// The bids of nodes with free capacity, the best first.
+    fn with_free_capacity(&mut self) -> Offers;
+
+    /// The bids of nodes that would preempt other jobs, the one that loses least first.
+    fn with_preemption(&mut self) -> Offers {
+        Offers::new()
+    }
+
+    /// The true value behind one of these bids.
+    fn value(&self, offer: &Offer) -> Credits;
+}
+
+impl Auctioneer {
+    /// The deal for a job of one task. Its first offer is the one that has won.
+    ///
+    /// # Errors
+    /// If no node bids, or none within the worth of the job.
+    pub fn award(self, bids: &mut impl ReceivedBids) -> Result<Arc<Deal>, NoDeal> {
+        let mut offers = bids.with_free_capacity();
+        if offers.is_empty() {
+            offers = bids.with_preemption();
+        }
+        let all = offers.clone();
+        Deal::for_one_task(self.job, self.payment, offers, |node| {
+            let winner = all.iter().find(|offer| offer.node == node);
+            bids.value(winner.expect("only bids are chosen"))
+        })
+    }
+}
