@@ -1,5 +1,6 @@
 //! Robots know of the radio only what they hear, and send what their neighbours lack.
 
+use huddle_samples::effort::scaled;
 use huddle_sim::event::EventKind;
 use huddle_sim::plan::SECOND;
 
@@ -120,6 +121,19 @@ request: {nodes: {dig: {type: t, x: 100, y: 0, duration: 3min}}}";
     let (outcome, _) = run(&load(text));
     assert_eq!(log(&outcome).done().count(), 1);
     assert!(outcome.messages < 30, "{}", outcome.messages);
+}
+
+#[test]
+fn trades_are_not_undone_for_ever() {
+    for seed in seeds(scaled(150)) {
+        let text = |strategy| Case::with_waits_in_sight(seed, strategy).text();
+        let [trades, bids] = ["exchange", "cbba"].map(|it| run(&load(&text(it))).0.messages);
+        assert!(
+            trades <= 20 * bids + 200,
+            "{trades} against {bids}\n{}",
+            text("exchange")
+        );
+    }
 }
 
 #[test]

@@ -154,6 +154,45 @@ impl Case {
         }
     }
 
+    /// A small mission in which robots of two types wait for windows, often in sight of each other, and
+    /// so have different views of their routes.
+    pub fn with_waits_in_sight(seed: u64, strategy: &'static str) -> Self {
+        let mut case = Self::random(seed, strategy);
+        let mut dice = Dice(combine(seed, 5));
+        let robots = (0..dice.choose(&[2, 2, 3, 4])).map(|number| Robot {
+            x: dice.below(200),
+            y: dice.below(200),
+            speed: dice.choose(&[1.0, 3.0, 10.0]),
+            kind: number % 2,
+            ..case.robots[0]
+        });
+        case.robots = robots.collect();
+        let tasks = (0..dice.choose(&[2, 2, 3, 4, 6])).map(|_| {
+            let earliest = 50.0 + dice.below(250);
+            let window = (earliest, earliest + dice.choose(&[0.0, 20.0, 200.0]));
+            Task {
+                x: dice.below(200),
+                y: dice.below(200),
+                appears: dice.choose(&[0.0, 0.0, 10.0, 50.0]),
+                duration: dice.choose(&[0.0, 20.0, 60.0]),
+                window: dice.choose(&[None, Some(window), Some(window)]),
+                team: dice.choose(&[Team::Any(1), Team::ByType([0, 1])]),
+                weight: 1.0,
+            }
+        });
+        case.tasks = tasks.collect();
+        case.range = dice.choose(&[100.0, 1000.0, 1000.0]);
+        case.is_discovered = false;
+        case.rest["mapping"]["t"] = json!(TYPES);
+        case.rest["mission"] = json!({"sensing": dice.choose(&[0, 50, 300, 300])});
+        case.rest["network"] = json!({"latency": dice.choose(&["1ms", "10ms"])});
+        case.rest["capacity"] = dice.choose(&[1, 1, 2, 100]).into();
+        if dice.below(2) == 0.0 {
+            case.rest["routes"] = json!({"discount": 0.999});
+        }
+        case
+    }
+
     /// Adds windows, shifts, a capacity, a longest distance, end points and a payload, each at random.
     pub fn with_limits(mut self) -> Self {
         let mut dice = Dice(combine(self.seed, 2));

@@ -17,6 +17,8 @@
 //!
 //! B publishes both plans in one bulletin, so nobody sees a task between two holders. If A has
 //! changed its plan meanwhile, a task can be claimed twice or not at all, which 1 and 2 repair.
+//!
+//! Trading ends, since B accepts the same two routes only a few times before another task is closed.
 
 mod absence;
 mod restraint;
@@ -61,6 +63,10 @@ const NORM_OF_FEW: u8 = 12;
 
 /// How often a robot makes a proposal that gets no answer.
 const MAX_ATTEMPTS: u32 = 20;
+
+/// How often a robot accepts the same trade before another task is closed. Rules 1 and 4 may each undo
+/// it once with good reason.
+const MAX_REPETITIONS: u32 = 3;
 
 pub fn entry() -> Entry<Steering> {
     let summary = "robots take the tasks that are free, and trade with their neighbours";
@@ -109,10 +115,34 @@ pub struct State {
     /// The tasks that it has taken on while idle. It takes none from its holder twice, since a trade may
     /// have given it back.
     errands: BTreeSet<RequestId>,
+    accepted: Accepted,
     /// When it next plans with a partner.
     trades_at: Option<Nanos>,
     /// Its last proposal, for as long as that can be accepted.
     pending: Option<Pending>,
+}
+
+/// The trades that a robot has accepted since it last learned that a task is closed.
+#[derive(Clone, Default)]
+struct Accepted {
+    closed_tasks: usize,
+    /// How often, by the proposer, its route, and that of this robot.
+    trades: BTreeMap<(ContainerId, Vec<RequestId>, Vec<RequestId>), u32>,
+}
+
+impl Accepted {
+    /// Counts a trade, and returns whether the robot may accept it once more.
+    fn enter(&mut self, robot: &Onboard, from: ContainerId, proposal: &Proposal) -> bool {
+        let closed_tasks = robot.closed_tasks().count();
+        if std::mem::replace(&mut self.closed_tasks, closed_tasks) != closed_tasks {
+            self.trades.clear();
+        }
+        let theirs = proposal.intent.tasks().collect();
+        let trade = (from, theirs, proposal.route.clone());
+        let count = self.trades.entry(trade).or_default();
+        *count = count.saturating_add(1);
+        *count <= MAX_REPETITIONS
+    }
 }
 
 #[derive(Clone)]
@@ -311,11 +341,19 @@ impl Proposal {
         self.intent.bytes() + 8 + self.route.len() * ID_BYTES
     }
 
-    /// Whether its receiver can drive the route. If it took the route and then dropped a task, the
-    /// proposer would take that up again, and propose the same trade for ever.
-    fn suits(&self, robot: &Onboard) -> bool {
-        self.route.iter().all(|task| robot.is_open(*task)) && robot.schedule(&self.route).is_ok()
+    /// The route of its receiver. A trade drops no task: those that the proposer takes to be begun or
+    /// done, and so has left out, stay at the front.
+    fn route_for(&self, robot: &Onboard) -> Vec<RequestId> {
+        let is_left_out =
+            |task: &&RequestId| !self.route.contains(task) && !self.intent.tasks().contains(task);
+        let kept = robot.ahead().iter().filter(is_left_out);
+        kept.chain(&self.route).copied().collect()
     }
+}
+
+/// If a robot took a route and then dropped a task, the proposer would take that up again.
+fn can_drive(robot: &Onboard, route: &[RequestId]) -> bool {
+    route.iter().all(|task| robot.is_open(*task)) && robot.schedule(route).is_ok()
 }
 
 impl State {
@@ -391,14 +429,16 @@ impl Policy for Exchange {
         let Some(Trade::Propose(proposal)) = trade else {
             return;
         };
-        if proposal.base != board.own_stamp()
-            || state.awaits_answer(robot.now())
-            || !proposal.suits(robot)
-        {
+        let route = proposal.route_for(robot);
+        let is_accepted = proposal.base == board.own_stamp()
+            && !state.awaits_answer(robot.now())
+            && can_drive(robot, &route)
+            && state.accepted.enter(robot, from, proposal);
+        if !is_accepted {
             turn.unicast = Some((from, Trade::Decline(proposal.intent.stamp)));
             return;
         }
-        robot.set_ahead(&proposal.route);
+        robot.set_ahead(&route);
         board.merge(from, &proposal.intent);
         publish(robot, board);
         state.pending = None;
@@ -519,7 +559,9 @@ fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option
             arrives: visit.arrives,
             driven: 0.0,
         };
-        if visit.starts > now {
+        // A robot that is seen to wait for a window stays there.
+        let is_waiting = visit.arrives <= now && robot.taken.contains_key(&task.request);
+        if visit.starts > now && !is_waiting {
             break;
         }
         state = Robot {
