@@ -246,7 +246,7 @@ fn full_queues_are_not_flooded_with_repetitions() {
         texts.map(|text| run(&load(&text)).0.bytes).sum()
     };
     let [idle, busy] = ["", "processing: 30ms"].map(bytes);
-    assert!(busy < 60 * idle, "{busy} against {idle}");
+    assert!(busy <= 5 * idle, "{busy} against {idle}");
 }
 
 #[test]

@@ -30,6 +30,8 @@ pub struct MissionSetup<'a> {
     /// A long time for a message and its answer.
     pub round_trip: Nanos,
     pub(crate) bandwidth: Bandwidth,
+    /// The mean time that a robot needs for a message that it receives.
+    pub(crate) processing: Nanos,
     /// For bindings to other languages, which need the names of all tasks.
     #[doc(hidden)]
     pub briefing: &'a Arc<Briefing>,
@@ -47,6 +49,7 @@ impl<'a> MissionSetup<'a> {
             gossip_interval: plan.bidding.gossip_interval,
             round_trip: long_round_trip(plan),
             bandwidth: Bandwidth(plan.network.impairment.min_bandwidth()),
+            processing: plan.network.processing.mean() as Nanos,
             briefing,
         }
     }

@@ -13,7 +13,8 @@
 //! | it has learned something | within a beacon for each neighbour, to confirm that |
 //! | a neighbour has not confirmed in time | after each beacon, and then less and less often |
 //!
-//! A bulletin is written when the radio is free, so none waits behind one that it replaces.
+//! A bulletin is written when the radio is free, so none waits behind one that it replaces. If
+//! messages take time to process, a robot also pauses after each, so that no queue builds up.
 
 mod bulletin;
 mod neighbourhood;
@@ -41,6 +42,9 @@ const GRACE_BEACONS: u64 = 6;
 /// Robots that see each other can take turns at leaving the tasks at which they wait, each to take
 /// that of the other, without any time passing. After this many rounds, a robot waits for a beacon.
 const MAX_SIGHTINGS: u32 = 3;
+
+/// If all robots talk as fast as they may, each spends one part in this many of its time on processing.
+const PROCESSING_HEADROOM: u64 = 2;
 
 /// How a robot chooses its route from the plans of others. [`Gossip`] makes a strategy of it, and
 /// does all the talking.
@@ -121,6 +125,7 @@ pub struct Gossip<P> {
     beacon: Nanos,
     round_trip: Nanos,
     bandwidth: Bandwidth,
+    processing: Nanos,
 }
 
 pub struct Memory<P: Policy> {
@@ -130,6 +135,8 @@ pub struct Memory<P: Policy> {
     /// By receiver, what waits for the radio.
     unicasts: BTreeMap<ContainerId, P::Unicast>,
     sightings: Sightings,
+    /// When the pause after its last bulletin ends.
+    quiet_until: Nanos,
     /// When each [`Alarm`] rings.
     alarms: [Option<Nanos>; ALARMS.len()],
 }
@@ -163,6 +170,7 @@ impl<P: Policy> Clone for Memory<P> {
             neighbourhood: self.neighbourhood.clone(),
             unicasts: self.unicasts.clone(),
             sightings: self.sightings,
+            quiet_until: self.quiet_until,
             alarms: self.alarms,
         }
     }
@@ -201,7 +209,7 @@ impl<P: Policy> Memory<P> {
         } else {
             robot.now()
         };
-        Some(due.max(robot.radio_free_at()))
+        Some(due.max(robot.radio_free_at()).max(self.quiet_until))
     }
 }
 
@@ -215,6 +223,7 @@ impl<P: Policy> Gossip<P> {
             beacon: setup.beacon(),
             round_trip: setup.round_trip,
             bandwidth: setup.bandwidth,
+            processing: setup.processing,
         }
     }
 
@@ -290,6 +299,11 @@ impl<P: Policy> Gossip<P> {
         clock.now = clock.now.saturating_add(takes);
         neighbourhood.sent(&bulletin, &receivers, clock);
         radio.sent.push((to, Arc::new(bulletin)));
+
+        // Each receiver hears about as many robots as this one does.
+        let turns = PROCESSING_HEADROOM * robot.neighbours().len() as u64;
+        let pause = self.processing.saturating_mul(turns);
+        memory.quiet_until = robot.now().saturating_add(pause);
     }
 
     fn ring(
@@ -343,6 +357,7 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
             ),
             unicasts: BTreeMap::new(),
             sightings: Sightings::default(),
+            quiet_until: 0,
             alarms: [None; ALARMS.len()],
         }
     }
