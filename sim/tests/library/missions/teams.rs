@@ -268,6 +268,24 @@ fn members_that_hear_different_robots_do_not_void_each_others_awards_for_ever() 
 }
 
 #[test]
+fn under_nearest_a_fleet_does_not_change_places_after_every_task() {
+    let places = "attributes: {x: {uniform: [0, 1000]}, y: {uniform: [0, 1000]}}";
+    let messages = |strategy: &str| {
+        let text = format!(
+            "version: 1\nname: crowd\nmapping: {{t: r}}\nroutes: {{objective: makespan}}\nmission: {{}}\n\
+             container: {{pools: {{r: {{count: 30, type: r, speed: 2}}}}, range: 400, {places}}}\n\
+             request: {{nodes: {{t: {{type: t, replicas: 60, duration: 60, robots: 2}}}}, {places}}}\n\
+             bidding: {{strategy: {strategy}}}"
+        );
+        let summary = summary(&text);
+        assert_eq!(summary["tasks_done"], 60, "{strategy}");
+        summary["messages"].as_u64().unwrap()
+    };
+    let [nearest, ssi] = ["nearest", "ssi"].map(messages);
+    assert!(nearest < 4 * ssi, "{nearest} against {ssi}");
+}
+
+#[test]
 fn teams_come_from_the_columns_of_a_table() {
     let folder = tempfile::tempdir().unwrap();
     let table = "name,type,x,y,robots,robots.rover,Robots.drone\n\

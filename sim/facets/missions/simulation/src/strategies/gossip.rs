@@ -6,7 +6,8 @@
 //!
 //! | when | a bulletin goes out |
 //! |---|---|
-//! | its own plan changes, or a neighbour comes | at once |
+//! | its own plan changes | at once |
+//! | a neighbour comes | at once; if plans are not passed on, to that neighbour alone |
 //! | a summary shows that a neighbour lacks something | within a few round trips, unless another robot is first |
 //! | it has other news that a neighbour lacks | within a beacon, unless another robot is first |
 //! | a summary shows that it lacks something | within a beacon |
@@ -280,6 +281,7 @@ impl<P: Policy> Gossip<P> {
         let neighbourhood = &mut memory.neighbourhood;
         let summary = neighbourhood.summary();
         let (to, unicast) = memory.unicasts.pop_first().unzip();
+        let to = to.or_else(|| neighbourhood.take_newcomer(robot.now()));
         let (receivers, awaited) = match to {
             Some(to) => (FixedBitSet::from_iter([to.index()]), FixedBitSet::new()),
             None => (
@@ -292,7 +294,8 @@ impl<P: Policy> Gossip<P> {
             (it, bytes)
         });
         let items = neighbourhood.items_for(&receivers);
-        let bulletin = Bulletin::new(summary, &memory.board, items, awaited, unicast);
+        let is_for_all = to.is_none();
+        let bulletin = Bulletin::new(summary, &memory.board, items, awaited, is_for_all, unicast);
 
         let mut clock = self.clock(robot);
         let takes = self.bandwidth.time_for(bulletin.bytes as usize);

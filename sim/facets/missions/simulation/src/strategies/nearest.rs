@@ -3,11 +3,13 @@
 //!
 //! Tasks for teams come after all others. A robot goes to the first one in the order of the
 //! [rendezvous](super::rendezvous) whose team is not complete with robots that would be there sooner.
+//! It stays with a complete team for as long as it has a place in it.
 
-use huddle_model::RequestId;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
 use huddle_model::time::Nanos;
+use huddle_model::{ContainerId, RequestId};
 use huddle_strategies::Entry;
+use itertools::Itertools;
 
 use super::board::{Board, Claim};
 use super::gossip::{Gossip, Policy, Relays, Turn};
@@ -94,7 +96,16 @@ fn join_team(robot: &mut Onboard, board: &mut Board) -> Nanos {
     if robot.route().is_empty() {
         let tasks = robot.open_tasks();
         let vacant = tasks.filter(|task| has_place(robot, board, slot, *task));
-        if let Some(meeting) = slot.meeting(robot, vacant) {
+        // If it left a complete team for an earlier one, the robot that it displaces there would do the
+        // same, and so on through the fleet, after every task.
+        let held = claim_in(slot, board, robot.id()).map(|own| own.task);
+        let held = held.filter(|task| {
+            robot.is_open(*task)
+                && has_place(robot, board, slot, *task)
+                && is_complete(robot, board, slot, *task)
+        });
+        let kept = slot.meeting(robot, held.into_iter());
+        if let Some(meeting) = kept.or_else(|| slot.meeting(robot, vacant)) {
             robot.set_ahead(&[meeting.task]);
             until = meeting.until;
             is_to_meet = true;
@@ -111,6 +122,24 @@ fn join_team(robot: &mut Onboard, board: &mut Board) -> Nanos {
     until
 }
 
+/// What a robot has claimed in a slot.
+fn claim_in(slot: Slot, board: &Board, robot: ContainerId) -> Option<&Claim> {
+    let plan = board.of(robot).filter(|plan| plan.stamp >= slot.begins)?;
+    plan.claims.first()
+}
+
+/// Whether the robot and those that have claimed a task in this slot make a whole team.
+fn is_complete(robot: &Onboard, board: &Board, slot: Slot, task: RequestId) -> bool {
+    let rivals = board.claims_on(task).iter().map(|claim| claim.robot);
+    let members = rivals.filter(|rival| claim_in(slot, board, *rival).is_some());
+    let members = members.chain([robot.id()]);
+    let counts = members
+        .filter_map(|it| robot.briefing.role(it, task))
+        .counts();
+    let mut roles = robot.briefing.teams[task.index()].roles.iter().enumerate();
+    roles.all(|(number, role)| counts.get(&number).is_some_and(|it| *it >= role.robots))
+}
+
 /// Whether a task needs a team, and too few others of the robot's type would be there before it.
 fn has_place(robot: &Onboard, board: &Board, slot: Slot, task: RequestId) -> bool {
     let briefing = &robot.briefing;
@@ -121,13 +150,11 @@ fn has_place(robot: &Onboard, board: &Board, slot: Slot, task: RequestId) -> boo
     else {
         return false;
     };
-    let is_of_this_slot = |node| board.of(node).is_some_and(|plan| plan.stamp >= slot.begins);
     // A robot that waits keeps the time that it has claimed, and so its place.
-    let claimed = board.own().and_then(|own| own.claims.first());
-    let claimed = claimed.filter(|own| own.task == task && is_of_this_slot(robot.id()));
+    let claimed = claim_in(slot, board, robot.id()).filter(|own| own.task == task);
     let own = claimed.map_or((visit.ends(), robot.id()), Claim::precedence);
     let is_ahead = |rival: &&Claim| {
-        is_of_this_slot(rival.robot)
+        claim_in(slot, board, rival.robot).is_some()
             && rival.precedence() < own
             && briefing.role(rival.robot, task) == Some(role)
     };

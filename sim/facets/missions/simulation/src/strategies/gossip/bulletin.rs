@@ -111,6 +111,8 @@ pub struct Bulletin<U> {
     tasks: Vec<RequestId>,
     /// The neighbours whose summaries are overdue.
     pub(super) awaited: FixedBitSet,
+    /// Whether it goes to all neighbours of its sender.
+    pub(super) is_for_all: bool,
     /// What the policy says, if it goes to one neighbour alone.
     pub(super) unicast: Option<U>,
     pub(super) bytes: u32,
@@ -123,6 +125,7 @@ impl<U> Bulletin<U> {
         board: &Board,
         items: impl Iterator<Item = Item>,
         awaited: FixedBitSet,
+        is_for_all: bool,
         unicast: Option<(U, usize)>,
     ) -> Self {
         let mut plans = Vec::new();
@@ -146,6 +149,7 @@ impl<U> Bulletin<U> {
             plans,
             tasks,
             awaited,
+            is_for_all,
             unicast,
             bytes: u32::try_from(bytes).unwrap_or(u32::MAX),
         }

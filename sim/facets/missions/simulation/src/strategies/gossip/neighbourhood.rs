@@ -116,6 +116,8 @@ pub struct Neighbourhood {
     /// When the lacking items must go out, and when the robot's own summary must.
     items_at: Option<Nanos>,
     summary_at: Option<Nanos>,
+    /// A neighbour that it must greet alone, and when that came.
+    newcomer: Option<(ContainerId, Nanos)>,
 }
 
 /// Brings a deadline forward.
@@ -135,11 +137,24 @@ impl Neighbourhood {
             airings: BTreeMap::new(),
             items_at: None,
             summary_at: None,
+            newcomer: None,
         }
     }
 
-    /// When the next broadcast is due, if any is.
+    /// When the next bulletin is due, if any is.
     pub fn speaks_at(&self) -> Option<Nanos> {
+        let greets_at = self.newcomer.map(|(_, at)| at);
+        self.broadcasts_at().into_iter().chain(greets_at).min()
+    }
+
+    /// The neighbour to greet alone, unless a broadcast is due anyway.
+    pub fn take_newcomer(&mut self, now: Nanos) -> Option<ContainerId> {
+        let (node, _) = self.newcomer.take()?;
+        let is_alone = self.broadcasts_at().is_none_or(|at| at > now);
+        is_alone.then_some(node)
+    }
+
+    fn broadcasts_at(&self) -> Option<Nanos> {
         let overdue = self.neighbours.iter().filter_map(|it| it.overdue_at);
         let at = overdue.chain(self.items_at).chain(self.summary_at).min();
         at.filter(|_| !self.neighbours.is_empty())
@@ -154,10 +169,17 @@ impl Neighbourhood {
             overdue_at: Some(clock.overdue(1)),
             requests: 0,
         });
-        hasten(&mut self.summary_at, clock.now);
+        if self.relays != Relays::All && self.newcomer.is_none() {
+            // Only this robot can give it its plan, and the others need not know who has which plans.
+            self.note_lack(Item::Plan(self.id), node);
+            self.newcomer = Some((node, clock.now));
+        } else {
+            hasten(&mut self.summary_at, clock.now);
+        }
     }
 
     pub fn part(&mut self, node: ContainerId) {
+        self.newcomer.take_if(|(newcomer, _)| *newcomer == node);
         self.neighbours.retain(|it| it.node != node);
         self.strike(|_, lacking| lacking.remove(node.index()));
     }
@@ -198,7 +220,7 @@ impl Neighbourhood {
         clock: Clock,
     ) {
         let theirs = &bulletin.summary;
-        if bulletin.unicast.is_none() {
+        if bulletin.is_for_all {
             self.air(bulletin, &theirs.neighbours, clock);
         }
         let own = Arc::clone(&self.own);
