@@ -1,5 +1,7 @@
 //! Robots know of the radio only what they hear, and send what their neighbours lack.
 
+mod ssi;
+
 use huddle_samples::effort::scaled;
 use huddle_sim::event::EventKind;
 use huddle_sim::plan::SECOND;

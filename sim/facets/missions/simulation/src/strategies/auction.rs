@@ -37,9 +37,11 @@ pub struct Offer {
     free_before: Nanos,
     free_after: Nanos,
     /// What it adds to the worth and to the length of the route, and when that then ends.
-    gain: f64,
-    detour: f64,
-    ends: Nanos,
+    pub gain: f64,
+    pub detour: f64,
+    pub ends: Nanos,
+    /// If it goes before awards that it delays, the time by which the robot must leave for those.
+    pub leaves_by: Option<Nanos>,
 }
 
 impl Offer {
@@ -65,6 +67,7 @@ impl Offer {
             gain: visit.worth,
             detour: finish.length - finish_of(robot, visits).length,
             ends: finish.ends,
+            leaves_by: None,
         })
     }
 
@@ -87,6 +90,7 @@ impl Offer {
             gain: best.bid.credits.to_f64(),
             detour: best.bid.distance as f64 / 1e6,
             ends: best.bid.makespan,
+            leaves_by: None,
         })
     }
 }
@@ -118,22 +122,26 @@ pub struct Bid {
     /// When it could begin.
     pub starts: Nanos,
     pub duration: Nanos,
-    /// The work must be over before this time, or its shift is too short.
+    /// The work must be over before this time, or its shift is too short, or a later task is missed.
     pub deadline: Nanos,
+    /// Whether the task would delay others that the robot has won.
+    pub delays_awards: bool,
     /// Higher is better.
     pub score: f64,
 }
 
 impl Bid {
-    pub fn new(id: ContainerId, robot: &Robot, role: usize, visit: &Visit, score: f64) -> Self {
-        let task = &visit.task;
+    pub fn new(id: ContainerId, robot: &Robot, role: usize, offer: &Offer, score: f64) -> Self {
+        let Visit { task, starts, .. } = &offer.visit;
+        let end_of_shift = last_start(robot, task).saturating_add(task.duration);
         Self {
             task: task.request,
             robot: id,
             role,
-            starts: visit.starts,
+            starts: *starts,
             duration: task.duration,
-            deadline: last_start(robot, task).saturating_add(task.duration),
+            deadline: end_of_shift.min(offer.leaves_by.unwrap_or(Nanos::MAX)),
+            delays_awards: offer.leaves_by.is_some(),
             score,
         }
     }
@@ -181,7 +189,7 @@ impl Rule {
         let Offer { visit, detour, .. } = offer;
         let since_start = |time: Nanos| seconds(time.saturating_sub(self.start));
         let crossing = seconds(self.scale.crossing);
-        // A team's task goes to the end of each route, so one that is passed over may be lost.
+        // A team's task that is passed over must later fit in before others, or is lost.
         let urgency = visit.task.latest.map_or(0.0, |latest| {
             URGENCY * (crossing - seconds(latest - visit.starts)).max(0.0)
         });
@@ -214,11 +222,23 @@ impl Rule {
         }
     }
 
-    /// Reduces the bids on one task to those of its team; `None` if they make none.
-    ///
+    /// Reduces the bids on one task to those of its team; `None` if they make none. Bids that delay
+    /// other awards count only if the task would otherwise be missed.
+    pub fn form(&self, team: &Team, bids: &mut Vec<Bid>) -> Option<Formation> {
+        if bids.iter().any(|bid| bid.delays_awards) {
+            let mut harmless = bids.clone();
+            harmless.retain(|bid| !bid.delays_awards);
+            if let Some(formation) = self.select(team, &mut harmless) {
+                *bids = harmless;
+                return Some(formation);
+            }
+        }
+        self.select(team, bids)
+    }
+
     /// The earliest robots of each type form a team. Where no robot waits for another, or waiting
     /// costs nothing, the highest scores do.
-    pub fn form(&self, team: &Team, bids: &mut Vec<Bid>) -> Option<Formation> {
+    fn select(&self, team: &Team, bids: &mut Vec<Bid>) -> Option<Formation> {
         let is_by_score = !team.is_needed() || self.objective == RouteObjective::Distance;
         bids.sort_unstable_by(|one, other| {
             let by_time = if is_by_score {
@@ -244,7 +264,7 @@ impl Rule {
             if let Some(&Bid { robot, .. }) = members().find(is_overtime)
                 && team.is_needed()
             {
-                // Its shift ends before the others would be done, so the next robot moves up.
+                // It must leave before the others would be done, so the next robot moves up.
                 bids.retain(|bid| bid.robot != robot);
                 continue;
             }

@@ -205,7 +205,7 @@ impl<'a> AwardOrder<'a> {
             let role = self.roles[number][task]?;
             let score = self.rule.score(robot, &offer, size);
             let fits = bidder.holds(schedule.routes[number].iter().copied().chain([task]));
-            fits.then(|| Bid::new(ContainerId::at(number), robot, role, &offer.visit, score))
+            fits.then(|| Bid::new(ContainerId::at(number), robot, role, &offer, score))
         };
         bids.clear();
         bids.extend(self.bidders.iter().enumerate().filter_map(bid));

@@ -4,7 +4,7 @@
 //! There is no auctioneer. Each robot publishes a *sheet* with its awards, and with its bids on the
 //! tasks that have none. Whoever has the sheets of its neighbours knows who wins the
 //! [round](super::auction). The winners add the award to their routes and publish new sheets, which
-//! begins the next round; all other bids still hold. A robot drives as soon as it has an award.
+//! begins the next round; all other bids still hold. A robot without an award sets off for its best bid.
 //!
 //! **`Ssi::score` is the number by which a robot ranks a task.** Others learn it only from its bids.
 //!
@@ -13,13 +13,17 @@
 //! | a member has missed the round | it accepts the award when it reads it in the sheet of another |
 //! | a member refuses, gives up, or stays [silent](watch) | the award is void; its task and the later ones of its members are bid on again |
 //! | robots with different awards of one task meet | the one that is done sooner stands |
+//! | a robot is idle, and would do the task of another one better | it [takes that over](takeover) |
+//! | a task would miss its window at the end of the routes | it goes before awards that have the [leeway] |
 //! | nobody has heard that a task is done | its award lapses |
 //! | the robots in touch cannot form any team | they look for others by [rendezvous](super::rendezvous) |
 
 mod agenda;
 mod decision;
 mod failures;
+mod leeway;
 mod sheet;
+mod takeover;
 mod watch;
 
 use fixedbitset::FixedBitSet;
@@ -62,8 +66,6 @@ struct State {
     /// As it has published them.
     awards: Vec<Award>,
     watch: Watch,
-    /// Whether it is on its way to a rendezvous, or waits there.
-    seeks_others: bool,
     failures: Failures,
     /// Whether it has left the tasks for teams out of its bids.
     abstains: bool,
@@ -109,6 +111,14 @@ impl Ssi {
             } else {
                 Round::WaitsFor(view.pending.clone())
             };
+            let round = match (round, view.takeover) {
+                // Nothing is left to be awarded.
+                (Round::WaitsFor(others), Some(Offer { visit, .. })) if others.is_empty() => {
+                    let (task, duration) = (visit.task.request, visit.task.duration);
+                    Round::Won(Award::alone(robot.id(), task, visit.starts, duration))
+                }
+                (round, _) => round,
+            };
             match round {
                 Round::Won(award)
                     if award.is_shared() && robot.now() < state.failures.resumes_at =>
@@ -116,7 +126,7 @@ impl Ssi {
                     return view;
                 }
                 Round::Won(award) => {
-                    decision.take_up(&mut view, award);
+                    decision.take_up(&mut view, award, board);
                     decision.publish(state, board, &view);
                 }
                 Round::WaitsFor(others) if state.watch.wait_for(&others, board, robot.now()) => {}
@@ -240,22 +250,22 @@ impl Policy for Ssi {
         }
         let resumes_at = Some(state.failures.resumes_at).filter(|at| *at > robot.now());
         alarms.push(resumes_at);
-        let is_waiting = state.watch.is_waiting() || resumes_at.is_some();
         // Over a bad radio, most awards are never confirmed. They must not break up a rendezvous.
-        let is_unconfirmed = |task: &RequestId| view.unconfirmed.contains(task);
-        if state.seeks_others && robot.working_on().is_none() && route.iter().all(is_unconfirmed) {
+        if route.iter().all(|task| view.unconfirmed.contains(task)) {
             route.clear();
         }
-        // While a round is open, the robot may yet win it, and so does not set off.
-        state.seeks_others = route.is_empty() && (state.seeks_others || !is_waiting);
+        // A round can take long. Meanwhile, the robot does what it would do without a radio.
+        if route.is_empty() {
+            let offers = view.unawarded.iter();
+            let best = decision.favourite(offers.filter_map(|it| decision.offer_at_once(*it)));
+            route.extend(best.map(|offer| offer.visit.task.request));
+        }
         let unsettled = view.unawarded.iter().chain(&view.unconfirmed).copied();
-        if state.seeks_others && unsettled.clone().any(|it| robot.briefing.needs_team(it)) {
+        if route.is_empty() && unsettled.clone().any(|it| robot.briefing.needs_team(it)) {
             let slot = Slot::of(robot, scale);
             let meeting = slot.meeting(robot, unsettled);
             route.extend(meeting.map(|it| it.task));
             alarms.push(Some(meeting.map_or(slot.ends, |it| it.until)));
-        } else {
-            state.seeks_others = false;
         }
         robot.set_ahead(&route);
         let asked = state.watch.ask(robot, self.beacon);

@@ -3,7 +3,9 @@
 use huddle_model::RequestId;
 use huddle_model::route::{OpenRoute, Robot, Task, Visit};
 use huddle_model::time::Nanos;
+use itertools::chain;
 
+use super::leeway::LazyLeeway;
 use super::sheet::Award;
 use crate::Onboard;
 use crate::strategies::auction::{Offer, last_start};
@@ -88,26 +90,79 @@ impl Agenda {
         last.map_or(self.robot().earliest, Visit::ends)
     }
 
-    /// What it can offer for a task. That of a team goes to the end of the route: if all robots keep the
-    /// order of the awards, nobody waits in a circle.
-    pub fn offer(&self, robot: &Onboard, id: RequestId) -> Option<Offer> {
+    /// Whether it has no award but that of its work.
+    pub fn is_idle(&self) -> bool {
+        self.route.route().visits.is_empty()
+    }
+
+    /// What it can offer for a task. That of a team goes to the end of the route, and any other to the
+    /// best position at which it delays no team, unless it would then miss its window.
+    pub fn offer(&self, robot: &Onboard, id: RequestId, leeway: &LazyLeeway) -> Option<Offer> {
         let task = robot.task(id)?;
         let visits = &self.route.route().visits;
-        let offer = if robot.briefing.needs_team(id) {
-            Offer::at_the_end(robot.objective(), self.robot(), visits, task)?
+        let harmless = if robot.briefing.needs_team(id) {
+            Offer::at_the_end(robot.objective(), self.robot(), visits, task)
         } else {
-            Offer::anywhere(robot.objective(), &self.route, task)?
+            Offer::anywhere(robot.objective(), &self.route, task)
         };
+        let offer = harmless.or_else(|| {
+            let offers = self.urgent_offers(robot, task, leeway);
+            offers
+                .into_iter()
+                .min_by(|one, other| one.detour.total_cmp(&other.detour))
+        })?;
         robot.holds(self.tasks().chain([id])).then_some(offer)
     }
 
-    /// Its awards, and one more for a task that it does alone.
-    pub fn with(&self, robot: &Onboard, offer: &Offer) -> Vec<Award> {
-        let Visit { task, starts, .. } = offer.visit;
-        let at_work = self.awards.len() - self.route.route().visits.len();
-        let mut awards = self.awards.clone();
-        let award = Award::alone(robot.id(), task.request, starts, task.duration);
-        awards.insert(at_work + offer.position, award);
-        awards
+    /// For a task that would be late at the end of the route, all positions before which it is in time,
+    /// and after which all routes stay feasible.
+    fn urgent_offers(&self, robot: &Onboard, task: Task, leeway: &LazyLeeway) -> Vec<Offer> {
+        let (free, visits) = (self.robot(), &self.route.route().visits);
+        let needs_team = |task: Task| robot.briefing.needs_team(task.request);
+        let concerns_team = needs_team(task) || visits.iter().any(|it| needs_team(it.task));
+        if !concerns_team || !free.visit(visits.last(), task).is_late() {
+            return Vec::new();
+        }
+        let offer = |(position, next): (usize, &Visit)| {
+            let mut offer = Offer::at_the_end(robot.objective(), free, &visits[..position], task)?;
+            let way = task.place.distance(next.task.place);
+            let latest = leeway.latest_start(next.task.request);
+            let leaves_by = latest.saturating_sub(free.travel_time(way));
+            offer.leaves_by = Some(leaves_by);
+            offer.detour = offer.visit.travelled + way - next.travelled;
+            let length = self.route.finish().length + offer.detour;
+            (offer.visit.ends() < leaves_by && free.reaches(length)).then_some(offer)
+        };
+        visits.iter().enumerate().filter_map(offer).collect()
+    }
+
+    /// Its awards, and one that it has won; `None` if it has driven on since it bid, and the task no
+    /// longer fits.
+    pub fn with(&self, robot: &Onboard, award: Award, leeway: &LazyLeeway) -> Option<Vec<Award>> {
+        let task = robot.task(award.task)?;
+        let visits = &self.route.route().visits;
+        let position = if !award.is_shared() {
+            self.offer(robot, award.task, leeway)?.position
+        } else if self.robot().visit(visits.last(), task).is_late() {
+            let agreed = Task {
+                earliest: award.starts,
+                duration: award.duration,
+                ..task
+            };
+            // The last position at which it does not keep the team waiting.
+            let offers = self.urgent_offers(robot, agreed, leeway).into_iter().rev();
+            offers.min_by_key(|offer| offer.visit.starts)?.position
+        } else {
+            visits.len()
+        };
+        let at_work = self.awards.len() - visits.len();
+        let (before, after) = self.awards.split_at(at_work + position);
+        // All robots join their teams in the order of the agreed starts, so nobody waits in a circle. A
+        // team that would be out of order needs a new start.
+        let is_in_order = |later: &&Award| {
+            !award.is_shared() || !later.is_shared() || award.starts < later.starts
+        };
+        let after = after.iter().filter(is_in_order);
+        Some(chain!(before, [&award], after).cloned().collect())
     }
 }

@@ -6,11 +6,13 @@ use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
 
 use super::agenda::Agenda;
-use super::sheet::{self, Answer, Award, Member, Sheet};
-use super::{Ssi, State};
+use super::leeway::{LazyLeeway, Leeway};
+use super::sheet::{self, Answer, Award, Sheet};
+use super::{Ssi, State, takeover};
 use crate::Onboard;
-use crate::strategies::auction::{Bid, Rule};
+use crate::strategies::auction::{Bid, Offer, Rule};
 use crate::strategies::board::{Board, Intent};
+use crate::strategies::planning::next_visit;
 
 /// Of its bids on tasks for one robot, only the highest can win a round. A robot publishes this many,
 /// and bids again when they are all gone.
@@ -40,6 +42,8 @@ pub(super) struct View {
     /// The tasks of these awards.
     pub unconfirmed: Vec<RequestId>,
     pub next_lapse: Option<Nanos>,
+    /// If it is idle, the task of another robot that it would do better.
+    pub takeover: Option<Offer>,
 }
 
 impl Decision<'_> {
@@ -84,9 +88,11 @@ impl Decision<'_> {
                 }
             }
         }
+        let mut agenda = Agenda::new(robot, self.free, awards, self.slack);
         // Its bids were each for the next award, so it can accept only one.
-        awards.extend(offered.iter().min_by_key(|it| it.starts).copied().cloned());
-        let agenda = Agenda::new(robot, self.free, awards, self.slack);
+        if let Some(&award) = offered.iter().min_by_key(|it| it.starts) {
+            self.add(&mut agenda, award.clone(), board);
+        }
 
         let terms = |award: &Award| (award.task, award.is_shared());
         let is_same = held.map(terms).eq(agenda.awards.iter().map(terms));
@@ -98,7 +104,13 @@ impl Decision<'_> {
         let is_unawarded =
             |task: &RequestId| standing[task.index()].is_none() && !agenda.tasks().contains(task);
         let first_end = standing.iter().flatten().map(|award| award.ends()).min();
+        let singles = standing.iter().flatten().copied();
+        let singles = singles.filter(|it| !robot.briefing.needs_team(it.task));
         View {
+            takeover: agenda
+                .is_idle()
+                .then(|| takeover::best(self, board, singles))
+                .flatten(),
             is_revised: !is_same || !offered.is_empty(),
             unawarded: robot.open_tasks().filter(is_unawarded).collect(),
             pending,
@@ -112,11 +124,7 @@ impl Decision<'_> {
     /// again, and their other members do the same. An award stays if any of these cannot be told, and
     /// so do all before it.
     fn release(&self, awards: &mut Vec<Award>, position: usize) {
-        let robot = self.robot;
-        let is_in_touch = |member: &Member| {
-            member.robot == robot.id() || robot.neighbours().binary_search(&member.robot).is_ok()
-        };
-        let can_release = |award: &mut Award| award.members.iter().all(is_in_touch);
+        let can_release = |award: &mut Award| award.is_within_earshot(self.robot);
         while awards.len() > position && awards.pop_if(can_release).is_some() {}
     }
 
@@ -155,18 +163,40 @@ impl Decision<'_> {
         view.is_revised || has_drifted || !view.unawarded.is_empty() && !has_same_bids
     }
 
-    /// Adds an award that the robot has won to its agenda.
-    pub fn take_up(&self, view: &mut View, award: Award) {
+    /// What it can offer for a task for one robot if it goes straight there after its work.
+    pub fn offer_at_once(&self, task: RequestId) -> Option<Offer> {
+        if self.robot.briefing.needs_team(task) {
+            return None;
+        }
+        let visit = next_visit(self.robot, task)?;
+        Offer::at_the_end(self.rule.objective, &self.free, &[], visit.task)
+    }
+
+    /// The offer on which it would bid most; of equal ones, the first.
+    pub fn favourite(&self, offers: impl Iterator<Item = Offer>) -> Option<Offer> {
+        let scored = offers.map(|offer| (Ssi::score(self, &offer), offer));
+        let (_, best) = scored.min_by(|(one, _), (other, _)| other.total_cmp(one))?;
+        Some(best)
+    }
+
+    fn leeway<'a>(&'a self, agenda: &'a Agenda, board: &'a Board) -> LazyLeeway<'a> {
+        LazyLeeway::new(Box::new(|| {
+            Leeway::new(self.robot, &agenda.awards, board, self.renewal)
+        }))
+    }
+
+    /// Adds an award to an agenda, if it fits.
+    fn add(&self, agenda: &mut Agenda, award: Award, board: &Board) {
+        let awards = agenda.with(self.robot, award, &self.leeway(agenda, board));
+        if let Some(awards) = awards {
+            *agenda = Agenda::new(self.robot, self.free, awards, self.slack);
+        }
+    }
+
+    /// Takes up an award that the robot has won.
+    pub fn take_up(&self, view: &mut View, award: Award, board: &Board) {
         let task = award.task;
-        let awards = if award.is_shared() {
-            [view.agenda.awards.clone(), vec![award]].concat()
-        } else if let Some(offer) = view.agenda.offer(self.robot, task) {
-            view.agenda.with(self.robot, &offer)
-        } else {
-            // It has driven on since it bid.
-            view.agenda.awards.clone()
-        };
-        view.agenda = Agenda::new(self.robot, self.free, awards, self.slack);
+        self.add(&mut view.agenda, award, board);
         view.is_revised = true;
         if view.agenda.tasks().contains(&task) {
             view.unawarded.retain(|other| *other != task);
@@ -185,18 +215,20 @@ impl Decision<'_> {
         state.awards.clone_from(&agenda.awards);
         state.abstains = self.must_abstain(state);
 
+        let leeway = self.leeway(agenda, board);
         let bid = |task: &RequestId| {
             if state.abstains && robot.briefing.needs_team(*task) {
                 return None;
             }
-            let offer = agenda.offer(robot, *task)?;
+            let offer = agenda.offer(robot, *task, &leeway)?;
             let role = robot.briefing.role(robot.id(), *task)?;
             let score = Ssi::score(self, &offer);
-            Some(Bid::new(robot.id(), &self.free, role, &offer.visit, score))
+            Some(Bid::new(robot.id(), &self.free, role, &offer, score))
         };
         let all = view.unawarded.iter().filter_map(bid);
         let (mut bids, mut singles): (Vec<_>, Vec<_>) =
             all.partition(|bid| robot.briefing.needs_team(bid.task));
+        drop(leeway);
         singles.sort_by(|one, other| other.score.total_cmp(&one.score));
         bids.extend(singles.iter().take(SINGLE_BIDS));
         bids.sort_by_key(|bid| bid.task);

@@ -31,7 +31,7 @@ pub struct Sheet {
 
 impl Sheet {
     /// Its size in a message. The role in a bid follows from the robot's type, and only a robot with a
-    /// shift has a deadline.
+    /// shift, or with awards after the task, has a deadline.
     pub fn bytes(&self) -> usize {
         let award = |it: &Award| {
             let members = if it.is_shared() { it.members.len() } else { 0 };
@@ -90,6 +90,13 @@ impl Award {
 
     pub fn member(&self, robot: ContainerId) -> Option<Member> {
         self.members.iter().find(|it| it.robot == robot).copied()
+    }
+
+    /// Whether a robot can tell all other members.
+    pub fn is_within_earshot(&self, robot: &Onboard) -> bool {
+        let is_neighbour = |other| robot.neighbours().binary_search(other).is_ok();
+        let mut members = self.members.iter();
+        members.all(|it| it.robot == robot.id() || is_neighbour(&it.robot))
     }
 
     pub fn answer(&self, member: Member, board: &Board) -> Answer {
