@@ -44,6 +44,7 @@
 
 mod components;
 mod container;
+mod edge_attributes;
 mod instance;
 mod links;
 mod out_of_range;
@@ -53,7 +54,8 @@ mod routes;
 mod spread;
 
 pub use components::Components;
-pub use container::{Container, ContainerBuilder, Edge, EdgeAttributes, LinkId};
+pub use container::{Container, ContainerBuilder, Edge, LinkId};
+pub use edge_attributes::EdgeAttributes;
 pub use huddle_model::*;
 pub use instance::{Instance, Violation};
 pub use out_of_range::OutOfRange;

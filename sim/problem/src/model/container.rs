@@ -16,7 +16,6 @@
 //! Attributes are stored in columns and links in flat arrays, so that a million nodes fit into
 //! memory.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -24,6 +23,7 @@ use std::sync::Arc;
 use petgraph::unionfind::UnionFind;
 
 use super::components::Components;
+use super::edge_attributes::{EdgeAttributes, SharedNames};
 use super::links::LinkOffers;
 use super::{
     AttributeTable, Attributes, AttributesRef, Column, ContainerId, EdgeId, Host, Hosts, LinkOffer,
@@ -47,36 +47,6 @@ pub struct Edge {
     pub directed: bool,
     /// Its attributes, such as `latency` and `weight`.
     pub attributes: EdgeAttributes,
-}
-
-/// The attributes of an edge, by name.
-#[derive(Clone, Debug, Default, PartialEq)]
-#[expect(
-    clippy::box_collection,
-    reason = "most edges have no attributes, and should be small"
-)]
-pub struct EdgeAttributes(Option<Box<BTreeMap<String, Value>>>);
-
-static NO_ATTRIBUTES: BTreeMap<String, Value> = BTreeMap::new();
-
-impl From<BTreeMap<String, Value>> for EdgeAttributes {
-    fn from(attributes: BTreeMap<String, Value>) -> Self {
-        Self((!attributes.is_empty()).then(|| Box::new(attributes)))
-    }
-}
-
-impl<const N: usize> From<[(String, Value); N]> for EdgeAttributes {
-    fn from(attributes: [(String, Value); N]) -> Self {
-        BTreeMap::from(attributes).into()
-    }
-}
-
-impl Deref for EdgeAttributes {
-    type Target = BTreeMap<String, Value>;
-
-    fn deref(&self) -> &Self::Target {
-        self.0.as_deref().unwrap_or(&NO_ATTRIBUTES)
-    }
 }
 
 /// The container graph.
@@ -126,10 +96,9 @@ impl fmt::Debug for Container {
                 if *directed { '>' } else { '-' },
                 to.0
             )?;
-            attributes
-                .0
-                .iter()
-                .try_for_each(|attributes| attributes.fmt(formatter))?;
+            if !attributes.is_empty() {
+                attributes.fmt(formatter)?;
+            }
         }
         let shortcuts: Vec<_> = self.shortcuts().collect();
         write!(
@@ -479,29 +448,40 @@ impl Hosts for Container {
 
 /// Collects nodes, attributes and edges for a [`Container`].
 #[derive(Clone, Debug, Default)]
-pub struct ContainerBuilder(Container);
+pub struct ContainerBuilder {
+    container: Container,
+    edge_attribute_names: SharedNames,
+}
 
 impl ContainerBuilder {
     /// Adds a node. Readers of files check that names are unique.
     pub fn node(&mut self, name: impl AsRef<str>) -> ContainerId {
-        Arc::make_mut(&mut self.0.attributes).push_node();
-        self.0.names.push(name.as_ref())
+        Arc::make_mut(&mut self.container.attributes).push_node();
+        self.container.names.push(name.as_ref())
     }
 
     /// Sets an attribute of a node.
     pub fn attribute(&mut self, node: ContainerId, attribute: &str, value: impl Into<Value>) {
-        self.0.set_attribute(node, attribute, Some(value.into()));
+        self.container
+            .set_attribute(node, attribute, Some(value.into()));
     }
 
     /// Adds an edge.
-    pub fn edge(&mut self, edge: Edge) {
-        self.0.edges.push(edge);
+    pub fn edge(&mut self, mut edge: Edge) {
+        self.edge_attribute_names.share(&mut edge.attributes);
+        self.container.edges.push(edge);
     }
 
     /// Sets an attribute of the edge at a position.
     pub fn edge_attribute(&mut self, edge: usize, attribute: &str, value: Value) {
-        let attributes = self.0.edges[edge].attributes.0.get_or_insert_default();
-        attributes.insert(attribute.to_owned(), value);
+        let attributes = &mut self.container.edges[edge].attributes;
+        attributes.insert(attribute, value);
+        self.edge_attribute_names.share(attributes);
+    }
+
+    /// How many different attributes the edges have.
+    pub fn edge_attribute_count(&self) -> usize {
+        self.edge_attribute_names.len()
     }
 
     /// Adds an undirected edge without attributes.
@@ -516,7 +496,7 @@ impl ContainerBuilder {
 
     /// Builds the container, with its links and connected components.
     pub fn build(self) -> Container {
-        let Self(mut container) = self;
+        let mut container = self.container;
         container.edges.shrink_to_fit();
         Arc::make_mut(&mut container.attributes).compact();
         container.lay_links(Vec::new());
@@ -531,7 +511,7 @@ impl Deref for ContainerBuilder {
     type Target = Container;
 
     fn deref(&self) -> &Container {
-        &self.0
+        &self.container
     }
 }
 
@@ -548,7 +528,7 @@ mod tests {
         let [a, b, c] = ["A", "B", "C"].map(|name| builder.node(name));
         builder.undirected(a, b);
         builder.undirected(b, c);
-        change(&mut builder.0);
+        change(&mut builder.container);
         builder.build()
     }
 
