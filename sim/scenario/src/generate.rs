@@ -116,12 +116,8 @@ pub fn generate_named(
     connected: bool,
     seed: u64,
 ) -> ContainerBuilder {
-    let unlimited = Limits {
-        nodes: u64::MAX,
-        edges: u64::MAX,
-    };
     topology
-        .check_within(unlimited)
+        .check_within(Limits::NONE)
         .expect("a topology is checked before it is made");
     let count = topology.nodes() as u32;
     let mut builder = ContainerBuilder::default();

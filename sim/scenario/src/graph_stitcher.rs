@@ -72,20 +72,25 @@ impl Converted {
 pub fn convert(files: &Files, name: &str, specs: &Specs) -> Result<Converted, Diagnostics> {
     let mut found = Vec::new();
     let mut warnings = Vec::new();
-    let [container, graph] = [&files.container, &files.request].map(|path| {
-        // Files of no known extension are read as JSON, which the tool takes.
-        let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
-        let imported = import::read(path, format, &Options::default())
-            .map_err(|diagnostics| found.extend(diagnostics))
-            .ok()?;
-        warnings.extend(
-            imported
-                .warnings
-                .iter()
-                .map(|warning| format!("{}: {warning}", path.display())),
-        );
-        Some(imported.builder.build())
-    });
+    let [container, graph] =
+        [(&files.container, false), (&files.request, true)].map(|(path, is_request)| {
+            // Files of no known extension are read as JSON, which the tool takes.
+            let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
+            let options = Options {
+                is_request,
+                ..Options::default()
+            };
+            let imported = import::read(path, format, &options)
+                .map_err(|diagnostics| found.extend(diagnostics))
+                .ok()?;
+            warnings.extend(
+                imported
+                    .warnings
+                    .iter()
+                    .map(|warning| format!("{}: {warning}", path.display())),
+            );
+            Some(imported.builder.build())
+        });
     // The position of a file here is the origin of its values.
     let paths = [
         Some(&files.request),

@@ -13,6 +13,9 @@
 //! DOT and edge lists do not declare nodes: a node exists from the first mention of its name. They
 //! write all values as text; `untyped` decides which are numbers.
 //!
+//! No reader builds a tree of the whole file, and each stops at the first node, edge or value that is
+//! beyond a limit. So the memory is that of the text and of the graph.
+//!
 //! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a
 //! `Draft`.
 
@@ -24,6 +27,7 @@ mod edge_list;
 mod elements;
 mod gml;
 mod graphml;
+mod json;
 pub(super) mod literal;
 pub(super) mod matrix;
 mod node_link;
@@ -38,9 +42,10 @@ use std::path::Path;
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
 use huddle_problem::model::{ContainerBuilder, ContainerId};
 
+use super::generate::Limits;
 use super::source;
 use super::tree::Node;
-use draft::{Draft, MAX_VALUES};
+use draft::Draft;
 pub use node_link::Keys;
 use scanner::ParseError;
 pub use table::totals::Totals;
@@ -57,7 +62,7 @@ pub struct Imported {
     pub nested: Vec<(ContainerId, String, Node)>,
     /// The same for edges, by their positions.
     pub nested_of_edges: Vec<(usize, String, Node)>,
-    /// What node-link JSON has under `graph`: the attributes of the graph as a whole.
+    /// What node-link JSON has under `graph`, of the keys of [`Options::of_graph`].
     pub graph: Option<Node>,
     /// For a table of nodes, where the row of each begins; else empty.
     pub rows: Vec<TextPosition>,
@@ -74,8 +79,13 @@ pub struct Options {
     pub keys: Keys,
     /// The keys under which a node or an edge of node-link JSON may have a list or an object.
     pub nested: &'static [&'static str],
-    /// Whether the nodes are those of a request. In a table of them, `vehicle_id` is not the name.
+    /// The attributes of the graph as a whole that are read from node-link JSON.
+    pub of_graph: &'static [&'static str],
+    /// Whether the nodes are those of a request, which has limits of its own. In a table of them,
+    /// `vehicle_id` is not the name.
     pub is_request: bool,
+    /// How large a container may be.
+    pub limits: Limits,
     /// The attributes that the scenario reads by name. Such columns stay as they are written.
     pub mentioned: BTreeSet<String>,
     /// Whether the nodes are robots or tasks, whose columns may have the names of routing tools.
@@ -146,8 +156,9 @@ impl Format {
 ///
 /// # Errors
 /// Everything that is wrong, in the order of the file (a syntax error alone stops the reading): a
-/// file that cannot be read, is no regular file, is empty, binary or too large; ids that are
-/// missing or given twice; edges to nodes that do not exist; values that are not of their kind.
+/// file that cannot be read, is no regular file, is empty, binary or too large; too many nodes,
+/// edges or values; ids that are missing or given twice; edges to nodes that do not exist; values
+/// that are not of their kind.
 pub fn read(
     path: &Path,
     format: Option<Format>,
@@ -177,10 +188,9 @@ pub fn parse(
     format: Format,
     options: &Options,
 ) -> Result<Imported, Vec<Diagnostic>> {
-    let mut draft = Draft::new(options.directed, MAX_VALUES);
-    draft.nested_keys = options.nested;
+    let mut draft = Draft::of(options);
     if let Err(error) = fill(&mut draft, text, format, options) {
-        draft.report(error);
+        draft.stop(error);
     }
     draft
         .finish(text)
@@ -193,11 +203,10 @@ fn fill(
     format: Format,
     options: &Options,
 ) -> Result<(), ParseError> {
-    let keys = &options.keys;
     match format {
-        Format::NodeLinkJson => node_link::read(text, keys, draft),
+        Format::NodeLinkJson => node_link::read(text, options, draft),
         Format::GraphMl => graphml::read(text, draft),
-        Format::Gml => gml::read(text, keys.id.as_deref(), draft),
+        Format::Gml => gml::read(text, options.keys.id.as_deref(), draft),
         Format::Dot => dot::read(text, draft),
         Format::Csv => csv_edges::read(text, options, draft),
         Format::EdgeList => edge_list::read(text, draft),

@@ -43,7 +43,7 @@ pub struct Overrides {
     pub threads: Option<u32>,
     /// `run.repeat`.
     pub repeat: Option<u32>,
-    /// How large a container may be generated.
+    /// How large a container may be, whether it is generated, listed or read from a file.
     pub generated: Limits,
     /// Whether the scenario was stored with a run. An earlier release may have accepted keys that its
     /// kind of work does not read; these are then left out instead of refused.

@@ -31,7 +31,7 @@ mod out_of_range;
 mod pairs;
 pub mod prelude;
 pub(super) mod reader;
-mod request;
+pub(crate) mod request;
 pub mod resources;
 pub(crate) mod routes;
 mod section;

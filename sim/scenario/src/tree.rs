@@ -24,7 +24,7 @@ pub(crate) use spaces::quote_lookalikes;
 
 /// The maximum number of values (scalars, lists and mappings) of a document, with those behind
 /// aliases counted each time.
-const MAX_NODES: usize = 4_000_000;
+pub(crate) const MAX_NODES: usize = 4_000_000;
 
 /// The parser keeps a copy of each value for every anchor around it. This many copies of the
 /// largest document fit in memory.

@@ -2,7 +2,7 @@
 
 use super::Topology;
 
-/// How large a generated container may be. The default suits a large machine; servers that take
+/// How large a container may be. The default suits a large machine; servers that take
 /// scenarios from strangers use less.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
@@ -17,6 +17,12 @@ impl Limits {
     pub const DEFAULT: Self = Self {
         nodes: 2_000_000,
         edges: 4_000_000,
+    };
+
+    /// No limits at all.
+    pub(crate) const NONE: Self = Self {
+        nodes: u64::MAX,
+        edges: u64::MAX,
     };
 }
 

@@ -115,6 +115,6 @@ fn add_edge(
             attributes.insert(name.to_string(), value);
         }
     }
-    let ends = ends.map(|column| draft.node(&cells[column].text));
-    draft.edge(ends, None, attributes)
+    let [from, to] = ends.map(|column| draft.node(&cells[column].text, cells[column].at));
+    draft.edge([from?, to?], None, attributes, cells[0].at)
 }

@@ -16,7 +16,7 @@ use huddle_problem::model::route::{ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
 use huddle_problem::model::{TYPE_ATTRIBUTE, Value};
 use itertools::Itertools;
 
-use super::table::totals::{self, Totals};
+use super::table::totals::{self, Series, Totals};
 use super::table::{Cell, CsvTable, MAX_SUMMARY_ROWS, check_closed, has_values, words};
 use super::{Draft, Options, ParseError, untyped};
 
@@ -111,10 +111,10 @@ pub(super) fn read(
     for error in table.misnamed_columns() {
         draft.report(error);
     }
-    let mut rows = table.rows().filter(|row| has_values(row)).collect_vec();
+    let mut rows = Rows::find(table, draft)?;
     remove_totals(table, &mut rows, options.totals)?;
-    rows.retain(|row| {
-        let checked = table.check_cells(row);
+    rows.starts.retain(|start| {
+        let checked = table.check_cells(&table.row_at(*start));
         checked.map_err(|error| draft.report(error)).is_ok()
     });
     let id = ids::column(table, &rows, options)?;
@@ -140,10 +140,10 @@ pub(super) fn read(
     table.check_decimal_mark(&numbers.map(|column| column.position).collect_vec())?;
 
     // All nodes must be there before the first attribute.
-    let mut nodes = Vec::with_capacity(rows.len());
-    for (row, cells) in (1_usize..).zip(&rows) {
+    let mut nodes = Vec::with_capacity(rows.starts.len());
+    for (row, cells) in (1_usize..).zip(rows.iter()) {
         let Some(id) = id else {
-            nodes.push(draft.node(&row.to_string()));
+            nodes.push(draft.node(&row.to_string(), cells[0].at)?);
             continue;
         };
         let Cell { at, text: name, .. } = &cells[id];
@@ -159,9 +159,9 @@ pub(super) fn read(
                 ..error
             });
         }
-        nodes.push(draft.node(name));
+        nodes.push(draft.node(name, *at)?);
     }
-    for (node, cells) in nodes.into_iter().zip(&rows) {
+    for (node, cells) in nodes.into_iter().zip(rows.iter()) {
         draft.rows.push(cells[0].at);
         let mut attributes = Vec::with_capacity(columns.len());
         for column in &columns {
@@ -169,15 +169,52 @@ pub(super) fn read(
                 attributes.push((column.attribute.to_owned(), value));
             }
         }
-        draft.attributes(node, attributes)?;
+        draft.attributes(node, attributes, cells[0].at)?;
     }
     Ok(())
+}
+
+/// The rows of a table that have values. Only their places are kept, since a cell takes twenty times
+/// the memory of a short number.
+struct Rows<'a, 't> {
+    table: &'a CsvTable<'t>,
+    /// The byte at which each begins.
+    starts: Vec<usize>,
+}
+
+impl<'a, 't> Rows<'a, 't> {
+    /// Fails if they are more than a draft takes, even if the last ones are totals.
+    fn find(table: &'a CsvTable<'t>, draft: &Draft) -> Result<Self, ParseError> {
+        let max = draft.max_nodes();
+        let too_many = max.saturating_add(MAX_SUMMARY_ROWS + 2);
+        let rows = table.rows().filter(|row| has_values(row));
+        let starts = rows.map(|row| row[0].at).take(too_many).collect_vec();
+        if starts.len() == too_many {
+            draft.check_nodes(too_many, starts[max])?;
+        }
+        Ok(Self { table, starts })
+    }
+
+    fn iter(&self) -> impl Iterator<Item = Vec<Cell<'t>>> {
+        self.starts.iter().map(|start| self.table.row_at(*start))
+    }
+
+    /// The numbers in each of some columns.
+    fn series(&self, columns: &[usize]) -> Vec<Series> {
+        let mut all = vec![Series::default(); columns.len()];
+        for row in self.iter() {
+            for (series, column) in all.iter_mut().zip(columns) {
+                series.push(row.get(*column).and_then(|cell| self.table.number(cell)));
+            }
+        }
+        all
+    }
 }
 
 /// Takes out the rows at the end of a table that sum up the others, or refuses them.
 fn remove_totals(
     table: &CsvTable,
-    rows: &mut Vec<Vec<Cell>>,
+    rows: &mut Rows,
     choice: Option<Totals>,
 ) -> Result<(), ParseError> {
     // pandas numbers a total like any other row.
@@ -186,28 +223,28 @@ fn remove_totals(
         let first = usize::from(row.first().is_some_and(is_number));
         (first..row.len()).find(|column| !row[*column].text.is_empty())
     };
-    for row in rows.split_off(rows.len().saturating_sub(MAX_SUMMARY_ROWS)) {
+    let first = rows.starts.len().saturating_sub(MAX_SUMMARY_ROWS);
+    for start in rows.starts.split_off(first) {
+        let row = table.row_at(start);
         if let Some(label) = label_of(&row)
             && words::is_total(&row[label].text)
             && totals::is_skipped(choice, "row", &row[label])?
         {
             continue;
         }
-        rows.push(row);
+        rows.starts.push(start);
     }
 
-    if let Some(last) = rows.last()
-        && let Some(label) = label_of(last)
+    if let Some(last) = rows.starts.last().map(|start| table.row_at(*start))
+        && let Some(label) = label_of(&last)
     {
-        let series = |column: usize| {
-            let numbers = rows.iter().map(|row| table.number(row.get(column)?));
-            numbers.collect()
-        };
         let numeric = (label + 1..last.len()).filter(|it| table.number(&last[*it]).is_some());
-        if totals::has_sums(&last[label].text, numeric.map(series))
+        // Most labels rule a total out, and then the table need not be read for its sums.
+        let series = std::iter::once_with(|| rows.series(&numeric.collect_vec())).flatten();
+        if totals::has_sums(&last[label].text, series)
             && totals::is_skipped(choice, "row", &last[label])?
         {
-            rows.pop();
+            rows.starts.pop();
         }
     }
     Ok(())

@@ -28,6 +28,7 @@ use indexmap::{IndexMap, IndexSet};
 use itertools::{Itertools, iproduct};
 use rustc_hash::FxHashMap;
 
+use super::draft::{MAX_KEYS, too_many_keys};
 use super::{Draft, ParseError, untyped};
 use tokens::{Token, Tokens};
 
@@ -38,6 +39,13 @@ const MAX_DEPTH: usize = 100;
 /// beyond the bytes of the text: few statements can stand for very many. This many take some 200
 /// MB.
 const MAX_EXPANDED: usize = 2_000_000;
+
+/// The same, together with the attributes that the text itself has. They are all kept until its end,
+/// since a later statement can change them.
+const MAX_KEPT: usize = 15_000_000;
+
+/// A subgraph with a name takes the memory of so many attributes.
+const KEPT_PER_SUBGRAPH: usize = 10;
 
 /// Attributes by name; `None` where an empty text takes an attribute away.
 type Attributes = IndexMap<String, Option<Value>>;
@@ -83,13 +91,20 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             format!("found {} after the graph", tokens.found()),
         ));
     }
-    for (node, (defaults, own)) in graph.nodes.iter().enumerate() {
+    for (node, (at, defaults, own)) in graph.nodes.into_iter().enumerate() {
         // Graphviz writes `label="\N"` to say that a node shows its name.
-        let attributes = merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N"));
-        draft.attributes(ContainerId::at(node), attributes)?;
+        let attributes =
+            merged(&defaults, &own).filter(|(_, value)| value.as_text() != Some("\\N"));
+        draft.attributes(ContainerId::at(node), attributes, at)?;
     }
-    for (ends, defaults, own) in &graph.edges {
-        draft.edge(*ends, None, merged(defaults, own).collect())?;
+    for Edge {
+        at,
+        ends,
+        defaults,
+        own,
+    } in graph.edges
+    {
+        draft.edge(ends, None, merged(&defaults, &own).collect(), at)?;
     }
     Ok(())
 }
@@ -113,7 +128,7 @@ struct Subgraph {
     /// The nodes that it names, those of subgraphs inside included.
     members: Nodes,
     /// The subgraphs directly inside that have a name.
-    named: FxHashMap<String, Subgraph>,
+    named: FxHashMap<String, Box<Subgraph>>,
 }
 
 /// An open graph or subgraph, with the defaults that hold between its braces.
@@ -144,21 +159,31 @@ impl Scope {
     }
 }
 
+/// An edge, as the statements so far have it.
+struct Edge {
+    /// The byte at which its first statement starts.
+    at: usize,
+    ends: [ContainerId; 2],
+    defaults: Rc<Attributes>,
+    own: Rc<Attributes>,
+}
+
 /// What the statements have said so far; later ones can still change attributes.
 #[derive(Default)]
 struct Graph {
     /// Whether two nodes are joined at most once.
     is_strict: bool,
-    /// The defaults of each node, and its own attributes.
-    nodes: Vec<(Rc<Attributes>, Attributes)>,
-    /// The ends of each edge, its defaults, and its own attributes.
-    edges: Vec<([ContainerId; 2], Rc<Attributes>, Rc<Attributes>)>,
+    /// The byte at which each node is first named, its defaults, and its own attributes.
+    nodes: Vec<(usize, Rc<Attributes>, Attributes)>,
+    edges: Vec<Edge>,
     /// The position of the edge between two nodes: of the only one in a strict graph, else of that
     /// with a key.
     joined: FxHashMap<([ContainerId; 2], Option<Value>), usize>,
     /// How many edges and attributes groups and defaults stand for so far.
     expanded: usize,
     expanded_max: usize,
+    /// The same with the attributes that are written out.
+    kept: usize,
 }
 
 impl Graph {
@@ -167,13 +192,26 @@ impl Graph {
     fn count(&mut self, more: usize, at: usize) -> Result<(), ParseError> {
         self.expanded = self.expanded.saturating_add(more);
         if self.expanded <= self.expanded_max {
-            return Ok(());
+            return self.keep(more, at);
         }
         let amount = format!("more than {} edges and attributes", self.expanded_max);
         Err(ParseError::new(
             at,
             format!("subgraphs and defaults expand to {amount}"),
         ))
+    }
+
+    /// Counts what must be kept for the statement at `at`. Fails when that is too much.
+    fn keep(&mut self, more: usize, at: usize) -> Result<(), ParseError> {
+        self.kept += more;
+        if self.kept <= MAX_KEPT {
+            return Ok(());
+        }
+        let message = format!(
+            "too many attribute values: with subgraphs and defaults expanded, the limit in DOT is \
+             {MAX_KEPT}"
+        );
+        Err(ParseError::new(at, message).with_hint("other formats can have more"))
     }
 }
 
@@ -236,7 +274,7 @@ impl Parser<'_> {
         if self.tokens.take("=")? {
             return self.tokens.id("a value").map(drop);
         }
-        let nodes = self.node_list(&name, scope)?;
+        let nodes = self.node_list(&name, at, scope)?;
         if self.tokens.is(&["--", "->"]) {
             return self.edges(at, nodes, scope);
         }
@@ -244,7 +282,13 @@ impl Parser<'_> {
         self.graph
             .count((nodes.len() - 1).saturating_mul(attributes.len()), at)?;
         for node in nodes {
-            self.graph.nodes[node.index()].1.extend(attributes.clone());
+            let (.., own) = &mut self.graph.nodes[node.index()];
+            if own.is_empty() {
+                // This takes no spare capacity.
+                *own = attributes.clone();
+            } else {
+                own.extend(attributes.clone());
+            }
         }
         Ok(())
     }
@@ -272,6 +316,7 @@ impl Parser<'_> {
         };
         let mut ends = vec![first];
         while self.tokens.take(sign)? {
+            self.draft.check_edges(ends.len(), self.tokens.at)?;
             ends.push(self.end(scope)?);
         }
         if self.tokens.is(&["--", "->"]) {
@@ -307,12 +352,16 @@ impl Parser<'_> {
                     new
                 };
                 if edge == new {
-                    graph
-                        .edges
-                        .push(([from, to], defaults.clone(), own.clone()));
+                    self.draft.check_edges(new + 1, at)?;
+                    graph.edges.push(Edge {
+                        at,
+                        ends: [from, to],
+                        defaults: defaults.clone(),
+                        own: own.clone(),
+                    });
                 } else {
-                    graph.count(graph.edges[edge].2.len(), at)?;
-                    Rc::make_mut(&mut graph.edges[edge].2).extend(Attributes::clone(&own));
+                    graph.count(graph.edges[edge].own.len(), at)?;
+                    Rc::make_mut(&mut graph.edges[edge].own).extend(Attributes::clone(&own));
                 }
             }
         }
@@ -321,11 +370,11 @@ impl Parser<'_> {
 
     /// A list of nodes, or the nodes of a subgraph with or without a name.
     fn end(&mut self, scope: &mut Scope) -> Result<Nodes, ParseError> {
+        let at = self.tokens.at;
         if !self.tokens.is(&["subgraph", "{"]) {
             let name = self.tokens.id("a node or a subgraph")?;
-            return self.node_list(&name, scope);
+            return self.node_list(&name, at, scope);
         }
-        let at = self.tokens.at;
         let name = if self.tokens.take("subgraph")? {
             self.tokens.take_id()?
         } else {
@@ -335,7 +384,7 @@ impl Parser<'_> {
             .as_deref()
             .and_then(|name| scope.own.named.remove(name));
         let is_reopened = earlier.is_some();
-        let mut inner = scope.open(earlier.unwrap_or_default());
+        let mut inner = scope.open(earlier.map(|it| *it).unwrap_or_default());
         if is_reopened {
             let copied = inner.node_defaults.len() + inner.edge_defaults.len();
             self.graph.count(copied, at)?;
@@ -345,34 +394,49 @@ impl Parser<'_> {
         scope.own.members.extend(&members);
         if let Some(name) = name {
             self.graph.count(members.len(), at)?;
-            scope.own.named.insert(name.into_owned(), inner.own);
+            self.graph.keep(KEPT_PER_SUBGRAPH, at)?;
+            scope
+                .own
+                .named
+                .insert(name.into_owned(), Box::new(inner.own));
         }
         Ok(members)
     }
 
-    /// The node of a name that was just read, and those that follow it after commas.
-    fn node_list(&mut self, first: &str, scope: &mut Scope) -> Result<Nodes, ParseError> {
-        let mut nodes = Nodes::from([self.node(first, scope)?]);
+    /// The node of a name that was just read at a byte, and those that follow it after commas.
+    fn node_list(
+        &mut self,
+        first: &str,
+        at: usize,
+        scope: &mut Scope,
+    ) -> Result<Nodes, ParseError> {
+        let mut nodes = Nodes::from([self.node(first, at, scope)?]);
         while self.tokens.take(",")? {
+            let at = self.tokens.at;
             let name = self.tokens.id("a node")?;
-            nodes.insert(self.node(&name, scope)?);
+            nodes.insert(self.node(&name, at, scope)?);
         }
         Ok(nodes)
     }
 
     /// The node of a name that was just read, with the port behind it. A new node has the defaults
     /// that hold here.
-    fn node(&mut self, name: &str, scope: &mut Scope) -> Result<ContainerId, ParseError> {
+    fn node(
+        &mut self,
+        name: &str,
+        at: usize,
+        scope: &mut Scope,
+    ) -> Result<ContainerId, ParseError> {
         for _ in 0..2 {
             if self.tokens.take(":")? {
                 self.tokens.id("a port")?;
             }
         }
-        let node = self.draft.node(name);
+        let node = self.draft.node(name, at)?;
         if node.index() == self.graph.nodes.len() {
             self.graph
                 .nodes
-                .push((scope.node_defaults.clone(), Attributes::new()));
+                .push((at, scope.node_defaults.clone(), Attributes::new()));
         }
         scope.own.members.insert(node);
         Ok(node)
@@ -383,6 +447,10 @@ impl Parser<'_> {
         let mut attributes = Attributes::new();
         while self.tokens.take("[")? {
             while !self.tokens.take("]")? {
+                if attributes.len() == MAX_KEYS {
+                    return Err(too_many_keys(self.tokens.at));
+                }
+                self.graph.keep(1, self.tokens.at)?;
                 let name = self.tokens.id("an attribute or `]`")?;
                 if !self.tokens.take("=")? {
                     return Err(self
@@ -398,6 +466,7 @@ impl Parser<'_> {
                 }
             }
         }
+        attributes.shrink_to_fit();
         Ok(attributes)
     }
 }

@@ -9,13 +9,28 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{self, POSITION};
 use super::scanner::locator;
-use super::{Imported, ParseError};
+use super::{Imported, Options, ParseError};
+use crate::generate::Limits;
+use crate::schema::request;
 use crate::tree::MAX_NAME;
 
 /// The maximum number of attribute values: nodes times attributes, plus those of edges. Otherwise a
 /// small file could fill the memory, for instance with a different attribute at every node or with
-/// defaults. This many take 1.2 GB at nodes.
-pub(super) const MAX_VALUES: usize = 50_000_000;
+/// defaults. This many take 1.4 GB at nodes, and 1.6 GB at edges.
+const MAX_VALUES: usize = 50_000_000;
+
+/// A string that no earlier value was takes the memory of so many further values.
+const VALUES_PER_STRING: usize = 2;
+
+/// The maximum number of keys of a node or an edge, of different attributes, and of cells in a row.
+pub(super) const MAX_KEYS: usize = 1_000_000;
+
+/// The maximum number of edges of a request. They are read like those that a scenario lists, which
+/// takes a kilobyte each.
+const MAX_REQUEST_EDGES: u64 = 1_000_000;
+
+/// Warnings name so many different things that were left out; further ones are only counted.
+const MAX_LEFT_OUT: usize = 100;
 
 /// The maximum number of errors that are reported in full; further ones are only counted.
 const MAX_ERRORS: usize = 100;
@@ -26,15 +41,14 @@ const MAX_COMPARED: usize = 5_000;
 /// Nodes, attributes and edges read so far.
 ///
 /// All nodes come before the first attribute, so that the table of attributes is laid out once.
-#[derive(Default)]
 pub(super) struct Draft {
     /// Whether edges are directed that do not say it themselves.
     pub directed: bool,
     /// What may not have been read as it was meant.
     pub warnings: Vec<String>,
-    /// The keys under which nodes and edges may have a list or an object.
-    pub nested_keys: &'static [&'static str],
-    /// What nodes have there.
+    /// The bytes before the part of the text that is being read, which errors add to their places.
+    pub offset: usize,
+    /// The lists and objects that nodes have under the keys of [`Options::nested`].
     pub nested: Vec<(ContainerId, String, crate::tree::Node)>,
     /// The same for edges, by their positions.
     pub nested_of_edges: Vec<(usize, String, crate::tree::Node)>,
@@ -48,23 +62,80 @@ pub(super) struct Draft {
     texts: FxHashSet<Arc<str>>,
     /// What was left out, and how often.
     left_out: BTreeMap<String, usize>,
+    /// How often something was left out that is beyond [`MAX_LEFT_OUT`].
+    more_left_out: usize,
     /// How many different attributes nodes have.
     columns: usize,
-    edge_values: usize,
-    max_values: usize,
+    /// The values of edges, and those inside lists and objects.
+    other_values: usize,
+    limits: Limits,
+    /// The maximum number of attribute values.
+    pub max_values: usize,
     errors: Vec<ParseError>,
     /// How many errors there are beyond [`MAX_ERRORS`].
     more_errors: usize,
 }
 
+impl Default for Draft {
+    fn default() -> Self {
+        Self::new(false, Limits::DEFAULT, MAX_VALUES)
+    }
+}
+
 impl Draft {
-    /// An empty draft that takes at most this many attribute values.
-    pub fn new(directed: bool, max_values: usize) -> Self {
+    fn new(directed: bool, limits: Limits, max_values: usize) -> Self {
         Self {
             directed,
+            warnings: Vec::new(),
+            offset: 0,
+            nested: Vec::new(),
+            nested_of_edges: Vec::new(),
+            graph: None,
+            rows: Vec::new(),
+            builder: ContainerBuilder::default(),
+            nodes: FxHashMap::default(),
+            texts: FxHashSet::default(),
+            left_out: BTreeMap::new(),
+            more_left_out: 0,
+            columns: 0,
+            other_values: 0,
+            limits,
             max_values,
-            ..Self::default()
+            errors: Vec::new(),
+            more_errors: 0,
         }
+    }
+
+    /// An empty draft with the limits of a container, or of a request.
+    pub fn of(options: &Options) -> Self {
+        if !options.is_request {
+            return Self::new(options.directed, options.limits, MAX_VALUES);
+        }
+        let limits = Limits {
+            nodes: request::MAX_REQUEST_NODES as u64,
+            edges: MAX_REQUEST_EDGES,
+        };
+        Self::new(options.directed, limits, request::MAX_VALUES)
+    }
+
+    /// The most nodes that it takes.
+    pub fn max_nodes(&self) -> usize {
+        self.limits.nodes as usize
+    }
+
+    /// The most edges that it takes.
+    pub fn max_edges(&self) -> usize {
+        self.limits.edges as usize
+    }
+
+    /// Fails if the node at a byte is beyond the limit, as number `count`.
+    pub fn check_nodes(&self, count: usize, at: usize) -> Result<(), ParseError> {
+        check_count("nodes", count, self.max_nodes(), at)
+    }
+
+    /// The same for an edge.
+    pub fn check_edges(&self, count: usize, at: usize) -> Result<(), ParseError> {
+        check_count("edges", count, self.max_edges(), at)
     }
 
     /// Whether there is no node yet.
@@ -76,14 +147,15 @@ impl Draft {
         self.nodes.get(name).copied()
     }
 
-    /// The node of a name, which is added if it is new.
-    pub fn node(&mut self, name: &str) -> ContainerId {
-        self.find(name).unwrap_or_else(|| {
-            *self
-                .nodes
-                .entry(name.into())
-                .or_insert(self.builder.node(name))
-        })
+    /// The node of a name at a byte, which is added if it is new. Fails when there are too many.
+    pub fn node(&mut self, name: &str, at: usize) -> Result<ContainerId, ParseError> {
+        if let Some(known) = self.find(name) {
+            return Ok(known);
+        }
+        self.check_nodes(self.builder.len() + 1, at)?;
+        let node = self.builder.node(name);
+        self.nodes.insert(name.into(), node);
+        Ok(node)
     }
 
     /// The node at the end of an edge; a name that no node has is reported.
@@ -112,12 +184,13 @@ impl Draft {
         })
     }
 
-    /// Gives a node its attributes. A `pos` with coordinates as text is replaced by these. Fails
+    /// Gives the node at a byte its attributes. A `pos` with coordinates as text is replaced by these. Fails
     /// when there are too many values.
     pub fn attributes(
         &mut self,
         node: ContainerId,
         attributes: impl IntoIterator<Item = (String, Value)>,
+        at: usize,
     ) -> Result<(), ParseError> {
         let mut attributes: Vec<_> = attributes.into_iter().collect();
         let find = |wanted: &str| attributes.iter().position(|(name, _)| name == wanted);
@@ -129,7 +202,7 @@ impl Draft {
         }
         for (name, value) in attributes {
             self.columns += usize::from(self.builder.column(&name).is_none());
-            self.check_size()?;
+            self.check_size(at)?;
             self.builder.attribute(node, &name, value);
         }
         Ok(())
@@ -145,41 +218,51 @@ impl Draft {
         None
     }
 
-    /// Adds an edge. An attribute may say whether it is directed; `directed` is what else the file
-    /// says of it. Fails when there are too many values.
+    /// Adds the edge at a byte. An attribute may say whether it is directed; `directed` is what else
+    /// the file says of it. Fails when there are too many edges or values.
     pub fn edge(
         &mut self,
         [from, to]: [ContainerId; 2],
         directed: Option<bool>,
         mut attributes: BTreeMap<String, Value>,
+        at: usize,
     ) -> Result<(), ParseError> {
+        self.check_edges(self.builder.edges().len() + 1, at)?;
         let said = attributes
             .extract_if(.., |name, value| direction(name, value).is_some())
             .next();
         let said = said.and_then(|(name, value)| direction(&name, &value));
         let directed = directed.or(said).unwrap_or(self.directed);
-        self.edge_values += attributes.len();
+        self.other_values += attributes.len();
         self.builder.edge(Edge {
             from,
             to,
             directed,
             attributes: attributes.into(),
         });
-        self.check_size()
+        self.check_size(at)
     }
 
-    fn check_size(&self) -> Result<(), ParseError> {
-        if self.columns * self.builder.len() + self.edge_values <= self.max_values {
+    /// Counts values at a byte that are no attributes. Fails when there are too many.
+    pub fn count_values(&mut self, more: usize, at: usize) -> Result<(), ParseError> {
+        self.other_values += more;
+        self.check_size(at)
+    }
+
+    fn check_size(&self, at: usize) -> Result<(), ParseError> {
+        let names = self.columns + self.builder.edge_attribute_count();
+        check_count("different attributes", names, MAX_KEYS, at)?;
+        let of_strings = VALUES_PER_STRING * self.texts.len();
+        if self.columns * self.builder.len() + self.other_values + of_strings <= self.max_values {
             return Ok(());
         }
-        let limit = format!(
-            "nodes times attributes, plus those of edges, may be at most {}",
+        let message = format!(
+            "too many attribute values: nodes times attributes, plus those of edges, plus twice the \
+             different strings, may be at most {}",
             self.max_values
         );
-        Err(ParseError::new(
-            None,
-            format!("too many attribute values: {limit}"),
-        ))
+        Err(ParseError::new(at, message)
+            .with_hint("leave out attributes that the scenario does not read"))
     }
 
     /// A string value that shares its memory with equal ones.
@@ -194,15 +277,24 @@ impl Draft {
 
     /// Notes that something was left out once.
     pub fn leave_out(&mut self, what: String) {
-        *self.left_out.entry(what).or_default() += 1;
+        if self.left_out.len() < MAX_LEFT_OUT || self.left_out.contains_key(&what) {
+            *self.left_out.entry(what).or_default() += 1;
+        } else {
+            self.more_left_out += 1;
+        }
     }
 
     /// Adds an error.
     pub fn report(&mut self, error: ParseError) {
         match error.at {
             Some(_) if self.errors.len() >= MAX_ERRORS => self.more_errors += 1,
-            _ => self.errors.push(error),
+            _ => self.errors.push(error.moved_by(self.offset)),
         }
+    }
+
+    /// Adds the error that has ended the reading, however many came before it.
+    pub fn stop(&mut self, error: ParseError) {
+        self.errors.push(error);
     }
 
     /// Adds an error in a field.
@@ -226,6 +318,7 @@ impl Draft {
             mut errors,
             more_errors,
             left_out,
+            more_left_out,
             ..
         } = self;
         errors.sort_by_key(|error| (error.at.is_none(), error.at));
@@ -262,7 +355,9 @@ impl Draft {
         let twins = twin.map(|name| {
             format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
         });
-        warnings.extend(left_out.chain(twins));
+        let others =
+            (more_left_out > 0).then(|| format!("{more_left_out} further values were left out"));
+        warnings.extend(left_out.chain(others).chain(twins));
         if errors.is_empty() {
             Ok(Imported {
                 builder,
@@ -276,6 +371,21 @@ impl Draft {
             Err(errors)
         }
     }
+}
+
+fn check_count(what: &str, count: usize, max: usize, at: usize) -> Result<(), ParseError> {
+    if count <= max {
+        return Ok(());
+    }
+    Err(ParseError::new(
+        at,
+        format!("too many {what}: the limit is {max}"),
+    ))
+}
+
+/// The error about a key at a byte that is beyond [`MAX_KEYS`].
+pub(super) fn too_many_keys(at: usize) -> ParseError {
+    ParseError::new(at, format!("too many keys: the limit is {MAX_KEYS}"))
 }
 
 /// The lines and columns of some bytes of a text.

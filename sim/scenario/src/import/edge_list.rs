@@ -25,7 +25,7 @@ mod counts;
 use std::collections::BTreeMap;
 
 use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{ContainerId, Value};
+use huddle_problem::model::Value;
 
 use super::csv_edges::END_COLUMNS;
 use super::scanner::Scanner;
@@ -42,10 +42,10 @@ const NUMBERS: [&str; 2] = ["weight", "time"];
 type Attributes = BTreeMap<String, Value>;
 
 /// A line with an edge.
-struct Row {
+struct Row<'t> {
     /// The byte offset of its first field.
     at: usize,
-    ends: [ContainerId; 2],
+    ends: [&'t str; 2],
     attributes: Attributes,
     /// The number of fields; `None` if the attributes are a dictionary.
     width: Option<usize>,
@@ -60,6 +60,15 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
             ParseError::new(0, "this is a Matrix Market file, not an edge list").with_hint(hint),
         );
     }
+    // The checks below keep the names of all lines.
+    let max = draft.max_edges();
+    if let Some(surplus) = text
+        .split(['\n', '\r'])
+        .filter(|line| !is_comment(line))
+        .nth(max)
+    {
+        draft.check_edges(max + 1, surplus.as_ptr().addr() - text.as_ptr().addr())?;
+    }
     if let Some(at) = counts::find(text) {
         let message =
             "this line holds the numbers of nodes and edges, but an edge list has only edges";
@@ -73,14 +82,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
         return Err(ParseError::new(at, message).with_hint(hint));
     }
     // Some lists mix tabs and spaces. So names have spaces only if a line cannot be read otherwise.
-    let is_unread = |text| {
-        read_line(
-            Scanner { text, at: 0 },
-            (false, false),
-            &mut Draft::default(),
-        )
-        .is_err()
-    };
+    let is_unread =
+        |text| read_line(Scanner { text, at: 0 }, false, &mut Draft::default()).is_err();
     let has_names = |line: &&str| {
         line.split_whitespace()
             .take(2)
@@ -119,7 +122,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
                 text: &text[..at + line.len()],
                 at,
             },
-            (has_tabs, is_bipartite),
+            has_tabs,
             draft,
         ) {
             Ok(Some(row)) => {
@@ -132,7 +135,15 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
                     is_ragged = true;
                     draft.report(ragged(row.at, found, expected));
                 }
-                draft.edge(row.ends, None, row.attributes)?;
+                let [from, to] =
+                    [("left", row.ends[0]), ("right", row.ends[1])].map(|(side, name)| {
+                        if is_bipartite {
+                            draft.node(&format!("{side}-{name}"), row.at)
+                        } else {
+                            draft.node(name, row.at)
+                        }
+                    });
+                draft.edge([from?, to?], None, row.attributes, row.at)?;
             }
             Ok(None) => {}
             Err(error) => draft.report(error),
@@ -199,11 +210,11 @@ fn name_with_blank(line: &str) -> Option<&str> {
 }
 
 /// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.
-fn read_line(
-    mut line: Scanner,
-    (has_tabs, is_bipartite): (bool, bool),
+fn read_line<'t>(
+    mut line: Scanner<'t>,
+    has_tabs: bool,
     draft: &mut Draft,
-) -> Result<Option<Row>, ParseError> {
+) -> Result<Option<Row<'t>>, ParseError> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
         // The first line of KONECT (`% asym weighted`) or of SNAP (`# Directed graph: ...`).
         match &*comment
@@ -279,16 +290,9 @@ fn read_line(
             }
         }
     }
-    let node = |(side, name)| {
-        if is_bipartite {
-            draft.node(&format!("{side}-{name}"))
-        } else {
-            draft.node(name)
-        }
-    };
     Ok(Some(Row {
         at,
-        ends: [("left", from), ("right", to)].map(node),
+        ends: [from, to],
         attributes,
         width,
     }))

@@ -1,13 +1,18 @@
 //! Declared nodes and edges, as GML, JSON and GraphML have them: a node has an `id`, an edge a
 //! `source` and a `target`.
+//!
+//! An [`Element`] takes some hundred bytes. So only the places of all [`Elements`] are kept, and each
+//! is read from the text whenever it is needed.
 
 use std::borrow::Cow;
 
 use huddle_problem::model::{ContainerId, Value};
 use rustc_hash::FxHashMap;
 
+use super::json::Json;
 use super::position::{self, POSITION};
 use super::{Draft, ParseError, untyped};
+use crate::tree::Node;
 
 /// The keys that name the ends of an edge.
 pub(super) const ENDS: [&str; 2] = ["source", "target"];
@@ -37,7 +42,7 @@ pub(super) struct Element<'t> {
 
 /// A key with its value, and the bytes at which they start.
 pub(super) struct Property<'t> {
-    pub key: &'t str,
+    pub key: Cow<'t, str>,
     pub at: usize,
     pub value: RawValue<'t>,
     pub value_at: usize,
@@ -50,12 +55,12 @@ pub(super) enum RawValue<'t> {
     /// A word that starts as a number does, or `nan`.
     Number(&'t str),
     Text(Cow<'t, str>),
-    /// A list of numbers.
+    /// A list of as many numbers as a position can have.
     Numbers(Vec<&'t str>),
     /// Something with values inside, and what that is.
     Nested(&'static str),
     /// A list or an object that the caller has asked for.
-    Kept(crate::tree::Node),
+    Kept(Json<'t>),
 }
 
 impl RawValue<'_> {
@@ -74,73 +79,177 @@ impl RawValue<'_> {
     }
 }
 
-/// Adds nodes, and then edges, whose other properties are their attributes. With `by_position`,
-/// edges name their ends by the positions of nodes.
-pub(super) fn add_all(
-    draft: &mut Draft,
-    nodes: &[Element],
-    edges: &[Element],
-    keys: IdKeys,
-    by_position: bool,
-) -> Result<(), ParseError> {
-    let added: Vec<_> = nodes
-        .iter()
-        .filter_map(|node| Some((node.add_node(draft, keys)?, node)))
-        .collect();
-    for (id, node) in added {
-        let attributes = match node.position() {
-            Some(coordinates) => {
-                let others = node.attributes("node", &[keys.id, POSITION], draft);
-                [others, coordinates].concat()
-            }
-            None => node.attributes("node", &[keys.id], draft),
-        };
-        draft.attributes(id, attributes)?;
-        for Property { key, value, .. } in &node.properties {
-            if let RawValue::Kept(nested) = value {
-                draft.nested.push((id, (*key).to_owned(), nested.clone()));
-            }
-        }
-    }
-    // An edge without ends is an error, so positions in the graph are those in the file.
-    for (position, edge) in edges.iter().enumerate() {
-        for Property { key, value, .. } in &edge.properties {
-            if let RawValue::Kept(nested) = value {
-                draft
-                    .nested_of_edges
-                    .push((position, (*key).to_owned(), nested.clone()));
-            }
-        }
-        let ends = edge.ends(draft, keys, by_position);
-        let attributes = edge.attributes("edge", &keys.ends, draft);
-        if let Some(ends) = ends {
-            draft.edge(ends, None, attributes.into_iter().collect())?;
-        }
-    }
-    Ok(())
+/// Where a node or an edge stands.
+#[derive(Clone, Copy)]
+pub(super) struct Start {
+    /// Its position in its list.
+    pub position: usize,
+    /// Its first byte.
+    pub at: usize,
 }
 
-impl Element<'_> {
+/// Reads an element, and tells a draft what is wrong with it.
+type Read<'t> = Box<dyn Fn(Start, &mut Draft) -> Element<'t> + 't>;
+
+/// The nodes or the edges of a text.
+pub(super) struct Elements<'t> {
+    starts: Vec<Start>,
+    read: Read<'t>,
+}
+
+impl<'t> Elements<'t> {
+    pub fn new(starts: Vec<Start>, read: impl Fn(Start, &mut Draft) -> Element<'t> + 't) -> Self {
+        Self {
+            starts,
+            read: Box::new(read),
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.starts.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.starts.is_empty()
+    }
+
+    /// Reads them all. Nothing is reported; that happens once, when they are added.
+    pub fn iter(&self) -> impl Iterator<Item = Element<'t>> {
+        let mut ignored = Draft::default();
+        self.starts
+            .iter()
+            .map(move |start| (self.read)(*start, &mut ignored))
+    }
+
+    /// Keeps those that fit.
+    pub fn retain(&mut self, fits: impl Fn(&Element<'t>) -> bool) {
+        let mut ignored = Draft::default();
+        self.starts
+            .retain(|start| fits(&(self.read)(*start, &mut ignored)));
+    }
+
+    /// The same elements, each with a change. It also gets the position of the element in its list.
+    pub fn changed(self, change: impl Fn(&mut Element<'t>, usize) + 't) -> Self {
+        let Self { starts, read } = self;
+        Self::new(starts, move |start, draft| {
+            let mut element = read(start, draft);
+            change(&mut element, start.position);
+            element
+        })
+    }
+
+    /// Adds them as nodes, whose other properties are their attributes.
+    pub fn add_nodes(mut self, draft: &mut Draft, keys: IdKeys) -> Result<(), ParseError> {
+        let mut ids = Vec::with_capacity(self.len());
+        for start in std::mem::take(&mut self.starts) {
+            if let Some(id) = (self.read)(start, draft).add_node(draft, keys)? {
+                ids.push(id);
+                self.starts.push(start);
+            }
+        }
+        for (id, node) in ids.into_iter().zip(self.iter()) {
+            let attributes = match node.position() {
+                Some(coordinates) => {
+                    let others = node.attributes("node", &[keys.id, POSITION], draft);
+                    [others, coordinates].concat()
+                }
+                None => node.attributes("node", &[keys.id], draft),
+            };
+            draft.attributes(id, attributes, node.at)?;
+            for (key, nested) in node.nested(draft)? {
+                draft.nested.push((id, key, nested));
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds them as edges, whose other properties are their attributes. With `by_position`, they
+    /// name their ends by the positions of nodes.
+    pub fn add_edges(
+        self,
+        draft: &mut Draft,
+        keys: IdKeys,
+        by_position: bool,
+    ) -> Result<(), ParseError> {
+        // An edge without ends is an error, so positions in the graph are those in the file.
+        for (position, start) in self.starts.iter().enumerate() {
+            let edge = (self.read)(*start, draft);
+            for (key, nested) in edge.nested(draft)? {
+                draft.nested_of_edges.push((position, key, nested));
+            }
+            let ends = edge.ends(draft, keys, by_position);
+            let attributes = edge.attributes("edge", &keys.ends, draft);
+            if let Some(ends) = ends {
+                draft.edge(ends, None, attributes.into_iter().collect(), edge.at)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<'t> Element<'t> {
     /// The first value of a key.
-    pub fn get(&self, key: &str) -> Option<&RawValue<'_>> {
+    pub fn get(&self, key: &str) -> Option<&RawValue<'t>> {
         self.properties
             .iter()
             .find(|property| property.key == key)
             .map(|property| &property.value)
     }
 
-    /// Adds the node; an id that is missing or taken is reported.
-    pub fn add_node(&self, draft: &mut Draft, keys: IdKeys) -> Option<ContainerId> {
-        let (name, at) = self.name("node", keys.id, draft)?;
+    /// The first value of a key, if it can be the name of a node.
+    pub fn text(&self, key: &str) -> Option<Cow<'t, str>> {
+        match self.get(key)? {
+            RawValue::Text(text) => Some(text.clone()),
+            RawValue::Number(number) if !untyped::is_nan(number) => Some(Cow::Borrowed(*number)),
+            _ => None,
+        }
+    }
+
+    /// Gives it a property that the text only implies.
+    pub fn imply(&mut self, key: &'t str, text: Cow<'t, str>) {
+        self.properties.push(Property {
+            key: key.into(),
+            at: self.at,
+            value: RawValue::Text(text),
+            value_at: self.at,
+        });
+    }
+
+    /// Adds the node; an id that is missing or taken is reported. Fails when there are too many.
+    pub fn add_node(
+        &self,
+        draft: &mut Draft,
+        keys: IdKeys,
+    ) -> Result<Option<ContainerId>, ParseError> {
+        let Some((name, at)) = self.name("node", keys.id, draft) else {
+            return Ok(None);
+        };
         if draft.find(name).is_none() {
-            return Some(draft.node(name));
+            return draft.node(name, self.at).map(Some);
         }
         draft.refuse(
             at,
             &self.path(keys.id),
             format!("duplicate node id `{name}`"),
         );
-        None
+        Ok(None)
+    }
+
+    /// The lists and objects that the caller has asked for, by their keys.
+    fn nested(&self, draft: &mut Draft) -> Result<Vec<(String, Node)>, ParseError> {
+        let mut nested = Vec::new();
+        for Property {
+            key,
+            value,
+            value_at,
+            ..
+        } in &self.properties
+        {
+            if let RawValue::Kept(json) = value {
+                nested.push((key.to_string(), json.to_node(*value_at, draft)?));
+            }
+        }
+        Ok(nested)
     }
 
     /// The nodes at the ends of the edge; those that are missing or unknown are reported.
@@ -223,9 +332,9 @@ impl Element<'_> {
         for property in self
             .properties
             .iter()
-            .filter(|property| !except.contains(&property.key))
+            .filter(|property| !except.contains(&&*property.key))
         {
-            *times.entry(property.key).or_default() += 1;
+            *times.entry(&property.key).or_default() += 1;
         }
         let attribute = |Property {
                              key,
@@ -234,7 +343,7 @@ impl Element<'_> {
                              ..
                          }: &Property| {
             // Removing the count leaves a list out once, with its first element.
-            let value = match if times.remove(*key)? > 1 {
+            let value = match if times.remove(&**key)? > 1 {
                 &RawValue::Nested("a list")
             } else {
                 value
@@ -258,7 +367,7 @@ impl Element<'_> {
                     return None;
                 }
             };
-            Some(((*key).to_owned(), value))
+            Some((key.to_string(), value))
         };
         self.properties.iter().filter_map(attribute).collect()
     }

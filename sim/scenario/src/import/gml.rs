@@ -24,7 +24,8 @@ mod names;
 use huddle_problem::diagnostic::quoted;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::elements::{self, ENDS, Element, IdKeys, Property, RawValue};
+use super::draft::{MAX_KEYS, too_many_keys};
+use super::elements::{ENDS, Element, Elements, IdKeys, Property, RawValue, Start};
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::untyped::{is_nan, starts_number};
 use super::{Draft, ParseError};
@@ -32,6 +33,9 @@ use super::{Draft, ParseError};
 const KEY_HINT: &str = "a key is a word of letters, digits and `_`, and a value follows it";
 const VALUE_HINT: &str = "a value is a number, a string in double quotes, or a list in `[` and `]`";
 const NOT_CLOSED: &str = "the list that starts here is not closed by `]`";
+
+/// The key by which yEd marks a node that is a group.
+const IS_GROUP: &str = "isGroup";
 
 /// Reads a text into a draft. `name_key` is the key that has the names of nodes, if the scenario
 /// says so.
@@ -43,7 +47,7 @@ pub(super) fn read(
     let mut parser = Parser(Scanner { text, at: 0 });
     let mut graph = None;
     while let Some(property) = parser.property(None)? {
-        match (property.key, &graph) {
+        match (&*property.key, &graph) {
             ("graph", None) => graph = Some(parser.graph(&property, draft)?),
             ("graph", _) => {
                 return Err(ParseError::new(
@@ -55,65 +59,63 @@ pub(super) fn read(
         }
     }
     let hint = "GML begins as in `graph [ node [ id 0 ] ]`";
-    let [mut nodes, mut edges] =
+    let starts =
         graph.ok_or_else(|| ParseError::new(0, "there is no graph in the text").with_hint(hint))?;
-    for node in &nodes {
-        for nested in node
-            .properties
-            .iter()
-            .filter(|property| property.key == "graph")
-        {
-            draft.refuse(nested.at, &node.field, "nested graphs are not supported");
-        }
+    let [mut nodes, mut edges] =
+        starts.map(|starts| Elements::new(starts, move |start, _| element_at(text, start)));
+    // Most files have no groups, which this finds faster than reading all nodes.
+    if text.contains(IS_GROUP) {
+        nodes = ungroup(nodes, &edges);
     }
-    ungroup(&mut nodes, &edges);
     let mut keys = IdKeys::STANDARD;
     match name_key {
         None => names::check_unambiguous(&nodes)?,
         Some(key) if key == keys.id => {}
         Some(key) => {
-            names::rename_ends(&nodes, &mut edges, key)?;
+            edges = names::rename_ends(&nodes, edges, key)?;
             keys.id = key;
         }
     }
-    elements::add_all(draft, &nodes, &edges, keys, false)
+    nodes.add_nodes(draft, keys)?;
+    edges.add_edges(draft, keys, false)
+}
+
+/// Reads a node or an edge once more.
+fn element_at(text: &str, Start { position, at }: Start) -> Element<'_> {
+    let mut parser = Parser(Scanner { text, at });
+    let opening = parser.property(None).ok().flatten();
+    let element = opening.and_then(|opening| parser.element(&opening, position).ok());
+    element.expect("it has been read before")
 }
 
 /// Treats the groups of yEd as in GraphML: their members get `group` and `group_label`, and they
 /// stay only if an edge ends at them.
-fn ungroup(nodes: &mut Vec<Element>, edges: &[Element]) {
-    let name = |element: &Element, key| Some(element.get(key)?.name().ok()?.to_owned());
-    let is_group = |node: &Element| name(node, "isGroup").is_some_and(|flag| flag == "1");
-    let groups = nodes.iter().filter(|node| is_group(node));
+fn ungroup<'t>(mut nodes: Elements<'t>, edges: &Elements<'t>) -> Elements<'t> {
+    let is_group = |node: &Element| node.text(IS_GROUP).is_some_and(|flag| flag == "1");
+    let groups = nodes.iter().filter(is_group);
     let labels: FxHashMap<_, _> = groups
-        .map(|group| (name(group, "id"), name(group, "label")))
+        .map(|group| (group.text("id"), group.text("label")))
         .collect();
     if labels.is_empty() {
-        return;
+        return nodes;
     }
-    let ends: FxHashSet<_> = edges
-        .iter()
-        .flat_map(|edge| ENDS.map(|end| name(edge, end)))
-        .collect();
-    nodes.retain(|node| !is_group(node) || ends.contains(&name(node, "id")));
-    for node in nodes {
-        let group = name(node, "gid");
+    let ends = edges.iter().flat_map(|edge| ENDS.map(|end| edge.text(end)));
+    let linked: FxHashSet<_> = ends.filter(|end| labels.contains_key(end)).collect();
+    nodes.retain(|node| !is_group(node) || linked.contains(&node.text("id")));
+    nodes.changed(move |node, _| {
+        let group = node.text("gid");
         let Some(label) = labels.get(&group) else {
-            continue;
+            return;
         };
         node.properties.retain(|property| property.key != "gid");
         for (key, text) in [("group", group), ("group_label", label.clone())] {
-            let value = text
-                .filter(|_| node.get(key).is_none())
-                .map(|text| RawValue::Text(text.into()));
-            node.properties.extend(value.map(|value| Property {
-                key,
-                at: node.at,
-                value,
-                value_at: node.at,
-            }));
+            if let Some(text) = text
+                && node.get(key).is_none()
+            {
+                node.imply(key, text);
+            }
         }
-    }
+    })
 }
 
 /// Integers of GML have 32 bits, so networkx writes larger ones, such as bytes of memory, in
@@ -127,19 +129,33 @@ fn is_quoted_integer(token: &str) -> bool {
 struct Parser<'t>(Scanner<'t>);
 
 impl<'t> Parser<'t> {
-    /// The nodes and the edges in the list of a key `graph`.
+    /// Checks the list of a key `graph`, and finds its nodes and its edges. Fails if there are too many.
     fn graph(
         &mut self,
         graph: &Property,
         draft: &mut Draft,
-    ) -> Result<[Vec<Element<'t>>; 2], ParseError> {
+    ) -> Result<[Vec<Start>; 2], ParseError> {
         let open = list_start(graph, "nodes and edges")?;
         let mut nodes = Vec::new();
         let mut edges = Vec::new();
         while let Some(property) = self.property(Some(open))? {
-            match (property.key, &property.value) {
-                ("node", _) => nodes.push(self.element(&property, nodes.len())?),
-                ("edge", _) => edges.push(self.element(&property, edges.len())?),
+            let at = property.at;
+            match (&*property.key, &property.value) {
+                ("node", _) => {
+                    let position = nodes.len();
+                    draft.check_nodes(position + 1, at)?;
+                    let node = self.element(&property, position)?;
+                    for nested in node.properties.iter().filter(|it| it.key == "graph") {
+                        draft.refuse(nested.at, &node.field, "nested graphs are not supported");
+                    }
+                    nodes.push(Start { position, at });
+                }
+                ("edge", _) => {
+                    let position = edges.len();
+                    draft.check_edges(position + 1, at)?;
+                    self.element(&property, position)?;
+                    edges.push(Start { position, at });
+                }
                 ("directed", RawValue::Number(flag @ ("0" | "1"))) => draft.directed = *flag == "1",
                 ("directed", _) => {
                     draft.refuse(property.value_at, "directed", "`directed` is 0 or 1");
@@ -156,6 +172,9 @@ impl<'t> Parser<'t> {
         let open = list_start(element, "attributes")?;
         let mut properties = Vec::new();
         while let Some(property) = self.property(Some(open))? {
+            if properties.len() == MAX_KEYS {
+                return Err(too_many_keys(property.at));
+            }
             self.skip(&property)?;
             properties.push(property);
         }
@@ -217,7 +236,7 @@ impl<'t> Parser<'t> {
             }
         };
         Ok(Some(Property {
-            key,
+            key: key.into(),
             at,
             value,
             value_at,

@@ -14,138 +14,195 @@
 //! their own. The group itself is a node only where an edge ends at it.
 //!
 //! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges
-//! are refused. The parser limits entities, so that a document type cannot hide a bomb.
+//! are refused.
+//!
+//! The document is read in [`pieces`], three times: for its keys, its nodes, and all the rest.
+
+mod pieces;
 
 use std::collections::BTreeMap;
 
-use huddle_problem::model::Value;
+use huddle_problem::model::{ContainerId, Value};
 use indexmap::IndexMap;
-use roxmltree::{Document, Error, Node, ParsingOptions};
+use roxmltree::Node;
 use rustc_hash::FxHashSet;
 
+use super::draft::{MAX_KEYS, too_many_keys};
 use super::elements::{ENDS, Element, IdKeys, Property, RawValue};
 use super::untyped::{self, ValueError};
 use super::{Draft, ParseError};
-use crate::source::xml_error;
+use pieces::{Piece, Pieces};
 
-/// The maximum number of XML nodes (elements, texts, comments) of a document; bounds the memory to
-/// some gigabytes.
-const MAX_XML_NODES: u32 = 50_000_000;
+/// The size of the pieces, in bytes.
+const PIECE_BYTES: usize = 1 << 20;
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
-    let options = ParsingOptions {
-        nodes_limit: MAX_XML_NODES,
-        allow_dtd: true,
-        ..ParsingOptions::default()
-    };
-    let document =
-        Document::parse_with_options(text, options).map_err(|error| syntax(&error, text))?;
-    let root = document.root_element();
-    if !root.has_tag_name("graphml") {
-        let message = format!("found <{}>, expected <graphml>", root.tag_name().name());
-        return Err(ParseError::new(start(root), message)
-            .with_hint("GraphML is the only supported XML format"));
-    }
-    let keys = Keys::read(root, draft);
-    let mut graphs = children(root, "graph");
-    let graph = graphs
-        .next()
-        .ok_or_else(|| ParseError::new(start(root), "there is no <graph> in the document"))?;
-    for further in graphs {
-        draft.refuse(
-            start(further),
-            "",
-            "there is more than one <graph>; only one can be read",
-        );
-    }
-    let directed = flag(
-        graph,
-        "graph",
-        "edgedefault",
-        ["directed", "undirected"],
-        draft,
-    );
-    draft.directed = directed.unwrap_or(draft.directed);
-    add_nodes(graph, &keys, draft)?;
-    for (position, xml) in in_all_graphs(graph, "edge").enumerate() {
-        let edge = element(xml, position);
-        let inner = xml
-            .parent()
-            .filter(|parent| *parent != graph)
-            .and_then(|inner| value_of(inner, "edgedefault"));
-        let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
-            .or(inner.map(|default| default == "directed"));
-        if let (Some(ends), attributes) = (
-            edge.ends(draft, IdKeys::STANDARD, false),
-            keys.attributes(xml, &edge, draft),
-        ) {
-            draft.edge(ends, directed, attributes)?;
-        }
-    }
-    for hyperedge in in_all_graphs(graph, "hyperedge") {
-        draft.refuse(start(hyperedge), "", "hyperedges are not supported");
-    }
-    Ok(())
+    read_in_pieces(text, PIECE_BYTES, draft)
 }
 
-fn syntax(error: &Error, text: &str) -> ParseError {
-    if matches!(error, Error::NodesLimitReached) {
-        let message =
-            format!("it has more than {MAX_XML_NODES} XML elements and texts, which is too many");
-        return ParseError::new(None, message);
-    }
-    let (line, column, reason) = xml_error(text, error);
-    let start: usize = text
-        .split_inclusive('\n')
-        .take(line.saturating_sub(1))
-        .map(str::len)
-        .sum();
-    let before: usize = text[start..]
-        .chars()
-        .take(column.saturating_sub(1))
-        .map(char::len_utf8)
-        .sum();
-    ParseError::new(start + before, reason)
-}
+/// The same with pieces of another size, which changes nothing in the result.
+pub(super) fn read_in_pieces(text: &str, size: usize, draft: &mut Draft) -> Result<(), ParseError> {
+    let pieces = Pieces::new(text, size)?;
+    let mut survey = Survey::default();
+    pieces.read_each(draft, |piece, draft| survey.add(piece, draft))?;
+    let Survey { keys, groups, .. } = survey;
+    let mut ids = add_nodes(&pieces, &groups, draft)?.into_iter().enumerate();
 
-fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), ParseError> {
-    let ends = in_all_graphs(graph, "edge").flat_map(|edge| ENDS.map(|end| value_of(edge, end)));
-    let ends: FxHashSet<&str> = ends.flatten().collect();
-    let mut nodes = Vec::new();
-    for (position, xml) in in_all_graphs(graph, "node").enumerate() {
-        let is_group = children(xml, "graph").next().is_some();
-        if !is_group || value_of(xml, "id").is_some_and(|id| ends.contains(id)) {
-            let node = element(xml, position);
-            nodes.extend(
-                node.add_node(draft, IdKeys::STANDARD)
-                    .map(|id| (id, xml, node)),
-            );
-        }
-    }
-    for (id, xml, node) in nodes {
-        let mut attributes = keys.attributes(xml, &node, draft);
-        if let Some(group) = xml
-            .ancestors()
-            .nth(2)
-            .filter(|group| group.has_tag_name("node"))
-        {
-            for (name, text) in [
-                ("group", value_of(group, "id").map(str::to_owned)),
-                ("group_label", drawn_label(group)),
-            ] {
-                match text {
-                    Some(_) if attributes.contains_key(name) => {
-                        draft.leave_out(format!("the group of nodes that have their own `{name}`"));
-                    }
-                    Some(text) => _ = attributes.insert(name.to_owned(), draft.text(&text)),
-                    None => {}
-                }
+    let mut edge_positions = 0..;
+    pieces.read_each(draft, |piece, draft| {
+        let graph = graph_of(piece)?;
+        for (xml, (position, id)) in in_all_graphs(graph, "node").zip(&mut ids) {
+            if let Some(id) = id {
+                let attributes = node_attributes(xml, position, &keys, draft);
+                draft.attributes(id, attributes, start(xml))?;
             }
         }
-        draft.attributes(id, attributes)?;
+        for (xml, position) in in_all_graphs(graph, "edge").zip(&mut edge_positions) {
+            let edge = element(xml, position);
+            let inner = xml
+                .parent()
+                .filter(|parent| *parent != graph)
+                .and_then(|inner| value_of(inner, "edgedefault"));
+            let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
+                .or(inner.map(|default| default == "directed"));
+            if let (Some(ends), attributes) = (
+                edge.ends(draft, IdKeys::STANDARD, false),
+                keys.attributes(xml, &edge, draft),
+            ) {
+                draft.edge(ends, directed, attributes, edge.at)?;
+            }
+        }
+        Ok(())
+    })
+}
+
+/// The first graph of a document, as far as a piece has it.
+fn graph_of(Piece { root, .. }: Piece<'_>) -> Result<Node<'_, '_>, ParseError> {
+    let graph = children(root, "graph").next();
+    graph.ok_or_else(|| ParseError::new(start(root), "there is no <graph> in the document"))
+}
+
+/// What must be known of the whole document before its first node is added.
+#[derive(Default)]
+struct Survey {
+    keys: Keys,
+    /// The ids of the nodes that have a graph inside.
+    groups: FxHashSet<String>,
+    nodes: usize,
+    edges: usize,
+}
+
+impl Survey {
+    /// Takes in a piece, and reports what is wrong with its structure. Fails if there are too many
+    /// nodes or edges.
+    fn add(&mut self, piece: Piece, draft: &mut Draft) -> Result<(), ParseError> {
+        let Piece { root, own_from } = piece;
+        if !root.has_tag_name("graphml") {
+            let message = format!("found <{}>, expected <graphml>", root.tag_name().name());
+            return Err(ParseError::new(start(root), message)
+                .with_hint("GraphML is the only supported XML format"));
+        }
+        let inside = children(root, "graph").flat_map(|graph| children(graph, "key"));
+        for xml in children(root, "key").chain(inside) {
+            if start(xml) >= own_from {
+                self.keys.add(xml, draft)?;
+            }
+        }
+        let graph = graph_of(piece)?;
+        for further in children(root, "graph").skip(1) {
+            let message = "there is more than one <graph>; only one can be read";
+            draft.refuse(start(further), "", message);
+        }
+        if start(graph) >= own_from {
+            let directed = flag(
+                graph,
+                "graph",
+                "edgedefault",
+                ["directed", "undirected"],
+                draft,
+            );
+            draft.directed = directed.unwrap_or(draft.directed);
+        }
+        for xml in in_all_graphs(graph, "node") {
+            self.nodes += 1;
+            draft.check_nodes(self.nodes, start(xml))?;
+            if is_group(xml) {
+                self.groups.extend(value_of(xml, "id").map(str::to_owned));
+            }
+        }
+        for xml in in_all_graphs(graph, "edge") {
+            self.edges += 1;
+            draft.check_edges(self.edges, start(xml))?;
+        }
+        for hyperedge in in_all_graphs(graph, "hyperedge") {
+            draft.refuse(start(hyperedge), "", "hyperedges are not supported");
+        }
+        Ok(())
     }
-    Ok(())
+}
+
+fn is_group(node: Node) -> bool {
+    children(node, "graph").next().is_some()
+}
+
+/// Adds the nodes, and those of the `groups` at which an edge ends. Returns what each `<node>` has
+/// become.
+fn add_nodes(
+    pieces: &Pieces,
+    groups: &FxHashSet<String>,
+    draft: &mut Draft,
+) -> Result<Vec<Option<ContainerId>>, ParseError> {
+    let mut linked = FxHashSet::default();
+    if !groups.is_empty() {
+        pieces.read_each(draft, |piece, _| {
+            let edges = in_all_graphs(graph_of(piece)?, "edge");
+            let ends = edges.flat_map(|edge| ENDS.map(|end| value_of(edge, end)));
+            linked.extend(ends.filter_map(|end| groups.get(end?).map(String::as_str)));
+            Ok(())
+        })?;
+    }
+    let mut ids = Vec::new();
+    pieces.read_each(draft, |piece, draft| {
+        for xml in in_all_graphs(graph_of(piece)?, "node") {
+            let is_node =
+                !is_group(xml) || value_of(xml, "id").is_some_and(|id| linked.contains(id));
+            let id = if is_node {
+                element(xml, ids.len()).add_node(draft, IdKeys::STANDARD)?
+            } else {
+                None
+            };
+            ids.push(id);
+        }
+        Ok(())
+    })?;
+    Ok(ids)
+}
+
+/// The attributes of a node, with those that it has from its group.
+fn node_attributes(
+    xml: Node,
+    position: usize,
+    keys: &Keys,
+    draft: &mut Draft,
+) -> BTreeMap<String, Value> {
+    let mut attributes = keys.attributes(xml, &element(xml, position), draft);
+    let Some(group) = xml.ancestors().nth(2).filter(|it| it.has_tag_name("node")) else {
+        return attributes;
+    };
+    for (name, text) in [
+        ("group", value_of(group, "id").map(str::to_owned)),
+        ("group_label", drawn_label(group)),
+    ] {
+        match text {
+            Some(_) if attributes.contains_key(name) => {
+                draft.leave_out(format!("the group of nodes that have their own `{name}`"));
+            }
+            Some(text) => _ = attributes.insert(name.to_owned(), draft.text(&text)),
+            None => {}
+        }
+    }
+    attributes
 }
 
 /// The first byte and the value of an XML attribute. `id` is preferred to `xml:id` and the like.
@@ -165,7 +222,7 @@ fn element<'a>(xml: Node<'a, '_>, position: usize) -> Element<'a> {
     let properties = ["id", "source", "target"].into_iter().filter_map(|key| {
         let (at, value) = located(xml, key)?;
         Some(Property {
-            key,
+            key: key.into(),
             at,
             value: RawValue::Text(value.into()),
             value_at: at,
@@ -259,8 +316,8 @@ fn label_in(data: Node) -> Option<String> {
 }
 
 /// A declared attribute.
-struct Key<'a> {
-    name: &'a str,
+struct Key {
+    name: String,
     /// Its type, in lower case.
     kind: String,
     /// The elements that it is for: `node`, `edge`, both or none.
@@ -270,43 +327,46 @@ struct Key<'a> {
 
 /// All keys by id, in the order of the document. Some tools use the same id for nodes and for
 /// edges.
-struct Keys<'a>(IndexMap<&'a str, Vec<Key<'a>>>);
+#[derive(Default)]
+struct Keys {
+    by_id: IndexMap<String, Vec<Key>>,
+    /// The number of `<key>` so far.
+    count: usize,
+}
 
-impl<'a> Keys<'a> {
-    /// Reads the keys of a document and of its graph.
-    fn read(root: Node<'a, '_>, draft: &mut Draft) -> Self {
-        let mut keys: IndexMap<&str, Vec<Key>> = IndexMap::new();
-        let inside = children(root, "graph").flat_map(|graph| children(graph, "key"));
-        for (position, xml) in children(root, "key").chain(inside).enumerate() {
-            let field = format!("key[{position}]");
-            let Some((at, id)) = located(xml, "id") else {
-                draft.refuse(start(xml), &field, "the key has no `id`");
-                continue;
-            };
-            let name = value_of(xml, "attr.name")
-                .filter(|name| !name.is_empty())
-                .unwrap_or(id);
-            let kind = value_of(xml, "attr.type")
-                .unwrap_or("string")
-                .to_ascii_lowercase();
-            let is_for = |tag: &&str| {
-                value_of(xml, "for").is_none_or(|domain| [tag, "all"].contains(&domain))
-            };
-            let domain: Vec<&str> = ["node", "edge"].into_iter().filter(is_for).collect();
-            let default = children(xml, "default").next();
-            let default =
-                default.and_then(|xml| typed(xml, (name, &kind), [&field, "default"], draft));
-            match keys.entry(id).or_default() {
-                same if same.iter().all(|key| key.domain != domain) => same.push(Key {
-                    name,
-                    kind,
-                    domain,
-                    default,
-                }),
-                _ => draft.refuse(at, &field, format!("duplicate key id `{id}`")),
-            }
+impl Keys {
+    /// Reads a key of a document or of its graph. Fails when there are too many.
+    fn add(&mut self, xml: Node, draft: &mut Draft) -> Result<(), ParseError> {
+        if self.count == MAX_KEYS {
+            return Err(too_many_keys(start(xml)));
         }
-        Self(keys)
+        let field = format!("key[{}]", self.count);
+        self.count += 1;
+        let Some((at, id)) = located(xml, "id") else {
+            draft.refuse(start(xml), &field, "the key has no `id`");
+            return Ok(());
+        };
+        let name = value_of(xml, "attr.name")
+            .filter(|name| !name.is_empty())
+            .unwrap_or(id);
+        let kind = value_of(xml, "attr.type")
+            .unwrap_or("string")
+            .to_ascii_lowercase();
+        let is_for =
+            |tag: &&str| value_of(xml, "for").is_none_or(|domain| [tag, "all"].contains(&domain));
+        let domain: Vec<&str> = ["node", "edge"].into_iter().filter(is_for).collect();
+        let default = children(xml, "default").next();
+        let default = default.and_then(|xml| typed(xml, (name, &kind), [&field, "default"], draft));
+        match self.by_id.entry(id.to_owned()).or_default() {
+            same if same.iter().all(|key| key.domain != domain) => same.push(Key {
+                name: name.to_owned(),
+                kind,
+                domain,
+                default,
+            }),
+            _ => draft.refuse(at, &field, format!("duplicate key id `{id}`")),
+        }
+        Ok(())
     }
 
     /// The attributes of a node or an edge, defaults included.
@@ -325,10 +385,10 @@ impl<'a> Keys<'a> {
                 continue;
             };
             let key = self
-                .0
+                .by_id
                 .get(id)
                 .and_then(|keys| keys.iter().find(applies).or(keys.first()));
-            let (name, kind) = key.map_or((id, ""), |key| (key.name, &key.kind));
+            let (name, kind) = key.map_or((id, ""), |key| (&key.name, &key.kind));
             given.push(name);
             if data.first_element_child().is_some() {
                 if label_in(data).is_none() {
@@ -343,14 +403,14 @@ impl<'a> Keys<'a> {
         let label = drawn_label(xml).map(|label| ("label", draft.text(&label)));
         // What is given as `nan` is missing, and does not get the default.
         let defaults = self
-            .0
+            .by_id
             .values()
             .flatten()
             .filter(applies)
-            .filter(|key| !given.contains(&key.name));
+            .filter(|key| !given.contains(&&*key.name));
         for (name, value) in label
             .into_iter()
-            .chain(defaults.filter_map(|key| Some((key.name, key.default.clone()?))))
+            .chain(defaults.filter_map(|key| Some((&*key.name, key.default.clone()?))))
         {
             attributes.entry(name.to_owned()).or_insert(value);
         }

@@ -10,7 +10,7 @@ use huddle_problem::diagnostic::quoted;
 
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::{ParseError, untyped};
-use crate::tree::{Content, Key, Mark, Node};
+use crate::tree::{Content, Key, MAX_NODES, Mark, Node};
 
 /// How deep values may be nested; each level takes a few frames of the stack.
 const MAX_DEPTH: usize = 64;
@@ -24,7 +24,11 @@ const HINT: &str = "values are numbers, strings, True, False, None, lists, tuple
 /// # Errors
 /// The first thing that is no such value.
 pub(crate) fn parse(scanner: Scanner, mark: &dyn Fn(usize) -> Mark) -> Result<Node, ParseError> {
-    let mut parser = Parser { scanner, mark };
+    let mut parser = Parser {
+        scanner,
+        mark,
+        values: 0,
+    };
     let node = parser.value(0)?;
     if parser.is_at_end() {
         return Ok(node);
@@ -56,6 +60,8 @@ pub(crate) fn is_of_name(character: char) -> bool {
 struct Parser<'t> {
     scanner: Scanner<'t>,
     mark: &'t dyn Fn(usize) -> Mark,
+    /// The number of values so far.
+    values: usize,
 }
 
 impl Parser<'_> {
@@ -88,7 +94,14 @@ impl Parser<'_> {
     fn value(&mut self, depth: usize) -> Result<Node, ParseError> {
         self.scanner.skip_space();
         let at = self.scanner.at;
+        self.values += 1;
         let content = match self.scanner.rest().chars().next() {
+            _ if self.values > MAX_NODES => {
+                return Err(ParseError::new(
+                    at,
+                    format!("too many values: the limit is {MAX_NODES}"),
+                ));
+            }
             _ if depth > MAX_DEPTH => {
                 return Err(ParseError::new(
                     at,

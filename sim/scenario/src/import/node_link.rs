@@ -20,29 +20,14 @@
 
 use huddle_problem::diagnostic::quoted;
 use itertools::Itertools;
-use jsonc_parser::ast::{Object, Value as Json};
-use jsonc_parser::common::Ranged;
-use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use rustc_hash::FxHashSet;
 
-use super::elements::{self, Element, IdKeys, Property, RawValue};
-use super::{Draft, ParseError, untyped};
-use crate::tree::{Content, Node};
-
-/// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python
-/// writes.
-const STRICT: ParseOptions = ParseOptions {
-    allow_comments: false,
-    allow_loose_object_property_names: false,
-    allow_trailing_commas: false,
-    allow_missing_commas: false,
-    allow_single_quoted_strings: false,
-    allow_hexadecimal_numbers: false,
-    allow_unary_plus_numbers: false,
-    allow_bare_decimal_point_numbers: false,
-    allow_non_finite_numbers: true,
-    allow_extended_string_escapes: false,
-};
+use super::draft::MAX_KEYS;
+use super::elements::{Element, Elements, IdKeys, Property, RawValue, Start};
+use super::json::{self, Json, Member, Object, Root, Unread};
+use super::position::AXES;
+use super::{Draft, Options, ParseError};
+use crate::tree::Node;
 
 /// The maximum number of keys that an error lists.
 const MAX_LISTED: usize = 12;
@@ -88,59 +73,36 @@ impl Keys {
 }
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), ParseError> {
-    let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT).map_err(|error| {
-        let reason = error.kind().to_string().to_lowercase();
-        ParseError::new(error.range().start, format!("invalid JSON: {reason}"))
-    })?;
-    let json = parsed
-        .value
-        .ok_or_else(|| ParseError::new(0, "there is no JSON value"))?;
-    let Json::Object(root) = &json else {
-        let message = format!(
-            "found {}, expected an object with `nodes` and `links`",
-            kind(&json)
-        );
-        return Err(ParseError::new(json.start(), message).with_hint("see networkx.node_link_data"));
+pub(super) fn read(text: &str, options: &Options, draft: &mut Draft) -> Result<(), ParseError> {
+    let root = match json::root(text)? {
+        Root::Object(root) => root,
+        Root::Other(at, json) => {
+            let expected = "an object with `nodes` and `links`";
+            let error = ParseError::unexpected(at, json.kind(), expected);
+            return Err(error.with_hint("see networkx.node_link_data"));
+        }
     };
-    refuse_repeated_keys(root, "", draft);
-    // Other tools have `options`, too.
-    let options = root
-        .get_object("options")
-        .filter(|it| ["type", "multi"].iter().any(|key| it.get(key).is_some()));
-    let of_graphology = options.map(|it| {
-        it.get_string("type")
-            .is_none_or(|kind| kind.value != "undirected")
+    refuse_repeated_keys(&root, "", draft);
+    read_direction(&root, draft);
+    draft.graph = graph_attributes(&root, options.of_graph, draft)?;
+
+    let ids = options.keys.ids();
+    let reader = ElementReader {
+        text,
+        ids,
+        nested: options.nested,
+    };
+    let [nodes, edges] = lists(&root, &options.keys, draft)?;
+    let count = nodes.count;
+    let [mut nodes, edges] = [nodes, edges].map(|list| {
+        Elements::new(list.objects, move |start, draft| {
+            reader.read(list.key, start, draft)
+        })
     });
-    draft.directed = flag(root, "directed", draft)
-        .or(of_graphology)
-        .unwrap_or(draft.directed);
-    flag(root, "multigraph", draft);
-    draft.graph = root.get("graph").map(|graph| as_node(&graph.value));
-    let ids = keys.ids();
-    let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {
-        let is_edge = |json: &&Json| {
-            unwrapped(json, ids).is_some_and(|object| object.get(&keys.source).is_some())
-        };
-        let (edges, nodes) = all.elements.iter().partition(is_edge);
-        (nodes, ("elements", edges))
-    } else {
-        let lists = root.get_object("elements").unwrap_or(root);
-        let edges_key = edges_key(lists, keys)?;
-        (
-            list(lists, &keys.nodes, draft),
-            (edges_key, list(lists, edges_key, draft)),
-        )
-    };
-    let count = nodes.len();
-    let mut nodes = read_elements(nodes, &keys.nodes, ids, draft);
-    let edges = read_elements(edges, key, ids, draft);
     check_keys(&nodes, &edges, ids)?;
     if nodes.iter().all(|node| node.get(ids.id).is_none()) {
-        let is_misleading = |(position, node): (usize, &Element)| {
-            let number = node
-                .get("name")
-                .and_then(|name| name.name().ok()?.parse().ok());
+        let is_misleading = |(position, node): (usize, Element)| {
+            let number = node.text("name").and_then(|name| name.parse().ok());
             number.is_some_and(|number: usize| number < count && number != position)
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
@@ -148,40 +110,143 @@ pub(super) fn read(text: &str, keys: &Keys, draft: &mut Draft) -> Result<(), Par
                            list of nodes; if they are names, add `keys: {id: name}`";
             draft.warnings.push(warning.to_owned());
         }
-        for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
-            let value = RawValue::Text(position.to_string().into());
-            properties.push(Property {
-                key: ids.id,
-                at: *at,
-                value,
-                value_at: *at,
-            });
+        nodes =
+            nodes.changed(move |node, position| node.imply(ids.id, position.to_string().into()));
+    }
+    nodes.add_nodes(draft, ids)?;
+
+    let is_position = |end: Option<&RawValue>| match end {
+        Some(RawValue::Number(end)) => {
+            end.parse().is_ok_and(|position: usize| position < count) && draft.find(end).is_none()
+        }
+        _ => false,
+    };
+    let by_position = edges
+        .iter()
+        .all(|edge| ids.ends.iter().all(|key| is_position(edge.get(key))));
+    edges.add_edges(draft, ids, by_position)
+}
+
+/// Reads whether edges are directed.
+fn read_direction(root: &Object, draft: &mut Draft) {
+    // Other tools have `options`, too.
+    let options = root
+        .inner("options", draft)
+        .filter(|it| ["type", "multi"].iter().any(|key| it.get(key).is_some()));
+    let of_graphology = options.map(|options| {
+        let kind = options.get("type").map(|member| &member.value);
+        !matches!(kind, Some(Json::Text(kind)) if kind == "undirected")
+    });
+    draft.directed = flag(root, "directed", draft)
+        .or(of_graphology)
+        .unwrap_or(draft.directed);
+    flag(root, "multigraph", draft);
+}
+
+/// What the graph as a whole has under the `wanted` keys.
+fn graph_attributes(
+    root: &Object,
+    wanted: &[&str],
+    draft: &mut Draft,
+) -> Result<Option<Node>, ParseError> {
+    let Some(Json::Object(graph)) = root.get("graph").map(|member| &member.value) else {
+        return Ok(None);
+    };
+    let mut entries = Vec::new();
+    for key in wanted {
+        if let Some(member) = graph.members().find(|member| member.key == *key) {
+            entries.push((*key, member.value.to_node(member.value_at, draft)?));
         }
     }
-    let names: FxHashSet<&str> = nodes
-        .iter()
-        .filter_map(|node| node.get(ids.id)?.name().ok())
-        .collect();
-    let is_position = |end: &str| {
-        end.parse().is_ok_and(|position: usize| position < count) && !names.contains(end)
-    };
-    let mut ends = edges
-        .iter()
-        .flat_map(|edge| ids.ends.map(|key| edge.get(key)));
-    let by_position =
-        ends.all(|end| matches!(end, Some(RawValue::Number(end)) if is_position(end)));
-    elements::add_all(draft, &nodes, &edges, ids, by_position)
+    Ok(Some(Node::map(entries)))
+}
+
+/// The list of nodes or of edges.
+struct List<'k> {
+    /// Its name in diagnostics.
+    key: &'k str,
+    /// The number of its items.
+    count: usize,
+    /// Those that are objects.
+    objects: Vec<Start>,
+}
+
+impl<'k> List<'k> {
+    fn new(key: &'k str) -> Self {
+        Self {
+            key,
+            count: 0,
+            objects: Vec::new(),
+        }
+    }
+
+    /// Appends an item; one that is no object is reported.
+    fn push(&mut self, at: usize, item: &Json, draft: &mut Draft) {
+        let position = self.count;
+        self.count += 1;
+        if matches!(item, Json::Object(_)) {
+            self.objects.push(Start { position, at });
+        } else {
+            let message = format!("found {}, expected an object", item.kind());
+            draft.refuse(at, &format!("{}[{position}]", self.key), message);
+        }
+    }
+}
+
+/// Finds the nodes and the edges. Fails if there are too many.
+fn lists<'k>(
+    root: &Object,
+    keys: &'k Keys,
+    draft: &mut Draft,
+) -> Result<[List<'k>; 2], ParseError> {
+    let mut nodes = List::new(&keys.nodes);
+    if let Some(Json::List(all)) = root.get("elements").map(|member| &member.value) {
+        let mut edges = List::new("elements");
+        for (at, item) in all.items() {
+            if let Json::Object(object) = item
+                && unwrapped(object, keys.ids(), &mut Draft::default())
+                    .get(&keys.source)
+                    .is_some()
+            {
+                edges.push(at, &item, draft);
+                draft.check_edges(edges.count, at)?;
+            } else {
+                nodes.push(at, &item, draft);
+                draft.check_nodes(nodes.count, at)?;
+            }
+        }
+        return Ok([nodes, edges]);
+    }
+
+    let inner = root.inner("elements", draft);
+    let lists = inner.as_ref().unwrap_or(root);
+    let mut edges = List::new(edges_key(lists, keys)?);
+    for (at, item) in list(lists, nodes.key, draft)
+        .into_iter()
+        .flat_map(Unread::items)
+    {
+        nodes.push(at, &item, draft);
+        draft.check_nodes(nodes.count, at)?;
+    }
+    for (at, item) in list(lists, edges.key, draft)
+        .into_iter()
+        .flat_map(Unread::items)
+    {
+        edges.push(at, &item, draft);
+        draft.check_edges(edges.count, at)?;
+    }
+    Ok([nodes, edges])
 }
 
 /// Refuses a file that uses other keys for ids, with one error in place of one for each element.
-fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), ParseError> {
-    let lacks = |elements: &[Element], key| elements.iter().all(|it| it.get(key).is_none());
+fn check_keys(nodes: &Elements, edges: &Elements, ids: IdKeys) -> Result<(), ParseError> {
+    let lacks = |elements: &Elements, key| elements.iter().all(|it| it.get(key).is_none());
     let keys_of = |element: &Element| {
         element
             .properties
             .iter()
             .take(MAX_LISTED)
-            .map(|it| quoted(it.key))
+            .map(|it| quoted(&it.key))
             .join(", ")
     };
     // Nodes need no ids if edges refer to them by position.
@@ -192,21 +257,22 @@ fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), P
             .and_then(|name| name.trim_suffix(".0").parse().ok());
         position.is_some_and(|position: usize| position < nodes.len())
     };
-    let mut ends = edges
-        .iter()
-        .flat_map(|edge| ids.ends.map(|key| edge.get(key)))
-        .flatten();
-    let needs_ids = ids.id != IdKeys::STANDARD.id || !ends.all(is_position);
+    let has_positions = |edge: Element| {
+        ids.ends
+            .iter()
+            .filter_map(|key| edge.get(key))
+            .all(is_position)
+    };
     let mut problems = Vec::new();
-    if let Some(node) = nodes.first()
-        && needs_ids
+    if let Some(node) = nodes.iter().next()
         && lacks(nodes, ids.id)
+        && (ids.id != IdKeys::STANDARD.id || !edges.iter().all(has_positions))
     {
         problems.push((node, "nodes", quoted(ids.id)));
     }
     let missing = ids.ends.into_iter().filter(|key| lacks(edges, key));
     let missing = missing.map(quoted).join(" or ");
-    if let Some(edge) = edges.first()
+    if let Some(edge) = edges.iter().next()
         && !missing.is_empty()
     {
         problems.push((edge, "edges", missing));
@@ -223,43 +289,35 @@ fn check_keys(nodes: &[Element], edges: &[Element], ids: IdKeys) -> Result<(), P
     Err(ParseError::new(first.at, described.join(", and ")).with_hint(KEYS_HINT))
 }
 
-/// What kind of value this is, with its article.
-fn kind(value: &Json) -> &'static str {
-    match value {
-        Json::StringLit(_) => "a string",
-        Json::NumberLit(number) if untyped::is_nan(number.value) => "NaN",
-        Json::NumberLit(_) => "a number",
-        Json::BooleanLit(_) => "a boolean",
-        Json::Object(_) => "an object",
-        Json::Array(_) => "a list",
-        Json::NullKeyword(_) => "null",
-    }
-}
-
 fn flag(root: &Object, key: &str, draft: &mut Draft) -> Option<bool> {
-    match &root.get(key)?.value {
-        Json::BooleanLit(flag) => return Some(flag.value),
-        Json::NullKeyword(_) => {}
+    let Member {
+        value, value_at, ..
+    } = root.get(key)?;
+    match value {
+        Json::Boolean(flag) => return Some(*flag),
+        Json::Null => {}
         other => draft.refuse(
-            other.start(),
+            *value_at,
             key,
-            format!("found {}, expected true or false", kind(other)),
+            format!("found {}, expected true or false", other.kind()),
         ),
     }
     None
 }
 
-fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>> {
-    match root.get(key).map(|property| &property.value) {
-        Some(Json::Array(list)) => return list.elements.iter().collect(),
-        Some(other) => draft.refuse(
-            other.start(),
-            key,
-            format!("found {}, expected a list", kind(other)),
-        ),
-        None => {}
+fn list<'t>(root: &Object<'t>, key: &str, draft: &mut Draft) -> Option<Unread<'t>> {
+    let Member {
+        value, value_at, ..
+    } = root.get(key)?;
+    if let Json::List(list) = value {
+        return Some(*list);
     }
-    Vec::new()
+    draft.refuse(
+        *value_at,
+        key,
+        format!("found {}, expected a list", value.kind()),
+    );
+    None
 }
 
 /// The key of the list of edges. Fails unless there is one such list, and one of nodes.
@@ -270,7 +328,7 @@ fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, ParseError> {
         (None, Some(edges)) if has("links") => {
             let hint = "remove one, or choose with `keys: {edges: links}` beside `file`";
             let message = "edges are listed under both `links` and `edges`";
-            return Err(ParseError::new(edges.start(), message).with_hint(hint));
+            return Err(ParseError::new(edges.at, message).with_hint(hint));
         }
         (None, _) => {
             let found = ["links", "edges"].into_iter().find(|key| has(key));
@@ -284,156 +342,137 @@ fn edges_key<'k>(root: &Object, keys: &'k Keys) -> Result<&'k str, ParseError> {
         (false, None) => format!("{}, and no {expected}", quoted(&keys.nodes)),
     };
     let mut message = format!("the graph has no {missing}");
-    if !root.properties.is_empty() {
-        let present = root.properties.iter().take(MAX_LISTED);
-        let present = present.map(|it| quoted(it.name.as_str())).join(", ");
+    if !root.members.is_empty() {
+        let present = root.members.iter().take(MAX_LISTED);
+        let present = present.map(|it| quoted(&it.key)).join(", ");
         message += &format!(" (found {present})");
     }
-    Err(ParseError::new(root.start(), message).with_hint(KEYS_HINT))
+    Err(ParseError::new(root.at, message).with_hint(KEYS_HINT))
 }
 
-/// The nodes or edges that are listed under a key. Items that are no objects are reported.
-fn read_elements<'a>(
-    list: Vec<&'a Json>,
-    key: &str,
-    ids: IdKeys,
-    draft: &mut Draft,
-) -> Vec<Element<'a>> {
-    let mut elements = Vec::new();
-    for (position, json) in list.into_iter().enumerate() {
+/// Reads single nodes and edges.
+#[derive(Clone, Copy)]
+struct ElementReader<'t> {
+    text: &'t str,
+    ids: IdKeys<'t>,
+    /// The keys under which they may have a list or an object.
+    nested: &'static [&'static str],
+}
+
+impl<'t> ElementReader<'t> {
+    /// An element of the list with this key.
+    fn read(&self, key: &str, Start { position, at }: Start, draft: &mut Draft) -> Element<'t> {
+        let object = unwrapped(
+            Unread {
+                text: self.text,
+                at,
+            },
+            self.ids,
+            draft,
+        );
         let field = format!("{key}[{position}]");
-        match unwrapped(json, ids) {
-            Some(object) => {
-                elements.push(Element {
-                    at: object.start(),
-                    properties: properties(object, None, &field, ids, draft),
-                    field,
-                });
-            }
-            None => draft.refuse(
-                json.start(),
-                &field,
-                format!("found {}, expected an object", kind(json)),
-            ),
+        let mut properties = Vec::with_capacity(object.members.len());
+        let mut keys_left = MAX_KEYS - object.members.len();
+        self.add_properties(
+            (&object, None),
+            &field,
+            &mut keys_left,
+            &mut properties,
+            draft,
+        );
+        Element {
+            at: object.at,
+            field,
+            properties,
         }
     }
-    elements
-}
 
-/// All keys of an object, with those under `attributes`. These have the node or edge as their
-/// `owner`.
-fn properties<'a>(
-    object: &'a Object,
-    owner: Option<&Object>,
-    field: &str,
-    ids: IdKeys,
-    draft: &mut Draft,
-) -> Vec<Property<'a>> {
-    refuse_repeated_keys(object, field, draft);
-    let mut all = Vec::new();
-    for property in &object.properties {
-        let key = property.name.as_str();
-        let value = match (key, &property.value) {
-            ("attributes", Json::Object(inside)) => {
-                all.extend(properties(
-                    inside,
-                    Some(object),
-                    &format!("{field}.attributes"),
-                    ids,
-                    draft,
-                ));
+    /// Adds all keys of an object, with those under `attributes`. These have the node or edge as
+    /// their `owner`.
+    fn add_properties(
+        &self,
+        (object, owner): (&Object<'t>, Option<&Object<'t>>),
+        field: &str,
+        keys_left: &mut usize,
+        all: &mut Vec<Property<'t>>,
+        draft: &mut Draft,
+    ) {
+        refuse_repeated_keys(object, field, draft);
+        for Member {
+            key,
+            at,
+            value,
+            value_at,
+        } in &object.members
+        {
+            if let ("attributes", Json::Object(inside)) = (&**key, value) {
+                let inside = inside.object(*keys_left, draft);
+                *keys_left -= inside.members.len();
+                let field = format!("{field}.attributes");
+                self.add_properties((&inside, Some(object)), &field, keys_left, all, draft);
                 continue;
             }
-            _ if owner.is_some_and(|owner| {
-                owner
-                    .get(key)
-                    .or(owner.get("key").filter(|_| key == "id"))
-                    .is_some()
-            }) =>
-            {
+            let is_taken = |owner: &Object| {
+                owner.get(key).is_some() || key == "id" && owner.get("key").is_some()
+            };
+            if owner.is_some_and(is_taken) {
                 draft.leave_out(format!("the key `{key}` under `attributes`"));
                 continue;
             }
-            (_, json)
-                if (key == ids.id || key == "key" || ids.ends.contains(&key))
-                    && let Some(name) = tuple(json) =>
-            {
+            // Graphology calls the id of a node `key`.
+            let is_id = key == "key"
+                && self.ids.id == "id"
+                && owner.is_none()
+                && !has_id_or_source(object, self.ids);
+            all.push(Property {
+                key: if is_id { "id".into() } else { key.clone() },
+                at: *at,
+                value: self.raw_value(key, value),
+                value_at: *value_at,
+            });
+        }
+    }
+
+    fn raw_value(&self, key: &str, json: &Json<'t>) -> RawValue<'t> {
+        let names_node = key == self.ids.id || key == "key" || self.ids.ends.contains(&key);
+        // One in another case is kept too, so that it can be refused and is not just left out.
+        let is_kept = || self.nested.iter().any(|it| it.eq_ignore_ascii_case(key));
+        match json {
+            Json::Text(text) => RawValue::Text(text.clone()),
+            Json::Boolean(flag) => RawValue::Boolean(*flag),
+            Json::Number(number) => RawValue::Number(number),
+            Json::Null => RawValue::Null,
+            Json::List(list) if names_node && let Some(name) = tuple(*list) => {
                 RawValue::Text(name.into())
             }
-            (_, Json::StringLit(text)) => RawValue::Text(text.value.as_ref().into()),
-            (_, Json::BooleanLit(flag)) => RawValue::Boolean(flag.value),
-            (_, Json::NumberLit(number)) => RawValue::Number(number.value),
-            (_, Json::NullKeyword(_)) => RawValue::Null,
-            // One in another case is kept too, so that it can be refused and is not just left out.
-            (_, Json::Array(_) | Json::Object(_))
-                if draft
-                    .nested_keys
-                    .iter()
-                    .any(|it| it.eq_ignore_ascii_case(key)) =>
-            {
-                RawValue::Kept(as_node(&property.value))
-            }
-            (_, Json::Array(list)) if let Some(numbers) = numbers(&list.elements) => {
+            _ if is_kept() => RawValue::Kept(json.clone()),
+            Json::List(list) if let Some(numbers) = coordinates(*list) => {
                 RawValue::Numbers(numbers)
             }
-            (_, nested) => RawValue::Nested(kind(nested)),
-        };
-        let key = if key == "key"
-            && ids.id == "id"
-            && owner.is_none()
-            && !has_id_or_source(object, ids)
-        {
-            "id"
-        } else {
-            key
-        };
-        all.push(Property {
-            key,
-            at: property.start(),
-            value,
-            value_at: property.value.start(),
-        });
-    }
-    all
-}
-
-/// A value as a scenario would have it.
-fn as_node(json: &Json) -> Node {
-    Node::new(match json {
-        Json::Object(object) => {
-            let entries = object.properties.iter();
-            return Node::map(entries.map(|it| (it.name.as_str(), as_node(&it.value))));
+            nested => RawValue::Nested(nested.kind()),
         }
-        Json::Array(list) => Content::List(list.elements.iter().map(as_node).collect()),
-        Json::StringLit(text) => Content::Text(text.value.to_string()),
-        Json::NumberLit(number) => match untyped::number(number.value) {
-            Ok(value) => Content::from(&value),
-            Err(_) => Content::Float(f64::NAN),
-        },
-        Json::BooleanLit(flag) => Content::Boolean(flag.value),
-        Json::NullKeyword(_) => Content::Null,
-    })
+    }
 }
 
 fn refuse_repeated_keys(object: &Object, field: &str, draft: &mut Draft) {
     let mut seen = FxHashSet::default();
-    for property in object
-        .properties
-        .iter()
-        .filter(|property| !seen.insert(property.name.as_str()))
-    {
-        draft.refuse(
-            property.start(),
-            field,
-            format!("duplicate key `{}`", property.name.as_str()),
-        );
+    for Member { key, at, .. } in &object.members {
+        if !seen.insert(key) {
+            draft.refuse(*at, field, format!("duplicate key `{key}`"));
+        }
     }
 }
 
-fn numbers<'a>(list: &[Json<'a>]) -> Option<Vec<&'a str>> {
-    list.iter()
-        .map(|item| Some(item.as_number_lit()?.value))
-        .collect()
+/// The numbers of a list that could be a position.
+fn coordinates(list: Unread<'_>) -> Option<Vec<&str>> {
+    let numbers = list
+        .items()
+        .enumerate()
+        .map(|(axis, (_, item))| match item {
+            Json::Number(number) if axis < AXES.len() => Some(number),
+            _ => None,
+        });
+    numbers.collect()
 }
 
 fn has_id_or_source(object: &Object, ids: IdKeys) -> bool {
@@ -441,27 +480,29 @@ fn has_id_or_source(object: &Object, ids: IdKeys) -> bool {
 }
 
 /// A node or an edge itself: Cytoscape holds it under `data`.
-fn unwrapped<'a>(element: &'a Json, ids: IdKeys) -> Option<&'a Object<'a>> {
-    let object = element.as_object()?;
-    Some(
-        object
-            .get_object("data")
-            .filter(|_| !has_id_or_source(object, ids))
-            .unwrap_or(object),
-    )
+fn unwrapped<'t>(element: Unread<'t>, ids: IdKeys, draft: &mut Draft) -> Object<'t> {
+    let object = element.object(MAX_KEYS, draft);
+    if has_id_or_source(&object, ids) {
+        return object;
+    }
+    object.inner("data", draft).unwrap_or(object)
 }
 
 /// A list as Python writes a tuple, so that a node has the same name in all files of networkx.
-fn tuple(list: &Json) -> Option<String> {
-    let items = list.as_array()?.elements.iter().map(|item| match item {
-        Json::StringLit(text) => Some(format!("'{}'", text.value)),
-        Json::NumberLit(number) => Some(number.value.to_owned()),
-        _ => tuple(item),
-    });
-    let items: Vec<String> = items.collect::<Option<_>>()?;
-    Some(if items.len() == 1 {
-        format!("({},)", items[0])
-    } else {
-        format!("({})", items.join(", "))
-    })
+fn tuple(list: Unread) -> Option<String> {
+    let mut name = "(".to_owned();
+    let mut count = 0;
+    for (_, item) in list.items() {
+        if count > 0 {
+            name += ", ";
+        }
+        count += 1;
+        match item {
+            Json::Text(text) => name.extend(["'", &text, "'"]),
+            Json::Number(number) => name += number,
+            Json::List(inner) => name += &tuple(inner)?,
+            _ => return None,
+        }
+    }
+    Some(name + if count == 1 { ",)" } else { ")" })
 }

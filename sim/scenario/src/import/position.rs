@@ -9,7 +9,8 @@ use super::untyped;
 /// The attribute that holds the coordinates.
 pub(crate) const POSITION: &str = "pos";
 
-const AXES: [&str; 3] = ["x", "y", "z"];
+/// The attributes that it stands for.
+pub(super) const AXES: [&str; 3] = ["x", "y", "z"];
 
 /// Names two or three coordinates. Returns `None` for any other number of them, or if the node
 /// already `has` one of the names: its own attributes take precedence.
@@ -31,6 +32,8 @@ pub(super) fn parse(text: &str) -> Option<Vec<Value>> {
     text.trim_matches(['(', ')', '[', ']', '!'])
         .split([',', ' '])
         .filter(|word| !word.is_empty())
+        // One more shows that they are too many.
+        .take(AXES.len() + 1)
         .map(|word| untyped::number(word).ok())
         .collect()
 }

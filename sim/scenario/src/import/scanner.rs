@@ -45,6 +45,14 @@ impl ParseError {
         }
     }
 
+    /// The same error in a longer text, of which so many bytes come before the part that was read.
+    pub(super) fn moved_by(self, bytes: usize) -> Self {
+        Self {
+            at: self.at.map(|at| at + bytes),
+            ..self
+        }
+    }
+
     /// Turns errors in the text of a file into diagnostics with line and column.
     pub fn locate(
         errors: impl IntoIterator<Item = Self>,
@@ -73,19 +81,32 @@ impl ParseError {
 
 /// A function that gives the line and column of a byte of this text.
 pub fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
+    /// The place of every so many bytes is kept. Those of all lines could take more memory than the
+    /// text.
+    const STRIDE: usize = 128;
     // Old Macs, and spreadsheets that write for them, end lines with a carriage return alone.
     let end = if text.contains('\n') { '\n' } else { '\r' };
-    let starts: Vec<usize> = [0]
-        .into_iter()
-        .chain(text.match_indices(end).map(|(at, _)| at + 1))
-        .collect();
-    move |at| {
-        let at = text.floor_char_boundary(at);
-        let line = starts.partition_point(|start| *start <= at);
-        TextPosition {
+    let after = move |TextPosition { line, column }, passed: &str| match passed.rsplit_once(end) {
+        Some((before, last)) => TextPosition {
+            line: line + before.matches(end).count() + 1,
+            column: last.chars().count() + 1,
+        },
+        None => TextPosition {
             line,
-            column: text[starts[line - 1]..at].chars().count() + 1,
-        }
+            column: column + passed.chars().count(),
+        },
+    };
+    let start = move |block: usize| text.floor_char_boundary(block * STRIDE);
+    let mut places = vec![TextPosition { line: 1, column: 1 }];
+    for block in 0..text.len() / STRIDE {
+        places.push(after(places[block], &text[start(block)..start(block + 1)]));
+    }
+    move |at| {
+        let block = at.min(text.len()) / STRIDE;
+        after(
+            places[block],
+            &text[start(block)..text.floor_char_boundary(at)],
+        )
     }
 }
 

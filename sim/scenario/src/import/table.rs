@@ -200,6 +200,15 @@ impl<'t> CsvTable<'t> {
         self.rows_from(self.body)
     }
 
+    /// The row that begins at a byte, which must be that of a first cell.
+    pub(super) fn row_at(&self, at: usize) -> Vec<Cell<'t>> {
+        let mut scanner = Scanner {
+            text: self.text,
+            at,
+        };
+        cells::row(&mut scanner, self.separator, self.width).unwrap_or_default()
+    }
+
     fn rows_from(&self, at: usize) -> impl Iterator<Item = Vec<Cell<'t>>> {
         let mut scanner = Scanner {
             text: self.text,

@@ -10,6 +10,7 @@ mod dot;
 mod edges;
 mod gml;
 mod hostile;
+mod limits;
 mod node_link;
 mod positions;
 mod round_trips;
@@ -530,7 +531,7 @@ fn invalid_graphml_is_refused_with_a_reason() {
 #[test]
 fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
     let keys: String = (0..50)
-        .map(|number| format!("<key id='k{number}'><default>1</default></key>"))
+        .map(|number| format!("<key id='k{number}' attr.type='int'><default>1</default></key>"))
         .collect();
     let nodes: String = (0..9)
         .map(|number| format!("<node id='{number}'/>"))
@@ -538,7 +539,8 @@ fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
     let edges = "<edge source='0' target='1'/>".repeat(5);
     let text = format!("<graphml>{keys}<graph>{nodes}{edges}</graph></graphml>");
     let finish = |max_values| {
-        let mut draft = Draft::new(false, max_values);
+        let mut draft = Draft::default();
+        draft.max_values = max_values;
         graphml::read(&text, &mut draft).unwrap_or_else(|error| draft.report(error));
         draft.finish("")
     };

@@ -423,6 +423,12 @@ impl GraphFile {
             }
         }
         let mut options = self.options.clone();
+        // Earlier releases had no such limits, and what they stored must open.
+        options.limits = if at.context.is_stored {
+            Limits::NONE
+        } else {
+            at.context.limits
+        };
         if format == Some(Format::Csv) {
             options.has_routes = at.document().has("routes");
             options.mentioned = mentions::of(at.document().node);
@@ -453,6 +459,11 @@ impl GraphFile {
 }
 
 fn read_nodes(at: &Cursor) -> Option<ContainerBuilder> {
+    let max = at.context.limits.nodes;
+    let count = at.node.entries().len();
+    if count as u64 > max && !at.context.is_stored {
+        return at.fail(format!("too many nodes: {count}, the limit is {max}"), None);
+    }
     let mut builder = ContainerBuilder::default();
     for entry in at.entries()? {
         let node = builder.node(entry.key());

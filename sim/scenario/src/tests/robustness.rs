@@ -445,3 +445,49 @@ fn beyond_64_bits_a_decimal_is_a_float_and_a_hexadecimal_keeps_its_digits() {
     assert_eq!(all[0].get("id").unwrap().text(), Some(id));
     assert!(tree::parse_all(&text).unwrap()[0].get(id).is_some());
 }
+
+#[test]
+fn listed_nodes_graph_files_and_streams_of_graphs_have_the_limits_of_generated_containers() {
+    let folder = tempfile::tempdir().unwrap();
+    let job = r#"{"graph": {"arrival": 0}, "nodes": [{"id": 0, "cpu": 1}, {"id": 1, "cpu": 1}], "links": []}"#;
+    std::fs::write(folder.path().join("jobs.jsonl"), [job; 3].join("\n")).unwrap();
+    std::fs::write(folder.path().join("path.edges"), "a b\nb c\nc d\n").unwrap();
+    let jobs = "version: 1\nname: it\ncontainer: {nodes: {A: {cpu: 9}}}\nresources: {cpu: {}}\n\
+                workload: {file: jobs.jsonl}";
+    for (text, expected) in [
+        (
+            with("container: {nodes: {A: {type: a}, B: {type: b}, C: {}, D: {}}}"),
+            ["scenario.yaml:", "too many nodes: 4, the limit is 3"],
+        ),
+        (
+            with("container: {file: path.edges, attributes: {type: {cycle: [a, b]}}}"),
+            ["path.edges:3:", "too many nodes: the limit is 3"],
+        ),
+        (
+            jobs.to_owned(),
+            [
+                "jobs.jsonl:2:",
+                "too many nodes in all graphs together: the limit is 3",
+            ],
+        ),
+    ] {
+        let load = |is_stored| {
+            let overrides = Overrides {
+                generated: Limits { nodes: 3, edges: 9 },
+                is_stored,
+                ..Overrides::default()
+            };
+            load_text(
+                &text,
+                &folder.path().join("scenario.yaml"),
+                &overrides,
+                &strategies(),
+            )
+        };
+        let found = load(false)
+            .expect_err("it is beyond the limits")
+            .to_string();
+        assert!(expected.iter().all(|part| found.contains(part)), "{found}");
+        assert!(load(true).is_ok(), "what a run has stored opens");
+    }
+}

@@ -2,10 +2,12 @@
 
 use huddle_problem::diagnostic::quoted;
 use itertools::Itertools;
+use rustc_hash::FxHashSet;
 
+use super::Rows;
 use crate::import::Options;
 use crate::import::scanner::ParseError;
-use crate::import::table::{Cell, CsvTable, words};
+use crate::import::table::{CsvTable, words};
 
 /// The usual names of that column, in the order in which they count.
 const PLAIN: [&str; 2] = ["name", "id"];
@@ -16,9 +18,9 @@ pub fn is_plain(column: &str) -> bool {
 }
 
 /// The position of the column: the one that `keys.id` names, or else the one that plainly has ids.
-pub fn column(
+pub(super) fn column(
     table: &CsvTable,
-    rows: &[Vec<Cell>],
+    rows: &Rows,
     options: &Options,
 ) -> Result<Option<usize>, ParseError> {
     if let Some(name) = &options.keys.id {
@@ -26,8 +28,9 @@ pub fn column(
     }
     let heading = |column: usize| &*table.header[column].text;
     let is_unique = |column: &usize| {
-        let mut names = rows.iter().map(|row| &*row[*column].text);
-        names.all(|name| !name.is_empty()) && rows.iter().map(|row| &row[*column].text).all_unique()
+        let mut seen = FxHashSet::default();
+        let mut names = rows.iter().map(|mut row| row.swap_remove(*column).text);
+        names.all(|name| !name.is_empty() && seen.insert(name))
     };
     let plain = PLAIN
         .iter()

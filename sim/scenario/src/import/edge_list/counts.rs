@@ -5,6 +5,7 @@ use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
 use super::is_comment;
+use crate::import::draft::MAX_KEYS;
 
 /// The byte offset of the first line, if it holds counts that match the rest of the file.
 pub(super) fn find(text: &str) -> Option<usize> {
@@ -18,6 +19,7 @@ pub(super) fn find(text: &str) -> Option<usize> {
         .split_whitespace()
         .take_while(|word| !word.starts_with('#'));
     let numbers: Vec<usize> = fields
+        .take(MAX_KEYS)
         .map(|word| word.parse().ok())
         .collect::<Option<_>>()?;
     let rows = lines.filter(|line| !is_comment(line));

@@ -8,22 +8,26 @@ use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::import::ParseError;
-use crate::import::elements::{ENDS, Element, RawValue};
-
-fn text<'e>(element: &'e Element, key: &str) -> Option<&'e str> {
-    element.get(key)?.name().ok()
-}
+use crate::import::elements::{ENDS, Elements, RawValue};
 
 /// Refuses labels that could be the names of the nodes, if one of them is the id of another node.
-pub(super) fn check_unambiguous(nodes: &[Element]) -> Result<(), ParseError> {
-    let ids: FxHashSet<&str> = nodes.iter().filter_map(|node| text(node, "id")).collect();
+pub(super) fn check_unambiguous(nodes: &Elements) -> Result<(), ParseError> {
     for key in ["label", "name"] {
-        let labels: Option<Vec<&str>> = nodes.iter().map(|node| text(node, key)).collect();
-        let Some(labels) = labels.filter(|labels| labels.iter().all_unique()) else {
+        let labelled = nodes
+            .iter()
+            .map(|node| Some((node.text(key)?, node.text("id"), node.at)));
+        let Some(labelled) = labelled.collect::<Option<Vec<_>>>() else {
             continue;
         };
-        for (node, label) in nodes.iter().zip(labels) {
-            if ids.contains(label) && text(node, "id") != Some(label) {
+        if !labelled.iter().map(|(label, ..)| label).all_unique() {
+            continue;
+        }
+        let ids: FxHashSet<_> = labelled
+            .iter()
+            .filter_map(|(_, id, _)| id.as_ref())
+            .collect();
+        for (label, id, at) in &labelled {
+            if ids.contains(label) && id.as_ref() != Some(label) {
                 let label = quoted(label);
                 let message = format!(
                     "{label} is the {key} of this node, but the id of another, so the name is \
@@ -33,7 +37,7 @@ pub(super) fn check_unambiguous(nodes: &[Element]) -> Result<(), ParseError> {
                     "beside `file`, write `keys: {{id: {key}}}` to name nodes by their {key}, or \
                      `keys: {{id: id}}` to name them by their id"
                 );
-                return Err(ParseError::new(node.at, message).with_hint(hint));
+                return Err(ParseError::new(*at, message).with_hint(hint));
             }
         }
     }
@@ -41,31 +45,37 @@ pub(super) fn check_unambiguous(nodes: &[Element]) -> Result<(), ParseError> {
 }
 
 /// Replaces the ids at the ends of edges by what their nodes have under `key`.
-pub(super) fn rename_ends(
-    nodes: &[Element],
-    edges: &mut [Element],
+pub(super) fn rename_ends<'t>(
+    nodes: &Elements<'t>,
+    edges: Elements<'t>,
     key: &str,
-) -> Result<(), ParseError> {
+) -> Result<Elements<'t>, ParseError> {
     let mut names = FxHashMap::default();
-    for node in nodes {
+    for node in nodes.iter() {
         let missing = |key| ParseError::new(node.at, format!("the node has no `{key}`"));
-        let id = text(node, "id").ok_or_else(|| missing("id"))?;
-        let name = text(node, key).ok_or_else(|| missing(key))?;
-        if names.insert(id, name).is_some() {
-            let message = format!("duplicate node id {}", quoted(id));
+        let id = node.text("id").ok_or_else(|| missing("id"))?;
+        let name = node.text(key).ok_or_else(|| missing(key))?;
+        if names.insert(id.clone(), name).is_some() {
+            let message = format!("duplicate node id {}", quoted(&id));
             return Err(ParseError::new(node.at, message));
         }
     }
-    let properties = edges.iter_mut().flat_map(|edge| &mut edge.properties);
-    for end in properties.filter(|property| ENDS.contains(&property.key)) {
-        let Ok(id) = end.value.name() else {
-            continue;
-        };
-        let Some(name) = names.get(id) else {
+    for end in edges.iter().flat_map(|edge| edge.properties) {
+        if ENDS.contains(&&*end.key)
+            && let Ok(id) = end.value.name()
+            && !names.contains_key(id)
+        {
             let message = format!("unknown node id {}", quoted(id));
             return Err(ParseError::new(end.value_at, message));
-        };
-        end.value = RawValue::Text((*name).to_owned().into());
+        }
     }
-    Ok(())
+    Ok(edges.changed(move |edge, _| {
+        for end in &mut edge.properties {
+            if ENDS.contains(&&*end.key)
+                && let Ok(id) = end.value.name()
+            {
+                end.value = RawValue::Text(names[id].clone());
+            }
+        }
+    }))
 }

@@ -8,6 +8,7 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
+use crate::import::draft::MAX_KEYS;
 use crate::import::scanner::{NO_CLOSING_QUOTE, ParseError, Scanner};
 
 /// A whole cell in quotes, within one line of a table with `|`.
@@ -22,8 +23,16 @@ pub struct Cell<'t> {
     pub at: usize,
     /// Without quotes, and without spaces around it.
     pub text: Cow<'t, str>,
-    /// Whether it begins with a quote that nothing closes.
-    is_open: bool,
+    flaw: Option<Flaw>,
+}
+
+/// Why a row cannot be read from a cell on.
+#[derive(Clone, Copy)]
+enum Flaw {
+    /// The cell begins with a quote that nothing closes.
+    OpenQuote,
+    /// The row has more than [`MAX_KEYS`] cells, and the rest are left out.
+    TooManyCells,
 }
 
 impl Cell<'_> {
@@ -32,7 +41,7 @@ impl Cell<'_> {
         Self {
             at,
             text: text.into(),
-            is_open: false,
+            flaw: None,
         }
     }
 }
@@ -41,13 +50,18 @@ impl Cell<'_> {
 pub fn has_values(cells: &[Cell]) -> bool {
     cells
         .iter()
-        .any(|cell| cell.is_open || !cell.text.is_empty())
+        .any(|cell| cell.flaw.is_some() || !cell.text.is_empty())
 }
 
-/// Refuses a row that has swallowed the lines after a stray quote.
+/// Refuses a row that does not end where it should: it has swallowed the lines after a stray quote,
+/// or has too many cells.
 pub fn check_closed(cells: &[Cell]) -> Result<(), ParseError> {
-    match cells.iter().find(|cell| cell.is_open) {
-        Some(cell) => Err(ParseError::new(cell.at, NO_CLOSING_QUOTE)),
+    match cells.iter().find_map(|cell| Some((cell.at, cell.flaw?))) {
+        Some((at, Flaw::OpenQuote)) => Err(ParseError::new(at, NO_CLOSING_QUOTE)),
+        Some((at, Flaw::TooManyCells)) => Err(ParseError::new(
+            at,
+            format!("too many cells in a row: the limit is {MAX_KEYS}"),
+        )),
         None => Ok(()),
     }
 }
@@ -65,8 +79,14 @@ pub(super) fn row<'t>(
     }
     let separator = separator.as_bytes()[0];
     // A file of short rows under a long header must not allocate for the whole header each time.
-    let mut cells = Vec::with_capacity(width.min(64));
+    let mut cells: Vec<Cell> = Vec::with_capacity(width.min(64));
     loop {
+        if cells.len() == MAX_KEYS {
+            cells[MAX_KEYS - 1].flaw = Some(Flaw::TooManyCells);
+            // The rest is not split. With `\n` as the separator, it is one cell.
+            rest_of_cell(scanner, b'\n');
+            return Some(cells);
+        }
         cells.push(cell(scanner, separator));
         if scanner.text.as_bytes().get(scanner.at) != Some(&separator) {
             return Some(cells);
@@ -86,7 +106,7 @@ fn cell<'t>(scanner: &mut Scanner<'t>, separator: u8) -> Cell<'t> {
         return Cell {
             at,
             text: rest_of_cell(scanner, separator).trim().into(),
-            is_open: false,
+            flaw: None,
         };
     }
 
@@ -103,7 +123,11 @@ fn cell<'t>(scanner: &mut Scanner<'t>, separator: u8) -> Cell<'t> {
     if text.trim().len() < text.len() {
         text = text.trim().to_owned().into();
     }
-    Cell { at, text, is_open }
+    Cell {
+        at,
+        text,
+        flaw: is_open.then_some(Flaw::OpenQuote),
+    }
 }
 
 fn rest_of_cell<'t>(scanner: &mut Scanner<'t>, separator: u8) -> &'t str {

@@ -166,6 +166,53 @@ fn a_name_that_is_too_long_is_a_diagnostic_in_every_format() {
     }
 }
 
+/// Where a text is no JSON and why, by the parser of whole trees.
+fn error_of_tree(text: &str) -> Option<(Option<usize>, String)> {
+    let strict = jsonc_parser::ParseOptions {
+        allow_comments: false,
+        allow_loose_object_property_names: false,
+        allow_trailing_commas: false,
+        allow_missing_commas: false,
+        allow_single_quoted_strings: false,
+        allow_hexadecimal_numbers: false,
+        allow_unary_plus_numbers: false,
+        allow_bare_decimal_point_numbers: false,
+        allow_non_finite_numbers: true,
+        allow_extended_string_escapes: false,
+    };
+    let error = jsonc_parser::parse_to_ast(text, &Default::default(), &strict).err()?;
+    let reason = error.kind().to_string().to_lowercase();
+    Some((Some(error.range().start), format!("invalid JSON: {reason}")))
+}
+
+const GROUPS: &str = r#"<g:graphml xmlns:g="g"><g:key id="w" attr.type="int"/><g:graph>
+    <g:edge source="a" target="b"><g:data key="w">1</g:data></g:edge><!-- <g:node id="no"/> -->
+    <g:node id="a"><g:data key="v"><![CDATA[</g:graph>]]></g:data></g:node><g:node id="c>é"/>
+    <g:node id="g"><g:graph edgedefault="directed"><g:node id="b"/><g:edge source="b" target="a"/></g:graph></g:node>
+    <g:key id="v" for="node"><g:default>x</g:default></g:key><g:node id="d"><g:data key="w">2</g:data></g:node>
+    <g:node id="h"><g:graph><g:node id="e"/></g:graph></g:node><g:edge source="d" target="c>é"/>
+    <g:edge source="e" target="d" directed="true"/><g:edge source="e" target="g"/></g:graph></g:graphml>"#;
+
+/// The graph and the warnings, or the errors, of GraphML that is read in pieces of some size.
+fn in_pieces(text: &str, size: usize) -> Result<String, Vec<(Option<usize>, String)>> {
+    let described = |error: ParseError| (error.at, format!("{}: {}", error.field, error.message));
+    let mut draft = Draft::default();
+    graphml::read_in_pieces(text, size, &mut draft).map_err(|error| vec![described(error)])?;
+    match draft.finish(text) {
+        Ok(it) => Ok(format!("{:?} {:?}", it.builder.build(), it.warnings)),
+        Err(errors) => Err(errors.into_iter().map(described).collect()),
+    }
+}
+
+#[test]
+fn graphml_with_groups_and_late_keys_is_the_same_graph_in_small_pieces() {
+    assert_eq!(
+        names(&imported(GROUPS, Format::GraphMl)),
+        ["a", "c>é", "g", "b", "d", "e"]
+    );
+    assert_eq!(in_pieces(GROUPS, 1), in_pieces(GROUPS, usize::MAX));
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
 
@@ -187,6 +234,27 @@ proptest! {
     #[test]
     fn mutated_node_link_files_are_read_or_refused_but_never_panic(text in mutated(NODE_LINK)) {
         judged(&text, Format::NodeLinkJson);
+    }
+
+    #[test]
+    fn invalid_json_has_the_error_that_a_parser_of_whole_trees_finds(text in mutated(NODE_LINK)) {
+        let found = json::root(&text).err().map(|error| (error.at, error.message));
+        prop_assert_eq!(found, error_of_tree(&text));
+    }
+
+    #[test]
+    fn graphml_in_pieces_has_the_graph_or_the_errors_of_the_whole(text in mutated(GROUPS)) {
+        // Another root is refused in the first piece, before any later mistake is seen.
+        prop_assume!(text.starts_with(r#"<g:graphml xmlns:g="g">"#));
+        prop_assert_eq!(in_pieces(&text, 1), in_pieces(&text, usize::MAX));
+    }
+
+    #[test]
+    fn a_byte_is_located_after_the_lines_and_characters_before_it(text in "[aé€\n]{0,400}", at in 0..900_usize) {
+        let before = &text[..text.floor_char_boundary(at)];
+        let place = scanner::locator(&text)(at);
+        prop_assert_eq!(place.line, before.split('\n').count());
+        prop_assert_eq!(place.column, before.rsplit('\n').next().unwrap().chars().count() + 1);
     }
 
     #[test]

@@ -92,8 +92,12 @@ impl<'a> GraphTerms<'a> {
         count_tasks(&mut list.tasks, graph.len())?;
         let number = list.kinds.len();
         let mut kind = Kind {
-            request: Request::default(),
-            demands: Vec::new(),
+            // A stream can have millions of small kinds, which must take no spare capacity.
+            request: Request {
+                nodes: Vec::with_capacity(graph.len()),
+                edges: Vec::with_capacity(graph.edges().len()),
+            },
+            demands: Vec::with_capacity(graph.len()),
             ..Kind::single(&format!("request-{number}"), [])
         };
         for (node, element) in graph.nodes().zip(Element::nodes(imported)) {

@@ -14,9 +14,11 @@ use huddle_problem::workload::Listed;
 
 use super::graph::{GraphError, GraphTerms};
 use super::table::{JobList, MAX_BYTES};
+use crate::generate::Limits;
 use crate::import::{self, Format, Imported, Options};
 use crate::schema::duration::{self, in_nanos};
 use crate::schema::prelude::*;
+use crate::schema::request::MAX_VALUES;
 use crate::schema::request::file::{NESTED, misspelt_key_of_edge};
 use crate::source;
 
@@ -47,15 +49,25 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
         has_default_lifetime: workload.has("lifetime"),
         list: JobList::default(),
         warnings: BTreeSet::new(),
+        size: Size::default(),
     };
     let mut invalid_lines = 0;
     for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
         if line.trim().is_empty() {
             continue;
         }
-        let Err(diagnostics) = reader.read_line(line) else {
+        let mut diagnostics = reader.read_line(line).err().unwrap_or_default();
+        // Earlier releases had no such limits, and what they stored must open.
+        let excess = reader
+            .size
+            .excess(at.context.limits)
+            .filter(|_| !at.context.is_stored);
+        if let Some(message) = &excess {
+            diagnostics.extend(reader.error("", message, None));
+        }
+        if diagnostics.is_empty() {
             continue;
-        };
+        }
         for mut diagnostic in diagnostics {
             diagnostic.place = Some(TextPosition {
                 line: number,
@@ -64,7 +76,7 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
             at.report(diagnostic);
         }
         invalid_lines += 1;
-        if invalid_lines == MAX_INVALID_LINES {
+        if invalid_lines == MAX_INVALID_LINES || excess.is_some() {
             break;
         }
     }
@@ -96,6 +108,40 @@ struct Reader<'a> {
     has_default_lifetime: bool,
     list: JobList,
     warnings: BTreeSet<String>,
+    size: Size,
+}
+
+/// The size of all graphs so far together.
+#[derive(Default)]
+struct Size {
+    nodes: u64,
+    edges: u64,
+    /// The attributes of nodes, which their tasks keep.
+    values: u64,
+}
+
+impl Size {
+    fn add(&mut self, graph: &Container) {
+        self.nodes += graph.len() as u64;
+        self.edges += graph.edges().len() as u64;
+        self.values += graph
+            .attributes()
+            .flat_map(|name| graph.values(name))
+            .count() as u64;
+    }
+
+    /// The message about a limit that is exceeded.
+    fn excess(&self, limits: Limits) -> Option<String> {
+        let counts = [
+            ("nodes", self.nodes, limits.nodes),
+            ("edges", self.edges, limits.edges),
+            ("attributes of nodes", self.values, MAX_VALUES as u64),
+        ];
+        let (what, _, max) = counts.into_iter().find(|(_, count, max)| count > max)?;
+        Some(format!(
+            "too many {what} in all graphs together: the limit is {max}"
+        ))
+    }
 }
 
 impl Reader<'_> {
@@ -104,9 +150,12 @@ impl Reader<'_> {
         let options = Options {
             directed: true,
             nested: NESTED,
+            of_graph: &["arrival", "lifetime"],
+            is_request: true,
             ..Options::default()
         };
         let imported = import::parse(self.path, line, Format::NodeLinkJson, &options)?;
+        self.size.add(&imported.builder);
         let arrives = self.time(&imported, "arrival")?;
         let runs = self.time(&imported, "lifetime")?;
         if arrives.is_none() && self.needs_arrivals {
