@@ -3,6 +3,8 @@
 //! The squared distance of two points at constant velocities is a polynomial of second degree in the
 //! time. So the moments at which a distance crosses a radius are solved for.
 
+use std::ops::Range;
+
 use smallvec::SmallVec;
 
 /// Seconds from the start of a leg, without gaps.
@@ -13,6 +15,9 @@ pub type Spans = SmallVec<Span, 2>;
 
 /// Spans that are shorter, in seconds, come from rounding.
 pub const SHORTEST: f64 = 1e-9;
+
+/// Coefficients of this size can be multiplied with each other.
+const MODERATE: Range<f64> = 1e-100..1e100;
 
 /// `square`·t² + `slope`·t + `start`, for a time t in seconds.
 #[derive(Clone, Copy, Debug)]
@@ -44,13 +49,17 @@ impl Quadratic {
         (self.square * after + self.slope) * after + self.start
     }
 
-    /// When a node at this squared distance is within a range.
+    /// When a node at this squared distance is within a range, which may be infinite.
     pub fn within(self, range: f64, seconds: f64) -> Spans {
         let Self {
             square,
             slope,
             start,
         } = self;
+        if square == 0.0 && start == range * range && seconds > SHORTEST {
+            // It stands on the edge, which belongs to the range.
+            return SmallVec::from([(0.0, seconds)]);
+        }
         Self {
             square: -square,
             slope: -slope,
@@ -59,13 +68,37 @@ impl Quadratic {
         .above_zero(seconds)
     }
 
+    /// A polynomial with the same signs, whose discriminant neither overflows nor vanishes.
+    fn moderated(self) -> Self {
+        if self.start.is_infinite() {
+            return Self {
+                square: 0.0,
+                slope: 0.0,
+                start: self.start.signum(),
+            };
+        }
+        let largest = self
+            .square
+            .abs()
+            .max(self.slope.abs())
+            .max(self.start.abs());
+        if largest == 0.0 || MODERATE.contains(&largest) {
+            return self;
+        }
+        Self {
+            square: self.square / largest,
+            slope: self.slope / largest,
+            start: self.start / largest,
+        }
+    }
+
     /// When it is above 0, from 0 to `seconds`.
     pub fn above_zero(self, seconds: f64) -> Spans {
         let Self {
             square,
             slope,
             start,
-        } = self;
+        } = self.moderated();
         let discriminant = slope * slope - 4.0 * square * start;
         let spans: Spans = if square == 0.0 && slope == 0.0 || discriminant <= 0.0 {
             if start > 0.0 {

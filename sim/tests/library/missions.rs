@@ -2,6 +2,7 @@
 
 mod ending;
 mod judge;
+mod magnitudes;
 mod planned;
 mod radio;
 mod random;

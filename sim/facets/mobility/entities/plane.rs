@@ -6,6 +6,9 @@ use huddle_problem::model::ContainerId;
 use huddle_scenario::projection::{MAX_STRETCH, Projection, corners};
 use huddle_scenario::schema::prelude::*;
 
+/// The largest coordinate of a node, in metres. Beyond it, rounding would decide handovers.
+const MAX_METRES: f64 = 2e9;
+
 /// How the attributes of nodes become positions on a plane.
 pub struct Plane {
     /// Where each node stands, in metres.
@@ -67,6 +70,14 @@ impl Plane {
                     })
                 })
                 .collect();
+            let is_far = |Point { x, y }| x.abs().max(y.abs()) > MAX_METRES;
+            if let Some(node) = plane.places.iter().position(|it| it.is_some_and(is_far)) {
+                let node = quoted(container.name(ContainerId::at(node)));
+                return at.fail(
+                    format!("the node {node} is more than {MAX_METRES:e} m from the origin"),
+                    "`x` and `y` are in metres, unless `clusters.scale` gives another unit",
+                );
+            }
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
             if scale != 1.0 {
                 let message =

@@ -18,6 +18,9 @@ const MAX_SECONDS: f64 = 100.0 * 365.25 * 86_400.0;
 /// The largest coordinate. Squares of distances stay finite.
 const MAX_COORDINATE: f64 = 1e100;
 
+/// The lowest speed. A distance whose square vanishes then takes no time either.
+const MIN_SPEED: f64 = 1e-100;
+
 /// An attribute that routes need is missing, or has a value that does not fit.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("`{name}` must be {expected}")]
@@ -64,7 +67,7 @@ impl Robot {
             has_set_off: false,
             earliest: node.time("earliest")?.unwrap_or(routes.start),
             latest: node.deadline()?,
-            speed: node.number("speed", "a number above 0", |speed| speed > 0.0)?,
+            speed: node.speed()?,
             max_length,
             decay: routes.decay(),
         })
@@ -106,6 +109,11 @@ impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
     /// Whether the attribute sets a limit: it is there, and is not `unlimited`.
     fn is_limited(&self, name: &str) -> bool {
         self.0(name).is_some_and(|value| !value.is_unlimited())
+    }
+
+    fn speed(&self) -> Result<f64, AttributeError> {
+        self.number("speed", "a number above 0", |speed| speed > 0.0)?;
+        self.number("speed", "at least 1e-100", |speed| speed >= MIN_SPEED)
     }
 
     fn deadline(&self) -> Result<Option<Nanos>, AttributeError> {

@@ -244,6 +244,9 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     });
     let section = source.and_then(|document| document.get("container"));
     horizon::check(at, section, routes, &tasks);
+    if at.context.is_empty() {
+        horizon::check_extent(at, routes, &tasks);
+    }
     if source.is_some() && at.context.is_empty() {
         Clock::of(at).warn_about_unit(at, routes, &tasks);
     }

@@ -86,6 +86,13 @@ impl Leg {
         Some(difference(self.to, self.from).map(|length| length / seconds))
     }
 
+    /// The least difference that coordinates on this leg can show.
+    fn resolution(&self) -> f64 {
+        let coordinates = [self.from, self.to].map(|Place { x, y, z }| [x, y, z]);
+        let sizes = coordinates.as_flattened().iter().map(|it| it.abs());
+        sizes.fold(0.0, f64::max) * f64::EPSILON
+    }
+
     /// Whether the points on two legs are within a distance of each other, and until when.
     pub fn proximity(&self, other: &Self, radius: f64, now: Nanos) -> Proximity {
         let offset = difference(self.place(now), other.place(now));
@@ -114,9 +121,14 @@ impl Leg {
             (None, true) => Some(0.0),
             (None, false) => None,
         };
+        // Far from the origin, places change in steps. To look again before the next one would
+        // find the same, once in every nanosecond.
+        let step = self.resolution().max(other.resolution()) / distance.square.sqrt();
         // Rounded up, so that the change has happened by then.
-        let after =
-            |seconds: f64| now.saturating_add(((seconds * SECOND as f64).ceil() as Nanos).max(1));
+        let after = |seconds: f64| {
+            let nanos = (seconds.max(step) * SECOND as f64).ceil() as Nanos;
+            now.saturating_add(nanos.max(1))
+        };
         Proximity {
             is_within,
             changes_at: seconds.map(after).filter(|at| *at <= until),

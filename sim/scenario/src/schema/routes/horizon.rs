@@ -1,4 +1,5 @@
 //! Times are 64-bit counts of nanoseconds, and a run ends after 292 years. No route may get that far.
+//! Likewise, routes are compared by their lengths in 64-bit counts of millionths.
 
 use huddle_problem::model::route::{Place, Robot, Routes, Task};
 use huddle_problem::model::time::SECOND;
@@ -8,6 +9,47 @@ use crate::schema::prelude::*;
 const MAX_YEARS: f64 = 250.0;
 
 const SECONDS_PER_YEAR: f64 = 365.0 * 86_400.0;
+
+/// The most that the extent of all places, times the number of tasks, may be.
+const MAX_TOTAL_LENGTH: f64 = 1e12;
+
+/// If all places are closer together than this, rounding decides between routes.
+const MIN_EXTENT: f64 = 1e-3;
+
+/// Refuses places whose distances are too long or too short to compare routes by them.
+pub fn check_extent(at: &Cursor, routes: &Routes, tasks: &[Task]) {
+    // Earlier releases have accepted them, and what they stored must open.
+    let Some(container) = at
+        .container()
+        .filter(|_| !at.context.is_stored && !tasks.is_empty())
+    else {
+        return;
+    };
+    let robots = container
+        .nodes()
+        .filter_map(|node| Robot::read(routes, container.host(node).attributes).ok());
+    let ends = robots
+        .flat_map(|robot| [Some(robot.place), robot.end])
+        .flatten();
+    let extent = Place::diagonal(ends.chain(tasks.iter().map(|task| task.place)));
+    let (problem, unit) = if extent * tasks.len() as f64 > MAX_TOTAL_LENGTH {
+        (
+            format!("so that routes could be longer than {MAX_TOTAL_LENGTH:e} together"),
+            "larger",
+        )
+    } else if extent > 0.0 && extent < MIN_EXTENT {
+        (
+            "but lengths are compared in steps of a millionth".to_owned(),
+            "smaller",
+        )
+    } else {
+        return;
+    };
+    at.on_key().refuse(
+        format!("the places of robots and tasks span {extent:.1e}, {problem}"),
+        Some(format!("give `x`, `y` and `speed` in a {unit} unit")),
+    );
+}
 
 /// Refuses the first robot that could take too long if it did all tasks, in the worst order.
 pub fn check(at: &Cursor, section: Option<Cursor>, routes: &Routes, tasks: &[Task]) {
