@@ -389,3 +389,57 @@ fn no_leg_is_longer_than_the_gap_by_rounding_alone() {
         "{ended:?}"
     );
 }
+
+/// A car that drives from one mast to another, with more keys for `clusters`.
+fn drive(clusters: &str) -> String {
+    format!(
+        "version: 1\nname: drive\n\
+         container: {{nodes: {{west: {{x: 0, y: 0, rank: 1}}, east: {{x: 500, y: 0, rank: 2}}}}, edges: [[west, east]]}}\n\
+         entities: {{car: {{way: [[0s, -100, 0], [9s, -100, 0], [29s, 500, 0]]}}}}\n\
+         clusters: {{{clusters}}}\n"
+    )
+}
+
+#[test]
+fn a_huge_range_is_unlimited_and_its_edge_belongs_to_a_range() {
+    let unlimited = summary(&drive("leaders: all"), "");
+    for zeros in [5, 153, 160, 400] {
+        let range = format!("leaders: all, range: 1{} m", "0".repeat(zeros));
+        let found = summary(&drive(&range), "");
+        assert_eq!(found["hand_offs"], unlimited["hand_offs"], "{zeros}");
+        assert_eq!(found["no_leader_ms"], 0.0, "{zeros}");
+    }
+    // The car hears the west while it stands, and nothing on 300 m of its way, at 30 m/s.
+    let found = summary(&drive("leaders: all, range: 100 m"), "");
+    let unheard_ms = found["no_leader_ms"].as_f64().unwrap();
+    assert!((unheard_ms - 10_000.0).abs() < 1e-3, "{unheard_ms}");
+}
+
+#[test]
+fn what_clusters_could_not_follow_is_refused() {
+    let change =
+        |values| format!("events: [{{at: 1s, attributes: {{node: west, values: {{{values}}}}}}}]");
+    let cut = "events: [{at: 1s, link_down: [west, east]}]";
+    for (text, expected) in [
+        (drive("leaders: all") + &change("x: 9"), "events change `x`"),
+        (
+            drive("prefer: rank") + &change("rank: 9"),
+            "events change `rank`",
+        ),
+        (
+            drive("leaders: [west]") + cut,
+            "failed links change nothing",
+        ),
+        (
+            drive("leaders: all").replace("x: 500", "x: 1e160"),
+            "m from the origin",
+        ),
+    ] {
+        let refused = Place::with(&[("it.yaml", &text)]).run("run it.yaml");
+        assert!(
+            refused.code == Some(2) && refused.error.contains(expected),
+            "{refused:?}"
+        );
+    }
+    summary(&(drive("prefer: rank") + cut), "");
+}

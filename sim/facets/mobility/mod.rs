@@ -96,7 +96,7 @@ impl Results for MobilityFacet {
             .add(&results::summarise(container, mobility, moved));
         summary
             .warnings
-            .extend(warnings::all(plan, mobility, moved, outcome.jobs()));
+            .extend(warnings::all(mobility, moved, outcome.jobs()));
         if has_no_jobs(summary) {
             // Those of jobs hold trivially, and would suggest that the entities were checked.
             summary.invariants.clear();

@@ -1,18 +1,13 @@
 //! What the user should know about a run with entities.
 
-use huddle_mobility::mobility::{ClusterHeads, Mobility, MobilityOutcome};
-use huddle_problem::plan::{Plan, SECOND};
+use huddle_mobility::mobility::{Mobility, MobilityOutcome};
+use huddle_problem::plan::SECOND;
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobsOutcome};
 use itertools::chain;
 
 /// One sentence for each.
-pub fn all(
-    plan: &Plan,
-    mobility: &Mobility,
-    moved: &MobilityOutcome,
-    outcome: &JobsOutcome,
-) -> Vec<String> {
+pub fn all(mobility: &Mobility, moved: &MobilityOutcome, outcome: &JobsOutcome) -> Vec<String> {
     let kept = Some(moved.jobs_kept).filter(|kept| *kept > 0);
     let kept = kept.map(|kept| {
         format!(
@@ -32,20 +27,5 @@ pub fn all(
             counted(late as u64, "job")
         )
     });
-    chain!(kept, late, unseen_by_clusters(plan, mobility)).collect()
-}
-
-/// Says if events set attributes that clusters only read at the start.
-fn unseen_by_clusters(plan: &Plan, mobility: &Mobility) -> Option<String> {
-    let preferred = match &mobility.heads {
-        ClusterHeads::Elected(preference) => preference.attribute.as_deref(),
-        ClusterHeads::Given(_) => None,
-    };
-    let mut read = ["x", "y", "latitude", "longitude"]
-        .into_iter()
-        .chain(preferred);
-    let set = read.find(|attribute| plan.faults.values_set(attribute).next().is_some())?;
-    Some(format!(
-        "Events change `{set}`, but entities and the election keep the values from the start."
-    ))
+    chain!(kept, late).collect()
 }

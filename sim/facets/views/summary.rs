@@ -6,7 +6,6 @@ use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{Bid, ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, HeldTwice, Holdings, RequestOutcome};
 use huddle_problem::plan::Plan;
-use huddle_problem::plan::faults::Fault;
 use huddle_record::*;
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -216,17 +215,7 @@ pub(super) fn warnings_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> 
          strategy to repeat lost messages, and nodes are not told of failures."
             .to_owned()
     });
-    let has_changes = plan
-        .faults
-        .events
-        .iter()
-        .any(|event| matches!(event.fault, Fault::Request(_) | Fault::Attributes { .. }));
-    let unheeded = (is_exposed && has_changes).then(|| {
-        "Under `network.transport: raw`, nodes are not restarted when the request or their \
-         attributes change, and the built-in strategies keep their old bids."
-            .to_owned()
-    });
-    chain!(cut, few, dead, unrepaired, unheeded).collect()
+    chain!(cut, few, dead, unrepaired).collect()
 }
 
 #[cfg(test)]

@@ -4,7 +4,8 @@
 use huddle_check::{LinkOrder, Settings};
 use huddle_problem::model::Request;
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::{Bidding, Payment, Plan};
+use huddle_problem::plan::faults::{ChurnKind, Fault};
+use huddle_problem::plan::{Bidding, Payment, Plan, Transport};
 use huddle_problem::workload::{Rule, Workload};
 use huddle_runtime::Unsupported;
 use itertools::Itertools;
@@ -31,7 +32,31 @@ pub fn request_can_run<'a>(
             able: able.map(|spec| format!("`{}`", spec.name)).join(", "),
         });
     }
-    Ok(())
+    changes_are_heeded(plan)
+}
+
+/// It is the reliable transport that lets nodes bid again on a changed problem. Without it, they
+/// would keep their old bids, and be judged by the new problem.
+fn changes_are_heeded(plan: &Plan) -> Result<(), Unsupported> {
+    if plan.transport() != Transport::Raw {
+        return Ok(());
+    }
+    let mut faults = plan.faults.events.iter().map(|event| &event.fault);
+    let mut churn = plan.faults.churn.iter().map(|churn| &churn.kind);
+    let changed = if plan.faults.requests().next().is_some() {
+        "the request"
+    } else if faults.any(|it| matches!(it, Fault::Attributes { .. }))
+        || churn.any(|it| matches!(it, ChurnKind::Attribute { .. }))
+    {
+        "attributes"
+    } else {
+        return Ok(());
+    };
+    let reason = format!(
+        "`events` change {changed}, but under `raw` nothing makes nodes bid again, so the change \
+         would be ignored; use `reliable`, or remove these events"
+    );
+    Err(Unsupported::at("network.transport", reason))
 }
 
 /// Whether the strategy of a plan provides what its payments need.

@@ -67,7 +67,7 @@ fn try_all(strategies: &[&str], differs: impl Fn(u64, &str) -> Option<String>) {
 }
 
 /// All events of a run; `None` if its faults leave no node, `prices` refuses its conditions, or
-/// `contract_net` its events.
+/// `contract_net` or the raw transport its events.
 fn log(plan: &Plan, seed: u64) -> Option<Vec<Event>> {
     let mut events = Vec::new();
     match Registry::default().run(plan, seed, Some(&mut events), &Control::default()) {
@@ -75,6 +75,7 @@ fn log(plan: &Plan, seed: u64) -> Option<Vec<Event>> {
         Err(RuntimeError::Faults(FaultError::NoSurvivor)) => None,
         Err(error) if error.to_string().contains("`prices` cannot enforce") => None,
         Err(error) if error.to_string().contains("does not support `events`") => None,
+        Err(error) if error.to_string().contains("nothing makes nodes bid again") => None,
         Err(error) => panic!("case {seed}: {error}"),
     }
 }

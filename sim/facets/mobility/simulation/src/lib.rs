@@ -29,6 +29,7 @@ use huddle_agent::AnyStrategy;
 use huddle_agent::contract_net::ContractNet;
 use huddle_check::{self as explore, CheckResult, Settings};
 use huddle_problem::outcome::{Outcome, Verdict};
+use huddle_problem::plan::faults::{ChurnKind, Fault};
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind};
 use huddle_problem::run::Run;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
@@ -60,7 +61,7 @@ impl JobSource for EntityJobs {
                     .to_owned(),
             });
         }
-        Ok(())
+        events_are_heeded(plan)
     }
 
     fn run(
@@ -166,4 +167,41 @@ fn extend_to_trajectories(outcome: &mut Outcome, plan: &Plan) {
             "The jobs stopped early, so the metrics of entities cover a longer time.".to_owned(),
         );
     }
+}
+
+/// Refuses events of which clusters and entities would take no notice.
+fn events_are_heeded(plan: &Plan) -> Result<(), Unsupported> {
+    let refuse = |reason| Err(Unsupported::at("events", reason));
+    let is_set = |attribute: &&str| plan.faults.values_set(attribute).next().is_some();
+    if let Some(coordinate) = ["x", "y", "latitude", "longitude"].into_iter().find(is_set) {
+        return refuse(format!(
+            "events change `{coordinate}`, but entities hear nodes where these start; to move a \
+             node, let it `leave`, and another one `join`"
+        ));
+    }
+    match &mobility_of(plan).heads {
+        ClusterHeads::Elected(policy) if let Some(name) = policy.attribute.as_deref().filter(is_set) => refuse(format!(
+            "events change `{name}`, but elections keep its first values; to accept that, let \
+             `clusters.prefer` name a copy, such as `first: {{attribute: {name}}}` under \
+             `container.attributes`"
+        )),
+        ClusterHeads::Given(_) if !has_jobs(plan) && has_link_faults(plan) => refuse(
+            "failed links change nothing without jobs, since nodes know `clusters.leaders` without \
+             messages; remove that key, so that cluster heads are elected"
+                .to_owned(),
+        ),
+        _ => Ok(()),
+    }
+}
+
+fn has_link_faults(plan: &Plan) -> bool {
+    let mut faults = plan.faults.events.iter().map(|event| &event.fault);
+    let mut churn = plan.faults.churn.iter().map(|churn| &churn.kind);
+    faults.any(|it| matches!(it, Fault::LinkDown(..) | Fault::Partition(_)))
+        || churn.any(|it| {
+            matches!(
+                it,
+                ChurnKind::Link | ChurnKind::OneLink(..) | ChurnKind::Partition { .. }
+            )
+        })
 }
