@@ -245,12 +245,39 @@ struct NodeState {
     hops: u32,
     /// Number of events that the node has scheduled for itself.
     own_events: u32,
+    /// The timers of this incarnation that a run waits for, unless the node is down.
+    awaited_timers: u32,
     /// How often the node has restarted without memory.
     incarnation: u16,
     is_down: bool,
 }
 
 impl NodeState {
+    /// Notes an event that the node schedules for itself. Returns whether the run now waits for it.
+    #[inline]
+    fn begin_wait<M>(&mut self, event: &Pending<M>) -> bool {
+        match event {
+            Pending::Timer(..) if event.is_awaited() => {
+                self.awaited_timers += 1;
+                !self.is_down
+            }
+            _ => event.is_awaited(),
+        }
+    }
+
+    /// Notes that such an event is due. Returns whether the run was waiting for it.
+    #[inline]
+    fn end_wait<M>(&mut self, event: &Pending<M>) -> bool {
+        match event {
+            Pending::Timer(_, incarnation) if *incarnation != self.incarnation => false,
+            Pending::Timer(..) if event.is_awaited() => {
+                self.awaited_timers -= 1;
+                !self.is_down
+            }
+            _ => event.is_awaited(),
+        }
+    }
+
     /// The key of the next event that the node causes itself.
     fn next_key(&mut self, at: Nanos, node: ContainerId, slot: u32) -> Key {
         self.own_events += 1;
@@ -347,8 +374,9 @@ impl<S: Protocol> Nodes<S> {
         event: Pending<S::Message>,
     ) {
         let index = self.index(slot);
-        let key = self.nodes[index].1.next_key(at, receiver, slot);
-        self.report.activity.timers += i64::from(event.is_awaited());
+        let state = &mut self.nodes[index].1;
+        let key = state.next_key(at, receiver, slot);
+        self.report.activity.timers += i64::from(state.begin_wait(&event));
         self.scheduled.push(Scheduled { key, event });
     }
 
@@ -366,11 +394,15 @@ impl<S: Protocol> Nodes<S> {
         }
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
-        if scheduled.event.is_awaited() {
-            self.report.activity.timers -= 1;
-            self.report.mark_step(now);
-        }
         let index = self.index(key.slot);
+        let state = &mut self.nodes[index].1;
+        if state.end_wait(&scheduled.event) {
+            self.report.activity.timers -= 1;
+            // A node that has crashed before its start takes no step.
+            if !state.is_down {
+                self.report.mark_step(now);
+            }
+        }
         self.end_tasks(protocol, environment, key);
         match (&scheduled.event, self.inboxes.get_mut(index)) {
             (Pending::TaskEnd | Pending::World, _) => {}
@@ -555,7 +587,11 @@ impl<S: Protocol> Nodes<S> {
                     self.stop_tasks(key);
                     disturb(self, Input::Leaving);
                 }
-                self.nodes[index].1.is_down = true;
+                let state = &mut self.nodes[index].1;
+                if !std::mem::replace(&mut state.is_down, true) {
+                    // Its timers have no effect now, so they must not prolong the run.
+                    self.report.activity.timers -= i64::from(state.awaited_timers);
+                }
                 self.stop_tasks(key);
                 self.tell_clients(key, ClientInput::EntryDown);
                 self.links.free(
@@ -578,7 +614,10 @@ impl<S: Protocol> Nodes<S> {
             Step::Up { memory } => {
                 let (agent, state) = &mut self.nodes[index];
                 state.is_down = false;
-                if !memory {
+                if memory {
+                    self.report.activity.timers += i64::from(state.awaited_timers);
+                } else {
+                    state.awaited_timers = 0;
                     state.incarnation += 1;
                     *agent = protocol.agent(&environment.local(node, now), state.incarnation);
                 }
@@ -756,7 +795,7 @@ impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
             let set_at = self.now;
             LongTimer { set_at, delay }.join(&mut self.report.long_timers);
         }
-        self.report.activity.timers += i64::from(event.is_awaited());
+        self.report.activity.timers += i64::from(self.state.begin_wait(&event));
         self.scheduled.push(Scheduled { key, event });
     }
 
