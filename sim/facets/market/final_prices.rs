@@ -1,48 +1,15 @@
-//! What holders pay under the rule `price`: their last prices, without any subsidy.
+//! What holders pay under the rule `price`, unless they have standing bids: their last prices,
+//! without any subsidy.
 //!
 //! So that as many request nodes as possible are taken, a strategy may open below every bid. Where
 //! too few nodes compete, nobody bids that subsidy away. So each price has a floor.
 
-use std::collections::BTreeMap;
-
-use huddle_problem::event::{Event, Observer};
-use huddle_problem::model::{Composition, Condition, ContainerId, Credits, Instance, RequestId};
-use huddle_problem::outcome::Holdings;
-use huddle_problem::run::Run;
+use huddle_problem::model::{Composition, Condition, Credits, Instance, RequestId};
+use huddle_problem::run::Pricing;
 use itertools::Itertools;
 
-use super::history::History;
 use super::holder::{Charge, Holder};
-use super::limits;
-
-/// What each holder pays if a run ends with these holdings, after these events.
-///
-/// # Errors
-/// Why there are no payments.
-pub fn pay_final_prices(
-    run: &Run,
-    holdings: &Holdings,
-    events: impl Iterator<Item = Event>,
-) -> Result<BTreeMap<ContainerId, Credits>, &'static str> {
-    let plan = &run.plan;
-    let bid = plan.bidding.bid.as_ref();
-    if !holdings.violations_as_bid(&plan.instance, bid).is_empty() {
-        return Err("what the nodes hold is not valid");
-    }
-    let mut history = History::new(run.protocol.pricing);
-    for event in events {
-        history.observe(&event).expect("a history writes no file");
-    }
-    let as_bid = plan.instance.as_bid(bid);
-    let holders = Holder::all(&as_bid, holdings);
-    let charges = charges(&as_bid, Some(&history), &holders)?;
-    let payments = holders
-        .iter()
-        .zip(limits::apply(&as_bid, &holders, &charges));
-    Ok(payments
-        .map(|(holder, it)| (holder.node, it.payment))
-        .collect())
-}
+use super::last_prices::LastPrices;
 
 /// The charges of the holders. The credits of the problem are the bids.
 ///
@@ -50,11 +17,11 @@ pub fn pay_final_prices(
 /// Why there are none.
 pub fn charges(
     as_bid: &Instance,
-    history: Option<&History>,
+    last: &LastPrices,
     holders: &[Holder],
 ) -> Result<Vec<Charge>, &'static str> {
     const NO_PRICE: &str = "a node holds a request node for which it has recorded no price";
-    let floors = Floors::new(as_bid, history);
+    let floors = Floors::new(as_bid, last.pricing);
 
     // The request nodes of a `same` group have one price, of which each has an arbitrary share.
     let is_same = |composition: &Composition| *composition == Composition::Same;
@@ -71,9 +38,7 @@ pub fn charges(
         let mut amount = Credits::ZERO;
         let held = holder.requests.iter().map(|it| item_of[it.index()]);
         for members in held.unique().map(|item| &items[item]) {
-            let prices = members
-                .iter()
-                .map(|it| history?.last_price(holder.node, *it));
+            let prices = members.iter().map(|it| last.held_at(holder.node, *it));
             let price = prices.sum::<Option<Credits>>().ok_or(NO_PRICE)?;
             amount = amount + floors.of(members).map_or(price, |floor| price.max(floor));
         }
@@ -93,15 +58,12 @@ struct Floors<'a> {
 }
 
 impl<'a> Floors<'a> {
-    fn new(as_bid: &'a Instance, history: Option<&History>) -> Self {
+    fn new(as_bid: &'a Instance, pricing: Pricing) -> Self {
         let mut requests = as_bid.request.requested();
-        // A standing bid opens at a negative reserve, also where the node's value is above 0.
-        let has_standing_bids = history.is_some_and(|it| it.standing_bids.is_some());
         Self {
             as_bid,
-            has_subsidies: history.is_some_and(History::has_subsidies),
-            has_negative_bids: has_standing_bids
-                || requests.any(|it| highest_cost(as_bid, &[it]) < Credits::ZERO),
+            has_subsidies: pricing == Pricing::Subsidised,
+            has_negative_bids: requests.any(|it| highest_cost(as_bid, &[it]) < Credits::ZERO),
         }
     }
 

@@ -11,10 +11,11 @@ use huddle_problem::event::{Event, EventKind, Observer, ValueName};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Nanos;
-use huddle_problem::run::Pricing;
+use huddle_problem::run::Run;
 use huddle_problem::wording::count;
 
-use super::last_bids::StandingBids;
+use super::last_prices::LastPrices;
+use super::restarts::Restarts;
 use crate::FacetObserver;
 
 /// The most rows that are kept.
@@ -43,40 +44,31 @@ pub struct Row {
 }
 
 /// All that the nodes of a run have recorded.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct History {
     /// In time order.
     pub rows: Vec<Row>,
     /// How often a price or its holder has changed.
     pub changes: u64,
-    /// `None` unless the prices are standing bids.
-    pub standing_bids: Option<StandingBids>,
+    pub last: LastPrices,
+    /// `None` unless faults can begin new auctions, whose payments matter.
+    restarts: Option<Restarts>,
     standing: BTreeMap<RequestId, Standing>,
-    /// The last price at which each node has held each request node.
-    last_prices: BTreeMap<(ContainerId, RequestId), Credits>,
-    /// The last bid of each node, if no node pays more than that.
-    last_bids: Option<BTreeMap<ContainerId, Credits>>,
     is_thinned: bool,
 }
 
 impl History {
-    /// An empty history of such prices.
-    pub fn new(pricing: Pricing) -> Self {
-        Self {
-            last_bids: (pricing == Pricing::Subsidised).then(BTreeMap::new),
-            standing_bids: (pricing == Pricing::StandingBids).then(BTreeMap::new),
-            ..Self::default()
-        }
-    }
-
-    /// Whether the prices may open with a subsidy.
-    pub fn has_subsidies(&self) -> bool {
-        self.last_bids.is_some()
-    }
-
-    /// The last price at which a node has said that it holds a request node.
-    pub fn last_price(&self, node: ContainerId, request: RequestId) -> Option<Credits> {
-        self.last_prices.get(&(node, request)).copied()
+    /// The empty history of a run; `None` if its events would say nothing of the market.
+    pub fn of(run: &Run) -> Option<Self> {
+        let restarts = Restarts::of(run);
+        (run.protocol.records_prices || restarts.is_some()).then(|| Self {
+            rows: Vec::new(),
+            changes: 0,
+            last: LastPrices::new(run.protocol.pricing),
+            restarts,
+            standing: BTreeMap::new(),
+            is_thinned: false,
+        })
     }
 
     pub fn warning(&self) -> Option<String> {
@@ -86,9 +78,6 @@ impl History {
     }
 
     fn set_price(&mut self, event: &Event, request: RequestId, new: Standing) {
-        if let Some(holder) = new.holder {
-            self.last_prices.insert((holder, request), new.price);
-        }
         let before = self.standing.get(&request).copied();
         if new.version > 0 && Some(new) < before {
             return;
@@ -141,17 +130,11 @@ impl History {
 
 impl Observer for History {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
+        if let Some(restarts) = &mut self.restarts {
+            restarts.observe(event, &self.last);
+        }
+        self.last.observe(event);
         match event.kind {
-            EventKind::Bid {
-                request, credits, ..
-            } => {
-                if let Some(bids) = &mut self.standing_bids {
-                    bids.insert((request, event.node), (credits, event.at));
-                }
-                if let Some(bids) = &mut self.last_bids {
-                    bids.insert(event.node, credits);
-                }
-            }
             EventKind::Price {
                 request,
                 price,
@@ -159,12 +142,11 @@ impl Observer for History {
                 version,
             } => {
                 let holder = is_held.then_some(event.node);
-                let bid = holder.and_then(|node| self.last_bids.as_ref()?.get(&node));
                 let new = Standing {
                     version,
                     recorded: price,
                     holder,
-                    price: bid.map_or(price, |bid| price.min(*bid)),
+                    price: holder.map_or(price, |node| self.last.within_bid(node, price)),
                 };
                 self.set_price(event, request, new);
             }
@@ -184,6 +166,9 @@ impl FacetObserver for History {
         // A strategy of one's own may name a request node that the problem does not have.
         let requests = outcome.request().problem.request.len();
         self.rows.retain(|row| row.request.index() < requests);
+        if let Some(restarts) = self.restarts.take() {
+            outcome.sections.insert(restarts);
+        }
         if !self.rows.is_empty() {
             outcome.sections.insert(*self);
         }

@@ -32,7 +32,7 @@ impl<'a> Holder<'a> {
         self.bids[&request].unwrap_or_default()
     }
 
-    /// What its request nodes are truly worth to it.
+    /// What its request nodes are worth to it by the credits of a problem.
     pub fn value(&self, problem: &Instance) -> Credits {
         worth(problem, self.node, self.requests)
     }
@@ -57,6 +57,8 @@ pub struct Charge {
     pub at_most: Option<Credits>,
     /// Why it exceeds the holder's bid, if it does.
     pub excess: Limit,
+    /// The limit that the amount already keeps to, if any.
+    pub limit: Option<Limit>,
 }
 
 impl Charge {
@@ -66,6 +68,16 @@ impl Charge {
             amount,
             at_most: Some(amount),
             excess: Limit::PriceAboveBid,
+            limit: None,
+        }
+    }
+
+    /// The same, but not below a floor.
+    pub fn at_least(self, floor: Credits) -> Self {
+        Self {
+            amount: self.amount.max(floor),
+            at_most: self.at_most.map(|most| most.max(floor)),
+            ..self
         }
     }
 }

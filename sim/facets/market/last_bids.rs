@@ -1,42 +1,31 @@
 //! `last_bids.csv`: where each standing bid has stopped, those of the losers included.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::Nanos;
 use huddle_record::file::{if_present, read_rows};
 use huddle_record::table::Columns;
 use huddle_record::{FileError, FormatVersion, LastBid, LastBids, ReadError};
 
+use super::last_prices::LastPrices;
 use crate::milliseconds;
 
 const FILE_NAME: &str = "last_bids.csv";
 
-/// The last bid of each node on each request node, with its time.
-pub type StandingBids = BTreeMap<(RequestId, ContainerId), (Credits, Nanos)>;
-
-pub fn write(folder: &Path, outcome: &Outcome, bids: &StandingBids) -> io::Result<()> {
+pub fn write(folder: &Path, outcome: &Outcome, prices: &LastPrices) -> io::Result<()> {
     let end = outcome.request();
     let problem = end.problem.as_bid(outcome.run.plan.bidding.bid.as_ref());
     let mut rows = Vec::new();
-    for (&(request, node), &(bid, at)) in bids {
-        // A fault or a change of the problem begins a new auction, and the bids of earlier ones are void.
-        let is_in_last_auction = request.index() < problem.request.len()
-            && problem.container.component_of(node).is_some()
-            && problem.base_credits(node, request).is_ok();
-        if is_in_last_auction {
-            let held = end.holdings.by_node.get(&node);
-            rows.push(LastBid {
-                request: problem.request.name(request).to_owned(),
-                node: problem.container.name(node).to_owned(),
-                bid: bid.to_f64(),
-                time_ms: milliseconds(at),
-                holds: held.is_some_and(|held| held.contains(&request)),
-            });
-        }
+    for (request, node, bid, at) in prices.standing_bids(&problem) {
+        let held = end.holdings.by_node.get(&node);
+        rows.push(LastBid {
+            request: problem.request.name(request).to_owned(),
+            node: problem.container.name(node).to_owned(),
+            bid: bid.to_f64(),
+            time_ms: milliseconds(at),
+            holds: held.is_some_and(|held| held.contains(&request)),
+        });
     }
 
     let mut columns = Columns::<LastBid>::new();

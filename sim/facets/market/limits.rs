@@ -6,16 +6,16 @@
 //! alone, and then out of the groups in which the holder has a part. If the holders of a group ask
 //! for more than it has, all their gains from it shrink by one factor.
 
-use huddle_problem::model::{Credits, Instance, Limit, apportion};
+use huddle_problem::model::{Credits, Instance, Limit, RequestId, apportion};
 use itertools::Itertools;
 
 use super::holder::{Charge, Holder};
 
 /// A payment within the limits.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Limited {
     pub payment: Credits,
-    /// `None` if it is the amount that was charged.
+    /// `None` if it is what the rule says.
     pub limit: Option<Limit>,
 }
 
@@ -23,9 +23,10 @@ pub struct Limited {
 pub fn apply(as_bid: &Instance, holders: &[Holder], charges: &[Charge]) -> Vec<Limited> {
     let mut payments = Vec::with_capacity(holders.len());
     for (holder, charge) in holders.iter().zip(charges) {
+        let excess = (charge.amount > holder.bid).then_some(charge.excess);
         payments.push(Limited {
             payment: charge.amount.min(holder.bid),
-            limit: (charge.amount > holder.bid).then_some(charge.excess),
+            limit: excess.or(charge.limit),
         });
     }
 
@@ -45,6 +46,23 @@ pub fn apply(as_bid: &Instance, holders: &[Holder], charges: &[Charge]) -> Vec<L
         group.shrink_claims(&mut payments);
     }
     payments
+}
+
+/// The least that a holder pays for a request node without a reserve. It is given away at worst, or
+/// bought at its cost if nobody else can take it. `None` if it is bought at whatever rivals ask.
+fn least_without_reserve(
+    as_bid: &Instance,
+    holder: &Holder,
+    request: RequestId,
+) -> Option<Credits> {
+    let own = holder.bid_on(request).min(Credits::ZERO);
+    let credits = as_bid.base_credits_for(request);
+    let live = as_bid.container.components().iter().flatten();
+    let rivals = live.filter(|node| **node != holder.node);
+    match rivals.filter_map(|node| credits(*node).ok()).min() {
+        Some(lowest) if lowest.min(own) < Credits::ZERO => None,
+        _ => Some(own),
+    }
 }
 
 /// The groups of several request nodes that are judged by the sum of their reserves.
@@ -91,22 +109,19 @@ impl Groups {
 
     /// The least that a holder can pay without a gain from any group; `None` if there is no limit.
     ///
-    /// A payment is one amount for all that a node holds. Beside request nodes with reserves, one
-    /// without counts as given away at worst, or else as bought at any price.
+    /// A payment is one amount for all that a node holds, so request nodes without a reserve count too.
     fn least_payment(&self, as_bid: &Instance, holder: &Holder) -> Option<Credits> {
-        let mut least = Credits::ZERO;
-        let mut has_reserves = false;
-        for &request in holder.requests {
-            let bid = holder.bid_on(request);
-            match as_bid.request.reserve(request) {
-                None if bid < Credits::ZERO => return None,
-                None => continue,
-                Some(_) if self.of_request[request.index()].is_some() => least = least + bid,
-                Some(reserve) => least = least + reserve,
-            }
-            has_reserves = true;
+        let mut reserves = holder.requests.iter().map(|it| as_bid.request.reserve(*it));
+        if reserves.all(|reserve| reserve.is_none()) {
+            return None;
         }
-        has_reserves.then_some(least.min(holder.bid))
+        let least = |&request: &RequestId| match as_bid.request.reserve(request) {
+            None => least_without_reserve(as_bid, holder, request),
+            Some(_) if self.of_request[request.index()].is_some() => Some(holder.bid_on(request)),
+            reserve => reserve,
+        };
+        let least: Option<Credits> = holder.requests.iter().map(least).sum();
+        Some(least?.min(holder.bid))
     }
 
     /// Divides a gain among the groups of a holder, in proportion to their surpluses. Returns

@@ -23,7 +23,7 @@ impl LivePrices {
         if !run.protocol.records_prices {
             return None;
         }
-        let prices = Self(Arc::new(Mutex::new(History::new(run.protocol.pricing))));
+        let prices = Self(Arc::new(Mutex::new(History::of(run)?)));
         run.sections.insert(prices.clone());
         Some(prices)
     }

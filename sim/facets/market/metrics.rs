@@ -35,7 +35,7 @@ const GROUPS: &[Group] = &[
                 "revenue gap",
                 Credits,
                 Less,
-                "by how much the payments of `vcg` may be too low together; 0 if they are exact",
+                "by how much payments that rest on margins may be too low together; 0 if they are exact",
             )
             .at_least(0.0)
             .or_none("there are no payments, or no bound on them"),

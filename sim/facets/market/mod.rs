@@ -2,9 +2,9 @@
 //!
 //! ```text
 //! events ──▶ history (prices, values) ──▶ prices.csv, last_bids.csv ──▶ chart, replay, explain
-//!                                 │ last prices
-//!                                 ▼
-//! outcome ──▶ holders ──▶ vcg, final prices ──▶ limits ──▶ payments ──▶ payments.csv, screen, chart
+//!               │ last prices, restarts
+//!               ▼
+//! outcome ──▶ settlement (holders ──▶ vcg, final prices ──▶ limits) ──▶ payments ──▶ table, screen, chart
 //! ```
 //!
 //! Strategies act on `bidding.bid`, and are refused by `bidding.payment`, so [`huddle_scenario`] reads
@@ -13,11 +13,13 @@
 //! A request is paid for after the run. The nodes that place [`jobs`] agree on payments as they go, and
 //! the same accounts sum these up.
 
+mod bid_table;
 mod final_prices;
 mod history;
 mod holder;
 pub mod jobs;
 mod last_bids;
+mod last_prices;
 mod limits;
 mod live;
 mod metrics;
@@ -25,7 +27,9 @@ mod page;
 mod payments;
 mod payments_chart;
 mod prices_chart;
+mod restarts;
 mod screen;
+mod settlement;
 mod table;
 mod vcg;
 
@@ -44,11 +48,12 @@ use huddle_record::{ReadError, Recording, Summary};
 use huddle_scenario::reading::Cursor;
 use huddle_screen::table::Rows;
 
-pub use self::final_prices::pay_final_prices;
 use self::history::History;
 pub use self::live::LivePrices;
 use self::payments::Bidders;
 pub use self::payments::{Account, Payments};
+pub use self::restarts::{EarlierAuction, LastAuction};
+pub use self::settlement::pay_final_prices;
 use crate::page::{Module, PageData, modules};
 use crate::{Facet, FacetObserver, Files, Keys, Presentation, Results, Shown};
 
@@ -94,13 +99,10 @@ impl Results for Market {
     }
 
     fn observer(&self, run: &Run) -> Option<Box<dyn FacetObserver>> {
-        if !run.protocol.records_prices {
-            return None;
-        }
         if let Some(shared) = run.sections.get::<LivePrices>() {
             return Some(Box::new(shared.clone()));
         }
-        Some(Box::new(History::new(run.protocol.pricing)))
+        Some(Box::new(History::of(run)?))
     }
 
     fn begin(&self, run: &Run, recording: &mut Recording) {
@@ -139,8 +141,8 @@ impl Results for Market {
         let Some(history) = history.filter(|_| files.level >= RecordLevel::Metrics) else {
             return Ok(());
         };
-        if let Some(bids) = &history.standing_bids {
-            last_bids::write(files.folder, outcome, bids)?;
+        if history.last.are_standing_bids() {
+            last_bids::write(files.folder, outcome, &history.last)?;
         }
         table::write(files.folder, &outcome.request().problem, history)
     }
@@ -171,8 +173,9 @@ impl Presentation for Market {
             let total = [screen::total(&payments)].into_iter();
             rows.add(
                 payments.name_of_total(),
-                total.chain(screen::observer(&payments)),
+                total.chain(screen::origin(&payments)),
             );
+            rows.add("auction", screen::auctions(&payments));
         }
     }
 
@@ -183,6 +186,11 @@ impl Presentation for Market {
     fn page_data(&self, recording: &Recording, data: &mut PageData) {
         if let Some(table) = recording.sections.get::<PriceTable>() {
             data.insert("prices", &page::series(table));
+            data.insert("paid", &prices_chart::paid(recording, table));
+            data.insert(
+                "price_falls",
+                &prices_chart::why_prices_fall(recording, table),
+            );
         }
     }
 

@@ -1,11 +1,13 @@
 //! What each holder pays, and what that leaves it.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
+use std::sync::LazyLock;
 
 use huddle_problem::model::{
-    ContainerId, Credits, Expression, Instance, Limit, RequestId, interruption,
+    Container, ContainerId, Credits, Expression, Limit, RequestId, interruption,
 };
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Payment, Plan};
@@ -13,13 +15,14 @@ use huddle_problem::wording::{count, list};
 use huddle_record::table::Columns;
 use huddle_scenario::reading::Cursor;
 use indexmap::IndexMap;
-use itertools::{Itertools, izip};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
-use super::holder::{Charge, Holder};
-use super::limits::{self, Limited};
-use super::{final_prices, vcg};
+use super::last_prices::LastPrices;
+use super::restarts::{LastAuction, Restarts};
+use super::settlement::{AuctionEnd, Settlement};
+use super::vcg;
 
 const FILE_NAME: &str = "payments.csv";
 
@@ -84,9 +87,15 @@ pub struct Payments {
     /// The formula by which nodes have bid, if not by their credits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bid_formula: Option<Expression>,
+    /// Whether the bids in the accounts are standing bids.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub standing_bids: bool,
+    /// Which auction the payments belong to, if faults have begun further ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_auction: Option<LastAuction>,
     /// The sum of all payments; `None` if there are none, as for an invalid outcome.
     pub revenue: Option<f64>,
-    /// By how much the true revenue can be higher, if an optimum for VCG was not proven. A market of
+    /// By how much the true revenue can be higher, if an optimum behind a margin was not proven. A market of
     /// jobs has no such key: its payments are those that nodes have agreed on.
     #[serde(default = "no_gap")]
     pub revenue_gap: Option<f64>,
@@ -107,13 +116,13 @@ pub struct Account {
     pub node: String,
     /// What its request nodes are truly worth to it.
     pub value: f64,
-    /// What it has acted on instead.
+    /// What it has acted on instead; in an English auction, its standing bids.
     pub bid: f64,
     /// What it pays; negative if it is paid.
     pub payment: f64,
     /// The value less the payment.
     pub utility: f64,
-    /// Whether the payment is only an estimate, since an optimum for VCG was not proven.
+    /// Whether the payment is only an estimate, since an optimum behind its margin was not proven.
     #[serde(default)]
     pub estimated: bool,
     /// Why the payment is not what its rule says, if it is not.
@@ -125,6 +134,18 @@ impl Account {
     /// Whether the node has costs, and is paid for them.
     pub fn is_purchase(&self) -> bool {
         self.value < 0.0 && self.bid <= 0.0 && self.payment <= 0.0
+    }
+
+    /// Its limit, in words that follow "limited".
+    pub fn limit_in_words(&self) -> Option<&'static str> {
+        let limit = self.limit?;
+        Some(match (limit, self.payment.partial_cmp(&self.bid)) {
+            // A supplier of last resort gets second prices for what others could take.
+            (Limit::Pivotal, Some(Ordering::Less)) => "in part to the bid",
+            // Beside standing bids, `vcg` reads the values.
+            (Limit::Pivotal | Limit::NotOptimal, Some(Ordering::Greater)) => "to the value",
+            _ => limit.words(),
+        })
     }
 }
 
@@ -152,36 +173,22 @@ impl Settled {
         }
     }
 
-    /// What each holder pays for each of its request nodes: its price or its bid, less an equal part
-    /// of what the holder pays less than these together. Empty if there are no payments.
+    /// What each holder pays for each of its request nodes. Empty if there are no payments.
     pub fn by_request(&self, outcome: &Outcome) -> BTreeMap<(ContainerId, RequestId), f64> {
-        let bidding = &outcome.run.plan.bidding;
-        let request = outcome.request();
-        let as_bid = request.problem.as_bid(bidding.bid.as_ref());
-        let history = outcome.sections.get::<History>();
-        let mut parts = BTreeMap::new();
-        if self.payments.payments.is_empty() {
-            return parts;
-        }
-        let holders = Holder::all(&as_bid, &request.holdings);
-        for (holder, account) in holders.iter().zip(&self.payments.payments) {
-            let own = |request: RequestId| match bidding.payment {
-                Payment::None => Credits::ZERO,
-                Payment::Price => {
-                    let price = history.and_then(|it| it.last_price(holder.node, request));
-                    price.unwrap_or_default()
-                }
-                Payment::FirstPrice | Payment::Vcg => holder.bid_on(request),
-            };
-            let sum: Credits = holder.requests.iter().map(|it| own(*it)).sum();
-            let discount = (sum - Credits::rounded(account.payment)).to_f64();
-            let part = discount / holder.requests.len() as f64;
-            for request in holder.requests {
-                let payment = own(*request) - Credits::rounded(part);
-                parts.insert((holder.node, *request), payment.to_f64());
-            }
-        }
-        parts
+        let accounts = self.payments.payments.iter();
+        last_auction(outcome).divide(accounts.map(|it| Credits::rounded(it.payment)))
+    }
+}
+
+/// The end of the auction that is paid for.
+fn last_auction(outcome: &Outcome) -> AuctionEnd<'_> {
+    static NO_PRICES: LazyLock<LastPrices> = LazyLock::new(LastPrices::default);
+    let history = outcome.sections.get::<History>();
+    AuctionEnd {
+        bidding: &outcome.run.plan.bidding,
+        problem: &outcome.request().problem,
+        holdings: &outcome.request().holdings,
+        prices: history.map_or_else(|| &*NO_PRICES, |history| &history.last),
     }
 }
 
@@ -191,41 +198,24 @@ impl Payments {
     fn of(outcome: &Outcome, warnings: &mut Vec<String>) -> Self {
         let plan = &outcome.run.plan;
         let names = Bidders::of(plan).into_iter();
+        let end = last_auction(outcome);
+        let restarts = outcome.sections.get::<Restarts>();
         let mut payments = Self {
             payment_rule: plan.bidding.payment.name().to_owned(),
             bid_formula: plan.bidding.formula().cloned(),
+            standing_bids: end.prices.are_standing_bids(),
+            last_auction: restarts.and_then(|it| it.last_auction(outcome)),
             revenue: None,
             revenue_gap: None,
             utility: names.map(|name| (name.to_owned(), None)).collect(),
             payments: Vec::new(),
         };
-        let request = outcome.request();
-        let problem = &request.problem;
-        let bid = plan.bidding.bid.as_ref();
-        if !request.is_checked || !request.holdings.violations_as_bid(problem, bid).is_empty() {
+        if !outcome.request().is_checked || !end.is_valid() {
             return payments;
         }
-
-        let as_bid = problem.as_bid(bid);
-        let holders = Holder::all(&as_bid, &request.holdings);
-        let charges = match plan.bidding.payment {
-            Payment::None => {
-                payments.settle(problem, &holders, &Settlement::free(&holders));
-                return payments;
-            }
-            Payment::FirstPrice => Ok(holders.iter().map(|it| Charge::exact(it.bid)).collect()),
-            Payment::Vcg => vcg::charges(&as_bid, outcome.stitching(), &holders),
-            Payment::Price => {
-                final_prices::charges(&as_bid, outcome.sections.get::<History>(), &holders)
-            }
-        };
-        match charges {
-            Ok(charges) => {
-                payments.settle(
-                    problem,
-                    &holders,
-                    &Settlement::of(&as_bid, &holders, &charges),
-                );
+        match end.settle(vcg::WORK) {
+            Ok(settlement) => {
+                payments.enter(&end.problem.container, &settlement);
                 warnings.extend(payments.warn_of_estimates());
                 warnings.extend(warn_of_limits(&payments.payments));
             }
@@ -234,24 +224,21 @@ impl Payments {
         payments
     }
 
-    fn settle(&mut self, problem: &Instance, holders: &[Holder], settlement: &Settlement) {
-        self.revenue = Some(total(&settlement.payments).to_f64());
+    fn enter(&mut self, container: &Container, settlement: &Settlement) {
+        self.revenue = Some(settlement.revenue().to_f64());
         self.revenue_gap = settlement.gap.map(Credits::to_f64);
         for utility in self.utility.values_mut() {
             *utility = Some(0.0);
         }
-        for (holder, limited, estimated) in
-            izip!(holders, &settlement.payments, &settlement.estimated)
-        {
-            let value = holder.value(problem);
+        for share in &settlement.shares {
             let account = Account {
-                node: problem.container.name(holder.node).to_owned(),
-                value: value.to_f64(),
-                bid: holder.bid.to_f64(),
-                payment: limited.payment.to_f64(),
-                utility: (value - limited.payment).to_f64(),
-                estimated: *estimated,
-                limit: limited.limit,
+                node: container.name(share.node).to_owned(),
+                value: share.value.to_f64(),
+                bid: share.bid.to_f64(),
+                payment: share.limited.payment.to_f64(),
+                utility: (share.value - share.limited.payment).to_f64(),
+                estimated: share.is_estimated,
+                limit: share.limited.limit,
             };
             if let Some(utility) = self.utility.get_mut(&account.node) {
                 *utility = Some(account.utility);
@@ -327,12 +314,11 @@ pub(super) fn write_accounts(folder: &Path, accounts: &[Account]) -> io::Result<
 fn warn_of_limits(accounts: &[Account]) -> Vec<String> {
     let limited = accounts
         .iter()
-        .filter_map(|it| Some((it.limit?, it.node.as_str())));
+        .filter_map(|it| Some(((it.limit?, it.limit_in_words()?), it.node.as_str())));
     let by_limit = limited.into_group_map().into_iter();
-    let warning = |(limit, nodes): (Limit, Vec<&str>)| {
+    let warning = |((limit, words), nodes): ((Limit, &str), Vec<&str>)| {
         format!(
-            "The payment is limited {} for {}, since {}. So lying may pay.",
-            limit.words(),
+            "The payment is limited {words} for {}, since {}. So lying may pay.",
             names(&nodes, FILE_NAME),
             limit.cause()
         )
@@ -341,56 +327,6 @@ fn warn_of_limits(accounts: &[Account]) -> Vec<String> {
         .sorted_by_key(|(limit, _)| *limit)
         .map(warning)
         .collect()
-}
-
-/// What the holders pay in the end, in their order.
-struct Settlement {
-    payments: Vec<Limited>,
-    /// Whether each payment is only an estimate.
-    estimated: Vec<bool>,
-    /// By how much they may be too low together; `None` if that is not known.
-    gap: Option<Credits>,
-}
-
-impl Settlement {
-    /// Without a rule, no money changes hands, whatever the bids and the reserves are.
-    fn free(holders: &[Holder]) -> Self {
-        let nothing = Limited {
-            payment: Credits::ZERO,
-            limit: None,
-        };
-        Self {
-            payments: vec![nothing; holders.len()],
-            estimated: vec![false; holders.len()],
-            gap: Some(Credits::ZERO),
-        }
-    }
-
-    /// A payment is exact if it stays the same when all charges are as high as they can be.
-    fn of(as_bid: &Instance, holders: &[Holder], charges: &[Charge]) -> Self {
-        let raise = |(holder, charge): (&Holder, &Charge)| Charge {
-            amount: charge.at_most.unwrap_or(holder.bid),
-            ..*charge
-        };
-        let raised = holders.iter().zip(charges).map(raise).collect_vec();
-        let payments = limits::apply(as_bid, holders, charges);
-        let highest = limits::apply(as_bid, holders, &raised);
-
-        let mut estimated = Vec::with_capacity(holders.len());
-        for (charge, found, highest) in izip!(charges, &payments, &highest) {
-            estimated.push(charge.at_most.is_none() || found.payment != highest.payment);
-        }
-        let is_bounded = charges.iter().all(|charge| charge.at_most.is_some());
-        Self {
-            gap: is_bounded.then(|| total(&highest) - total(&payments)),
-            payments,
-            estimated,
-        }
-    }
-}
-
-fn total(payments: &[Limited]) -> Credits {
-    payments.iter().map(|limited| limited.payment).sum()
 }
 
 /// Some holders in words. The file has all of a long list.

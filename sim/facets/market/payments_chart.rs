@@ -117,7 +117,12 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let above = scene.row(4.0);
     let mut legend = Legend::below(&mut scene, above);
     legend.add_color(&format!("true {}", side.value), VALUE);
-    legend.add_color("bid", BID);
+    let bid = if payments.standing_bids {
+        "standing bid"
+    } else {
+        "bid"
+    };
+    legend.add_color(bid, BID);
     if !rows.iter().all(|account| account.estimated) {
         legend.add_color(side.payment, PAYMENT);
     }
@@ -131,7 +136,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
 fn note(accounts: &[Account]) -> Option<String> {
     let mut sentences = Vec::new();
     let drawn = accounts.iter().take(MAX_ROWS);
-    let limited = drawn.filter_map(|it| Some((it.limit?.words(), it.node.clone())));
+    let limited = drawn.filter_map(|it| Some((it.limit_in_words()?, it.node.clone())));
     for (words, nodes) in limited.into_group_map().into_iter().sorted() {
         sentences.push(format!("Limited {words}: {}.", list(&nodes)));
     }

@@ -3,11 +3,14 @@
 
 use std::ops::RangeInclusive;
 
+use huddle_problem::plan::Payment;
 use huddle_problem::wording::amount;
 use huddle_record::{LastBid, LastBids, Recording};
+use huddle_screen::wording::only_if;
+use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::{PriceRow, PriceTable};
+use super::{Payments, PriceRow, PriceTable};
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, greatest, point, range};
 use crate::legend::Legend;
@@ -44,24 +47,31 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let last_ms = greatest(rows().map(|row| row.at_ms));
     let end_ms = summary.ended_at_ms.max(last_ms);
     let finals = range(table.requests.keys().filter_map(|it| table.final_price(it)));
+    let last_bids = recording.sections.get::<LastBids>();
+    // A holder need not pay its standing bid.
+    let (subject, panel) = match last_bids {
+        Some(_) => ("Bids", "Standing bid of the holder, in credits"),
+        None => ("Prices", "Price, in credits"),
+    };
     let title = match finals {
         None => "What the nodes have recorded".to_owned(),
-        Some(_) if !has_converged(summary) => "The prices did not settle".to_owned(),
+        Some(_) if !has_converged(summary) => {
+            format!("The {} did not settle", subject.to_lowercase())
+        }
         Some((low, high)) if low == high => {
             format!(
-                "Prices settled after {}, at {}",
+                "{subject} settled after {}, at {}",
                 milliseconds(last_ms),
                 credits(high)
             )
         }
         Some((low, high)) => format!(
-            "Prices settled after {}, between {} and {}",
+            "{subject} settled after {}, between {} and {}",
             milliseconds(last_ms),
             amount(low),
             credits(high)
         ),
     };
-    let last_bids = recording.sections.get::<LastBids>();
     let reading = if last_bids.is_some() {
         "Each line is a request node, at the bid of its holder. At a dot it changes hands, and at a \
          cross another bidder has stopped."
@@ -69,7 +79,9 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         "Each line is a request node. A dot is a bid by which it changes hands."
     };
     let losers = last_bids.map_or_else(Vec::new, |bids| losers(table, bids));
-    let mut scene = heading::begin_run(summary, width, &title, reading);
+    let paid = paid(recording, table);
+    let ring = only_if(!paid.is_empty(), " A ring marks what the holder pays.");
+    let mut scene = heading::begin_run(summary, width, &title, &format!("{reading}{ring}"));
     draw_legend(&mut scene, table);
 
     let cut = match (finals, range(rows().filter_map(|row| row.price))) {
@@ -79,14 +91,16 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         _ => None,
     };
     if finals.is_some() {
-        let area = wide_panel(&mut scene, "Price, in credits", 300.0);
+        let area = wide_panel(&mut scene, panel, 300.0);
         let (low, high) = cut.unwrap_or((f64::MIN, f64::MAX));
         let shown = |row: &PriceRow| row.price.map(|price| price.clamp(low, high));
-        let bids = losers.iter().map(|(_, loser)| loser.bid).collect_vec();
-        let plot = draw_lines(&mut scene, area, table, end_ms, &bids, shown);
+        let bids = losers.iter().map(|(_, loser)| loser.bid);
+        let marks = bids.chain(paid.values().copied()).collect_vec();
+        let plot = draw_lines(&mut scene, area, table, end_ms, &marks, shown);
         draw_crosses(&mut scene, &plot, &losers);
         draw_changes_of_holder(&mut scene, &plot, table, low..=high);
-        draw_distance(&mut scene, table, end_ms);
+        draw_rings(&mut scene, &plot, table, &paid, end_ms);
+        draw_distance(&mut scene, table, end_ms, subject);
     }
     for (column, name) in table.value_names.iter().enumerate().take(MAX_VALUES) {
         let area = wide_panel(&mut scene, name, 130.0);
@@ -112,18 +126,113 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     }
     if last_bids.is_some() {
         let why = "A black cross stands for several request nodes; last_bids.csv names the \
-                   bidders. No bid falls, but a price can: a lower bid may fit the other holders \
-                   better. A request node that nobody holds is at its reserve, or at 0.";
-        notes.push(why.to_owned());
-        if !summary.disruptions.is_empty() {
-            notes.push("After a fault or a change, all bids open anew.".to_owned());
-        }
-    } else if rows().any(|row| row.price.is_some() && row.holder.is_none()) {
-        let why = "A price falls when its request node is put on offer again, as at the start of a \
-                   phase with another increment.";
+                   bidders. A request node that nobody holds is at its reserve, or at 0.";
         notes.push(why.to_owned());
     }
+    if !paid.is_empty() && !summary.request().stitching.values().all_unique() {
+        let why = "A holder makes one payment for all its request nodes. Their rings add up to it: each \
+                   is off its line in proportion to its lead over the next bid.";
+        notes.push(why.to_owned());
+    }
+    notes.extend(why_prices_fall(recording, table));
     Some(heading::end(scene, notes))
+}
+
+/// What is paid for each request node that has a line. A holder makes one payment. What it pays less
+/// than its last prices is divided by their leads, so that independent lots get their second prices.
+pub(super) fn paid<'t>(recording: &Recording, table: &'t PriceTable) -> IndexMap<&'t str, f64> {
+    let summary = &recording.summary;
+    let payments = summary.sections.get::<Payments>();
+    let Some(payments) = payments.filter(|it| it.payment_rule != Payment::None.name()) else {
+        return IndexMap::new();
+    };
+    let stitching = &summary.request().stitching;
+    let price = |request: &str| table.final_price(request).unwrap_or(0.0);
+    let rivals = recording.sections.get::<LastBids>().into_iter();
+    let rivals = rivals.flat_map(|bids| &bids.0).filter(|it| !it.holds);
+    let rivals = rivals
+        .map(|it| (it.request.as_str(), it.bid))
+        .into_grouping_map();
+    let best_rivals = rivals.reduce(|best, _, bid| best.max(bid));
+    let lead = |request: &str| {
+        let opening = || table.requests.get(request)?.first()?.price;
+        let next_best = best_rivals.get(request).copied().or_else(opening);
+        next_best.map_or(0.0, |next_best| (price(request) - next_best).max(0.0))
+    };
+    let by_holder = stitching.iter().map(|(request, node)| (node, request));
+    let by_holder = by_holder.into_group_map();
+
+    let share = |request: &str| {
+        let holder = stitching.get(request)?;
+        let account = payments.payments.iter().find(|it| it.node == *holder)?;
+        let held = &by_holder[holder];
+        let discount = held.iter().map(|it| price(it)).sum::<f64>() - account.payment;
+        let leads: f64 = held.iter().map(|it| lead(it)).sum();
+        let part = if leads > 0.0 {
+            lead(request) / leads
+        } else {
+            1.0 / held.len() as f64
+        };
+        Some(price(request) - part * discount)
+    };
+    let drawn = table.requests.keys().take(MAX_LINES);
+    drawn
+        .filter_map(|request| Some((request.as_str(), share(request)?)))
+        .collect()
+}
+
+/// Why lines fall, if any does.
+pub(super) fn why_prices_fall(recording: &Recording, table: &PriceTable) -> Option<String> {
+    let (mut on_offer, mut held) = (false, false);
+    for rows in table.requests.values() {
+        let priced = rows.iter().filter(|row| row.price.is_some());
+        for (before, after) in priced.tuple_windows() {
+            if after.price < before.price {
+                on_offer |= after.holder.is_none();
+                held |= after.holder.is_some();
+            }
+        }
+    }
+    if !on_offer && !held {
+        return None;
+    }
+    let mut reasons = Vec::new();
+    if recording.sections.get::<LastBids>().is_some() {
+        reasons.push(
+            "Within an auction, no bid falls, but a line can while views change: a lower bid may fit \
+             the other holders better, or its node has not yet heard of a higher one.",
+        );
+    } else {
+        reasons.extend(on_offer.then_some(
+            "A price falls when its request node is on offer again: a phase with another increment \
+             begins, or nobody takes what its holder has released.",
+        ));
+        reasons.extend(held.then_some(
+            "A bid can be below the last price if that has just been cut, if its node has not yet \
+             heard of it, or while a subsidy is bid away.",
+        ));
+    }
+    if !recording.summary.disruptions.is_empty() {
+        reasons.push("After a fault or a change, a new auction begins.");
+    }
+    Some(reasons.join(" "))
+}
+
+/// Marks what is paid for each request node, at the end of its line.
+fn draw_rings(
+    scene: &mut Scene,
+    plot: &Plot,
+    table: &PriceTable,
+    paid: &IndexMap<&str, f64>,
+    end_ms: f64,
+) {
+    for (position, request) in table.requests.keys().enumerate().rev() {
+        if let Some(payment) = paid.get(request.as_str()) {
+            let centre = plot.at(end_ms, *payment);
+            scene.disc(centre, 5.0, color(position));
+            scene.disc(centre, 3.2, style::PAPER);
+        }
+    }
 }
 
 /// The highest last bids of nodes on the named request nodes that they do not hold, each with the
@@ -263,7 +372,7 @@ fn draw_changes_of_holder(
 }
 
 /// Holders change all the time in an auction. This shows whether it gets anywhere.
-fn draw_distance(scene: &mut Scene, table: &PriceTable, end_ms: f64) {
+fn draw_distance(scene: &mut Scene, table: &PriceTable, end_ms: f64, subject: &str) {
     // By how much the sum of all distances changes at each time. A price counts as its first until then.
     let mut steps: Vec<(f64, f64)> = Vec::new();
     for (request, rows) in &table.requests {
@@ -290,7 +399,10 @@ fn draw_distance(scene: &mut Scene, table: &PriceTable, end_ms: f64) {
 
     let area = wide_panel(
         scene,
-        "Mean distance from the last prices, in credits",
+        &format!(
+            "Mean distance from the last {}, in credits",
+            subject.to_lowercase()
+        ),
         110.0,
     );
     let values = means.iter().map(|(_, mean)| *mean).chain([0.0]);

@@ -2,10 +2,11 @@
 //! that a node is paid.
 
 use huddle_problem::plan::Payment;
+use huddle_problem::wording::milliseconds;
 use huddle_screen::console::printable;
 use huddle_screen::wording::amount;
 
-use super::{Account, Payments};
+use super::{Account, EarlierAuction, Payments};
 use crate::views::screen::first_rows;
 
 /// One row per holder.
@@ -22,8 +23,8 @@ fn account(account: &Account) -> String {
     };
     let about = about(account.estimated);
     let payment = amount(account.payment.abs());
-    let limit = match account.limit {
-        Some(limit) => format!(", limited {}", limit.words()),
+    let limit = match account.limit_in_words() {
+        Some(words) => format!(", limited {words}"),
         None => String::new(),
     };
     let stake = if account.is_purchase() {
@@ -53,11 +54,45 @@ pub fn total(payments: &Payments) -> String {
     format!("{about}{total}, by the rule `{rule}`")
 }
 
-/// Says so if no node has computed the payments for a request.
-pub fn observer(payments: &Payments) -> Option<String> {
-    let is_computed = payments.revenue.is_some() && payments.payment_rule == Payment::Vcg.name();
-    is_computed
-        .then(|| "computed by an observer, from bids that may never have been sent".to_owned())
+/// Where the payments for a request come from, if the name of the rule does not tell.
+pub fn origin(payments: &Payments) -> Option<String> {
+    payments.revenue?;
+    let rule = &payments.payment_rule;
+    if rule == Payment::Vcg.name() {
+        Some("computed by an observer, from bids that may never have been sent".to_owned())
+    } else if rule == Payment::Price.name() && payments.standing_bids {
+        Some("each holder's standing bids, less its margin".to_owned())
+    } else {
+        None
+    }
+}
+
+/// Which auction the payments belong to, and what the earlier ones raised. No rows if there was only one.
+pub fn auctions(payments: &Payments) -> Vec<String> {
+    let Some(last) = &payments.last_auction else {
+        return Vec::new();
+    };
+    let mut rows = vec![format!(
+        "the payments are those of auction {}, after the event at {}",
+        last.number,
+        milliseconds(last.after_ms)
+    )];
+    rows.extend(first_rows(last.earlier.iter().map(earlier)));
+    rows
+}
+
+fn earlier(auction: &EarlierAuction) -> String {
+    let about = about(auction.estimated);
+    let result = match auction.revenue {
+        None => "had no payments".to_owned(),
+        Some(revenue) if revenue < 0.0 => format!("spent {about}{}", amount(-revenue)),
+        Some(revenue) => format!("raised {about}{}", amount(revenue)),
+    };
+    let rest = milliseconds(auction.rest_ms);
+    format!(
+        "auction {} came to rest at {rest}, and {result}",
+        auction.number
+    )
 }
 
 /// What stands before an amount.

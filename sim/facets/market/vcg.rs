@@ -5,6 +5,10 @@
 //! A pure assignment has all those optima in one solution. Any other problem is solved again for each
 //! holder, by the search of the strategies and by the exact solver in turn. Each of the two proves
 //! optima that the other cannot.
+//!
+//! A holder that is needed for the number of request nodes can be a supplier of [`last_resort`].
+
+mod last_resort;
 
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -17,11 +21,12 @@ use huddle_solver::{Budget, Limits, exact};
 use huddle_strategies::requests::numbered_bids;
 use itertools::Itertools;
 
+use self::last_resort::LastResorts;
 use super::holder::{Charge, Holder};
 
 /// The work of the searches for one holder, and of those for all together.
 const WORK_PER_HOLDER: u64 = 4 * Budget::SECOND;
-const WORK: u64 = 60 * Budget::SECOND;
+pub const WORK: u64 = 60 * Budget::SECOND;
 
 /// The attempts at one optimum, each with its percentage of the work. Most problems need only the
 /// first.
@@ -32,8 +37,8 @@ const ATTEMPTS: [(Method, u64); 3] = [
 ];
 
 const TOO_LARGE: &str =
-    "the problem is too large to be solved again without each holder, as `vcg` needs";
-const INTERRUPTED: &str = "the searches of `vcg` were interrupted";
+    "the problem is too large to be solved again without each holder, as the rule needs";
+const INTERRUPTED: &str = "the searches for the margins of the holders were interrupted";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Method {
@@ -82,7 +87,8 @@ fn counts(objective: Objective) -> [usize; 2] {
     [objective.required, objective.non_optional]
 }
 
-/// The charges of the holders of a stitching. The credits of the problem are the bids.
+/// The charges of the holders of a stitching, after about this much work. The credits of the problem
+/// are the bids.
 ///
 /// # Errors
 /// Why there are none.
@@ -90,11 +96,12 @@ pub fn charges(
     as_bid: &Arc<Instance>,
     stitching: &Stitching,
     holders: &[Holder],
+    work: u64,
 ) -> Result<Vec<Charge>, &'static str> {
     let problem = as_bid.undivided();
     let outcome = problem.objective(stitching);
     let nodes = holders.iter().map(|holder| holder.node).collect_vec();
-    let optima = match exact::assignments_without(&problem, &nodes, limits(WORK)) {
+    let optima = match exact::assignments_without(&problem, &nodes, limits(work)) {
         Some(assignments) => Optima {
             with_all: assignments.with_all,
             without: assignments
@@ -103,10 +110,16 @@ pub fn charges(
                 .map(Optimum::proven)
                 .collect(),
         },
-        None => solve_without_each(&problem, stitching, holders)?,
+        None => solve_without_each(&problem, stitching, holders, work)?,
     };
 
+    let all = || holders.iter().zip(&optima.without);
+    let last_resorts = LastResorts::new(&problem, stitching).charges(all(), work)?;
+
     let charge = |(holder, without): (&Holder, &Optimum)| {
+        if let Some(charge) = last_resorts.get(&holder.node) {
+            return *charge;
+        }
         let amount_at = |welfare| holder.bid - (outcome.welfare - welfare);
         // The others would have more without it than even the best outcome gives to all.
         let is_pivotal = counts(without.found) < counts(outcome)
@@ -119,9 +132,14 @@ pub fn charges(
             } else {
                 Limit::NotOptimal
             },
+            limit: None,
         }
     };
-    Ok(holders.iter().zip(&optima.without).map(charge).collect())
+    Ok(all().map(charge).collect())
+}
+
+fn work_per_holder(work: u64, holders: usize) -> u64 {
+    WORK_PER_HOLDER.min(work / holders.max(1) as u64)
 }
 
 /// The best stitchings that the payments rest on.
@@ -136,16 +154,13 @@ fn solve_without_each(
     problem: &Arc<Instance>,
     stitching: &Stitching,
     holders: &[Holder],
+    work: u64,
 ) -> Result<Optima, &'static str> {
-    let work = WORK_PER_HOLDER.min(WORK / holders.len().max(1) as u64);
+    let work = work_per_holder(work, holders.len());
     if !holders.is_empty() && !exact::can_begin(problem, &Limits::work(Budget::new(work))) {
         return Err(TOO_LARGE);
     }
-    let mut searches = Searches {
-        problem: Arc::clone(problem),
-        bids: OnceCell::new(),
-        work,
-    };
+    let mut searches = Searches::new(Arc::clone(problem), work);
     let mut without = Vec::with_capacity(holders.len());
     for holder in holders {
         let rest = rest_of_outcome(problem, stitching, holder);
@@ -181,6 +196,14 @@ struct Searches {
 }
 
 impl Searches {
+    fn new(problem: Arc<Instance>, work: u64) -> Self {
+        Self {
+            problem,
+            bids: OnceCell::new(),
+            work,
+        }
+    }
+
     /// Improves on what is known of an optimum, until it is proven or the work is spent.
     fn optimum(
         &mut self,

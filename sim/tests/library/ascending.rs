@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, EventKind};
-use huddle_sim::facets::market::Payments;
+use huddle_sim::facets::market::{Limit, Payments};
 use huddle_sim::model::{ContainerId, Credits};
 use huddle_sim::plan::{Auction, Payment, Plan, Start};
 use huddle_sim::record::Summary;
@@ -45,43 +45,41 @@ network: {{latency: {{uniform: [1ms, 20ms]}}}}",
     plan_of_text("lot", &text)
 }
 
-fn increment_of(plan: &Plan) -> f64 {
-    let resolved = Registry::default().resolve(plan, 0).unwrap();
-    let mut derived = resolved.protocol.derived.iter();
-    let (_, value) = derived.find(|it| it.0.ends_with("increment")).unwrap();
-    value.parse().unwrap()
-}
-
 #[test]
-fn the_winner_of_one_lot_pays_the_second_highest_value_and_at_most_an_increment_more() {
+fn one_lot_costs_the_second_best_value_or_the_reserve_for_any_increment_and_order_of_messages() {
     for seed in 0..cases("HUDDLE_CASES", 500) {
         let dice = &mut Dice { seed, thrown: 0 };
-        let unit = [1.0 / 64.0, 1.0, 1e6][dice.below(3)];
-        let nodes = 2 + dice.below(7);
-        let values = (0..nodes).map(|_| unit * (1 + dice.below(1_000)) as f64);
-        let values = values.collect_vec();
-        let plan = one_lot(&values, "", ["", "pause: 1ms"][dice.below(2)]);
+        let unit = [1.0 / 64.0, 1.0, 1e5][dice.below(3)];
+        let lowest = [1.0, -1_000.0, -500.0][dice.below(3)];
+        let amount = |dice: &mut Dice| unit * (lowest + dice.below(1_000) as f64);
+        let values = (0..2 + dice.below(7)).map(|_| amount(dice)).collect_vec();
+        let reserve = (dice.below(2) == 0).then(|| amount(dice));
+        let lot = reserve.map_or(String::new(), |it| format!("reserve: {it}"));
+        let increment = format!("increment: {}", unit * (7 + dice.below(2_000)) as f64);
+        let mut plan = one_lot(&values, &lot, ["", "pause: 1ms", &increment][dice.below(3)]);
+        plan.run.seed = seed;
 
         let sorted = values.iter().sorted_by(|one, other| other.total_cmp(one));
-        let [&highest, &second] = sorted.take(2).collect_array().unwrap();
-        let winner = &payments(&run(&plan)).payments[0];
-        assert_eq!(winner.value, highest, "{values:?}");
-        let fair = second..=highest.min(second + increment_of(&plan));
-        assert!(fair.contains(&winner.payment), "{winner:?} of {values:?}");
+        let [&best, &second] = sorted.take(2).collect_array().unwrap();
+        let accounts = payments(&run(&plan)).payments;
+        let found = accounts.iter().map(|it| (it.value, it.payment));
+        let price = reserve.map_or(second, |reserve| reserve.max(second));
+        let expected = (price <= best).then_some((best, price));
+        assert!(found.eq(expected), "{accounts:?} of {values:?}, {lot}");
     }
 }
 
 #[test]
-fn costs_are_bid_down_only_from_a_reserve() {
+fn a_reverse_auction_pays_the_second_lowest_cost_up_to_the_reserve() {
     let paid = |lot| payments(&run(&one_lot(&[-30.0, -12.0, -50.0], lot, "increment: 1"))).revenue;
-    assert_eq!(paid(""), Some(-12.0));
+    assert_eq!(paid(""), Some(-30.0));
     assert_eq!(paid("reserve: -20"), Some(-20.0));
-    assert_eq!(paid("reserve: -45"), Some(-29.0));
+    assert_eq!(paid("reserve: -45"), Some(-30.0));
     assert_eq!(paid("reserve: -10"), Some(0.0));
 }
 
 #[test]
-fn a_holder_pays_its_standing_bid_also_where_that_is_negative_and_its_value_is_not() {
+fn a_lone_holder_pays_its_reserve_also_where_that_is_negative_and_its_value_is_not() {
     let plan = one_lot(&[70.0], "reserve: -30", "");
     assert_eq!(payments(&run(&plan)).revenue, Some(-30.0));
 }
@@ -196,7 +194,7 @@ network: {{latency: {{uniform: [1ms, 10ms]}}}}
 }
 
 #[test]
-fn winners_pay_at_most_15_points_of_their_values_more_than_vcg_collects() {
+fn winners_pay_at_most_6_points_of_their_values_more_than_vcg_collects() {
     let first = from_environment("HUDDLE_FIRST", 0);
     let [mut values, mut prices, mut vcg, mut net] = [0.0; 4];
     for seed in first..first + cases("HUDDLE_CASES", 200) {
@@ -216,7 +214,7 @@ fn winners_pay_at_most_15_points_of_their_values_more_than_vcg_collects() {
     }
     let [prices, vcg, net] = [prices, vcg, net].map(|sum| 100.0 * sum / values);
     println!("winners pay {prices:.1}% of their values, and {vcg:.1}% under VCG, net {net:.1}%");
-    assert!(prices <= vcg + 15.0, "{prices} against {vcg}");
+    assert!(prices <= vcg + 6.0, "{prices} against {vcg}");
 }
 
 #[test]
@@ -286,8 +284,17 @@ fn after_random_faults_and_changes_each_component_has_its_optimum_and_its_prices
         if end.components.len() == 1 {
             let payments = payments(&summed_up(&plan, &outcome));
             assert!(payments.revenue.is_some(), "case {seed}");
-            let mut accounts = payments.payments.iter();
-            assert!(accounts.all(|it| it.limit.is_none()), "case {seed}");
+            for account in &payments.payments {
+                // Any other limit would show a bid of an earlier auction.
+                assert!(
+                    matches!(account.limit, None | Some(Limit::Pivotal)),
+                    "case {seed}"
+                );
+                assert!(
+                    account.payment <= account.bid && account.bid <= account.value,
+                    "case {seed}"
+                );
+            }
         }
     }
 }
@@ -335,7 +342,7 @@ fn every_order_of_messages_ends_at_the_optimum_also_with_a_loss() {
 }
 
 #[test]
-fn live_actors_reach_the_optimum_and_pay_their_bids() {
+fn live_actors_reach_the_optimum_and_pay_at_least_what_vcg_asks() {
     let plan = three_nodes(
         "strategy: ascending, payment: price",
         "run: {runtime: live}",
@@ -343,7 +350,7 @@ fn live_actors_reach_the_optimum_and_pay_their_bids() {
     let summary = run(&plan);
     assert_eq!(stitches(&summary), [("x", "A"), ("y", "B")]);
     let revenue = payments(&summary).revenue.unwrap();
-    assert!((7.0..=11.0).contains(&revenue), "{revenue}");
+    assert!((4.0..=11.0).contains(&revenue), "{revenue}");
 }
 
 #[test]

@@ -1,15 +1,20 @@
 //! Payments, judged by auction theory and by brute force.
 
 mod auction;
+mod english;
+mod graphs;
 mod jobs;
+mod last_resort;
 mod limits;
+mod relations;
 mod reserves;
+mod restarts;
 mod routes;
 
 use std::fmt::Write;
 
 use huddle_sim::Registry;
-use huddle_sim::facets::market::Payments;
+use huddle_sim::facets::market::{Limit, Payments};
 use itertools::Itertools;
 
 use crate::support::{Dice, from_environment, plan_of_text, run, scaled};
@@ -106,7 +111,11 @@ fn vcg_charges_what_the_others_lose_and_no_lie_pays() {
         let honest = payments(&market(&values, "credits", "payment: vcg"));
         assert_eq!(honest.revenue_gap, Some(0.0));
         for account in &honest.payments {
-            let node = account.node[1..].parse().unwrap();
+            let node: usize = account.node[1..].parse().unwrap();
+            if account.limit == Some(Limit::Pivotal) && values[node].iter().any(|it| *it < 0) {
+                // `last_resort` judges these.
+                continue;
+            }
             let others = best(&values, None) as f64 - account.value;
             let expected = best(&values, Some(node)) as f64 - others;
             assert_eq!(

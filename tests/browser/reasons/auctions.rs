@@ -119,6 +119,24 @@ fn the_first_screen_says_who_paid_what_for_which_item_under_which_rule() {
 
 #[test]
 #[ignore = "needs a browser"]
+fn after_a_fault_the_page_names_the_auction_and_marks_what_is_paid() {
+    let scenario = format!("{SALE}events: [{{at: 20s, leave: Cy}}]");
+    let first = run(SALE, "ascending", "price").summary()["revenue"].as_f64();
+    let mut tab = Browser::shared().open(&run(&scenario, "ascending", "price").page());
+    let sentence = tab.text("#paid");
+    assert!(
+        sentence.contains("auction 2, after the event at 20 s"),
+        "{sentence}"
+    );
+    let raised = format!("and raised {}.", amount(first.unwrap()));
+    assert!(sentence.ends_with(&raised), "{sentence}");
+    let rings = "document.querySelectorAll('#charts figure:first-child circle').length";
+    assert_eq!(tab.value(rings), json!(3));
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
 fn a_loser_has_the_price_at_which_it_dropped_out_as_in_explain() {
     for (strategy, rule, words) in [
         ("prices", "price", "dropped out"),

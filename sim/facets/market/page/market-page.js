@@ -8,6 +8,7 @@ import { isOutcomeAt } from "huddle/outcome.js";
 import {
   accounts,
   addPayments,
+  auctionsText,
   hasRule,
   inspectAccount,
   inspectPayments,
@@ -33,8 +34,8 @@ import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
 function inspectLot(lot, time) {
   const bidding = biddingAt(time);
   if (!isOutcomeAt(time) || SUMMARY.partial) {
-    const heading =
-      SUMMARY.payment_rule === "price" ? "Its price" : "The bidding so far";
+    const isPaid = SUMMARY.payment_rule === "price" && !SUMMARY.standing_bids;
+    const heading = isPaid ? "Its price" : "The bidding so far";
     return bidding ? [element("h3", heading), element("p", bidding.text)] : [];
   }
   if (!bidding && !hasRule()) {
@@ -44,8 +45,10 @@ function inspectLot(lot, time) {
   const parts = [element("h3", "Its price"), element("p", text, "paid")];
   const price = bidding?.price ?? null;
   if (price !== null && price !== payment) {
-    const role =
-      SUMMARY.payment_rule === "price" ? "" : ", which only chose the holder";
+    const isRead =
+      SUMMARY.payment_rule === "price" ||
+      (SUMMARY.payment_rule === "first_price" && SUMMARY.standing_bids);
+    const role = isRead ? "" : ", which only chose the holder";
     parts.push(
       element(
         "p",
@@ -107,7 +110,8 @@ extendViewer((/** @type {any} */ viewer) => ({
     viewer.begin();
     addPayments();
     if (hasRule() && !RUN.isLive) {
-      byId("outcome")?.after(build("p", { id: "paid" }, paymentsText()));
+      const text = `${paymentsText()} ${auctionsText()}`.trim();
+      byId("outcome")?.after(build("p", { id: "paid" }, text));
     }
   },
 }));

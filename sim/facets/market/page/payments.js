@@ -3,7 +3,7 @@
 import { build, byId, element, sumOf } from "huddle/basics.js";
 import { REQUESTS } from "huddle/data.js";
 import { foldedTable, resultTable } from "huddle/folded.js";
-import { formatAmount, formatNumber } from "huddle/format.js";
+import { formatAmount, formatDuration, formatNumber } from "huddle/format.js";
 import { definitionList, linkButton, select } from "huddle/frame.js";
 import { finalHolders } from "huddle/outcome.js";
 import { SUMMARY } from "huddle/run.js";
@@ -34,6 +34,19 @@ const RULES = {
   first_price: "winners pay their bids",
   vcg: "Vickrey–Clarke–Groves, computed by an observer",
 };
+
+/**
+ * What they mean in an auction with standing bids, if that differs.
+ *
+ * @type {Record<string, string>}
+ */
+const STANDING_RULES = {
+  price: "winners pay the prices at which they would just still win",
+  first_price: "winners pay their standing bids",
+};
+
+/** The first screen names this many earlier auctions. */
+const MAX_AUCTIONS = 6;
 
 /** The first screen names this many winners, and this many request nodes of each. */
 const MAX_WINNERS = 6;
@@ -70,9 +83,12 @@ function amountText(amount, isEstimated) {
 const isPurchase = () =>
   sumOf(accounts().map(({ value }) => value)) < 0 && SUMMARY.revenue <= 0;
 
+const bidHeading = () => (SUMMARY.standing_bids ? "standing bid" : "bid");
+
 /** The name of the rule, and what it means. */
 function ruleText() {
-  const meaning = RULES[SUMMARY.payment_rule];
+  const rules = SUMMARY.standing_bids ? { ...RULES, ...STANDING_RULES } : RULES;
+  const meaning = rules[SUMMARY.payment_rule];
   return `${SUMMARY.payment_rule} (${isPurchase() ? meaning.replace(" pay ", " are paid ") : meaning})`;
 }
 
@@ -93,7 +109,20 @@ function paymentText({ payment, estimated }) {
 }
 
 /** @param {Account} account */
-const limitText = ({ limit }) => (limit ? ` (limited ${LIMITS[limit]})` : "");
+function limitText({ limit, payment, bid }) {
+  if (!limit) {
+    return "";
+  }
+  // A supplier of last resort gets second prices for what others could take.
+  if (limit === "pivotal" && payment < bid) {
+    return " (limited in part to the bid)";
+  }
+  // Beside standing bids, `vcg` reads the values.
+  if (["pivotal", "not_optimal"].includes(limit) && payment > bid) {
+    return " (limited to the value)";
+  }
+  return ` (limited ${LIMITS[limit]})`;
+}
 
 /** The positions of the request nodes that each node holds in the end. */
 function lotsByNode() {
@@ -149,6 +178,31 @@ export function paymentsText() {
       `${account.node} ${paymentText(account)} for ${lotsText(lots.get(account.node))}`,
   );
   return `${rule}, with total ${totalText()}: ${firstFew(each, MAX_WINNERS, "; ")}.`;
+}
+
+/**
+ * An auction that came to rest before a fault began another one.
+ *
+ * @param {{number: number, rest_ms: number, revenue: number | null, estimated: boolean}} auction
+ */
+function earlierText({ number, rest_ms, revenue, estimated }) {
+  const result =
+    revenue === null
+      ? "had no payments"
+      : `${revenue < 0 ? "spent" : "raised"} ${amountText(Math.abs(revenue), estimated)}`;
+  return `auction ${number} came to rest at ${formatDuration(rest_ms * 1e3)}, and ${result}`;
+}
+
+/** Which auction the payments belong to, and what earlier ones raised; empty if there was only one. */
+export function auctionsText() {
+  if (!SUMMARY.last_auction) {
+    return "";
+  }
+  const { number, after_ms, earlier } = SUMMARY.last_auction;
+  const last = `The payments are those of auction ${number}, after the event at ${formatDuration(after_ms * 1e3)}.`;
+  return earlier.length === 0
+    ? last
+    : `${last} Before that, ${firstFew(earlier.map(earlierText), MAX_AUCTIONS, "; ")}.`;
 }
 
 /**
@@ -224,7 +278,7 @@ export function inspectAccount(name) {
     ),
     definitionList([
       [isPurchase() ? "cost" : "value", amountText(sign * account.value)],
-      ["bid", amountText(sign * account.bid)],
+      [bidHeading(), amountText(sign * account.bid)],
       ["utility", amountText(account.utility, account.estimated)],
     ]),
   ];
@@ -238,8 +292,8 @@ export function addPayments() {
   const lots = lotsByNode();
   const sign = isPurchase() ? -1 : 1;
   const headings = isPurchase()
-    ? ["node", "holds", "#cost", "#bid", "#is paid", "#utility"]
-    : ["node", "holds", "#value", "#bid", "#payment", "#utility"];
+    ? ["node", "holds", "#cost", `#${bidHeading()}`, "#is paid", "#utility"]
+    : ["node", "holds", "#value", `#${bidHeading()}`, "#payment", "#utility"];
   const rows = accounts().map((account) => [
     account.node + limitText(account),
     lotsText(lots.get(account.node)),

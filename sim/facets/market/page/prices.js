@@ -2,16 +2,18 @@
 
 import { COLORS, countUpTo, element } from "huddle/basics.js";
 import {
+  AXIS,
   addChart,
   addLegend,
   addLine,
   addYAxis,
+  draw,
   drawChart,
 } from "huddle/charts.js";
 import { HISTORY, REQUESTS } from "huddle/data.js";
 import { foldedTable } from "huddle/folded.js";
 import { formatAmount } from "huddle/format.js";
-import { RUN, SELECTION } from "huddle/run.js";
+import { RUN, SELECTION, SUMMARY } from "huddle/run.js";
 
 /**
  * The prices of one request node, or other values of it.
@@ -32,6 +34,13 @@ import { RUN, SELECTION } from "huddle/run.js";
  * @returns {{name: string | null, lines: Line[]}[]}
  */
 const columns = () => (RUN.isLive ? HISTORY?.prices : RUN.prices) ?? [];
+
+/**
+ * By request node, its share of what its holder pays. A live run has none.
+ *
+ * @returns {Map<string, number>}
+ */
+const paid = () => new Map(Object.entries(RUN.paid ?? {}));
 
 /** The table of the bidding begins with this many request nodes. */
 const FIRST_LOTS = 6;
@@ -61,8 +70,9 @@ function priceText({ values, holders }, sample) {
  * @param {any} plot
  * @param {Line[]} all
  * @param {(line: Line, sample: number) => string} describe
+ * @param {Map<string, number>} rings The amounts that are marked at the end.
  */
-function drawLines(plot, all, describe) {
+function drawLines(plot, all, describe, rings) {
   if (all.length === 0) {
     return;
   }
@@ -76,8 +86,9 @@ function drawLines(plot, all, describe) {
     ...named.map((line) => [line.request, colorOf(line)]),
     ...(others.length > 0 ? [["others", COLORS.edge]] : []),
   ]);
-  const low = Math.min(0, ...lines.map(({ values }) => Math.min(...values)));
-  const high = Math.max(...lines.map(({ values }) => Math.max(...values)));
+  const spans = [...lines.map(({ values }) => values), [...rings.values()]];
+  const low = Math.min(0, ...spans.map((values) => Math.min(...values)));
+  const high = Math.max(...spans.map((values) => Math.max(...values)));
   addYAxis(plot, low, high);
   for (const { at, values } of others) {
     addLine(plot, at, values, { color: COLORS.edge, wide: 0.8 }, () => null);
@@ -91,6 +102,17 @@ function drawLines(plot, all, describe) {
       (/** @type {number} */ _value, /** @type {number} */ sample) =>
         `${line.request}: ${describe(line, sample)}`,
     );
+    const payment = rings.get(line.request);
+    if (payment !== undefined) {
+      draw(plot.svg, "circle", {
+        cx: plot.x(AXIS.end),
+        cy: plot.y(payment),
+        r: 4,
+        fill: COLORS.paper,
+        stroke: colorOf(line),
+        "stroke-width": 2,
+      });
+    }
   }
 }
 
@@ -111,12 +133,21 @@ export function addPriceCharts() {
     const which = RUN.isLive
       ? "request node"
       : `of ${shown} of ${REQUESTS.length} request nodes`;
+    const rings = name === null ? paid() : new Map();
+    const notes = [
+      `a line for each ${which}; select one to highlight it`,
+      ...(rings.size > 0
+        ? ["A ring marks its share of what its holder pays"]
+        : []),
+      ...(name === null && RUN.price_falls ? [RUN.price_falls] : []),
+    ];
     CHARTS.push(
       addChart(
-        name ?? "Prices",
-        `a line for each ${which}; select one to highlight it`,
+        name ?? (SUMMARY.standing_bids ? "Standing bids" : "Prices"),
+        notes.join(". "),
         220,
-        (/** @type {any} */ plot) => drawLines(plot, linesOf(name), describe),
+        (/** @type {any} */ plot) =>
+          drawLines(plot, linesOf(name), describe, rings),
       ),
     );
   }

@@ -1,5 +1,6 @@
 //! Random auctions, and their optima by brute force.
 
+use std::cmp::Reverse;
 use std::fmt::Write;
 
 use itertools::Itertools;
@@ -130,6 +131,32 @@ impl Auction {
         all.filter_map(|holders| self.worth(&holders))
             .max()
             .unwrap()
+    }
+
+    /// Whether a bidder has a cost, and fewer than `count` lots can be sold without it.
+    pub fn is_last_resort(&self, bidder: usize, count: usize) -> bool {
+        let mut values = self.values[bidder].iter().zip(&self.sizes);
+        let has_cost = values.any(|(value, size)| {
+            value.is_some_and(|value| value < 0) && *size <= self.capacities[bidder]
+        });
+        has_cost && self.best(Some(bidder)).0 < count
+    }
+
+    /// The highest welfare with the most lots, of which a bidder has as few as possible. Its
+    /// positive values count as 0.
+    pub fn best_with_fewest(&self, bidder: usize) -> i64 {
+        let mut counted = self.clone();
+        for value in counted.values[bidder].iter_mut().flatten() {
+            *value = (*value).min(0);
+        }
+        let choices = (0..self.values.len()).map(Some).chain([None]);
+        let all = self.sizes.iter().map(|_| choices.clone());
+        let ranks = all.multi_cartesian_product().filter_map(|holders| {
+            let (count, welfare) = counted.worth(&holders)?;
+            let own = holders.iter().filter(|it| **it == Some(bidder)).count();
+            Some((count, Reverse(own), welfare))
+        });
+        ranks.max().unwrap().2
     }
 
     /// What an allocation counts for; `None` if it is not allowed.

@@ -30,7 +30,8 @@ const FAULTS: [&str; 4] = [
     "events: [{at: 14ms, leave: n0}]",
 ];
 
-const STRATEGIES: [&str; 7] = [
+const STRATEGIES: [&str; 8] = [
+    "ascending",
     "coalition",
     "contract_net",
     "cbba",
