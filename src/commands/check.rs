@@ -65,9 +65,15 @@ What may happen when:
   --crashes, every set of surviving nodes must have a single outcome.
 
 Payments:
-  Under bidding.payment: price, the check reports the least and the most that
-  each holder pays, and the range of the revenue, over all runs in which no
-  node is gone. Payments that differ do not fail it.
+  Where nodes pay their prices or standing bids, the check reports the least
+  and the most that each holder pays, and the range of the revenue, over all
+  runs in which no node is gone. Payments that differ fail it only if one of
+  these runs misses `expect`.
+
+Expectations:
+  What `expect` says of the stitching, the welfare and the payments must hold
+  at the end of every run in which no node is gone. A run that misses it is
+  saved as a schedule.
 
 Jobs:
   For a workload under contract_net, the check proves three invariants: no node
@@ -233,7 +239,7 @@ pub fn check(
             listener,
             ..settings
         };
-        let result = &strategies.check(plan, settings, &control)?;
+        let mut result = strategies.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
         // The peak tells nothing about a check that needed less than an earlier one.
@@ -241,16 +247,23 @@ pub fn check(
         let found = result.stats.states;
         let is_measured = peak > memory_before && found >= MIN_MEASURED_STATES;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
-        let can_replay = strategies.kind(plan).can_replay(plan).is_ok();
-        let saved = &save(&arguments.output, plan, result, can_replay)?;
-        let options = &shell::options(&overrides);
-        let mut exit = exit(result, arguments.random_schedules.is_some());
         let mut judgement = Judgement::default();
         // A search that proves nothing can still have seen a wrong outcome.
         let is_open = result.conclusion == Conclusion::Undecided && !result.interrupted;
         if result.conclusion.is_proof() || is_open {
-            judgement = Judgement::of(plan, result, strategies, &control);
+            judgement = Judgement::of(plan, &result, strategies, &control)?;
         }
+        result.schedules.extend(judgement.schedule.take());
+        let result = &result;
+        let can_replay = strategies.kind(plan).can_replay(plan).is_ok();
+        let finding = if judgement.unmet.is_empty() {
+            result.conclusion.name()
+        } else {
+            "an expectation is not met"
+        };
+        let saved = &save(&arguments.output, plan, result, finding, can_replay)?;
+        let options = &shell::options(&overrides);
+        let mut exit = exit(result, arguments.random_schedules.is_some());
         if judgement.objection().is_some() {
             exit = Exit::Unmet;
         }
@@ -333,6 +346,7 @@ fn save(
     output: &Path,
     plan: &Plan,
     result: &CheckResult,
+    finding: &str,
     can_replay: bool,
 ) -> Result<Vec<PathBuf>, Failure> {
     if result.schedules.is_empty() {
@@ -357,13 +371,12 @@ fn save(
             "check-{}{suffix}.yaml",
             in_a_name(screen::strategy(plan))
         ));
-        let conclusion = result.conclusion.name();
         let deliveries = schedule.deliveries();
         let replay =
             "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
         let replay = only_if(can_replay, replay);
         let remark = format!(
-            "A schedule found by `huddle check`: {conclusion}. {deliveries} deliveries.{replay}"
+            "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.{replay}"
         );
         files::check_replaces(&file, "found by `huddle check`", "a schedule of a check")?;
         files::write(&file, schedule.write(&plan.instance.container, &remark))?;

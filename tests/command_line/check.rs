@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use serde_json::{Value as Json, json};
+
 use crate::place::{BAD, Place, ROW};
 
 pub const PAIR: &str = "\
@@ -541,7 +543,7 @@ workload: {seed: 5, order: listed, jobs: {web: {demand: {cpu: 1}}}}";
 }
 
 #[test]
-fn a_run_that_does_not_reach_the_outcome_is_no_reason_to_succeed() {
+fn the_outcome_is_judged_even_if_no_simulated_run_would_reach_it() {
     let scenario = "version: 1\nname: it
 container: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]}
 request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}}}\nmapping: {t: a}
@@ -559,11 +561,13 @@ expect: {stitching: {x: B}}";
         "{wrong:?}"
     );
 
-    // Not even the lifted limit lets a message arrive.
-    let unknown = check("--set run.until.time=1ms --set network.latency=40000000s");
+    // No simulated run would let a message arrive.
+    let slow = "--set run.until.time=1ms --set network.latency=40000000s";
+    assert_eq!(check(slow).code, Some(0));
+    let wrong = check(&format!("{slow} --set expect.stitching.x=A"));
     assert!(
-        unknown.code == Some(1) && unknown.output.contains("cannot tell"),
-        "{unknown:?}"
+        wrong.code == Some(1) && wrong.output.contains("not the expected one"),
+        "{wrong:?}"
     );
 }
 
@@ -606,9 +610,127 @@ fn the_range_of_the_revenue_is_that_of_simulated_runs() {
 }
 
 #[test]
+fn a_run_whose_payments_miss_an_expectation_fails_the_check_and_can_be_replayed() {
+    let place = Place::with(&[("lots.yaml", LOTS)]);
+    let found = &place.run("check --format json lots.yaml").json_lines()[0]["payments"];
+    let bounds = |range: &Json| ["lowest", "highest"].map(|key| range[key].as_f64().unwrap());
+    let [lowest, highest] = bounds(&found["revenue"]);
+    let [_, most_of_a] = bounds(&found["holders"]["A"]);
+    let check = |expect: &str| {
+        let place = Place::with(&[("lots.yaml", &format!("{LOTS}expect: {{{expect}}}"))]);
+        (place.run("check --format json lots.yaml"), place)
+    };
+
+    let (met, _) = check(&format!(
+        "revenue: {{at_least: {lowest}, at_most: {highest}}}"
+    ));
+    assert_eq!(met.code, Some(0), "{met:?}");
+    assert_eq!(met.json_lines()[0]["not_checked"], json!([]));
+    for expect in [
+        format!("revenue: {{at_least: {}}}", lowest + 1e-4),
+        format!("revenue: {{at_most: {}}}", highest - 1e-4),
+        format!("utility: {{A: {{at_least: {}}}}}", 10.0 - most_of_a + 1e-4),
+    ] {
+        let (missed, place) = check(&expect);
+        assert_eq!(missed.code, Some(1), "{expect}: {missed:?}");
+        let json = &missed.json_lines()[0];
+        let schedule = json["schedules"][0]["file"].as_str().unwrap();
+        let replay = place.run(&format!(
+            "run lots.yaml --no-charts --format json --schedule {schedule}"
+        ));
+        assert_eq!(replay.json_lines()[0]["expectations"], json["unmet"]);
+    }
+}
+
+/// Three bidders in a line, under `ascending`.
+fn one_lot(values: [i32; 3], lot: &str, bidding: &str, expect: &str) -> Place {
+    let [a, b, c] = values;
+    let scenario = format!(
+        "version: 1
+name: lot
+container: {{nodes: {{A: {{type: h}}, B: {{type: h}}, C: {{type: h}}}}, edges: [[A, B], [B, C]]}}
+request: {{nodes: {{lot: {{type: t, scores: {{A: {a}, B: {b}, C: {c}}}, {lot}}}}}}}
+mapping: {{t: h}}
+bidding: {{gossip_interval: 0ms, {bidding}}}
+expect: {{{expect}}}"
+    );
+    Place::with(&[("lot.yaml", &scenario)])
+}
+
+#[test]
+fn one_lot_is_proven_to_cost_the_second_best_value_or_the_reserve() {
+    for (values, lot, price) in [
+        ([9, 4, 7], "", 7),
+        ([9, 4, 7], "reserve: 8", 8),
+        ([-2, -9, -5], "", -5),
+        ([-2, -9, -5], "reserve: -10", -5),
+        ([-2, -9, -5], "reserve: -4", -4),
+    ] {
+        for increment in [3, 5, 20] {
+            let bidding =
+                format!("strategy: {{ascending: {{increment: {increment}}}}}, payment: price");
+            let place = one_lot(values, lot, &bidding, &format!("revenue: {price}"));
+            let json = &place.run("check --format json lot.yaml").json_lines()[0];
+            assert_eq!(json["proven"], true, "{json}");
+            let price = f64::from(price);
+            assert_eq!(
+                json["payments"]["revenue"],
+                json!({"lowest": price, "highest": price})
+            );
+        }
+    }
+}
+
+#[test]
+fn a_strategy_whose_outcome_may_vary_is_judged_by_expectations_too() {
+    let robots = "version: 1
+name: robots
+container:
+  nodes: {A: {type: r, x: 0, y: 0, speed: 1}, B: {type: r, x: 4, y: 0, speed: 1}}
+  edges: [[A, B]]
+request: {nodes: {near: {type: t, x: 1, y: 0}, far: {type: t, x: 5, y: 0}}}
+mapping: {t: r}
+routes: {objective: makespan}
+bidding: {strategy: exchange}
+expect: {stitching: {near: B}}";
+    let missed = Place::with(&[("robots.yaml", robots)]).run("check robots.yaml");
+    assert!(
+        missed.code == Some(1) && missed.output.contains("--schedule"),
+        "{missed:?}"
+    );
+}
+
+#[test]
+fn standing_bids_are_judged_in_every_run() {
+    let bidding = "strategy: {ascending: {increment: 3}}, payment: first_price";
+    let check = |values, expect| one_lot(values, "", bidding, expect).run("check lot.yaml");
+    let met = check([20, 4, 7], "revenue: {at_least: 7}");
+    assert!(
+        met.code == Some(0) && met.output.contains("A pays 9"),
+        "{met:?}"
+    );
+    assert_eq!(check([20, 4, 7], "revenue: 20").code, Some(1));
+}
+
+#[test]
 fn payments_that_follow_from_the_stitching_have_no_range() {
     let place = Place::with(&[("lots.yaml", LOTS)]);
     let ended = place.run("check lots.yaml --set bidding.payment=vcg");
     assert!(ended.output.contains("same outcome"), "{ended:?}");
     assert!(!ended.output.contains("revenue"), "{ended:?}");
+}
+
+#[test]
+fn an_expectation_that_only_some_runs_need_to_meet_fails_a_check_only_if_none_does() {
+    let check = |expect: &str| {
+        let scenario =
+            format!("{LOTS}run: {{repeat: 10}}\nexpect: {{runs: {{at_least: 50%}}, {expect}}}");
+        Place::with(&[("lots.yaml", &scenario)]).run("check --format json lots.yaml")
+    };
+    let never = check("revenue: {at_least: 100}");
+    assert_eq!(never.code, Some(1), "{never:?}");
+    let lowest = &never.json_lines()[0]["payments"]["revenue"]["lowest"];
+    let sometimes = check(&format!("revenue: {{at_most: {lowest}}}"));
+    assert_eq!(sometimes.code, Some(0), "{sometimes:?}");
+    assert_eq!(sometimes.json_lines()[0]["not_checked"], json!(["revenue"]));
 }

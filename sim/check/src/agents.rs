@@ -9,7 +9,7 @@
 use std::rc::Rc;
 
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::{Payment, Plan};
+use huddle_problem::plan::Plan;
 use huddle_protocol::{
     AnyStrategy, AnyValue, Description, Input, Inspect, Outbox, Protocol, Timer,
 };
@@ -19,7 +19,7 @@ use super::LinkOrder;
 use super::faults::{FaultBudget, Faults};
 use super::interner::{Interned, Interner};
 use super::local::InFlight;
-use super::prices::LastPrices;
+use super::prices::{LastPrices, PaymentBasis};
 use huddle_runtime::schedule::Step;
 
 /// This bit tells the [name](Agents::name) of a message from its number on a link.
@@ -39,11 +39,6 @@ impl<'a> Rules<'a> {
         &self.plan.instance.container
     }
 
-    /// Whether holders pay the prices that they record, so that these belong to an outcome.
-    pub fn are_prices_paid(&self) -> bool {
-        self.plan.bidding.payment == Payment::Price
-    }
-
     pub fn budget(&self) -> FaultBudget {
         self.faults
             .as_ref()
@@ -59,7 +54,7 @@ pub type AgentRef = Rc<Interned<AnyValue, AgentSummary>>;
 pub struct AgentSummary {
     /// Of its state and its prices; `None` if the strategy cannot describe it.
     pub description: Option<Description>,
-    /// Empty unless they [are paid](Rules::are_prices_paid).
+    /// Empty unless [payments depend on them](Agents::payment_basis).
     pub prices: LastPrices,
 }
 
@@ -95,6 +90,8 @@ pub struct Agents<'a> {
     /// Whether messages without effect are dropped, and events that commute are explored in one
     /// order only.
     pub reduced: bool,
+    /// What is kept beside each agent, since payments depend on it.
+    pub payment_basis: Option<PaymentBasis>,
     memoises: bool,
     agents: Interner<u128, AnyValue, AgentSummary>,
     messages: Interner<u128, AnyValue>,
@@ -114,6 +111,7 @@ impl<'a> Agents<'a> {
         Self {
             rules,
             reduced: false,
+            payment_basis: None,
             memoises: false,
             agents: Interner::new(),
             messages: Interner::new(),
@@ -121,6 +119,14 @@ impl<'a> Agents<'a> {
             effects: FxHashMap::default(),
             fresh: FxHashMap::default(),
             memos: Vec::new(),
+        }
+    }
+
+    /// The same agents, each with the notes on which payments depend.
+    pub fn keeping(self, payment_basis: Option<PaymentBasis>) -> Self {
+        Self {
+            payment_basis,
+            ..self
         }
     }
 
@@ -153,7 +159,7 @@ impl<'a> Agents<'a> {
     fn agent(&mut self, node: ContainerId, agent: AnyValue, prices: LastPrices) -> AgentRef {
         let mut state = Description::default();
         state.word(node.0.into());
-        if self.rules.are_prices_paid() {
+        if self.payment_basis.is_some() {
             prices.describe(&mut state);
         }
         let state = self
@@ -239,8 +245,8 @@ impl<'a> Agents<'a> {
         let mut agent = agent.value.clone();
         let mut outbox = Outbox::default();
         self.rules.strategy.step(&mut agent, input, 0, &mut outbox);
-        if self.rules.are_prices_paid() {
-            prices.update(node, &outbox.notes);
+        if let Some(basis) = self.payment_basis {
+            prices.update(node, &outbox.notes, basis);
         }
         if self.memoises {
             // A graph records nothing.

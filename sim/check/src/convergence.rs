@@ -25,6 +25,7 @@ use super::faults::Faults;
 use super::graph::{Graph, Reached, StateId};
 use super::local::LocalState;
 use super::pool::{Enabled, MAX_INVISIBLE_STATES, MacroStep, Pool, Prefix, Quiescence};
+use super::prices::PaymentBasis;
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -71,10 +72,11 @@ pub fn check(
         order: settings.order,
         faults,
     };
-    let mut model = Convergence::new(&rules, settings.reduced);
+    let basis = PaymentBasis::of(plan.bidding.payment, settings.pricing);
+    let mut model = Convergence::new(&rules, settings.reduced, basis);
     let mut result = search(&mut model, settings, control);
     result.budget_exhausted = model.endings.budget_exhausted;
-    result.priced_outcomes = model.endings.priced_outcomes();
+    result.intact_ends = model.endings.take_intact();
     result.warnings.extend(strategy.warnings());
     result
 }
@@ -99,8 +101,8 @@ enum Edge {
 }
 
 impl<'a> Convergence<'a> {
-    pub fn new(rules: &'a Rules<'a>, reduced: bool) -> Self {
-        let run = Run::with(Agents::of_graph(rules, reduced)).started();
+    pub fn new(rules: &'a Rules<'a>, reduced: bool, basis: Option<PaymentBasis>) -> Self {
+        let run = Run::with(Agents::of_graph(rules, reduced).keeping(basis)).started();
         let mut pool = Pool::new(run.agents);
         let initial = State {
             locals: run
@@ -197,7 +199,7 @@ impl<'a> Convergence<'a> {
         if nodes.iter().any(|node| node.quiescences.is_empty()) {
             return;
         }
-        if self.rules.strategy.outcome_may_vary() || self.rules.are_prices_paid() {
+        if self.rules.strategy.outcome_may_vary() || self.pool.agents.payment_basis.is_some() {
             // Each combination is an outcome that must be judged.
             let choices = nodes.iter().map(|node| node.quiescences.iter());
             for quiescences in choices.multi_cartesian_product() {
@@ -226,16 +228,29 @@ impl<'a> Convergence<'a> {
             views.push(self.endings.view(self.rules.strategy, local));
             steps.extend(self.pool.prefix_steps(quiescence.prefix));
         }
-        if self.rules.are_prices_paid() {
-            let locals = nodes.iter().map(|it| self.pool.quiescent_node(it));
-            self.endings.record_prices(&views, locals);
-        }
-        self.endings.record(Ending {
+        let ending = Ending {
             views,
             cost: u64::from(state.events) + steps.len() as u64,
             state: id,
             steps,
-        });
+        };
+        let locals = nodes.iter().map(|it| self.pool.quiescent_node(it));
+        self.endings.record(ending, locals);
+    }
+
+    /// Gives a schedule to each intact end that has none, if there are expectations to judge it by.
+    fn add_schedules(&mut self, path_to: impl Fn(StateId) -> Vec<usize>) {
+        if self.rules.plan.expect.is_empty() {
+            return;
+        }
+        for position in 0..self.endings.intact.len() {
+            let witness = &self.endings.intact[position];
+            if witness.schedule.is_none() {
+                let ending = witness.ending.clone();
+                let run = self.run_to(&path_to(ending.state), &ending);
+                self.endings.intact[position].schedule = Some(run.schedule(Vec::new()));
+            }
+        }
     }
 
     /// Follows a path through the graph with real agents.
@@ -524,6 +539,7 @@ impl Model for Convergence<'_> {
                 .warnings
                 .push(format!("{why}, so only random schedules are tried"));
             result.stats = SearchStats::default();
+            self.endings.intact.clear();
             return true;
         }
         result.stats.local_states = self.pool.local_states();
@@ -570,6 +586,9 @@ impl Model for Convergence<'_> {
             return true;
         }
 
+        if is_last {
+            self.add_schedules(|state| graph.path_to(state));
+        }
         // No counterexample. That is a proof only if no state is left and no cycle is in doubt.
         if all_runs_end && !self.endings.found.is_empty() {
             result.conclusion = if self.rules.strategy.outcome_may_vary() {
@@ -598,7 +617,8 @@ impl Model for Convergence<'_> {
         if index == 0 {
             self.endings.found.clear();
         }
-        let mut run = Run::new(self.rules).started();
+        let agents = Agents::of_run(self.rules).keeping(self.pool.agents.payment_basis);
+        let mut run = Run::with(agents).started();
         let Some(sampled) = sample(&mut run, index, source, control) else {
             return false;
         };
@@ -611,16 +631,14 @@ impl Model for Convergence<'_> {
             }
             Sampled::Quiescent => {
                 let views = self.views(&run);
-                if self.rules.are_prices_paid() {
-                    self.endings.record_prices(&views, run.locals.iter());
-                }
-                let steps = run.steps.split_off(self.initial.events as usize);
-                self.endings.record(Ending {
+                let ending = Ending {
                     views,
                     cost: index,
                     state: 0,
-                    steps,
-                });
+                    steps: run.steps.split_off(self.initial.events as usize),
+                };
+                self.endings.record(ending, run.locals.iter());
+                self.add_schedules(|_| Vec::new());
                 if let Some((conclusion, ends)) = self.endings.counterexample(self.rules) {
                     result.conclusion = conclusion;
                     for end in &ends {

@@ -5,15 +5,16 @@ use std::collections::BTreeMap;
 use huddle_problem::model::{Components, Container, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, Inspect, Strategy};
-use indexmap::{IndexMap, IndexSet};
+use indexmap::IndexMap;
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
 use super::graph::StateId;
 use super::local::LocalState;
-use super::prices::{HeldPrice, PricedOutcome};
-use super::{Conclusion, FinalViews};
-use huddle_runtime::schedule::Step;
+use super::prices::Quote;
+use super::{Conclusion, FinalViews, IntactEnd};
+use huddle_runtime::schedule::{Replay, Step};
 
 /// The most outcomes that a result lists for the same surviving nodes.
 const MAX_SHOWN: usize = 5;
@@ -33,6 +34,13 @@ pub struct Ending {
     pub steps: Vec<Step>,
 }
 
+/// The run to an end in which no node is gone.
+pub struct Witness {
+    pub ending: Ending,
+    /// Is made once no shorter run can be found.
+    pub schedule: Option<Replay>,
+}
+
 /// The ends found so far.
 #[derive(Default)]
 pub struct Endings {
@@ -40,8 +48,8 @@ pub struct Endings {
     of_fingerprint: FxHashMap<u64, usize>,
     /// In the order in which they were found.
     pub found: IndexMap<Views, Ending>,
-    /// The lists of prices with which each end was found, if no node is gone there.
-    price_lists: IndexMap<Views, IndexSet<Vec<HeldPrice>>>,
+    /// Those in which no node is gone, told apart by their quotes too.
+    pub intact: IndexMap<(Views, Vec<Quote>), Witness>,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,
 }
@@ -71,42 +79,50 @@ impl Endings {
         Some(view)
     }
 
-    /// Records an end, unless a run to it is known that costs no more.
-    pub fn record(&mut self, ending: Ending) {
+    /// Records an end of these nodes, unless a run to it is known that costs no more.
+    pub fn record<'l>(&mut self, ending: Ending, nodes: impl Iterator<Item = &'l LocalState>) {
+        if let Some(quotes) = self.quotes(&ending.views, nodes) {
+            let key = (ending.views.clone(), quotes);
+            let is_better =
+                |known: &Witness| known.schedule.is_none() && ending.cost < known.ending.cost;
+            if self.intact.get(&key).is_none_or(is_better) {
+                let witness = Witness {
+                    ending: ending.clone(),
+                    schedule: None,
+                };
+                self.intact.insert(key, witness);
+            }
+        }
         let known = self.found.get(&ending.views);
         if known.is_none_or(|known| ending.cost < known.cost) {
             self.found.insert(ending.views.clone(), ending);
         }
     }
 
-    /// Records the prices at which these nodes, with these views, hold their request nodes at an end.
-    pub fn record_prices<'l>(
-        &mut self,
+    /// What these nodes have quoted, if they end with these views; `None` if any is gone.
+    fn quotes<'l>(
+        &self,
         views: &Views,
         nodes: impl Iterator<Item = &'l LocalState>,
-    ) {
-        let mut prices = Vec::new();
+    ) -> Option<Vec<Quote>> {
+        let mut quotes = Vec::new();
         for (local, view) in nodes.zip(views) {
-            let Some(view) = view else { return };
-            for (request, holder) in self.stitchings[*view].stitches() {
-                if holder == local.node {
-                    prices.extend(local.agent.summary.prices.get(request));
-                }
-            }
+            let view = &self.stitchings[(*view)?];
+            quotes.extend(local.agent.summary.prices.in_view(view));
         }
-        self.price_lists
-            .entry(views.clone())
-            .or_default()
-            .insert(prices);
+        Some(quotes)
     }
 
-    /// The ends whose prices were recorded.
-    pub fn priced_outcomes(&self) -> Vec<PricedOutcome> {
-        let outcome = |(views, lists): (&Views, &IndexSet<Vec<HeldPrice>>)| PricedOutcome {
-            views: self.end(views),
-            price_lists: lists.iter().cloned().collect(),
-        };
-        self.price_lists.iter().map(outcome).collect()
+    /// Takes the ends in which no node is gone, those of short runs first.
+    pub fn take_intact(&mut self) -> Vec<IntactEnd> {
+        let intact = std::mem::take(&mut self.intact).into_iter();
+        let ends = intact.map(|((views, quotes), witness)| IntactEnd {
+            views: self.end(&views),
+            quotes,
+            schedule: witness.schedule,
+        });
+        let steps = |end: &IntactEnd| end.schedule.as_ref().map(|it| it.steps.len());
+        ends.sorted_by_key(steps).collect()
     }
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that

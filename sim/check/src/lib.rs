@@ -52,6 +52,7 @@ use std::time::Duration;
 use huddle_problem::model::{Components, ContainerId, Instance, Stitching};
 use huddle_problem::outcome::Holdings;
 use huddle_problem::plan::Plan;
+use huddle_problem::run::Pricing;
 use huddle_protocol::AnyStrategy;
 
 use huddle_runtime::Control;
@@ -59,7 +60,7 @@ use huddle_runtime::schedule::Replay;
 
 pub use claims::Claims;
 pub use faults::FaultBudget;
-pub use prices::{HeldPrice, PricedOutcome};
+pub use prices::{PaymentBasis, Quote};
 
 pub(crate) use agents::Rules;
 pub(crate) use convergence::check;
@@ -100,6 +101,8 @@ pub struct Settings {
     /// Whether to use the partial-order reduction, and to drop messages without effect. Turning it
     /// off gives the same conclusion with more states, which tests compare.
     pub reduced: bool,
+    /// What the prices of the strategy are. A registry sets this to what the strategy declares.
+    pub pricing: Pricing,
     /// Called with the progress, if set.
     pub listener: Option<Listener>,
 }
@@ -121,6 +124,7 @@ impl Default for Settings {
             schedules: Self::DEFAULT_SCHEDULES,
             seed: 0,
             reduced: true,
+            pricing: Pricing::Plain,
             listener: None,
         }
     }
@@ -265,6 +269,17 @@ impl FinalViews {
     }
 }
 
+/// One way in which runs end with all their nodes.
+#[derive(Clone, Debug)]
+pub struct IntactEnd {
+    /// The views of all nodes.
+    pub views: FinalViews,
+    /// What payments depend on besides these; empty without a [`PaymentBasis`].
+    pub quotes: Vec<Quote>,
+    /// A run that ends like this, if the plan has expectations by which it can be judged.
+    pub schedule: Option<Replay>,
+}
+
 /// The result of a check.
 #[derive(Clone, Default, Debug)]
 pub struct CheckResult {
@@ -281,8 +296,9 @@ pub struct CheckResult {
     pub outcomes: Vec<FinalViews>,
     /// Whether each node knows only its own part, so that only what it holds counts in these.
     pub has_parts: bool,
-    /// Under the payment rule `price`, all ends that were found in which no node is gone.
-    pub priced_outcomes: Vec<PricedOutcome>,
+    /// All ends that were found in which no node is gone, those of short runs first. They only
+    /// count if there is no counterexample.
+    pub intact_ends: Vec<IntactEnd>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
     /// A counterexample for jobs, step by step, and then the invariant that it violates. For an

@@ -301,7 +301,7 @@ fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64)
         order: LinkOrder::Any,
         faults: Some(faults),
     };
-    let mut model = Convergence::new(&rules, true);
+    let mut model = Convergence::new(&rules, true, None);
     let mut graph = Graph::new(model.initial());
     while !graph.stats().is_complete && graph.stats().expanded < states {
         assert!(expand_nearest(&mut graph, &mut model, 256).is_ok());
@@ -393,7 +393,7 @@ fn a_single_run_can_follow_the_path_to_every_state_of_a_graph_with_faults() {
             order,
             faults: Some(faults),
         };
-        let mut model = Convergence::new(&rules, reduced);
+        let mut model = Convergence::new(&rules, reduced, None);
         let mut graph = Graph::new(model.initial());
         while !graph.stats().is_complete && graph.stats().states < 1_000 {
             assert!(expand_nearest(&mut graph, &mut model, 16).is_ok());
@@ -437,7 +437,7 @@ fn dropping_macro_steps_that_end_alike_loses_no_edge() {
             order: LinkOrder::Any,
             faults: Some(faults),
         };
-        let mut model = Convergence::new(&rules, true);
+        let mut model = Convergence::new(&rules, true, None);
         let mut graph = Graph::new(model.initial());
         let mut expanded = Vec::new();
         while !graph.stats().is_complete && expanded.len() < 300 {
@@ -480,7 +480,7 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
             order: LinkOrder::Any,
             faults: Some(faults),
         };
-        let mut model = Convergence::new(&rules, reduced);
+        let mut model = Convergence::new(&rules, reduced, None);
         let mut graph = Graph::new(model.initial());
         while !graph.stats().is_complete && graph.stats().states < 1_000 {
             assert!(expand_nearest(&mut graph, &mut model, 64).is_ok());

@@ -127,7 +127,13 @@ impl Kind for RequestKind {
         if !settings.faults.is_empty() && !strategy.restarts_after_faults() {
             return Err(Unsupported::CheckOfOwnRecovery);
         }
-        Ok(huddle_check::check_all(strategy, plan, settings, control))
+        // A check has no timed faults, which are all that can keep a plan from being resolved.
+        let run = self.table.entry(plan)?.resolve(plan, plan.run.seed);
+        let settings = Settings {
+            pricing: run.map(|it| it.protocol.pricing).unwrap_or_default(),
+            ..settings.clone()
+        };
+        Ok(huddle_check::check_all(strategy, plan, &settings, control))
     }
 
     fn explain(

@@ -1,6 +1,7 @@
-//! The range of what holders pay over all orders of messages, where they pay the prices that they set.
+//! The range of what holders pay over all orders of messages, where they pay the prices or the
+//! standing bids that they set.
 //!
-//! Under the other rules, payments follow from the stitching, so they are as certain as that is.
+//! Otherwise, payments follow from the stitching, so they are as certain as that is.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -9,8 +10,8 @@ use huddle_sim::Registry;
 use huddle_sim::facets::market;
 use huddle_sim::model::{ContainerId, Credits};
 use huddle_sim::outcome::Holdings;
-use huddle_sim::plan::{Payment, Plan};
-use huddle_sim::runtime::explore::{CheckResult, Conclusion, HeldPrice};
+use huddle_sim::plan::Plan;
+use huddle_sim::runtime::explore::{CheckResult, Conclusion, PaymentBasis, Quote};
 use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
@@ -18,7 +19,7 @@ use crate::wording::amount;
 
 /// What a check can say about payments.
 pub enum Payments {
-    /// No prices are paid, or the check has found a counterexample.
+    /// They follow from the stitching, the work is no request, or the check has found a counterexample.
     Irrelevant,
     /// Why there is no range.
     Unchecked(&'static str),
@@ -44,27 +45,33 @@ impl Payments {
     pub fn of(plan: &Plan, result: &CheckResult, registry: &Registry) -> Self {
         let is_proven = result.conclusion.is_proof();
         let has_counterexample = !is_proven && result.conclusion != Conclusion::Undecided;
-        if plan.bidding.payment != Payment::Price || has_counterexample {
+        // The check of jobs proves invariants, and does not collect the ends of runs.
+        if has_counterexample || !registry.kind(plan).has_optimum() {
             return Self::Irrelevant;
         }
         let Ok(run) = registry.resolve(plan, plan.run.seed) else {
-            return Self::Unchecked("the scenario cannot be run");
+            return Self::Irrelevant;
         };
+        if PaymentBasis::of(plan.bidding.payment, run.protocol.pricing).is_none() {
+            return Self::Irrelevant;
+        }
         let mut ends = BTreeSet::new();
-        for outcome in &result.priced_outcomes {
-            let holdings = Holdings::of(&plan.instance, outcome.views.survivors());
-            for prices in &outcome.price_lists {
-                let events = prices.iter().flat_map(HeldPrice::events);
-                match market::pay_final_prices(&run, &holdings, events) {
-                    Ok(payments) => ends.insert(payments),
-                    Err(why) => return Self::Unchecked(why),
-                };
-            }
+        for end in &result.intact_ends {
+            let holdings = Holdings::of(&plan.instance, end.views.survivors());
+            let events = end.quotes.iter().flat_map(Quote::events);
+            match market::pay_final_prices(&run, &holdings, events) {
+                Ok(payments) => ends.insert(payments),
+                Err(why) => return Self::Unchecked(why),
+            };
         }
 
         let revenues = ends.iter().map(|end| end.values().copied().sum());
         let Some(revenue) = Range::of(revenues) else {
-            return Self::Unchecked("no run was found that ends");
+            return Self::Unchecked(if result.outcomes.is_empty() {
+                "no run was followed to its end"
+            } else {
+                "a node is gone at the end of each run that was tried"
+            });
         };
         let mut holders = BTreeMap::new();
         for &node in ends.iter().flat_map(BTreeMap::keys).unique() {
