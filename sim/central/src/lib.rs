@@ -539,6 +539,7 @@ impl Central {
     /// others.
     fn refusal(&self, kind: usize, waits: bool) -> Refusal {
         let nodes = Nodes {
+            at: self.job_tracker.load.at,
             container: &self.instance.container,
             before: &self.problems.first().unwrap_or(&self.instance).container,
             free_capacities: &self.free_capacities,

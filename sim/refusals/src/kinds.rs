@@ -63,6 +63,7 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
         }
     }
     let nodes = Nodes {
+        at,
         container: &instance.container,
         before,
         free_capacities: &outcome.free_capacities,
@@ -215,6 +216,7 @@ pub fn refusal_at(
     let free_capacities = container.nodes().map(free).collect_vec();
     let is_up = |node| timeline.is_none_or(|timeline| !timeline.is_down(node, at));
     let nodes = Nodes {
+        at,
         container,
         before: &plan.instance.container,
         free_capacities: &free_capacities,

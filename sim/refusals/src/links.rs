@@ -125,6 +125,7 @@ pub fn refusals_with_links(
         let record = &outcome.jobs[job];
         let kind = record.job.kind as usize;
         let nodes = Nodes {
+            at,
             container,
             before: &plan.instance.container,
             free_capacities: &view.free_capacities,

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use huddle_problem::faults::{NodeStep, Step};
 use huddle_problem::model::{ContainerId, Credits, Instance};
+use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
@@ -39,6 +40,8 @@ pub struct Moment<'a> {
     pub down: HashSet<ContainerId>,
     /// What each node had free.
     pub free_capacities: Vec<FreeCapacity>,
+    /// The moment itself.
+    at: Nanos,
     /// The kind and the node of each task that ran.
     tasks: Vec<(u32, ContainerId)>,
 }
@@ -209,6 +212,7 @@ impl<'a> Moment<'a> {
             problem,
             down,
             free_capacities,
+            at: moment,
             tasks,
         }
     }
@@ -301,6 +305,7 @@ impl<'a> Moment<'a> {
         }
         bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
         let nodes = Nodes {
+            at: self.at,
             container,
             before: &run.plan.instance.container,
             free_capacities,

@@ -17,6 +17,7 @@ use super::{FreeCapacity, JobRef, Kind, Relation, Rule, Scorer, WHOLE, Workload}
 use crate::model::{
     Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value,
 };
+use crate::plan::Nanos;
 
 /// The beginning of attributes that stand for volumes. Conditions on them are checked after those
 /// on resources.
@@ -74,6 +75,8 @@ pub struct NearMiss {
 /// Why no node took the jobs of a kind.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Refusal {
+    /// The moment whose nodes and links it describes, if it describes any.
+    pub at: Option<Nanos>,
     /// Why its jobs get no place, if that does not depend on what nodes have free.
     pub held: Option<String>,
     /// Which link had too little free, if that was the reason although nodes had capacity.
@@ -90,6 +93,8 @@ pub struct Refusal {
 
 /// The state of all nodes at one moment.
 pub struct Nodes<'a> {
+    /// The moment.
+    pub at: Nanos,
     /// The nodes, as events have left them.
     pub container: &'a Container,
     /// The nodes as they were before any was drained.
@@ -214,6 +219,7 @@ impl Refusal {
             .map(|(.., position)| misses[position].clone())
             .collect();
         Self {
+            at: Some(nodes.at),
             held: None,
             full_link: None,
             is_undecided: false,
