@@ -125,14 +125,16 @@ impl Metrics {
                 .set(count as i64);
         }
         for (resource, share) in stage.resources.iter().zip(scene.allocated()) {
-            self.allocated
-                .get_or_create(&with(&[("resource", resource)]))
-                .set(share);
+            if let Some(share) = share {
+                self.allocated
+                    .get_or_create(&with(&[("resource", resource)]))
+                    .set(share);
+            }
         }
         if scene.nodes.len() * stage.resources.len() > MAX_NODE_SERIES {
             return;
         }
-        for (node, (name, (state, has))) in stage.names.iter().zip(&scene.nodes).enumerate() {
+        for (node, name) in stage.names.iter().enumerate() {
             for (position, resource) in stage.resources.iter().enumerate() {
                 let labels = with(&[("node", name), ("resource", resource)]);
                 self.node_allocated
@@ -140,7 +142,7 @@ impl Metrics {
                     .set(scene.used(node, position));
                 self.node_capacity
                     .get_or_create(&labels)
-                    .set(if *state == 'd' { 0.0 } else { has[position] });
+                    .set(scene.capacity(node, position));
             }
         }
     }
@@ -187,7 +189,7 @@ impl Metrics {
             "Container nodes that are up, drained or down",
             self.nodes,
         );
-        let held = "What jobs hold now, as a share of the peak capacity of all nodes";
+        let held = "What jobs hold now, as a share of the peak capacity of the nodes with a limit";
         registry.register_with_unit("allocated", held, ratio(), self.allocated);
         registry.register(
             "node_allocated",

@@ -111,7 +111,7 @@ impl Scene {
         } = &self.snapshot;
         let column = |of: &dyn Fn(&LoadSample) -> u64| time_series.iter().map(of).collect_vec();
         let refused_by = |at| refused.partition_point(|arrived| *arrived <= at) as u64;
-        let totals = self.totals();
+        let totals = &self.stage.totals;
         let shares = |of: fn(&LoadSample, usize) -> f64| {
             let used =
                 |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
@@ -173,35 +173,24 @@ impl Scene {
         ]
     }
 
-    /// The share of each resource that jobs hold, of the peak capacity of all nodes.
-    pub fn allocated(&self) -> Vec<f64> {
-        let used = |resource| {
-            (0..self.nodes.len())
-                .map(|tile| self.used(tile, resource))
-                .sum()
+    /// The share of each resource that jobs hold, of the peak capacity of the nodes with a limit;
+    /// `None` if these have nothing of it.
+    pub fn allocated(&self) -> Vec<Option<f64>> {
+        let now = self.snapshot.time_series.last();
+        let share = |(resource, total): (usize, &f64)| {
+            let held = now.map_or(0, |load| load.allocated[resource]);
+            (*total > 0.0).then(|| held as f64 / WHOLE as f64 / total)
         };
-        self.totals()
-            .into_iter()
-            .enumerate()
-            .map(|(resource, total)| share(used(resource), total))
-            .collect()
+        self.stage.totals.iter().enumerate().map(share).collect()
     }
 
-    /// For each resource, the sum of the peak capacities of the nodes.
-    fn totals(&self) -> Vec<f64> {
-        let total = |resource: usize| {
-            let mut peak: Vec<f64> = self
-                .stage
-                .amounts
-                .iter()
-                .map(|amounts| amounts[resource])
-                .collect();
-            for (_, node, _, amounts) in &self.stage.turns {
-                peak[*node as usize] = amounts[resource].max(peak[*node as usize]);
-            }
-            peak.iter().sum()
-        };
-        (0..self.stage.resources.len()).map(total).collect()
+    /// What a tile has of a resource now: nothing while it is down, and infinity without a limit.
+    pub fn capacity(&self, tile: usize, resource: usize) -> f64 {
+        match &self.nodes[tile] {
+            ('d', _) => 0.0,
+            (_, has) if has[resource] > Stage::UNLIMITED => f64::INFINITY,
+            (_, has) => has[resource],
+        }
     }
 }
 

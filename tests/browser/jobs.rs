@@ -620,3 +620,35 @@ fn a_stream_with_paths_has_a_map_of_links_beside_the_tiles() {
     assert!(!tab.text("#inspector").contains("Fullest links"));
     tab.assert_no_errors();
 }
+
+#[test]
+#[ignore = "needs a browser"]
+fn unlimited_nodes_are_no_part_of_the_numbers_and_changing_labels_say_when_they_held() {
+    let text = "\
+version: 1
+name: cloud
+container:
+  nodes: {a: {ram: 4, zone: x}, b: {ram: 7, zone: x}, cloud: {ram: unlimited, zone: y}}
+  edges: [[a, b], [b, cloud]]
+resources: {ram: {}}
+workload: {jobs: {one: {demand: {ram: 2}}}, arrivals: {interval: 1s}, until: {jobs: 20}}
+events: [{at: 3s, attributes: {node: a, values: {zone: z}}}]
+";
+    let browser = Browser::shared();
+    let run = Run::of(text, "");
+    let mut tab = browser.open(&run.page());
+    tab.assert_no_errors();
+    let shown = numbers(&mut tab);
+    // Five jobs fit on the nodes with a limit, which have 11.
+    assert_eq!(
+        shown[0],
+        ("90.9%".to_owned(), "of the limited ram in use".to_owned())
+    );
+    assert_eq!(shown[2].0, "1");
+    let map = tab.value(MAP_LABEL);
+    assert!(
+        map.as_str()
+            .is_some_and(|map| map.contains("by zone (at the start)")),
+        "{map}"
+    );
+}

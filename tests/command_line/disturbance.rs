@@ -598,3 +598,34 @@ fn a_crash_that_takes_no_time_explains_a_lost_job() {
     let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }
+
+#[test]
+fn a_shared_reason_comes_with_the_moment_that_it_describes() {
+    // Jobs are refused before and after the crash, and never end.
+    let text = "\
+version: 1
+name: why
+container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}
+resources: {cpu: {}}
+workload: {jobs: {one: {demand: {cpu: 1}, entry: a}}, arrivals: {interval: 10s}, until: {jobs: 9}}
+events: [{at: 55s, crash: b}]
+";
+    for strategy in ["central", "contract_net"] {
+        let place = Place::with(&[("it.yaml", text)]);
+        let ended = place.run(&format!("run it.yaml --no-charts --strategy {strategy}"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        let table = place.path(&format!("output/why/seed0-{strategy}-virtual/jobs.csv"));
+        let mut reader = csv::Reader::from_path(table).unwrap();
+        let rows = reader.deserialize().map(Result::unwrap);
+        let rows: Vec<std::collections::HashMap<String, String>> = rows.collect();
+        let refused: Vec<_> = rows
+            .iter()
+            .filter(|row| row["state"].starts_with("refused"))
+            .collect();
+        assert_eq!(refused.len(), 7);
+        for row in refused {
+            let is_after_crash = row["why_at_ms"].parse::<f64>().unwrap() >= 55_000.0;
+            assert_eq!(row["why"].contains("down"), is_after_crash, "{row:?}");
+        }
+    }
+}

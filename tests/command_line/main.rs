@@ -52,6 +52,8 @@ mod streams;
 mod sweep;
 mod test;
 mod token;
+mod transport;
+mod unlimited;
 mod unused;
 mod waits;
 mod width;

@@ -234,14 +234,16 @@ const GROUPS: &[Group] = &[
     },
     Group {
         prefix: "requested",
-        about: "what all jobs asked for of each resource, as a share of what all nodes have",
+        about: "what all jobs asked for of each resource, as a share of what the nodes with a \
+                limit have; `null` if they have none of it",
         metrics: &[metric("*", "requested", Share, Neither, "of this resource").at_least(0.0)],
     },
     Group {
         prefix: "allocated",
         about: "the share of each resource that jobs hold: in the end if no job that ran has a \
                 run time, and otherwise the mean over the measurement period. A job that runs \
-                twice counts once",
+                twice counts once. Nodes on which the resource is `unlimited` are left out with \
+                their jobs; if no other node has any, there is no share",
         metrics: &[
             main("*", "allocated", Share, More, "of this resource").with_gap("not allocated")
         ],

@@ -3,7 +3,7 @@
 use huddle_problem::outcome::Verdict;
 use huddle_problem::workload::outcome::JobState;
 use huddle_record::Recording;
-use huddle_record::jobs::{JobsRecording, LoadRecord, Replay};
+use huddle_record::jobs::{JobsRecording, LoadRecord, Replay, Stage};
 use itertools::Itertools;
 use serde_json::{Value, json};
 
@@ -64,6 +64,7 @@ pub fn add_data(recording: &Recording, data: &mut PageData) {
         // How many jobs a fault keeps waiting then. A comparison opens where this is highest.
         "backlog": worst.map(|load| load.waiting),
         "states": JobState::ALL.iter().map(|state| state.name()).collect_vec(),
+        "unlimited": Stage::UNLIMITED,
         "letters": String::from_utf8_lossy(Replay::LETTERS),
         "time_series": load(jobs, summary.requested.len()),
         "network": network_map(recording),

@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{ContainerId, UNLIMITED};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, Transport};
 use huddle_problem::run::Run;
@@ -19,9 +19,7 @@ use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, LinkTraffic, LoadSample, Reservation,
 };
 use huddle_problem::workload::refusal::{Filter, Refusal};
-use huddle_problem::workload::{
-    Demand, Kind, MeasurementPeriod, Rule, WHOLE, WhenFull, Workload, Worth,
-};
+use huddle_problem::workload::{Kind, MeasurementPeriod, Rule, WHOLE, WhenFull, Workload, Worth};
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
 use huddle_record::table::Columns;
@@ -48,17 +46,11 @@ pub fn planned(workload: &Workload) -> JobsSummary {
         Rule::Learned(_) => "learned",
         rule => rule.name().unwrap_or_default(),
     };
-    let none = || {
-        workload
-            .resources
-            .iter()
-            .map(|resource| (resource.name.to_string(), 0.0))
-            .collect()
-    };
+    let names = || workload.resources.iter().map(|it| it.name.to_string());
     JobsSummary {
         credits: credits.to_owned(),
-        requested: none(),
-        allocated: none(),
+        requested: names().map(|name| (name, Some(0.0))).collect(),
+        allocated: names().map(|name| (name, 0.0)).collect(),
         ..Default::default()
     }
 }
@@ -79,24 +71,21 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
     let last = outcome.time_series.last();
     // The job of a client has no run time until it is withdrawn.
     let runs_on = plan.clients().is_none() && !outcome.has_run_times();
-    let most = outcome.peak_amounts(workload, container);
-    let shares = |amount: &dyn Fn(usize) -> f64| {
-        let share = |resource| match total(&most, resource) {
-            0 => 0.0,
-            total => amount(resource) / total as f64,
-        };
-        workload
-            .resources
-            .iter()
-            .map(|resource| resource.name.to_string())
-            .zip((0..).map(share))
-            .collect()
+    let totals = outcome.total_capacities(workload, container);
+    let shares = |amount: &dyn Fn(usize) -> f64| -> IndexMap<String, Option<f64>> {
+        let names = workload.resources.iter().map(|it| it.name.to_string());
+        let share = |resource: usize| totals[resource].share(amount(resource));
+        names.zip((0..).map(share)).collect()
     };
     let allocated = match last {
         Some(load) if runs_on => shares(&|resource| load.allocated[resource] as f64),
         _ if outcome.period.is_all_warm_up(outcome.ended_at) => IndexMap::new(),
         _ => shares(&|resource| outcome.mean_allocated[resource]),
     };
+    let allocated = allocated
+        .into_iter()
+        .filter_map(|(name, share)| Some((name, share?)))
+        .collect();
     let measured_jobs = outcome.measured_jobs().count();
     let is_left_out = outcome.period.from > 0 && measured_jobs == 0;
     let is_sampled = |kind: &Kind| !matches!(kind.worth, None | Some(Worth::Constant(_)));
@@ -172,13 +161,6 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
     again.is_ok_and(|again| again == *before)
         && (jobs.is_empty() || *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs)
-}
-
-fn total(amounts: &[Demand], resource: usize) -> u64 {
-    amounts
-        .iter()
-        .map(|amounts| amounts[resource])
-        .fold(0, u64::saturating_add)
 }
 
 /// How many jobs are in each state.
@@ -534,6 +516,10 @@ fn write_jobs(
     if let Some(bills) = &bills {
         add_columns_of_jobs(&mut columns, plan.bidding.per, outcome, bills);
     }
+    // Jobs of a kind share a reason, which need not be from the moment of this job.
+    columns.number("why_at_ms", |&job| {
+        outcome.refusal(job)?.at.map(milliseconds)
+    });
     columns.csv_and_parquet(folder, JOBS)?.write(0..jobs.len())
 }
 
@@ -565,7 +551,7 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.integer("arrived", |load| load.arrived);
     columns.integer("running", |load| load.running);
     columns.integer("waiting", |load| load.waiting);
-    let most = outcome.peak_amounts(workload, &plan.instance.container);
+    let totals = outcome.total_capacities(workload, &plan.instance.container);
     let amounts: [fn(&LoadSample, usize) -> f64; 3] = [
         |load, resource| load.requested[resource] as f64,
         |load, resource| load.allocated[resource] as f64,
@@ -576,9 +562,9 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
         .zip(amounts)
     {
         for (position, resource) in workload.resources.iter().enumerate() {
-            let total = total(&most, position).max(1) as f64;
+            let total = totals[position];
             columns.number(&format!("{what}[{}]", resource.name), move |load| {
-                amount(load, position) / total
+                total.share(amount(load, position))
             });
         }
     }
@@ -595,14 +581,19 @@ fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<
     let most = &outcome.peak_amounts(workload(plan), &plan.instance.container);
     let mut columns = Columns::<ContainerId>::new();
     columns.text("node", |node| container.name(*node));
-    let amounts: [&dyn Fn(usize, usize) -> u64; 2] =
-        [&|node, resource| most[node][resource], &|node, resource| {
-            outcome.free_capacities[node].amount(resource)
-        }];
+    let amounts: [&dyn Fn(usize, usize) -> Option<u64>; 2] = [
+        &|node, resource| Some(most[node][resource]).filter(|amount| *amount < UNLIMITED),
+        &|node, resource| {
+            let free = &outcome.free_capacities[node];
+            (!free.is_unlimited(resource)).then(|| free.amount(resource))
+        },
+    ];
     for (what, amount) in ["amount", "free"].into_iter().zip(amounts) {
         for (position, resource) in resources.iter().enumerate() {
             let name = format!("{what}[{}]", resource.name);
-            columns.number(&name, move |node| in_units(amount(node.index(), position)));
+            columns.number(&name, move |node| {
+                amount(node.index(), position).map(in_units)
+            });
         }
     }
     columns

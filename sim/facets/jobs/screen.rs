@@ -154,23 +154,19 @@ fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
         .map(|name| name.chars().count())
         .max()
         .unwrap_or(0);
-    summary
-        .allocated
-        .iter()
-        .zip(summary.requested.values())
-        .map(move |((name, allocated), requested)| {
+    summary.allocated.iter().map(move |(name, allocated)| {
+        let asked = match summary.requested.get(name) {
             // Where jobs leave, the sum of all demands says nothing.
-            let asked = if summary.allocated_is_final {
-                format!("(jobs asked for {})", percent(*requested))
-            } else {
-                "on average".to_owned()
-            };
-            format!(
-                "{:<width$}  {:>7} {asked}",
-                printable(name),
-                percent(*allocated)
-            )
-        })
+            _ if !summary.allocated_is_final => "on average".to_owned(),
+            Some(Some(share)) => format!("(jobs asked for {})", percent(*share)),
+            _ => "(no node has any)".to_owned(),
+        };
+        format!(
+            "{:<width$}  {:>7} {asked}",
+            printable(name),
+            percent(*allocated)
+        )
+    })
 }
 
 /// What each event did to jobs.

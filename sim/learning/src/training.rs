@@ -151,17 +151,13 @@ impl Training {
         let Some(last) = outcome.time_series.last() else {
             return 0.0;
         };
-        let most = outcome.peak_amounts(workload, &self.plan.instance.container);
-        let total = most
-            .iter()
-            .map(|amounts| amounts[self.scarcest])
-            .fold(0, u64::saturating_add)
-            .max(1) as f64;
-        if outcome.has_run_times() {
-            outcome.mean_allocated[self.scarcest] / total
+        let totals = outcome.total_capacities(workload, &self.plan.instance.container);
+        let allocated = if outcome.has_run_times() {
+            outcome.mean_allocated[self.scarcest]
         } else {
-            last.allocated[self.scarcest] as f64 / total
-        }
+            last.allocated[self.scarcest] as f64
+        };
+        totals[self.scarcest].share(allocated).unwrap_or(0.0)
     }
 }
 

@@ -114,6 +114,11 @@ impl FreeCapacity {
         }
     }
 
+    /// Whether the node has no limit for a resource.
+    pub fn is_unlimited(&self, resource: usize) -> bool {
+        matches!(self.0[resource], Free::Amount(amount) if amount > UNLIMITED / 2)
+    }
+
     /// Whether the free capacity covers a demand.
     pub fn fits(&self, demand: &Demand) -> bool {
         self.0.iter().zip(demand).all(|(free, wanted)| match free {

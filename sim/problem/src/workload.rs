@@ -36,6 +36,7 @@
 //! );
 //! ```
 
+mod capacity;
 mod generate;
 pub mod outcome;
 mod period;
@@ -51,6 +52,7 @@ use crate::model::{Composition, Container, ContainerId, Credits, find_places};
 use crate::plan::{Bidding, Distribution, Nanos};
 
 pub use crate::model::{Demand, Free, FreeCapacity, HeldUnits, Resource, WHOLE, no_demand};
+pub use capacity::TotalCapacity;
 pub use huddle_model::job::{
     Affinities, BidCache, Bidder, Deal, FREE, JOB_WORTH, JobRef, Kind, Learned, Loss, NoDeal,
     Offer, Offers, Place, PricedOut, Relation, Row, Rule, Scorer, Scoring, Shape, Share, WhenFull,

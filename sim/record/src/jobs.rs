@@ -46,11 +46,13 @@ pub struct JobsSummary {
     /// The kinds of which most jobs have no place at the end, and why; `jobs.csv` has all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unplaced: Vec<Unplaced>,
-    /// What all jobs asked for, as a share of what all nodes have, by resource.
-    pub requested: IndexMap<String, f64>,
-    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job
-    /// that ran has a run time, otherwise the mean over the measurement period. Empty if the
-    /// warm-up has left no time for that.
+    /// What all jobs asked for, as a share of what the nodes with a limit have, by resource; `None`
+    /// if they have nothing to compare it with.
+    pub requested: IndexMap<String, Option<f64>>,
+    /// What running jobs hold on the nodes with a limit, as a share of what these have, by resource:
+    /// at the end if no job that ran has a run time, otherwise the mean over the measurement period.
+    /// Empty if the warm-up has left no time for that. A resource that is unlimited wherever it
+    /// exists is left out.
     pub allocated: IndexMap<String, f64>,
     /// Whether that is the share at the end.
     pub allocated_is_final: bool,
@@ -191,6 +193,7 @@ impl JobsSummary {
         let most = self
             .requested
             .iter()
+            .filter_map(|(name, share)| Some((name, (*share)?)))
             .rev()
             .max_by(|(_, one), (_, other)| one.total_cmp(other));
         most.map(|(name, _)| name.as_str())
@@ -273,9 +276,18 @@ impl JobsRecording {
             let arrived = row.finite(1)?;
             let running = row.finite(2)?;
             let waiting = row.finite(3)?;
-            let requested = row.numbers(4, resources)?;
-            let allocated = row.numbers(4 + resources, resources)?;
-            let means = row.numbers(4 + 2 * resources, resources + 2)?;
+            // A resource without limited amounts has no shares, and nothing draws them.
+            let shares = |first: usize| -> Result<Vec<f64>, _> {
+                let share = |column| match row.optional::<f64>(column)? {
+                    Some(_) => row.finite(column),
+                    None => Ok(0.0),
+                };
+                (first..first + resources).map(share).collect()
+            };
+            let requested = shares(4)?;
+            let allocated = shares(4 + resources)?;
+            let mut means = shares(4 + 2 * resources)?;
+            means.extend(row.numbers(4 + 3 * resources, 2)?);
             recording.time_series.push(LoadRecord {
                 at_ms,
                 arrived,

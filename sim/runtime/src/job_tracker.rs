@@ -616,10 +616,19 @@ impl JobTracker {
         record.deal = deal;
         self.load.waiting -= 1;
         self.load.running += 1;
-        let kind = &self.workload.kinds[record.job.kind as usize];
-        for (resource, allocated) in self.load.allocated.iter_mut().enumerate() {
-            *allocated += kind.total(resource);
+        for resource in 0..self.load.allocated.len() {
+            self.load.allocated[resource] += self.held_under_limits(&self.jobs[job], resource);
         }
+    }
+
+    /// What a running job holds of a resource on the nodes that have a limit for it.
+    fn held_under_limits(&self, record: &JobRecord, resource: usize) -> u64 {
+        let kind = &self.workload.kinds[record.job.kind as usize];
+        let tasks = record.places.iter().zip(&kind.demands);
+        let unlimited = tasks
+            .filter(|(place, _)| self.free_capacities[place.node.index()].is_unlimited(resource))
+            .map(|(_, demand)| demand[resource]);
+        kind.total(resource) - unlimited.sum::<u64>()
     }
 
     pub fn finished(&mut self, job: usize) {
@@ -638,6 +647,7 @@ impl JobTracker {
 
     /// A running job lost a node, and waits for another place.
     pub fn interrupt(&mut self, job: usize) {
+        self.left(job);
         let ended = self.load.at;
         let record = &mut self.jobs[job];
         record.state = JobState::Waiting;
@@ -657,7 +667,6 @@ impl JobTracker {
             });
         }
         self.load.waiting += 1;
-        self.left(job);
     }
 
     /// A job has just left a node for one of a higher priority.
@@ -673,9 +682,8 @@ impl JobTracker {
 
     fn left(&mut self, job: usize) {
         self.load.running -= 1;
-        let kind = &self.workload.kinds[self.jobs[job].job.kind as usize];
-        for (resource, allocated) in self.load.allocated.iter_mut().enumerate() {
-            *allocated -= kind.total(resource);
+        for resource in 0..self.load.allocated.len() {
+            self.load.allocated[resource] -= self.held_under_limits(&self.jobs[job], resource);
         }
     }
 
@@ -813,10 +821,22 @@ impl JobTracker {
 
     /// From a moment on, a node has this when nothing runs.
     pub fn resized(&mut self, at: Nanos, node: ContainerId, free: FreeCapacity) {
-        if free != self.free_capacities[node.index()] {
-            let amounts = (0..self.workload.resources.len()).map(|resource| free.amount(resource));
-            self.amounts.push((at, node, amounts.collect()));
-            self.free_capacities[node.index()] = free;
+        if free == self.free_capacities[node.index()] {
+            return;
+        }
+        let resources = 0..self.workload.resources.len();
+        let amounts = resources.clone().map(|resource| free.amount(resource));
+        self.amounts.push((at, node, amounts.collect()));
+        let before = std::mem::replace(&mut self.free_capacities[node.index()], free);
+        for resource in resources {
+            // The jobs on a node begin or cease to count when it gains or loses its limit.
+            if before.is_unlimited(resource)
+                != self.free_capacities[node.index()].is_unlimited(resource)
+            {
+                let running = self.jobs.iter().filter(|it| it.state == JobState::Running);
+                self.load.allocated[resource] =
+                    running.map(|it| self.held_under_limits(it, resource)).sum();
+            }
         }
     }
 

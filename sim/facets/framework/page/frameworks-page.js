@@ -2,27 +2,23 @@
 
 import { byId, countUpTo, element } from "huddle/basics.js";
 import { addChart, addLine, addYAxis, draw } from "huddle/charts.js";
-import { RESOURCES } from "huddle/cluster.js";
 import {
   atLeast,
   formatDuration,
   formatMetric,
   formatNumber,
-  formatPercent,
   formatSignificant,
 } from "huddle/format.js";
 import { definitionList } from "huddle/frame.js";
 import {
   CLIENTS,
-  approximateAt,
   approximateUnless,
+  inUseAt,
   named,
-  shareAt,
   stroke,
 } from "huddle/jobs.js";
 import { RUN, SUMMARY } from "huddle/run.js";
 import { scrollFrame, table } from "huddle/tables.js";
-import { MAP } from "huddle/tiles.js";
 
 /**
  * @typedef {object} Framework What the summary says of a framework.
@@ -129,13 +125,7 @@ function frameworkNumbers(time) {
           ],
           [slowest.mean, `the longest mean wait, in ${slowest.name}`],
         ];
-  return [
-    ...queues,
-    [
-      approximateAt(time) + formatPercent(shareAt(time, MAP.resource)),
-      `of all ${RESOURCES[MAP.resource]} in use`,
-    ],
-  ];
+  return [...queues, inUseAt(time)];
 }
 
 /** @param {number} time */

@@ -11,6 +11,15 @@ const { stage } = replay;
 const NODE_STATES = { u: "up", d: "down", c: "drained" };
 
 /**
+ * JSON has no infinity, so an unlimited amount is recorded as a huge one.
+ *
+ * @param {number[]} amounts
+ * @returns {number[]}
+ */
+const decodeCapacities = (amounts) =>
+  amounts.map((amount) => (amount > RUN.unlimited ? Infinity : amount));
+
+/**
  * The nodes, as tiles: a tile is a node or, in a very large container, several
  * neighbours.
  */
@@ -19,10 +28,11 @@ export const STAGE = {
   nodesPerTile: stage.each,
   attributes: stage.attributes.map((attribute) => ({
     ...attribute,
+    name: attribute.name + (attribute.changes ? " (at the start)" : ""),
     values: attribute.values.map(formatAttribute),
   })),
   /** What each tile has of each resource at the start. */
-  capacities: stage.amounts,
+  capacities: stage.amounts.map(decodeCapacities),
   /** The resource that comes in whole units, such as GPUs, or null. */
   divided: stage.divided,
   /**
@@ -52,7 +62,7 @@ export const STAGE = {
     at,
     tile,
     state: NODE_STATES[state],
-    capacity,
+    capacity: decodeCapacities(capacity),
   })),
   /** Faults and other events, by time: {at, what, is_loss}. */
   events: stage.news,

@@ -76,7 +76,11 @@ import {
   MOVES,
   NARROW,
   STAYS,
+  HAS_UNLIMITED,
   TOTALS,
+  hasShares,
+  limited,
+  usedUnderLimits,
   freeColor,
   groupText,
   isDivided,
@@ -256,13 +260,32 @@ function countsAt(time) {
  * The share of a resource that jobs hold. Live, the map only knows it roughly.
  */
 export const shareAt = (time, resource) =>
-  JOBS.length === 0
+  JOBS.length === 0 || (STAGE.nodesPerTile > 1 && HAS_UNLIMITED[resource])
     ? (seriesAt(time).allocated[resource]?.[sampleAt(time)] ?? 0)
     : Number(
         (
-          sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)
+          usedUnderLimits(sceneAt(time), resource, [...STAGE.names.keys()]) /
+          Math.max(TOTALS[resource], 1e-9)
         ).toFixed(9),
       );
+
+/**
+ * How much of the resource on show is in use: a number, and the words after it.
+ *
+ * @param {number} time
+ * @returns {[string, string]}
+ */
+export function inUseAt(time) {
+  const { resource } = MAP;
+  const name = RESOURCES[resource];
+  if (!hasShares(resource)) {
+    return ["unlimited", `${name}, so no share of it is in use`];
+  }
+  return [
+    approximateAt(time) + formatPercent(shareAt(time, resource)),
+    `of ${HAS_UNLIMITED[resource] ? "the limited" : "all"} ${name} in use`,
+  ];
+}
 
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
@@ -333,9 +356,10 @@ function jobNumbers(time) {
   const { arrived, running, waiting, refused, lost: gone } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end;
   const mean = SUMMARY.allocated[main];
+  const [share, ofWhat] = inUseAt(time);
   const inUse = [
-    approximateAt(time) + formatPercent(shareAt(time, MAP.resource)),
-    `of all ${main} in use${isOver && mean !== undefined ? `; ${formatPercent(mean)} on average ${measuredText()}` : ""}`,
+    share,
+    `${ofWhat}${isOver && mean !== undefined ? `; ${formatPercent(mean)} on average ${measuredText()}` : ""}`,
   ];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time);
@@ -373,7 +397,7 @@ function jobNumbers(time) {
   }
   const first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) =>
-    scene.states[tile] === "down" ? 0 : amounts[MAP.resource],
+    scene.states[tile] === "down" ? 0 : limited(amounts[MAP.resource]),
   );
   const unused = isDivided()
     ? wholeUnits(scene)
@@ -406,9 +430,9 @@ function jobNumbers(time) {
             ).toFixed(6),
           ),
         ),
-      `${main} ${freeText}`,
+      `${HAS_UNLIMITED[MAP.resource] ? "limited " : ""}${main} ${freeText}`,
     ],
-  ];
+  ].slice(0, hasShares(MAP.resource) ? 3 : 2);
 }
 
 /**
@@ -902,22 +926,23 @@ export const named = (plot, names) =>
 
 function addJobCharts() {
   const use = (resource) => SUMMARY.allocated?.[resource] ?? 0;
-  const fullest = RESOURCES.toSorted(
-    (one, other) => use(other) - use(one),
-  ).slice(0, LINES.length);
+  const measured = RESOURCES.filter((_, resource) => hasShares(resource));
+  const fullest = measured
+    .toSorted((one, other) => use(other) - use(one))
+    .slice(0, LINES.length);
   const shown = RESOURCES.filter((resource) => fullest.includes(resource));
   const of = (series, resource) => series[RESOURCES.indexOf(resource)];
   CLIENTS.addCharts();
   if (
     (TIME_SERIES.at.length === 0 && !RUN.isLive) ||
     !hasJobs ||
-    RESOURCES.length === 0
+    measured.length === 0
   ) {
     return;
   }
   addChart(
     "Resources in use",
-    `share of the total capacity${shown.length < RESOURCES.length ? `; the ${shown.length} fullest of ${RESOURCES.length}` : ""}`,
+    `share of the total capacity${HAS_UNLIMITED.includes(true) ? " of the nodes with a limit" : ""}${shown.length < measured.length ? `; the ${shown.length} fullest of ${measured.length}` : ""}`,
     190,
     (plot) => {
       named(plot, shown);
@@ -939,6 +964,8 @@ function addJobCharts() {
   if (
     SUMMARY.jobs.finished === 0 &&
     SUMMARY.jobs.refused > 0 &&
+    // What unlimited nodes have taken would look as if it was refused.
+    !HAS_UNLIMITED.includes(true) &&
     !hasClients()
   ) {
     addChart(
@@ -1087,7 +1114,10 @@ export const JOBS_VIEWER = {
       : (MAP.laid?.heads ?? []).map(
           ({ group }) => `${group.name}: ${groupText(group, scene)}`,
         );
-    return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${tilesText(down)} down; ${formatPercent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use. ${groups.slice(0, 20).join("; ")}`;
+    const use = HAS_UNLIMITED[MAP.resource]
+      ? inUseAt(time).join(" ")
+      : `${formatPercent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use`;
+    return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${tilesText(down)} down; ${use}. ${groups.slice(0, 20).join("; ")}`;
   },
   choices: () => [
     { label: "Nodes", letter: "n", names: STAGE.names },

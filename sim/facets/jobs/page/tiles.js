@@ -150,20 +150,59 @@ const SHARES = new Map(
 );
 
 /**
+ * An amount, unless it is unlimited: there is no share of that.
+ *
+ * @param {number} amount
+ * @returns {number}
+ */
+export const limited = (amount) => (amount === Infinity ? 0 : amount);
+
+/** For each resource, whether some node has no limit for it at some time. */
+export const HAS_UNLIMITED = RESOURCES.map(
+  (_, resource) =>
+    STAGE.capacities.some((amounts) => amounts[resource] === Infinity) ||
+    STAGE.changes.some(({ capacity }) => capacity[resource] === Infinity),
+);
+
+/**
  * The peak capacity of each node for each resource, and its total. Shares refer
  * to this, as in the summary.
  */
-const PEAK_CAPACITIES = STAGE.capacities.slice();
+const PEAK_CAPACITIES = STAGE.capacities.map((amounts) => amounts.map(limited));
 
 for (const { tile, capacity } of STAGE.changes) {
   PEAK_CAPACITIES[tile] = PEAK_CAPACITIES[tile].map((max, resource) =>
-    Math.max(max, capacity[resource]),
+    Math.max(max, limited(capacity[resource])),
   );
 }
 
 export const TOTALS = RESOURCES.map((_, resource) =>
   sumOf(PEAK_CAPACITIES.map((amounts) => amounts[resource])),
 );
+
+/**
+ * Whether a resource has shares: not if it is unlimited wherever it exists.
+ *
+ * @param {number} resource
+ * @returns {boolean}
+ */
+export const hasShares = (resource) =>
+  TOTALS[resource] > 0 || !HAS_UNLIMITED[resource];
+
+/**
+ * What jobs hold of a resource on those of some tiles that have a limit for it.
+ *
+ * @param {{used: Float64Array[], has: number[][]}} scene
+ * @param {number} resource
+ * @param {number[]} tiles
+ * @returns {number}
+ */
+export const usedUnderLimits = ({ used, has }, resource, tiles) =>
+  sumOf(
+    tiles.map((tile) =>
+      has[tile][resource] === Infinity ? 0 : used[resource][tile],
+    ),
+  );
 
 /** The first unit of each tile, if the resource on show comes in units. */
 export const FIRST_UNITS = new Int32Array(TILES + 1);
@@ -235,7 +274,8 @@ export function sceneAt(time) {
   if (moment >= 0) {
     LEVELS[moment].letters.forEach((letters, resource) => {
       for (let tile = 0; tile < TILES; tile++) {
-        used[resource][tile] = SHARES.get(letters[tile]) * has[tile][resource];
+        used[resource][tile] =
+          SHARES.get(letters[tile]) * limited(has[tile][resource]);
       }
     });
   }
@@ -300,7 +340,9 @@ export const tilesText = (count) =>
 export const amountsText = (amounts) =>
   amounts
     .map((amount, resource) =>
-      amount > 0 ? `${formatNumber(amount, 2)} ${RESOURCES[resource]}` : "",
+      amount > 0
+        ? `${amount === Infinity ? "unlimited" : formatNumber(amount, 2)} ${RESOURCES[resource]}`
+        : "",
     )
     .filter(Boolean)
     .join(", ") || "nothing";
@@ -321,7 +363,7 @@ export const GROUPINGS = [
 // Unless there are zones, the first attribute that makes few groups.
 MAP.by =
   (
-    STAGE.attributes.find(({ name }) => /(^|\/)zone$/.test(name)) ??
+    STAGE.attributes.find(({ name }) => /(^|\/)zone( \(|$)/.test(name)) ??
     STAGE.attributes.find(
       ({ values }) => values.length <= Math.max(4, TILES / 3),
     )
@@ -699,6 +741,12 @@ function paintLarge(context, scene) {
     );
     if (state === "drained") {
       writeText(context, "drained", ...middleOf(tile), COLORS.ink);
+    } else if (state === "up" && has === Infinity) {
+      // Its jobs fill nothing of it.
+      const [left, middle] = middleOf(tile);
+      const count = JOBS.length > 0 ? counted(scene.on[tile].length, "task") : "";
+      writeText(context, "unlimited", left, middle - 7, COLORS.ink);
+      writeText(context, count, left, middle + 8, COLORS.ink);
     }
   });
 }
@@ -761,6 +809,12 @@ const isRounded = ({ used, has }, tile, resource) =>
 /** "12 of 16 in use" */
 export function useText(scene, tile, resource) {
   const used = scene.used[resource][tile];
+  if (scene.has[tile][resource] === Infinity) {
+    // Levels say nothing of such a node.
+    return JOBS.length > 0
+      ? `${formatSignificant(used, 4)} in use, without a limit`
+      : "unlimited";
+  }
   return `${isRounded(scene, tile, resource) ? `≈ ${formatSignificant(used, 2)}` : formatSignificant(used, 4)} of ${formatNumber(scene.has[tile][resource], 2)} in use`;
 }
 
@@ -768,10 +822,11 @@ export function useText(scene, tile, resource) {
  * What is in use on the nodes of a group: the share of their peak capacity, and
  * how many are down.
  */
-function groupUse({ tiles }, { used, states, cutOff }) {
+function groupUse({ tiles }, scene) {
+  const { states, cutOff } = scene;
   const has = sumOf(tiles.map((tile) => PEAK_CAPACITIES[tile][MAP.resource]));
   const share =
-    has > 0 ? sumOf(tiles.map((tile) => used[MAP.resource][tile])) / has : null;
+    has > 0 ? usedUnderLimits(scene, MAP.resource, tiles) / has : null;
   const [down, drained] = ["down", "drained"].map(
     (state) => tiles.filter((tile) => states[tile] === state).length,
   );

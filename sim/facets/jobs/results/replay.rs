@@ -8,7 +8,7 @@ use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::{Execution, JobRecord, JobState, JobsOutcome};
-use huddle_problem::workload::{Demand, FreeCapacity, Kind, Workload};
+use huddle_problem::workload::{Demand, FreeCapacity, Kind, TotalCapacity, Workload};
 use huddle_record::jobs::{Attribute, Incident, KindEdge, KindGraph, Replay, Stage, StayLine};
 use itertools::Itertools;
 
@@ -106,8 +106,9 @@ pub fn stage(run: &Run) -> Stage {
             .chunks(each)
             .map(sums)
             .collect(),
+        totals: totals(workload, container, schedule),
         attributes: attributes
-            .filter_map(|name| attribute(container, &firsts, name))
+            .filter_map(|name| attribute(container, &firsts, name, schedule))
             .collect(),
         links: links.collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
@@ -147,8 +148,37 @@ fn amounts(workload: &Workload, container: &Container, node: ContainerId) -> Vec
         .collect()
 }
 
+/// For each resource, the sum of the highest limit that each node will have.
+fn totals(
+    workload: &Workload,
+    container: &Container,
+    schedule: Option<&FaultTimeline>,
+) -> Vec<f64> {
+    let mut changes: Vec<(ContainerId, Demand)> = Vec::new();
+    if let Some(schedule) = schedule {
+        for step in schedule.steps() {
+            if let Step::ProblemChanged(problem) = step.step {
+                let changed = &schedule.problems()[problem as usize].container;
+                let amount = |resource| workload.amount(resource, changed, step.node);
+                changes.push((
+                    step.node,
+                    (0..workload.resources.len()).map(amount).collect(),
+                ));
+            }
+        }
+    }
+    let changes = changes.iter().map(|(node, amounts)| (*node, amounts));
+    let totals = TotalCapacity::of(workload, container, changes);
+    totals.iter().map(|total| in_units(total.limited)).collect()
+}
+
 /// An attribute, unless it has too many values, or another one for each node.
-fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option<Attribute> {
+fn attribute(
+    container: &Container,
+    nodes: &[ContainerId],
+    name: &str,
+    schedule: Option<&FaultTimeline>,
+) -> Option<Attribute> {
     let value = |node: &ContainerId| container.attribute(*node, name).map(Value::to_string);
     let values: BTreeSet<String> = nodes.iter().filter_map(value).collect();
     let is_own = values.len() == nodes.len() && values.len() > 1;
@@ -162,8 +192,10 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
             .ok()
             .map(|position| position as u32)
     };
+    let mut problems = schedule.into_iter().flat_map(FaultTimeline::problems);
     Some(Attribute {
         name: name.to_owned(),
+        changes: problems.any(|it| it.container.column(name) != container.column(name)),
         of: nodes.iter().map(position).collect(),
         values,
     })

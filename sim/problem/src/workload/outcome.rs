@@ -8,7 +8,9 @@ use itertools::Itertools;
 
 use super::Place;
 use super::refusal::Refusal;
-use super::{Deal, Demand, FreeCapacity, HeldUnits, Job, MeasurementPeriod, Workload, Worth};
+use super::{
+    Deal, Demand, FreeCapacity, HeldUnits, Job, MeasurementPeriod, TotalCapacity, Workload, Worth,
+};
 pub use crate::event::AuctionStep;
 use crate::model::{Container, ContainerId, Credits, EdgeId, Paths, link_loads};
 use crate::plan::Nanos;
@@ -164,7 +166,7 @@ pub struct LoadSample {
     pub waiting: u64,
     /// The demands of all jobs that had arrived, by resource, in millionths.
     pub requested: Vec<u128>,
-    /// The demands of the jobs that ran, by resource, in millionths.
+    /// What the jobs that ran held on nodes with a limit, by resource, in millionths.
     pub allocated: Vec<u64>,
     /// The time-weighted mean of `running` until the next sample.
     pub mean_running: f64,
@@ -283,6 +285,19 @@ pub struct LinkTraffic {
 }
 
 impl JobsOutcome {
+    /// For each resource, what its shares refer to.
+    pub fn total_capacities(
+        &self,
+        workload: &Workload,
+        container: &Container,
+    ) -> Vec<TotalCapacity> {
+        let changes = self
+            .amounts
+            .iter()
+            .map(|(_, node, amounts)| (*node, amounts));
+        TotalCapacity::of(workload, container, changes)
+    }
+
     /// For each node, its peak capacity of each resource over the run, in millionths.
     pub fn peak_amounts(&self, workload: &Workload, container: &Container) -> Vec<Demand> {
         let at_start = |node| {

@@ -25,8 +25,11 @@ pub struct Stage {
     pub each: usize,
     /// The name of each tile: that of its first node.
     pub names: Vec<String>,
-    /// What each tile has of each resource at the start.
+    /// What each tile has of each resource at the start; see [`Stage::UNLIMITED`].
     pub amounts: Vec<Vec<f64>>,
+    /// What the shares of each resource refer to: the sum of the highest limit of each node.
+    #[serde(default)]
+    pub totals: Vec<f64>,
     /// By what the tiles can be put into groups.
     pub attributes: Vec<Attribute>,
     /// Links between tiles, if there are few.
@@ -83,6 +86,9 @@ pub struct Attribute {
     pub values: Vec<String>,
     /// The position of each tile's value; `None` if it has none.
     pub of: Vec<Option<u32>>,
+    /// Whether events change it. The values are those at the start.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub changes: bool,
 }
 
 /// Something that happens to nodes or links.
@@ -99,6 +105,9 @@ pub struct Incident {
 }
 
 impl Stage {
+    /// Amounts above this stand for no limit, since JSON has no infinity.
+    pub const UNLIMITED: f64 = 2e12;
+
     /// The most tiles.
     pub const MAX_TILES: usize = 20_000;
 }

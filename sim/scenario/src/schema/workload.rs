@@ -10,6 +10,7 @@ pub mod worth;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use huddle_problem::model::UNLIMITED;
 use huddle_problem::plan::MILLISECOND;
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Listed, Rule, Source, Until, WHOLE, WhenFull, Workload, Worth};
@@ -254,10 +255,15 @@ fn check_requested(until: &Cursor, workload: &Workload) -> Option<()> {
             None,
         );
     }
-    check_count(
-        &entry,
-        workload.total(resource, until.container()?) as f64 * share as f64 / WHOLE as f64 / mean,
-    )
+    let total = workload.total(resource, until.container()?);
+    if total >= UNLIMITED {
+        let message = format!(
+            "{} is unlimited on some nodes, so no share of it is ever requested",
+            quoted(entry.key())
+        );
+        return entry.fail(message, "limit the `jobs` or the `time` instead");
+    }
+    check_count(&entry, total as f64 * share as f64 / WHOLE as f64 / mean)
 }
 
 /// Refuses a limit on the time alone in which too many jobs arrive.
