@@ -6,6 +6,7 @@ use huddle_problem::model::job::ReceivedBids;
 use huddle_problem::model::{ContainerId, Credits};
 use huddle_problem::workload::preemption::Victims;
 use huddle_problem::workload::{Deal, NoDeal, Offer, Offers, Place};
+use rustc_hash::FxHashMap;
 
 use super::{Central, Found};
 
@@ -42,11 +43,15 @@ impl ReceivedBids for AllBids<'_> {
         if !self.may_preempt {
             return Offers::new();
         }
-        self.preemptions = self.central.preemptions(self.job);
-        let offer = |(node, victims): &(ContainerId, Victims)| {
-            self.central.offer_without(self.job, *node, &victims.jobs)
-        };
-        self.preemptions.iter().filter_map(offer).collect()
+        let job = self.job;
+        let mut offers = FxHashMap::default();
+        self.preemptions = self.central.preemptions(job, |central, node, victims| {
+            let offer = central.offer_without(job, node, &victims.jobs);
+            offers.insert(node, offer);
+            offer.is_some_and(|offer| central.reference(job).accepts(offer.bid))
+        });
+        let nodes = self.preemptions.iter();
+        nodes.filter_map(|(node, _)| offers[node]).collect()
     }
 
     fn value(&self, offer: &Offer) -> Credits {

@@ -18,14 +18,19 @@ impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority,
     /// and lets them. They are placed again later.
     pub(super) fn preempt_for(&mut self, job: usize, kind: usize) -> Result<Found, NoDeal> {
-        let best = self.preemptions(job).into_iter().next();
+        let best = self.preemptions(job, |_, _, _| true).into_iter().next();
         let (node, victims) = best.ok_or(NoDeal::NoPlacement)?;
         self.evict(node, &victims.jobs);
         Ok(Found::at(vec![self.take(kind, node)]))
     }
 
-    /// The nodes that would take a job if others left, the one that loses least first.
-    pub(super) fn preemptions(&mut self, job: usize) -> Vec<(ContainerId, Victims)> {
+    /// The nodes that would take a job if others left, the one that loses least first. Only
+    /// those for which `counts` holds bring the search nearer to its end.
+    pub(super) fn preemptions(
+        &mut self,
+        job: usize,
+        mut counts: impl FnMut(&Self, ContainerId, &Victims) -> bool,
+    ) -> Vec<(ContainerId, Victims)> {
         if !self.has_victims(job) {
             return Vec::new();
         }
@@ -33,14 +38,18 @@ impl Central {
         let most = MIN_CANDIDATES.max(self.free_capacities.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let mut found = Vec::new();
+        let mut counted = 0;
         let mut is_harmless = false;
         for node in nodes {
             let Some(victims) = self.victims(kind, node) else {
                 continue;
             };
-            is_harmless |= victims.cost(|_| 0).0 == 0;
+            if counts(self, node, &victims) {
+                is_harmless |= victims.cost(|_| 0).0 == 0;
+                counted += 1;
+            }
             found.push((node, victims));
-            if is_harmless && found.len() >= most {
+            if is_harmless && counted >= most {
                 break;
             }
         }

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_model::job::Kind;
 use huddle_model::job::affinity::Peer;
+use huddle_model::job::{Kind, Offer};
 use huddle_model::random::mix;
 use huddle_model::{
     Composition, Condition, ContainerId, Credits, Enforce, FreeCapacity, LinkOffer, Value,
@@ -72,6 +72,15 @@ impl Bid {
     /// The value of one of the labels of that node.
     pub(super) fn label(&self, name: &str) -> Option<&Value> {
         self.labels.as_ref()?.get(name)
+    }
+
+    /// What it offers in a market, if it has credits.
+    pub(super) fn offer(&self) -> Option<Offer> {
+        let quote = self.quote?;
+        Some(Offer {
+            preempts: self.is_last_resort(),
+            ..Offer::new(self.node, quote.bid)
+        })
     }
 
     /// Whether other jobs would have to leave its node.
@@ -164,13 +173,7 @@ fn bid_on(
     }
     let capacity = node.free_capacity_without(&victims);
     let quote = quote(bid(&capacity)?, &capacity)?;
-    let credits = if reference.accepts(quote.bid) {
-        last_resort(node, &victims)
-    } else {
-        // It must not crowd out the last resorts that the owner could pay for.
-        Credits::ZERO - Credits::LIMIT
-    };
-    Some((credits, Some(quote)))
+    Some((last_resort(node, &victims), Some(quote)))
 }
 
 /// A random choice of the bids to keep.
@@ -193,7 +196,7 @@ pub(super) struct Sampling {
 pub(super) fn keep_best(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Option<Sampling>) {
     let spare = 1 + usize::from(net.pays_by_rivals());
     if !job.terms.relations.is_plain() {
-        return keep_best_of_classes(bids, job, 1 + spare, sampling);
+        return keep_best_of_classes(net, bids, job, 1 + spare, sampling);
     }
     let kind = &*job.kind;
     let shape = &job.terms.shape;
@@ -204,7 +207,7 @@ pub(super) fn keep_best(net: &ContractNet, bids: &mut Bids, job: &Job, sampling:
     if job.terms.needs_links {
         return;
     }
-    rank(bids, job, sampling);
+    rank(net, bids, job, sampling);
     // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);
@@ -238,8 +241,14 @@ pub(super) fn keep_best(net: &ContractNet, bids: &mut Bids, job: &Job, sampling:
 
 /// For a job with conditions towards others: keeps the `most` best bids in each class of nodes, and of
 /// those without capacity one.
-fn keep_best_of_classes(bids: &mut Bids, job: &Job, most: usize, sampling: Option<Sampling>) {
-    rank(bids, job, sampling);
+fn keep_best_of_classes(
+    net: &ContractNet,
+    bids: &mut Bids,
+    job: &Job,
+    most: usize,
+    sampling: Option<Sampling>,
+) {
+    rank(net, bids, job, sampling);
     let mut counts = FxHashMap::default();
     let mut known = FxHashSet::default();
     bids.retain(|bid| {
@@ -255,12 +264,14 @@ fn keep_best_of_classes(bids: &mut Bids, job: &Job, most: usize, sampling: Optio
 
 /// Orders the bids on each item, the best first, or at random.
 #[inline]
-fn rank(bids: &mut Bids, job: &Job, sampling: Option<Sampling>) {
+fn rank(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Option<Sampling>) {
+    if net.scoring.is_market() {
+        return rank_in_market(net, bids, job, sampling);
+    }
     match sampling {
         None => bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
         Some(Sampling { seed, is_for_ties }) => bids.sort_by_key(|bid| {
-            let is_too_expensive = bid.quote.is_some_and(|it| !job.reference().accepts(it.bid));
-            let do_credits_count = is_for_ties || bid.is_last_resort() || is_too_expensive;
+            let do_credits_count = is_for_ties || bid.is_last_resort();
             (
                 bid.item,
                 do_credits_count.then_some(Reverse(bid.credits)),
@@ -268,6 +279,34 @@ fn rank(bids: &mut Bids, job: &Job, sampling: Option<Sampling>) {
             )
         }),
     }
+}
+
+/// The same as the auctioneer would choose: affordable bids with free capacity, affordable ones that
+/// preempt, and then the cheapest of the rest. So no bid crowds out one that could win.
+fn rank_in_market(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Option<Sampling>) {
+    let auctioneer = net.scoring.auctioneer(job.reference());
+    let is_at_random = sampling.is_some_and(|it| !it.is_for_ties);
+    let key = |bid: &Bid| {
+        let offer = bid.offer()?;
+        // Of several tasks, only the sum of the bids must be affordable.
+        let is_affordable = !job.has_one_task() || auctioneer.job.accepts(offer.bid);
+        let amount = match is_affordable {
+            true if is_at_random => Credits::ZERO,
+            true => offer.score(),
+            false => offer.bid,
+        };
+        let has_free_capacity = is_affordable && !offer.preempts;
+        let preemption = bid.credits.filter(|_| is_affordable && offer.preempts);
+        let lot = sampling.map(|it| Reverse(mix(it.seed ^ u64::from(bid.node.0))));
+        Some((
+            has_free_capacity,
+            preemption,
+            amount,
+            lot,
+            Reverse(bid.node),
+        ))
+    };
+    bids.sort_by_key(|bid| (bid.item, Reverse(key(bid))));
 }
 
 /// The attributes by which conditions relate an item to others, and whether all of them ask for

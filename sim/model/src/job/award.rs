@@ -1,8 +1,9 @@
 //! The step from the bids on a job to its award, under every strategy.
 //!
 //! ```text
-//! bids with free capacity ──▶ the best one ──▶ Deal
-//!          ╰─ none ──▶ bids that preempt ──╯
+//! bids with free capacity ──▶ the best affordable one ──────────────────────────────▶ Deal
+//!        ╰─ none ──▶ bids that preempt ──▶ the affordable one that loses least ──╯
+//!                           ╰─ none ──▶ too expensive, or no placement if nobody has bid
 //! ```
 //!
 //! Strategies differ only in how bids reach the deciding node, and in when that stops waiting for
@@ -44,8 +45,9 @@ impl Auctioneer {
     /// If no node bids, or none within the worth of the job.
     pub fn award(self, bids: &mut impl ReceivedBids) -> Result<Arc<Deal>, NoDeal> {
         let mut offers = bids.with_free_capacity();
-        if offers.is_empty() {
-            offers = bids.with_preemption();
+        // Others leave only for lack of affordable capacity, and never for a lower price.
+        if !offers.iter().any(|offer| self.job.accepts(offer.bid)) {
+            offers.extend(bids.with_preemption());
         }
         let all = offers.clone();
         Deal::for_one_task(self.job, self.payment, offers, |node| {
