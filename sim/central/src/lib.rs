@@ -64,7 +64,6 @@ use huddle_problem::model::{ContainerId, Instance, LinkOffer, Paths};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::random::{Purpose, draw};
 use huddle_problem::sections::Sections;
 use huddle_problem::workload::affinity::{Tally, TieBreak};
 use huddle_problem::workload::initial_placements;
@@ -755,11 +754,11 @@ impl Central {
 
     /// Which of equally good nodes a job gets.
     fn ties(&self, job: usize) -> TieBreak {
-        TieBreak(
-            self.workload
-                .breaks_ties_randomly
-                .then(|| draw(self.seed, Purpose::Ties, job as u64, 0)),
-        )
+        if self.workload.breaks_ties_randomly || self.scorer.scoring().is_market() {
+            TieBreak::of_job(self.seed, job as u32)
+        } else {
+            TieBreak::default()
+        }
     }
 
     fn reference(&self, job: usize) -> JobRef {

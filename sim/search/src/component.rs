@@ -104,6 +104,8 @@ pub struct Row {
 /// A container node that bids.
 pub struct Host<'a> {
     pub node: ContainerId,
+    /// Of equally good hosts, that with the least is preferred.
+    pub position: u64,
     /// Its vertex in the network; 0 if no edge needs a path.
     pub vertex: VertexId,
     /// Its capacity, if offers want parts of its units. Rows only limit the sum of these parts.
@@ -179,6 +181,11 @@ impl Component<'_> {
 
     pub fn node_of(&self, offer: OfferId) -> ContainerId {
         self.hosts[self.offers[offer].host].node
+    }
+
+    /// The [`Host::position`] of an offer.
+    pub fn position_of(&self, offer: OfferId) -> u64 {
+        self.hosts[self.offers[offer].host].position
     }
 
     /// What one copy on this offer adds to the score, apart from violations.

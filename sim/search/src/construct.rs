@@ -140,7 +140,11 @@ impl Waiting {
                     .credits
                     .cmp(&component.offers[*right].credits)
             };
-            let by_node = || component.node_of(*right).cmp(&component.node_of(*left));
+            let by_node = || {
+                component
+                    .position_of(*right)
+                    .cmp(&component.position_of(*left))
+            };
             let by_value = left_value
                 .partial_cmp(right_value)
                 .unwrap_or(Ordering::Equal);

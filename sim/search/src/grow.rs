@@ -157,7 +157,8 @@ struct Choice {
     cost: f64,
     /// What the links of its host have free; negative if less is better.
     preference: i128,
-    node: u32,
+    /// That of its host among equally good ones.
+    position: u64,
 }
 
 impl Choice {
@@ -167,7 +168,7 @@ impl Choice {
         by_promise
             .then_with(|| self.worth().total_cmp(&other.worth()))
             .then(self.preference.cmp(&other.preference))
-            .then(other.node.cmp(&self.node))
+            .then(other.position.cmp(&self.position))
     }
 
     fn worth(&self) -> f64 {
@@ -237,7 +238,7 @@ impl<'c> Growth<'c> {
                 value,
                 cost,
                 preference: sign * i128::from(sum(component.network.throughput(vertex))),
-                node: component.node_of(offer).0,
+                position: component.position_of(offer),
             });
         }
         choices

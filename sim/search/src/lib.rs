@@ -104,9 +104,9 @@ const FLOW_STEPS: u64 = 25 * DEFAULT_BUDGET;
 /// over the bids and edges count towards `budget`, but are made even if they exceed it. A search
 /// with more than the default budget also ends at an [interruption](huddle_model::interruption).
 ///
-/// Of equally good choices, the one with the lowest nodes in the order of the items is taken, if
-/// the items are few and a small part of the budget suffices to find it. But if edges have demands,
-/// ties are broken by the free capacity of links instead.
+/// Of equally good choices, the one with the [preferred](Problem::ties) nodes in the order of the
+/// items is taken, if the items are few and a small part of the budget suffices to find it. But if
+/// edges have demands, ties are broken by the free capacity of links instead.
 pub fn search(problem: &Problem, budget: u64) -> Solution {
     let mut nodes = vec![None; problem.items.len()];
     let mut score = Score::default();

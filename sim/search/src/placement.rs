@@ -10,6 +10,7 @@ mod deal;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use huddle_model::job::affinity::TieBreak;
 use huddle_model::job::{Deal, JobRef, Kind, NoDeal, Scorer};
 use huddle_model::{
     Composition, CompositionCondition, ContainerId, Credits, Demand, Enforce, FreeCapacity, Hosts,
@@ -84,6 +85,7 @@ pub fn place<'c>(
     candidates: &[Vec<Candidate>],
     capacity: impl Fn(ContainerId) -> &'c FreeCapacity,
     links: &[LinkOffer],
+    ties: TieBreak,
 ) -> Placement {
     if shape
         .alike
@@ -165,6 +167,7 @@ pub fn place<'c>(
         capacity: &|node| Some(capacity(node)),
         edges: &kind.request.edges,
         links,
+        ties,
     };
     let budget = if kind.request.has_paths() {
         BUDGET_WITH_PATHS
@@ -226,6 +229,7 @@ pub fn best_of_all(
         &candidates,
         capacity,
         links,
+        TieBreak::default(),
     );
     with_units(found, scorer, kind, free_capacities)
 }
@@ -245,13 +249,23 @@ pub fn best_deal_of_all(
     let candidates = all_candidates((job, kind, shape), scorer, free_capacities, is_up);
     let capacity = |node: ContainerId| &free_capacities[node.index()];
     let wanted = scorer.kind(kind);
-    let search = |among: &[Vec<Candidate>]| place(wanted, shape, hosts, among, capacity, links);
+    let auctioneer = scorer.scoring().auctioneer(job);
+    let search = |among: &[Vec<Candidate>]| {
+        place(
+            wanted,
+            shape,
+            hosts,
+            among,
+            capacity,
+            links,
+            auctioneer.ties,
+        )
+    };
     let value = |item: usize, node: ContainerId| {
         let bidder = scorer.bidder(node);
         let value = bidder.value(job, wanted, &shape.items[item], capacity(node));
         value.expect("a node that bids has a value")
     };
-    let auctioneer = scorer.scoring().auctioneer(job);
     let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
     Ok((with_units(found, scorer, kind, free_capacities), deal))
 }

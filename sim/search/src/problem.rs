@@ -1,5 +1,6 @@
 //! The input of a search: what bids say, and nothing else of the container.
 
+use huddle_model::job::affinity::TieBreak;
 use huddle_model::{
     CompositionCondition, ContainerId, Credits, Demand, FreeCapacity, Hosts, LinkOffer,
     RequestEdge, RequestId,
@@ -21,6 +22,8 @@ pub struct Problem<'a> {
     pub edges: &'a [RequestEdge],
     /// The links that paths can take, each once, in any order. Their ends need not be bidders.
     pub links: &'a [LinkOffer],
+    /// Which of equally good nodes is preferred; by default the lowest.
+    pub ties: TieBreak,
 }
 
 /// Request nodes that are bid on as one, and go to one container node.

@@ -252,7 +252,7 @@ impl<'c> Tree<'c> {
         };
         let mut tasks = branch.open.iter().enumerate();
         if self.stage.quest == Quest::Lowest {
-            let node = |it: &usize| self.assignment.component.node_of(candidates[*it].offer);
+            let node = |it: &usize| self.assignment.component.position_of(candidates[*it].offer);
             return tasks
                 .find_map(|(position, open)| Some((position, left(open).min_by_key(node)?)));
         }

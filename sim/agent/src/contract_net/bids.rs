@@ -303,7 +303,7 @@ fn rank_in_market(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Optio
             preemption,
             amount,
             lot,
-            Reverse(bid.node),
+            auctioneer.ties.rank(bid.node),
         ))
     };
     bids.sort_by_key(|bid| (bid.item, Reverse(key(bid))));

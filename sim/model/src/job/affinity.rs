@@ -21,7 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::scorer::Sharing;
 use super::{Kind, Offer, Offers, Relation, Rule};
-use crate::random::combine;
+use crate::random::{Purpose, combine, draw};
 use crate::{Attributes, AttributesRef, Composition, ContainerId, Credits, Enforce};
 use points::Preference;
 pub use relations::{NodeClass, Relations};
@@ -57,6 +57,17 @@ pub struct Affinities {
 pub struct TieBreak(pub Option<u64>);
 
 impl TieBreak {
+    /// By a hash of the seed of a run, a job and the node.
+    pub fn of_job(seed: u64, job: u32) -> Self {
+        Self(Some(draw(seed, Purpose::Ties, job.into(), 0)))
+    }
+
+    /// The same order as one number, of which the least wins.
+    pub fn position(self, node: ContainerId) -> u64 {
+        let node = u64::from(node.0);
+        self.0.map_or(node, |bits| !combine(bits, node))
+    }
+
     /// The node with the greatest rank wins.
     pub fn rank(self, node: ContainerId) -> (u64, Reverse<ContainerId>) {
         (

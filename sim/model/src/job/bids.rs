@@ -118,7 +118,7 @@ impl BidCache {
         affinities.best(kind, &view, is_up, open, ties)
     }
 
-    /// In a market, the best bids of nodes that are up, the best first.
+    /// In a market, the bids of nodes that are up: all, or at least the best few.
     pub fn offers(
         &mut self,
         scorer: &Scorer,
@@ -210,29 +210,37 @@ impl BidCache {
         is_up: impl Fn(ContainerId) -> bool,
     ) -> Offers {
         let known = &mut self.known[scorer.alike(kind)];
+        let auctioneer = scorer.scoring().auctioneer(job);
         let mut offers = Offers::new();
         for (state, nodes) in &self.nodes {
             let state = *state as usize;
-            let least = offers.get(Deal::MAX_OFFERS - 1).map(|offer| offer.bid);
-            if known[state].is_some_and(|bid| bid < least || bid.is_none()) {
+            let mut nodes = nodes.iter().copied().filter(|node| is_up(*node)).peekable();
+            // The nodes of a state are alike, so the first one bids for all.
+            let Some(&first) = nodes.peek().filter(|node| scorer.may_run(kind, 0, **node)) else {
+                continue;
+            };
+            let ask = || scorer.bid(job, kind, &[0], first, &self.numbers[state].1);
+            let Some(bid) = *known[state].get_or_insert_with(ask) else {
+                continue;
+            };
+            let offer = Offer::new(first, bid);
+            let last = offers.get(Deal::MAX_OFFERS - 1);
+            if last.is_some_and(|last| {
+                auctioneer.rank(last)
+                    > auctioneer.rank(&Offer {
+                        node: last.node,
+                        ..offer
+                    })
+            }) {
                 continue;
             }
-            for &node in nodes.iter().filter(|node| is_up(**node)) {
-                let capacity = &self.numbers[state].1;
-                let ask = || scorer.bid(job, kind, &[0], node, capacity);
-                // The nodes of a state are alike, so what rules out one rules out the rest.
-                if !scorer.may_run(kind, 0, node) {
-                    break;
+            for offer in nodes.map(|node| Offer { node, ..offer }) {
+                let rank = auctioneer.rank(&offer);
+                let position = offers.partition_point(|other| auctioneer.rank(other) > rank);
+                if position < Deal::MAX_OFFERS {
+                    offers.truncate(Deal::MAX_OFFERS - 1);
+                    offers.insert(position, offer);
                 }
-                let Some(bid) = *known[state].get_or_insert_with(ask) else {
-                    break;
-                };
-                let rank = offers.partition_point(|it| (it.bid, node) > (bid, it.node));
-                if rank == Deal::MAX_OFFERS {
-                    break;
-                }
-                offers.truncate(Deal::MAX_OFFERS - 1);
-                offers.insert(rank, Offer::new(node, bid));
             }
         }
         offers

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::affinity::TieBreak;
 use super::rule::{Allocated, Fragments, Valuer, fragments, learned};
 use super::{Auctioneer, JOB_WORTH, JobRef, Kind, Rule, WhenFull};
 use crate::bidder::Bidders;
@@ -147,6 +148,7 @@ impl Scoring {
         Auctioneer {
             job,
             payment: self.payment,
+            ties: TieBreak::of_job(self.seed, job.id),
         }
     }
 

@@ -101,6 +101,7 @@ impl<'a> Compiler<'_, 'a> {
             });
             self.component.hosts.push(Host {
                 node: bid.node,
+                position: self.problem.ties.position(bid.node),
                 vertex: self.component.network.vertex(bid.node).unwrap_or(0),
                 packing: None,
             });
@@ -238,8 +239,13 @@ impl<'a> Compiler<'_, 'a> {
             hosts,
             ..
         } = &mut self.component;
-        offers[first..]
-            .sort_by_key(|offer| (offer.cell, Reverse(offer.credits), hosts[offer.host].node));
+        offers[first..].sort_by_key(|offer| {
+            (
+                offer.cell,
+                Reverse(offer.credits),
+                hosts[offer.host].position,
+            )
+        });
         task.offers.end = offers.len();
         tasks.push(task);
     }

@@ -18,12 +18,17 @@ use super::{Candidate, Placement};
 /// # Errors
 /// If there is no placement, or the best one is too expensive.
 pub fn deal(
-    Auctioneer { job, payment }: Auctioneer,
+    Auctioneer { job, payment, ties }: Auctioneer,
     shape: &Shape,
     candidates: &[Vec<Candidate>],
     search: impl Fn(&[Vec<Candidate>]) -> Placement,
     value: impl Fn(usize, ContainerId) -> Credits,
 ) -> Result<(Placement, Arc<Deal>), NoDeal> {
+    let mut candidates = candidates.to_vec();
+    for of_item in &mut candidates {
+        of_item.sort_by_key(|it| std::cmp::Reverse((it.credits, ties.rank(it.node))));
+    }
+    let candidates = &candidates[..];
     let found = search(candidates);
     let nodes = found.nodes.as_ref().ok_or(NoDeal::NoPlacement)?;
     let mut sums: BTreeMap<ContainerId, Share> = BTreeMap::new();

@@ -1,5 +1,6 @@
 //! A problem that owns its data, with one item per request node, and a judge of its solutions.
 
+use huddle_model::job::affinity::TieBreak;
 use huddle_model::random::combine;
 use huddle_model::time::Nanos;
 use huddle_model::{
@@ -68,6 +69,7 @@ impl Case {
             capacity: &|node| self.capacities.get(node.index()),
             edges: &self.edges,
             links: &self.links,
+            ties: TieBreak::default(),
         };
         let solution = search(&problem, budget);
         let (.., welfare) = self.rank_of(&solution);

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_model::job::affinity::Peer;
+use huddle_model::job::affinity::{Peer, TieBreak};
 use huddle_model::job::{Deal, NoDeal, Offer, Offers, ReceivedBids};
 use huddle_model::{ContainerId, Credits, FreeCapacity, Hosts, LinkOffer, Value, link_loads};
 use huddle_search::placement::{Candidate, deal, place};
@@ -97,7 +97,10 @@ impl ReceivedBids for Received<'_, '_> {
             offer.penalty = Credits::ZERO;
             offer.preempts = true;
         }
-        offers.sort_by_key(|offer| (Reverse(self.bid_of(offer.node).credits), offer.node));
+        let auctioneer = self.step.net.scoring.auctioneer(self.job.reference());
+        offers.sort_by_key(|offer| {
+            Reverse((self.bid_of(offer.node).credits, auctioneer.rank(offer)))
+        });
         offers
     }
 
@@ -160,15 +163,13 @@ impl Step<'_> {
         Ok(with_deal(only_worker(winner), deal))
     }
 
-    /// The bids in money that count and that the conditions of a job allow, the best first.
+    /// The bids in money that count and that the conditions of a job allow.
     fn offers(&self, job: &Job, bids: &[Bid], counts: impl Fn(&Bid) -> bool) -> Offers {
         let counted = bids.iter().filter(|bid| counts(bid));
         let quotes = counted.filter_map(|bid| Some((bid.node, bid.quote?.bid)));
         let relations = &job.terms.relations;
         if relations.is_plain() {
-            let mut offers: Offers = quotes.map(|(node, bid)| Offer::new(node, bid)).collect();
-            offers.sort_by_key(|offer| (Reverse(offer.bid), offer.node));
-            return offers;
+            return quotes.map(|(node, bid)| Offer::new(node, bid)).collect();
         }
         let present: Vec<Peer> = bids.iter().filter_map(Bid::peer).collect();
         let quotes: Vec<_> = quotes.collect();
@@ -202,8 +203,16 @@ impl Step<'_> {
             free_capacity.expect("bids on several items tell what is free")
         };
         links.sort_unstable_by_key(|link| link.id);
-        let search = |among: &[Vec<Candidate>]| {
-            place(&job.kind, shape, &bidders, among, free_capacity, &links)
+        let search = |among: &[Vec<Candidate>], ties| {
+            place(
+                &job.kind,
+                shape,
+                &bidders,
+                among,
+                free_capacity,
+                &links,
+                ties,
+            )
         };
         let (found, deal) = if self.net.scoring.is_market() {
             let value = |item: usize, node: ContainerId| {
@@ -211,10 +220,11 @@ impl Step<'_> {
                 value_of(bids.iter().find(is_its).expect("only bids are chosen"))
             };
             let auctioneer = self.net.scoring.auctioneer(job.reference());
+            let search = |among: &[Vec<Candidate>]| search(among, auctioneer.ties);
             let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
             (found, Some(deal))
         } else {
-            (search(&candidates), None)
+            (search(&candidates, TieBreak::default()), None)
         };
 
         let mut workers = Workers::new();

@@ -1,5 +1,6 @@
 //! Turns bids into a stitching, by the search of `huddle-search`.
 
+use huddle_model::job::affinity::TieBreak;
 use huddle_model::{
     Composition, ContainerId, Credits, Enforce, LinkOffer, Necessity, RequestId, Stitching,
 };
@@ -90,6 +91,7 @@ pub fn decide_among<I: Iterator<Item = (ContainerId, Credits)>>(
             capacity: &|node| problem.bidders.capacity(node),
             edges: &tender.request.edges,
             links,
+            ties: TieBreak::default(),
         },
         budget,
     );
