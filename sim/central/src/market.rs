@@ -94,7 +94,7 @@ impl Central {
         let bid = self.scorer.bid(reference, kind, &[0], node, &capacity)?;
         Some(Offer {
             preempts: true,
-            ..Offer::new(node, bid)
+            ..self.scorer.offer(kind, &[0], node, bid)
         })
     }
 

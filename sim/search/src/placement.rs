@@ -5,6 +5,7 @@
 //! meets all conditions, and has capacity for every task and edge. So a job is a request whose nodes
 //! are stitched together or not at all.
 
+mod affordable;
 mod deal;
 
 use std::cmp::Reverse;
@@ -20,7 +21,7 @@ use itertools::Itertools;
 
 use crate::{Bid, DEFAULT_BUDGET, Item, Problem, search};
 
-pub use deal::deal;
+pub use affordable::{BidsOnTasks, Search};
 pub use huddle_model::job::{Place, Shape};
 
 /// The steps of the search for one job. A run places thousands of jobs, but only one request.
@@ -237,7 +238,7 @@ pub fn best_of_all(
 /// The same in a market, with the deal for that placement.
 ///
 /// # Errors
-/// If there is no placement, or the best one is too expensive.
+/// If there is no placement, or even the cheapest one is too expensive.
 pub fn best_deal_of_all(
     (job, kind, shape): (JobRef, usize, &Shape),
     scorer: &Scorer,
@@ -250,23 +251,32 @@ pub fn best_deal_of_all(
     let capacity = |node: ContainerId| &free_capacities[node.index()];
     let wanted = scorer.kind(kind);
     let auctioneer = scorer.scoring().auctioneer(job);
-    let search = |among: &[Vec<Candidate>]| {
-        place(
-            wanted,
-            shape,
-            hosts,
-            among,
-            capacity,
-            links,
-            auctioneer.ties,
-        )
+    let search = |kind: &Kind, shape: &Shape, among: &[Vec<Candidate>]| {
+        place(kind, shape, hosts, among, capacity, links, auctioneer.ties)
     };
+    let of_item = |(tasks, candidates): (&Vec<u16>, Vec<Candidate>)| {
+        let offer = |it: Candidate| scorer.offer(kind, tasks, it.node, it.credits);
+        candidates.into_iter().map(offer).collect_vec()
+    };
+    let offers = shape
+        .items
+        .iter()
+        .zip(candidates)
+        .map(of_item)
+        .collect_vec();
     let value = |item: usize, node: ContainerId| {
         let bidder = scorer.bidder(node);
         let value = bidder.value(job, wanted, &shape.items[item], capacity(node));
         value.expect("a node that bids has a value")
     };
-    let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
+    let bids = BidsOnTasks {
+        auctioneer,
+        kind: wanted,
+        shape,
+        offers: &offers,
+        search: &search,
+    };
+    let (found, deal) = bids.award(value)?;
     Ok((with_units(found, scorer, kind, free_capacities), deal))
 }
 

@@ -46,6 +46,8 @@ pub struct Bid {
 pub struct Quote {
     /// The credits of the bid, unless these only rank it as a last resort.
     pub bid: Credits,
+    /// What the soft conditions of the job on attributes count against the node.
+    pub penalty: Credits,
     /// The true value, which the node tells no other.
     pub value: ForMetrics<Credits>,
 }
@@ -78,6 +80,7 @@ impl Bid {
     pub(super) fn offer(&self) -> Option<Offer> {
         let quote = self.quote?;
         Some(Offer {
+            penalty: quote.penalty,
             preempts: self.is_last_resort(),
             ..Offer::new(self.node, quote.bid)
         })
@@ -91,6 +94,7 @@ impl Bid {
     pub(super) fn wire_bytes(&self) -> usize {
         16 + self.route.len() * 2
             + usize::from(self.quote.is_some() && self.is_last_resort()) * AMOUNT
+            + usize::from(self.quote.is_some_and(|it| it.penalty != Credits::ZERO)) * AMOUNT
             + self.free_capacity.as_deref().map_or(0, capacity_bytes)
             + self.labels.as_deref().map_or(0, Labels::wire_bytes)
             + self
@@ -160,7 +164,12 @@ fn bid_on(
     let bid = |capacity| bidder.bid(reference, &job.kind, tasks, capacity);
     let quote = |bid, capacity| {
         let value = ForMetrics(bidder.value(reference, &job.kind, tasks, capacity)?);
-        Some(Quote { bid, value })
+        let penalty = bidder.penalty(&job.kind, tasks);
+        Some(Quote {
+            bid,
+            penalty,
+            value,
+        })
     };
     let is_market = net.scoring.is_market();
     if let Some(usual) = bid(&node.free_capacity) {
@@ -205,6 +214,14 @@ pub(super) fn keep_best(net: &ContractNet, bids: &mut Bids, job: &Job, sampling:
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     // With paths, it matters where a node lies, and only the holder sees enough to judge that.
     if job.terms.needs_links {
+        return;
+    }
+    // If the preferred nodes are too expensive together, the job may need any of the others.
+    if net.scoring.is_market()
+        && !job.has_one_task()
+        && job.worth.is_some()
+        && kind.has_preferences()
+    {
         return;
     }
     rank(net, bids, job, sampling);

@@ -340,8 +340,8 @@ impl View<'_> {
         (0..self.affinities.len()).find(|position| self.closes(*position, node))
     }
 
-    /// The bids of feasible nodes in a market, each with what soft conditions count against it. The
-    /// best comes first.
+    /// The bids of feasible nodes in a market, each with what soft conditions between jobs count
+    /// against it.
     pub fn offers(
         &self,
         is_there: impl Fn(ContainerId) -> bool,
@@ -352,9 +352,7 @@ impl View<'_> {
             penalty: Credits::rounded(costs.on(node)),
             ..Offer::new(node, bid)
         };
-        let mut offers: Offers = bids.into_iter().map(offer).collect();
-        offers.sort_by_key(|offer| (Reverse(offer.score()), offer.node));
-        offers
+        bids.into_iter().map(offer).collect()
     }
 
     /// Whether a node would be feasible if only the job's affinities were met.

@@ -140,6 +140,13 @@ impl Bidder {
         }
     }
 
+    /// In a market, what the soft conditions of tasks on attributes count against the node.
+    pub fn penalty(&self, kind: &Kind, tasks: &[u16]) -> Credits {
+        let node = self.attributes.as_ref();
+        let of_task = |task: &u16| kind.penalty(node, usize::from(*task));
+        within_range(tasks.iter().map(of_task).sum()).unwrap_or_default()
+    }
+
     /// The credits for one task. Rules that search for the best unit get them from that search.
     fn credits_for_one(
         &self,
@@ -261,7 +268,11 @@ impl Bidder {
             None => kind.request.nodes[task].variable(name, node, resources, &kind.demands[task]),
         };
         let of_task = |task: usize| {
-            let base = kind.base(node, RequestId::at(task))?;
+            let base = if self.scoring.is_market() {
+                kind.base_in_market(node, RequestId::at(task))?
+            } else {
+                kind.base(node, RequestId::at(task))?
+            };
             let credits = credits.evaluate_with(base, |name| value(name, task))?;
             match bid {
                 Some(Bid::Formula(bid)) => bid.evaluate_with(base, |name| match name {

@@ -133,7 +133,12 @@ impl BidCache {
         }
         let view = affinities.view(kind, tally, is_up);
         let open = self.in_turn(scorer, (job, kind), is_up, &view, self.states.len());
-        view.offers(is_up, open)
+        let mut offers = view.offers(is_up, open);
+        for offer in &mut offers {
+            offer.penalty =
+                offer.penalty + scorer.bidder(offer.node).penalty(scorer.kind(kind), &[0]);
+        }
+        offers
     }
 
     /// The round-robin position: the node that is scored next if not all are.
@@ -223,7 +228,7 @@ impl BidCache {
             let Some(bid) = *known[state].get_or_insert_with(ask) else {
                 continue;
             };
-            let offer = Offer::new(first, bid);
+            let offer = scorer.offer(kind, &[0], first, bid);
             let last = offers.get(Deal::MAX_OFFERS - 1);
             if last.is_some_and(|last| {
                 auctioneer.rank(last)

@@ -66,7 +66,7 @@ pub struct Offer {
     pub node: ContainerId,
     /// What it bids.
     pub bid: Credits,
-    /// What soft conditions between jobs count against the node. It is no money.
+    /// What soft conditions on attributes and between jobs count against the node. It is no money.
     pub penalty: Credits,
     /// Whether other jobs would have to leave the node.
     pub preempts: bool,
@@ -80,7 +80,7 @@ pub type Offers = SmallVec<Offer, { Deal::MAX_OFFERS }>;
 pub enum NoDeal {
     /// The bids, if there were any, give no placement.
     NoPlacement,
-    /// The best placement asks for more than the job is worth. This would have been the deal.
+    /// Even the cheapest placement asks for more than the job is worth. This would have been the deal.
     TooExpensive(Arc<Deal>),
 }
 

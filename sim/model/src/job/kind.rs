@@ -138,6 +138,33 @@ impl Kind {
         Condition::base_credits(&self.conditions, task)(node, 1.0).ok()
     }
 
+    /// The same without the terms of soft conditions, which are no money.
+    pub fn base_in_market(&self, node: AttributesRef, task: RequestId) -> Option<f64> {
+        let soft = self
+            .attribute_conditions(task.index())
+            .filter(|it| it.enforce != Enforce::Hard);
+        let soft: f64 = soft.map(|it| it.term(node.get(&it.attribute))).sum();
+        Some(self.base(node, task)? - soft)
+    }
+
+    /// In a market, what the soft conditions of a task count against a node: the weights of those
+    /// that it does not meet, less the differences of ordered comparisons.
+    pub fn penalty(&self, node: AttributesRef, task: usize) -> f64 {
+        let penalty = |condition: &AttributeCondition| match condition.enforce {
+            Enforce::Soft(weight) => {
+                weight.to_f64() - condition.term(node.get(&condition.attribute))
+            }
+            Enforce::Hard => 0.0,
+        };
+        self.attribute_conditions(task).map(penalty).sum()
+    }
+
+    /// Whether some task has a soft condition on an attribute.
+    pub fn has_preferences(&self) -> bool {
+        let mut on_attributes = self.conditions.iter().filter_map(Condition::as_attribute);
+        on_attributes.any(|condition| condition.enforce != Enforce::Hard)
+    }
+
     /// Whether a node may run a task, however full it is.
     #[inline]
     pub fn may_run(&self, id: ContainerId, node: AttributesRef, task: usize) -> bool {

@@ -6,7 +6,7 @@ use indexmap::IndexSet;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::{Affinities, Bidder, JobRef, Kind, Loss, Rule, Scoring};
+use super::{Affinities, Bidder, JobRef, Kind, Loss, Offer, Rule, Scoring};
 use crate::{
     Attributes, Bid, Condition, ContainerId, Credits, Expression, FreeCapacity, HeldUnits,
     RequestId,
@@ -159,9 +159,12 @@ impl Scorer {
             .flat_map(Expression::attributes)
             .map(|name| node.get(name)?.in_formula());
         let kinds = self.kinds.iter().filter(|kind| !kind.conditions.is_empty());
+        let is_market = self.scoring.is_market();
         let bases = kinds.flat_map(|kind| {
-            let tasks = kind.request.ids();
-            tasks.map(|task| kind.base(node.as_ref(), task))
+            kind.request.ids().flat_map(move |task| {
+                let penalty = is_market.then(|| kind.penalty(node.as_ref(), task.index()));
+                [kind.base(node.as_ref(), task), penalty]
+            })
         });
         attributes
             .chain(bases)
@@ -189,6 +192,15 @@ impl Scorer {
         capacity: &FreeCapacity,
     ) -> Option<Credits> {
         self.bidder(node).bid(job, self.kind(kind), tasks, capacity)
+    }
+
+    /// A bid of a node on tasks of a kind in a market, with its [penalty](Bidder::penalty).
+    pub fn offer(&self, kind: usize, tasks: &[u16], node: ContainerId, bid: Credits) -> Offer {
+        Offer {
+            task: tasks[0],
+            penalty: self.bidder(node).penalty(self.kind(kind), tasks),
+            ..Offer::new(node, bid)
+        }
     }
 
     /// What the only task of a job is truly worth to a node that has bid on it with this capacity.

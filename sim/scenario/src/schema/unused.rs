@@ -9,6 +9,7 @@ use huddle_problem::workload::{Kind, Relation, Resource, Rule, Scoring, Source, 
 use super::formula::check_request_attributes;
 use super::prelude::*;
 use super::workload::kind::TASK;
+use super::workload::worth::is_market;
 
 /// Adds the warnings for a workload; `at` is the whole scenario.
 pub fn warning(at: &Cursor, workload: &Workload, bid: Option<&Expression>) {
@@ -47,6 +48,8 @@ pub fn warning(at: &Cursor, workload: &Workload, bid: Option<&Expression>) {
     }
     if let Some((kind, what)) = kinds
         .iter()
+        // In a market, they count apart from any formula.
+        .filter(|_| !is_market(at.node))
         .find_map(|kind| Some((kind, ignored_preference(kind, rule)?)))
     {
         at.context

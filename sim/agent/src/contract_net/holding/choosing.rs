@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_model::job::affinity::{Peer, TieBreak};
-use huddle_model::job::{Deal, NoDeal, Offer, Offers, ReceivedBids};
+use huddle_model::job::{Deal, Kind, NoDeal, Offer, Offers, ReceivedBids};
 use huddle_model::{ContainerId, Credits, FreeCapacity, Hosts, LinkOffer, Value, link_loads};
-use huddle_search::placement::{Candidate, deal, place};
+use huddle_search::placement::{BidsOnTasks, Candidate, Shape, place};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -71,6 +71,19 @@ fn value_of(bid: &Bid) -> Credits {
         .0
 }
 
+/// The bids on each item of a job in a market.
+fn offers_by_item(shape: &Shape, bids: &[Bid]) -> Vec<Vec<Offer>> {
+    let mut offers = vec![Vec::new(); shape.items.len()];
+    for bid in bids {
+        if let Some(offer) = bid.offer() {
+            let item = usize::from(bid.item);
+            let task = shape.items[item][0];
+            offers[item].push(Offer { task, ..offer });
+        }
+    }
+    offers
+}
+
 /// The bids on a job of one task in a market.
 struct Received<'r, 's> {
     step: &'r Step<'s>,
@@ -93,10 +106,6 @@ impl ReceivedBids for Received<'_, '_> {
 
     fn with_preemption(&mut self) -> Offers {
         let mut offers = self.step.offers(self.job, self.bids, Bid::is_last_resort);
-        for offer in &mut offers {
-            offer.penalty = Credits::ZERO;
-            offer.preempts = true;
-        }
         let auctioneer = self.step.net.scoring.auctioneer(self.job.reference());
         offers.sort_by_key(|offer| {
             Reverse((self.bid_of(offer.node).credits, auctioneer.rank(offer)))
@@ -166,14 +175,29 @@ impl Step<'_> {
     /// The bids in money that count and that the conditions of a job allow.
     fn offers(&self, job: &Job, bids: &[Bid], counts: impl Fn(&Bid) -> bool) -> Offers {
         let counted = bids.iter().filter(|bid| counts(bid));
-        let quotes = counted.filter_map(|bid| Some((bid.node, bid.quote?.bid)));
+        let received: Offers = counted.filter_map(Bid::offer).collect();
         let relations = &job.terms.relations;
         if relations.is_plain() {
-            return quotes.map(|(node, bid)| Offer::new(node, bid)).collect();
+            return received;
         }
         let present: Vec<Peer> = bids.iter().filter_map(Bid::peer).collect();
-        let quotes: Vec<_> = quotes.collect();
-        relations.offers(&job.kind, &present, &self.peers(job), &quotes)
+        let quotes: Vec<_> = received.iter().map(|it| (it.node, it.bid)).collect();
+        let mut allowed = relations.offers(&job.kind, &present, &self.peers(job), &quotes);
+        let received: FxHashMap<_, _> = received.iter().map(|it| (it.node, *it)).collect();
+        for offer in &mut allowed {
+            let own = received[&offer.node];
+            // A node that preempts is chosen before it is known which neighbours stay.
+            let between_jobs = if own.preempts {
+                Credits::ZERO
+            } else {
+                offer.penalty
+            };
+            *offer = Offer {
+                penalty: own.penalty + between_jobs,
+                ..own
+            };
+        }
+        allowed
     }
 
     /// The best nodes for a job of several tasks, and the owners of the links on its paths.
@@ -203,16 +227,8 @@ impl Step<'_> {
             free_capacity.expect("bids on several items tell what is free")
         };
         links.sort_unstable_by_key(|link| link.id);
-        let search = |among: &[Vec<Candidate>], ties| {
-            place(
-                &job.kind,
-                shape,
-                &bidders,
-                among,
-                free_capacity,
-                &links,
-                ties,
-            )
+        let search = |kind: &Kind, shape: &Shape, among: &[Vec<Candidate>], ties| {
+            place(kind, shape, &bidders, among, free_capacity, &links, ties)
         };
         let (found, deal) = if self.net.scoring.is_market() {
             let value = |item: usize, node: ContainerId| {
@@ -220,11 +236,20 @@ impl Step<'_> {
                 value_of(bids.iter().find(is_its).expect("only bids are chosen"))
             };
             let auctioneer = self.net.scoring.auctioneer(job.reference());
-            let search = |among: &[Vec<Candidate>]| search(among, auctioneer.ties);
-            let (found, deal) = deal(auctioneer, shape, &candidates, search, value)?;
+            let received = BidsOnTasks {
+                auctioneer,
+                kind: &job.kind,
+                shape,
+                offers: &offers_by_item(shape, bids),
+                search: &|kind, shape, among| search(kind, shape, among, auctioneer.ties),
+            };
+            let (found, deal) = received.award(value)?;
             (found, Some(deal))
         } else {
-            (search(&candidates, TieBreak::default()), None)
+            (
+                search(&job.kind, shape, &candidates, TieBreak::default()),
+                None,
+            )
         };
 
         let mut workers = Workers::new();
