@@ -91,14 +91,31 @@ fn two_clusters_keep_their_jobs_on_the_same_nodes() {
     });
 }
 
+/// Robots move while they bid, so an auction depends on when messages arrive, and news of the other fleet
+/// makes a robot choose again. Teams meet in a random order of all tasks. So the robots stay the same
+/// only without auctions, later tasks and teams.
 #[test]
-fn two_fleets_on_missions_do_the_same_tasks_with_the_same_robots() {
+fn two_fleets_that_take_the_nearest_tasks_do_each_with_the_same_robot() {
     for_random_scenarios(100, |dice| {
-        let mut problems = problems(dice, Work::Mission, &["cbba", "nearest"]);
-        // Teams meet in a random order of all tasks, also of those of the other fleet.
+        let mut problems = problems(dice, Work::Mission, &["nearest"]);
         for scenario in &mut problems {
+            generate::remove_from_tasks(scenario, "appears");
             generate::remove_from_tasks(scenario, "robots");
         }
         check(&problems, &["tasks_done", "tasks_missed"])
+    });
+}
+
+#[test]
+fn two_fleets_on_missions_do_the_same_tasks_if_none_expires() {
+    for_random_scenarios(100, |dice| {
+        let strategies = ["exchange", "cbba", "ssi", "nearest", "central"];
+        let mut problems = problems(dice, Work::Mission, &strategies);
+        for scenario in &mut problems {
+            generate::remove_from_tasks(scenario, "latest");
+        }
+        let [mut one, other, joined] = problems.each_ref().map(Scenario::run);
+        one.done.extend(other.done);
+        problems[2].blame(equal("done", one.done, joined.done))
     });
 }
