@@ -321,6 +321,7 @@ impl Judge<'_> {
                 }
             }
         }
+        let makespan = makespan.filter(|_| summary["verdict"] == "completed");
         assert_eq!(summary["makespan_ms"].is_null(), makespan.is_none());
         let until = makespan.unwrap_or(self.ended);
         let distances = (0..self.case.robots.len()).map(|robot| self.driven(robot, 0.0, until));
