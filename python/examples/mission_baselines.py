@@ -10,22 +10,27 @@ after which a silent robot is forgotten, are choices of this file.
 """
 
 import math
-from collections import Counter
+import random
 from typing import Any
+
+from performance_impact import Impact, Planner
 
 import huddle
 
 # When a robot wrote its row, and what it says there about each task.
 Row = tuple[float, dict[str, Any]]
-# The latest row of each robot, and the open and the closed tasks that the sender knows.
+# The latest row of each robot, the open tasks that were not announced, and the closed ones.
 News = tuple[dict[str, Row], dict[str, Any], list[str]]
+
+# Under PI, the impact of a task on which a robot has begun to work.
+UNBEATABLE: Impact = (math.inf, 0.0, 0.0)
 
 
 class Rounds(huddle.Node):
     """In each round, a robot plans from the rows of the others, and broadcasts all rows with its new one."""
 
     def __init__(self, period: float = 5.0, memory: float = 120.0) -> None:
-        """Rounds are `period` seconds apart. A row that is older than `memory` seconds no longer counts."""
+        """Rounds are about `period` seconds apart. A row older than `memory` seconds no longer counts."""
         self.period = period
         self.memory = memory
         self.rows: dict[str, Row] = {}
@@ -76,10 +81,14 @@ class Rounds(huddle.Node):
     def hold_round(self) -> None:
         """Rounds go on for as long as the robot has a route, or knows a task that it could do."""
         self.replan()
-        self.broadcast((self.rows, self.open_tasks(), self.closed_tasks()))
+        discovered = {} if self.tasks_are_announced else self.open_tasks()
+        self.broadcast((self.rows, discovered, self.closed_tasks()))
         self.is_round_due = False
         if self.route or any(self.is_feasible([task]) for task in self.bids):
-            self.resume(self.period)
+            # Robots that plan at one instant each yield to the other's old row, and then all take the free
+            # tasks again, for ever. With a jitter, one of them is first.
+            jitter = random.Random(f"{self.name} {self.now}").uniform(0.5, 1.5)
+            self.resume(jitter * self.period)
 
     def replan(self) -> None:
         """Forgets the robots that have been silent for long, and plans."""
@@ -145,75 +154,27 @@ class Hungarian(Rounds):
         return own
 
 
-# A difference of two scores of routes. The greater one is better.
-Impact = tuple[float, ...]
-NOTHING: Impact = (0.0, 0.0, 0.0)
-UNBEATABLE: Impact = (math.inf, 0.0, 0.0)
-
-
-def difference(one: Impact, other: Impact) -> Impact:
-    """Subtracts criterion by criterion. Rounding errors must not decide between robots."""
-    return tuple(round(own - theirs, 5) for own, theirs in zip(one, other, strict=True))
-
-
-class PerformanceImpact(Rounds):
+class PerformanceImpact(Rounds, Planner):
     """PI: a row has what each task adds to a robot's route. A task goes where it adds the least cost."""
 
     def __init__(
         self, period: float = 5.0, memory: float = 120.0, max_tasks: int = 5, max_removals: int = 5
     ) -> None:
-        """A robot that has lost a task `max_removals` times stops competing for it, since PI can cycle."""
-        super().__init__(period, memory)
-        self.max_tasks = max_tasks
-        self.max_removals = max_removals
-        self.removals: Counter[str] = Counter()
+        """A robot plans `max_tasks` ahead, and stops competing for a task that it has lost too often."""
+        Rounds.__init__(self, period, memory)
+        Planner.__init__(self, max_removals, max_tasks)
+
+    def candidates(self) -> list[str]:
+        """The tasks that it can do after its work."""
+        return [task for task in self.bids if task != self.working_on()]
 
     def plan(self, others: dict[str, dict[str, Any]]) -> dict[str, Any]:
-        """Removes the tasks that others do better, and then includes those that this robot does better."""
-        rivals: dict[str, tuple[Impact, str]] = {}
-        for robot, row in others.items():
-            for task, impact in row.items():
-                rivals[task] = max(rivals.get(task, (impact, robot)), (impact, robot))
+        """Revises what is left of its route."""
         tasks, work = self.open_tasks(), self.working_on()
         route = [task for task in self.route if task in tasks and task != work]
         while route and not self.is_feasible(route):
             route.pop()
-        self.remove(route, rivals)
-        while len(route) < self.max_tasks and (longer := self.include(route, rivals)):
-            route = longer
+        route = self.revise(route, others)
         begun = {work: UNBEATABLE} if work else {}
         self.route = [*begun, *route]
         return begun | self.impacts(route)
-
-    def impacts(self, route: list[str]) -> dict[str, Impact]:
-        """What each task adds to the rest of a route: its removal performance impact."""
-        score = self.route_score(route) or NOTHING
-        rests = {task: [other for other in route if other != task] for task in route}
-        return {task: difference(score, self.route_score(rest) or NOTHING) for task, rest in rests.items()}
-
-    def remove(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> None:
-        """Gives up tasks one by one, first that on which it is beaten by most."""
-        while beaten := [
-            (difference(rivals[task][0], impact), task)
-            for task, impact in self.impacts(route).items()
-            if task in rivals and rivals[task] > (impact, self.name)
-        ]:
-            _, task = max(beaten)
-            route.remove(task)
-            self.removals[task] += 1
-
-    def include(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> list[str] | None:
-        """The route with the task on which this robot has the greatest advantage, if it has one."""
-        before = self.route_score(route) or NOTHING
-        best, best_lead = None, NOTHING
-        for task in sorted(self.bids.keys() - {*route, self.working_on()}):
-            if task in rivals and self.removals[task] >= self.max_removals:
-                continue
-            to_beat = rivals[task][0] if task in rivals else NOTHING
-            for position in range(len(route) + 1):
-                longer = [*route[:position], task, *route[position:]]
-                if score := self.route_score(longer):
-                    lead = difference(difference(score, before), to_beat)
-                    if lead > best_lead:
-                        best, best_lead = longer, lead
-        return best

@@ -10,6 +10,7 @@ with version numbers, in place of the paper's table of rules, and impacts follow
 Under `makespan`, the cost is the paper's: the sum of the times at which tasks are served.
 """
 
+import math
 from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -22,6 +23,8 @@ NOTHING: Impact = (0.0, 0.0, 0.0)
 
 # A robot's version, and the tasks of its route, in order, each with its impact.
 Entry = tuple[int, dict[str, Impact]]
+# The best impact of each task on another robot's route, with that robot.
+Rivals = dict[str, tuple[Impact, str]]
 
 
 class Inclusion(NamedTuple):
@@ -37,51 +40,29 @@ def difference(one: Impact, other: Impact) -> Impact:
     return tuple(round(own - theirs, 5) for own, theirs in zip(one, other, strict=True))
 
 
-class PerformanceImpact(huddle.Node):
-    """Alternates between removing the tasks that others do better, and including those that it does."""
+class Planner(huddle.Node):
+    """The cost and the two phases of PI. `mission_baselines.py` uses them, too."""
 
-    batches_gossip = True
-    views_are_local = True
-
-    def __init__(self, max_removals: int = 5) -> None:
-        """A robot that has lost a task so often stops competing for it, since PI can run in cycles."""
+    def __init__(self, max_removals: int = 5, max_tasks: float = math.inf) -> None:
+        """A robot that has lost a task `max_removals` times stops competing for it, since PI can cycle."""
         self.max_removals = max_removals
+        self.max_tasks = max_tasks
         self.removals: Counter[str] = Counter()
-        self.known: dict[str, Entry] = {}
-        self.news: dict[str, Entry] = {}
-        self.has_planned = False
 
-    def receive(self, sender: str, message: dict[str, Entry]) -> None:
-        """Takes over newer routes."""
-        for robot, entry in message.items():
-            if robot not in self.known or entry[0] > self.known[robot][0]:
-                self.known[robot] = self.news[robot] = entry
+    def candidates(self) -> list[str]:
+        """The tasks that it may include."""
+        return list(self.bids)
 
-    def flush(self) -> None:
-        """Plans once for all news of a gossip interval, and passes it on."""
-        if self.has_planned and not self.news:
-            return
-        self.has_planned = True
-        version, before = self.known.get(self.name, (0, {}))
-        rivals = self.rivals()
-        route = list(before)
+    def revise(self, route: list[str], others: dict[str, dict[str, Impact]]) -> list[str]:
+        """Removes the tasks that others do better by their impacts, and includes those that it does."""
+        rivals: Rivals = {}
+        for robot, impacts in others.items():
+            for task, impact in impacts.items():
+                rivals[task] = max(rivals.get(task, (impact, robot)), (impact, robot))
         # An inclusion changes the impacts of other tasks, so the two phases alternate until neither acts.
         while route != (changed := self.include(self.remove(list(route), rivals), rivals)):
             route = changed
-        if route != list(before):
-            self.known[self.name] = self.news[self.name] = (version + 1, self.impacts(route))
-        if self.news:
-            self.broadcast(dict(sorted(self.news.items())))
-            self.news = {}
-
-    def rivals(self) -> dict[str, tuple[Impact, str]]:
-        """The best impact of each task on another robot's route, with that robot."""
-        best: dict[str, tuple[Impact, str]] = {}
-        for robot, (_, impacts) in self.known.items():
-            if robot != self.name:
-                for task, impact in impacts.items():
-                    best[task] = max(best.get(task, (impact, robot)), (impact, robot))
-        return best
+        return route
 
     def score(self, route: list[str]) -> Impact | None:
         """How good a route is; `None` if it is not feasible."""
@@ -108,7 +89,7 @@ class PerformanceImpact(huddle.Node):
                 impacts[task] = difference(self.score([task]) or NOTHING, NOTHING)
         return impacts
 
-    def remove(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> list[str]:
+    def remove(self, route: list[str], rivals: Rivals) -> list[str]:
         """Gives up tasks one by one, first that on which it is beaten by most."""
         while beaten := [
             (difference(rivals[task][0], impact), task)
@@ -120,16 +101,16 @@ class PerformanceImpact(huddle.Node):
             self.removals[task] += 1
         return route
 
-    def include(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> list[str]:
+    def include(self, route: list[str], rivals: Rivals) -> list[str]:
         """Adds tasks one by one, first that on which it has the greatest advantage."""
-        while best := max(self.inclusions(route, rivals), default=None):
+        while len(route) < self.max_tasks and (best := max(self.inclusions(route, rivals), default=None)):
             route = best.route
         return route
 
-    def inclusions(self, route: list[str], rivals: dict[str, tuple[Impact, str]]) -> Iterator[Inclusion]:
+    def inclusions(self, route: list[str], rivals: Rivals) -> Iterator[Inclusion]:
         """Yields each feasible insertion whose impact beats that of the task's holder, if it has one."""
         before = self.score(route) or NOTHING
-        for task in self.bids:
+        for task in self.candidates():
             if task in route or (task in rivals and self.removals[task] >= self.max_removals):
                 continue
             to_beat = rivals[task][0] if task in rivals else NOTHING
@@ -139,6 +120,40 @@ class PerformanceImpact(huddle.Node):
                     advantage = difference(difference(score, before), to_beat)
                     if advantage > NOTHING:
                         yield Inclusion(advantage, task, longer)
+
+
+class PerformanceImpact(Planner):
+    """PI for planned routes: a robot plans whenever it has news, and gossips all routes."""
+
+    batches_gossip = True
+    views_are_local = True
+
+    def __init__(self, max_removals: int = 5) -> None:
+        """A robot that has lost a task so often stops competing for it."""
+        super().__init__(max_removals)
+        self.known: dict[str, Entry] = {}
+        self.news: dict[str, Entry] = {}
+        self.has_planned = False
+
+    def receive(self, sender: str, message: dict[str, Entry]) -> None:
+        """Takes over newer routes."""
+        for robot, entry in message.items():
+            if robot not in self.known or entry[0] > self.known[robot][0]:
+                self.known[robot] = self.news[robot] = entry
+
+    def flush(self) -> None:
+        """Plans once for all news of a gossip interval, and passes it on."""
+        if self.has_planned and not self.news:
+            return
+        self.has_planned = True
+        version, before = self.known.get(self.name, (0, {}))
+        others = {robot: impacts for robot, (_, impacts) in self.known.items() if robot != self.name}
+        route = self.revise(list(before), others)
+        if route != list(before):
+            self.known[self.name] = self.news[self.name] = (version + 1, self.impacts(route))
+        if self.news:
+            self.broadcast(dict(sorted(self.news.items())))
+            self.news = {}
 
     def routes(self) -> dict[str, list[str]]:
         """The route of this robot."""

@@ -81,6 +81,9 @@ class Node:
 
         Each has its `position`, `earliest`, `latest` and `duration`, and its team: `robots` and `types`.
         """
+    @property
+    def tasks_are_announced(self) -> bool:
+        """In a mission, whether all robots learn of a task when it appears, so that none need tell of it."""
     def closed_tasks(self) -> list[str]:
         """In a mission, the tasks that this robot knows to be done or expired."""
     def working_on(self) -> str | None:

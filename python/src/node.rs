@@ -590,6 +590,12 @@ impl Node {
         Ok(tasks)
     }
 
+    /// In a mission, whether all robots learn of a task when it appears, so that none need tell of it.
+    #[getter]
+    fn tasks_are_announced(&self) -> PyResult<bool> {
+        Ok(self.robot()?.news().are_announced())
+    }
+
     /// In a mission, the names of the tasks that this robot knows to be done or expired.
     fn closed_tasks(&self, py: Python<'_>) -> PyResult<Vec<&Py<PyString>>> {
         let names = &self.site()?.request_names(py).all;

@@ -137,6 +137,48 @@ def test_the_baselines_share_the_tasks_and_outlive_a_crash(name, tmp_path, monke
     assert makespans[0] < 50 < makespans[1]
 
 
+def scattered(seed, robots, tasks, /, **mission):
+    """Robots that all hear each other, and tasks, at random places."""
+    dice = random.Random(seed)
+
+    def nodes(kind, count, **keys):
+        places = ({axis: dice.randint(0, 1000) for axis in "xy"} for _ in range(count))
+        return {f"{kind}{number}": {"type": kind, **keys, **it} for number, it in enumerate(places)}
+
+    return huddle.Scenario(
+        container={"nodes": nodes("r", robots, speed=5), "range": 1500},
+        request={"nodes": nodes("t", tasks, duration=5)},
+        mapping={"t": "r"},
+        routes={"objective": "makespan"},
+        mission=mission,
+        network={"latency": "10ms"},
+        run={"until": {"time": "900s"}},
+    )
+
+
+@pytest.mark.parametrize(("name", "bound"), [("Hungarian", 1.5), ("PerformanceImpact", 1.2)])
+def test_the_baselines_finish_on_a_perfect_radio_in_about_the_time_of_cbba(name, bound):
+    own = cbba = 0
+    for seed in range(8):
+        scenario = scattered(seed, 4, 10)
+        run = scenario.run(strategy=f"{BASELINES}:{name}")
+        assert (run.verdict, run.metrics["tasks_done"]) == ("completed", 10), seed
+        own += run.metrics["makespan_ms"]
+        cbba += scenario.run(strategy="cbba").metrics["makespan_ms"]
+    assert own <= bound * cbba
+
+
+@pytest.mark.parametrize("name", ["Hungarian", "PerformanceImpact"])
+def test_the_baselines_pay_only_for_tasks_that_were_not_announced(name):
+    # The robots see all tasks from the start, so the two missions differ only in what must be told.
+    announced, discovered = (
+        scattered(0, 3, 8, tasks=tasks, sensing=1500).run(strategy=f"{BASELINES}:{name}").metrics
+        for tasks in ("announced", "discovered")
+    )
+    assert announced["makespan_ms"] == discovered["makespan_ms"]
+    assert announced["bytes"] < 0.8 * discovered["bytes"]
+
+
 def test_missions_are_swept_and_compared_without_an_optimum(line):
     swept = huddle.sweep(line, {"container.range": [10, 100]}, seeds=1)
     compared = huddle.compare(["nearest", "exchange"], line, seeds=1)

@@ -65,6 +65,11 @@ impl TaskNews {
         closed * ID_BYTES + open * (ID_BYTES + TASK_BYTES)
     }
 
+    /// Whether all robots learn of a task when it appears, so that none need tell of it.
+    pub fn are_announced(&self) -> bool {
+        self.is_announced
+    }
+
     /// The open tasks that were not announced to everybody.
     pub(crate) fn discovered(&self) -> FixedBitSet {
         if self.is_announced {
