@@ -275,6 +275,8 @@ enum Alarm {
     Retransmit,
     /// The server monitors nodes and other servers.
     Watch,
+    /// Jobs that are too expensive may get another try.
+    LastChance,
 }
 
 impl From<Alarm> for Timer {
@@ -288,7 +290,8 @@ impl From<Timer> for Alarm {
         match bits {
             0 => Self::Heartbeat,
             1 => Self::Retransmit,
-            _ => Self::Watch,
+            2 => Self::Watch,
+            _ => Self::LastChance,
         }
     }
 }
@@ -470,6 +473,7 @@ impl Protocol for ControlPlane {
                 Alarm::Heartbeat => step.heartbeat_tick(),
                 Alarm::Retransmit => step.retransmit(),
                 Alarm::Watch => step.watch(),
+                Alarm::LastChance => step.give_last_chance(),
             },
             Input::Message { neighbour, message } => step.receive(neighbour as u16, message),
             // It has a failure detector of its own, and takes no jobs that can be withdrawn.

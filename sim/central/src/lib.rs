@@ -298,6 +298,7 @@ impl Central {
         }
         let is_up = |node| timeline.is_none_or(|timeline| timeline.is_present_at_start(node));
         let bids = BidCache::new(&scorer, workload.kinds.len(), free_capacities.iter());
+        let queue = Queue::new(workload.kinds.len(), scorer.scoring());
         Self {
             run: Arc::clone(run),
             seed,
@@ -329,7 +330,7 @@ impl Central {
             waiting: BTreeMap::new(),
             lines: waiting::lines(&counted),
             aside: Vec::new(),
-            queue: Queue::new(workload.kinds.len()),
+            queue,
             queued: 0,
             next_in_queue: None,
             preempted: Vec::new(),
@@ -401,7 +402,13 @@ impl Central {
                 .chain(next_in_queue)
                 .chain(restart.map(|(at, _)| at));
             let Some(now) = times.min() else {
-                return Verdict::Completed;
+                if !self.queue.priced_out.give_last_chance() {
+                    return Verdict::Completed;
+                }
+                self.admit_waiting();
+                self.place_preempted();
+                self.job_tracker.sample();
+                continue;
             };
             if now > until {
                 self.job_tracker.pass_time(until);
@@ -653,6 +660,7 @@ impl Central {
         }
         leaving.extend(self.change_links(now));
         leaving.sort();
+        self.queue.priced_out.note_release();
         self.set_aside_unplaceable();
         if let Some(delays) = &self.workload.restart_delays {
             let restarts = leaving
@@ -797,6 +805,7 @@ impl Central {
         self.links
             .take(job, &self.workload.kinds[kind].request.edges, &paths);
         self.running[kind] += 1;
+        self.queue.priced_out.note_change();
         for place in &places {
             self.tenants[place.node.index()].push(job as u32);
         }
@@ -937,6 +946,7 @@ impl Central {
         self.links
             .release(job, edges, &self.job_tracker.jobs[job].paths);
         self.running[kind] -= 1;
+        self.queue.priced_out.note_release();
         if let Some(end) = self.planned_end(job) {
             self.expected_ends.remove(&end);
         }

@@ -133,21 +133,25 @@ impl Central {
 
     /// The priority of the job whose turn it is. A job that was too expensive has left the line before
     /// all of its own priority, so it is ahead of that job unless its priority is lower.
-    pub(super) fn priority_in_turn(&self) -> i64 {
+    fn priority_in_turn(&self) -> i64 {
         self.first().map_or(i64::MIN, |first| self.priority(first))
     }
 
-    /// Starts such jobs if they are affordable now, and no other is ahead of them. Returns whether
-    /// there were any.
+    /// Tries such jobs while it is their turn, until one starts. Returns whether one has.
     pub(super) fn retry_priced_out(&mut self) -> bool {
-        let mut priced_out = std::mem::take(&mut self.queue.priced_out);
-        let reads_worth = self.scorer.scoring().reads_worth();
-        let has_started = priced_out.retry(self.priority_in_turn(), reads_worth, |job| {
-            let attempt = self.start(job as usize);
-            let failed = |why| self.job_tracker.failed(job as usize, why);
-            attempt.map_err(failed).is_ok()
-        });
-        self.queue.priced_out = priced_out;
-        has_started
+        while let Some(job) = self.queue.take_priced_out(self.priority_in_turn()) {
+            let job = job as usize;
+            if let Err(why) = self.start(job) {
+                self.award(job, &[], None);
+                self.job_tracker.failed(job, why);
+                continue;
+            }
+            let (reference, kind) = (self.reference(job), self.kind_of(job));
+            self.queue
+                .priced_out
+                .remove(reference, kind, &self.workload.kinds[kind]);
+            return true;
+        }
+        false
     }
 }

@@ -148,15 +148,13 @@ impl Central {
             self.next_in_queue = self.next_in_queue.or(next);
             return;
         }
-        let mut served = None;
         loop {
             // Those that have just been preempted may come before all that wait.
             for job in std::mem::take(&mut self.preempted) {
                 self.wait(job);
             }
             // Each priority begins with its jobs that were too expensive.
-            let priority = self.priority_in_turn();
-            if served.replace(priority) != Some(priority) && self.retry_priced_out() {
+            if self.retry_priced_out() {
                 continue;
             }
             if let Some((_, line)) = self
@@ -216,14 +214,19 @@ impl Central {
     /// Starts the first job in the queue for which there is capacity; returns whether there is one.
     pub(super) fn start_next(&mut self) -> bool {
         let spare = OnceCell::new();
-        while let Some((job, kind)) = self.queue.next() {
+        loop {
+            if self.retry_priced_out() {
+                return true;
+            }
+            let Some((job, kind)) = self.queue.next() else {
+                return false;
+            };
             if !self.is_ruled_out(kind, &spare) && self.serve(job as usize) {
                 self.queue.pop(kind);
                 return true;
             }
             self.queue.set_stuck(kind);
         }
-        false
     }
 
     /// Notes why jobs still wait at the end.

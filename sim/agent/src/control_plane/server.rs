@@ -33,6 +33,7 @@ use crate::job::{JobId, JobSpec};
 use crate::protocol::Effects;
 use crate::wire::AMOUNT;
 use placing::Cache;
+use queue::LastChance;
 
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
 pub const MONITOR: Nanos = 5 * SECOND;
@@ -217,6 +218,7 @@ pub struct Server {
     cache: Option<Cache>,
     /// The jobs that wait.
     queue: Queue,
+    last_chance: LastChance,
     beacon: u64,
     /// When its timer for monitoring others expires, if that is set.
     watches_at: Option<Nanos>,
@@ -265,7 +267,8 @@ impl<E: Effects<Message>> Step<'_, E> {
             peers: vec![Peer::default(); self.net.servers.len()],
             views: Tracked::new(Vec::new()),
             cache: None,
-            queue: Queue::new(self.net.settings.kinds.len()),
+            queue: Queue::new(self.net.settings.kinds.len(), &self.net.settings.scoring),
+            last_chance: LastChance::default(),
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
             watches_at: None,
@@ -300,8 +303,10 @@ impl<E: Effects<Message>> Step<'_, E> {
         }
         server.cache = None;
         server.watches_at = None;
+        server.last_chance = LastChance::default();
         self.send_beacon();
         self.expect_watch();
+        self.expect_last_chance();
     }
 
     /// Sets the timer for monitoring others, unless it is set. Under the raw transport, a server
@@ -409,7 +414,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             server.views[node.index()].lost = Some(since.max(earliest));
         }
         server.list_lost();
-        server.queue = Queue::new(net.settings.kinds.len());
+        server.queue = Queue::new(net.settings.kinds.len(), &net.settings.scoring);
         server.changed.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
             match &record.place {
@@ -827,6 +832,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             server.update_free_capacity(self.net, node);
         } else if !was_ready {
             server.update_cache(self.net, node);
+            server.queue.priced_out.note_release();
         }
         if was_lost {
             server.list_lost();
@@ -1090,9 +1096,14 @@ impl Server {
     /// sends no jobs to these nodes.
     fn list_lost(&mut self) {
         let views = self.views.iter().enumerate();
-        self.lost = views
+        let lost: LostNodes = views
             .filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?)))
             .collect();
+        if lost != self.lost {
+            // A lost node no longer counts for a `spread`.
+            self.queue.priced_out.note_change();
+        }
+        self.lost = lost;
     }
 
     /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased

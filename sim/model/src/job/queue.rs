@@ -5,6 +5,7 @@ mod priced_out;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Scoring;
 pub use priced_out::PricedOut;
 
 /// The place of a job in the queue: higher priorities first, then by the order that it was given.
@@ -24,14 +25,14 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// An empty queue for this many kinds.
-    pub fn new(kinds: usize) -> Self {
+    /// An empty queue for this many kinds, whose jobs get their bids by this rule.
+    pub fn new(kinds: usize, scoring: &Scoring) -> Self {
         Self {
             kinds: vec![BTreeMap::new(); kinds],
             count: 0,
             ready: BTreeSet::new(),
             stuck: BTreeSet::new(),
-            priced_out: PricedOut::default(),
+            priced_out: PricedOut::new(scoring.varies_by_job()),
         }
     }
 
@@ -56,6 +57,15 @@ impl Queue {
     pub fn next(&self) -> Option<(u32, usize)> {
         let (position, kind) = self.ready.first()?;
         Some((self.kinds[*kind][position], *kind))
+    }
+
+    /// The job that was too expensive and has its turn now, if one has at least this priority. It
+    /// comes before all of its own priority that wait for capacity, since it has left the queue ahead
+    /// of them. Unless it is [removed](PricedOut::remove), its try counts as failed.
+    pub fn take_priced_out(&mut self, priority: i64) -> Option<u32> {
+        let first = self.ready.first();
+        let in_turn = first.map_or(i64::MIN, |((Reverse(priority), _), _)| *priority);
+        self.priced_out.take_due(priority.max(in_turn))
     }
 
     /// The first job of a kind no longer waits.

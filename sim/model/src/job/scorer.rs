@@ -172,9 +172,9 @@ impl Scorer {
             .collect()
     }
 
-    /// Whether bids depend on the job, and not only on its kind and on what is free.
+    /// See [`Scoring::varies_by_job`].
     pub fn varies_by_job(&self) -> bool {
-        matches!(self.scoring.rule, Rule::Random) || self.scoring.reads_worth
+        self.scoring.varies_by_job()
     }
 
     /// See [`Bidder::has_place`].

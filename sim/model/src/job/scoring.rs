@@ -30,7 +30,7 @@ pub struct Scoring {
     pub(super) bid: Option<Bid>,
     payment: Payment,
     /// Whether a formula reads the worth of a job, or bidders may.
-    pub(super) reads_worth: bool,
+    reads_worth: bool,
     pub(super) resources: Vec<Resource>,
     pub(super) seed: u64,
     /// The largest amount of each resource on any node.
@@ -157,9 +157,9 @@ impl Scoring {
         self.bid.as_ref()?.bidders()
     }
 
-    /// Whether bids depend on the worth of a job.
-    pub fn reads_worth(&self) -> bool {
-        self.reads_worth
+    /// Whether bids depend on the job, and not only on its kind and on what is free.
+    pub fn varies_by_job(&self) -> bool {
+        matches!(self.rule, Rule::Random) || self.reads_worth
     }
 
     /// Whether messages about a job must carry its worth.

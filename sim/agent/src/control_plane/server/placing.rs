@@ -164,6 +164,7 @@ impl Server {
             Some((&*record.job, &record.place.as_ref()?.held))
         });
         refill(&mut view.free_capacity, jobs);
+        self.queue.priced_out.note_release();
         self.update_cache(net, node);
     }
 
