@@ -20,6 +20,7 @@
 mod choosing;
 mod origin;
 mod placing;
+mod priced_out;
 mod running;
 
 use std::sync::Arc;
@@ -52,6 +53,8 @@ pub struct Holding {
     announced: u16,
     /// How many of these auctions found no free capacity. Each doubles the reach of the next.
     failures: u8,
+    /// How many of them had the widest reach, and found it too expensive.
+    priced_out: u8,
     /// The node from which it is announced and the route there, unless that is this node.
     origin: Option<(ContainerId, Route)>,
     /// The coordinator that should have claimed it by the time that it is due.
@@ -111,6 +114,7 @@ impl Holding {
             announced_at: now,
             announced: 0,
             failures: 0,
+            priced_out: 0,
             origin: None,
             left_to: None,
             attempts: 0,

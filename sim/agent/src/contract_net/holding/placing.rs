@@ -17,7 +17,7 @@ use crate::contract_net::worker::{BEST_LAST_RESORT, Worker};
 use crate::contract_net::{AuctionId, Bid, Job, JobEvent, JobId, Step};
 
 /// The pause of a job that finds no free capacity doubles so many times.
-const DOUBLINGS: u16 = 3;
+pub(super) const DOUBLINGS: u16 = 3;
 
 impl Step<'_> {
     /// Announces a job, if it may be placed from here, and now.
@@ -136,7 +136,10 @@ impl Step<'_> {
             holding.refusals = 0;
         }
         match choice {
-            Ok(workers) => self.offer(job, workers),
+            Ok(workers) => {
+                self.wake_next_probe(job);
+                self.offer(job, workers);
+            }
             Err(why) => self.found_no_place(job, why),
         }
     }
@@ -502,6 +505,7 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job.id) else {
             return;
         };
+        let is_too_expensive = matches!(why, NoDeal::TooExpensive(_));
         if net.scoring.is_market() {
             self.effects.report(job.id, JobEvent::NoDeal(why));
         }
@@ -544,6 +548,9 @@ impl Step<'_> {
                 ),
             );
         }
-        self.wake(job.id, now + pause);
+        if is_too_expensive && reach == widest {
+            pause = self.price_out(job, pause);
+        }
+        self.wake(job.id, now.saturating_add(pause));
     }
 }

@@ -262,6 +262,7 @@ impl Step<'_> {
         holding.is_new = false;
         holding.announced = 0;
         holding.failures = 0;
+        holding.priced_out = 0;
         holding.origin = None;
         if self.net.is_reliable() {
             let job = Arc::make_mut(&mut holding.claim.job);
