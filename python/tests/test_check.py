@@ -248,3 +248,24 @@ def test_nodes_that_agree_on_nothing_prove_nothing(triangle):
     check = huddle.check(Silent(), triangle)
     assert (check.finding, check.proven) == ("converges", False)
     assert "stitch nothing" in str(check)
+
+
+def test_a_check_of_jobs_says_nothing_of_payments():
+    class Alone(huddle.JobNode):
+        def submit(self, job):
+            if not self.run(job, payment=-1):
+                self.refuse(job)
+
+        def receive(self, sender, message):
+            pass
+
+    workload = {"jobs": {"job": {"demand": {"cpu": 1}}}, "lifetime": "10ms", "order": "listed"}
+    scenario = huddle.Scenario(
+        {"nodes": {"A": {"cpu": 1}}},
+        resources={"cpu": {}},
+        workload=workload,
+        credits=-0.5,
+        bidding={"payment": "price"},
+    )
+    assert scenario.run(strategy=Alone()).metrics["revenue"] == -1
+    assert huddle.check(Alone(), scenario, random=5).payments is None

@@ -88,6 +88,13 @@ def test_a_check_finds_the_range_of_prices_that_leave_no_trace_in_a_state():
     assert found.proven
     assert found.payments["revenue"] == {"lowest": 4, "highest": 6}
 
+    strict = huddle.Scenario(
+        star, lot, scores=[[9], [4], [6]], bidding={"payment": "price"}, expect={"revenue": 6}
+    )
+    missed = huddle.check(Forgetful(), strict)
+    assert not missed.proven
+    assert strict.run(strategy=Forgetful(), schedule=missed.schedules[0]).metrics["revenue"] == 4
+
 
 @pytest.mark.parametrize("values", [{"holder": 1}, {"price": float("nan")}, {"rank": float("inf")}])
 def test_a_value_that_the_table_cannot_hold_is_refused(values):
