@@ -4,6 +4,8 @@ use huddle_problem::metric::Better::{Less, More, Neither};
 use huddle_problem::metric::Unit::{Bytes, Count, Milliseconds, Number, Share};
 use huddle_problem::metric::{Group, Names, Section, main, metric};
 use huddle_problem::plan::Plan;
+use huddle_record::jobs::Measurement;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// The metrics of runs with jobs.
@@ -292,7 +294,8 @@ const GROUPS: &[Group] = &[
                 "refused",
                 Share,
                 Less,
-                "refused jobs as a share of all that arrive after the warm-up",
+                "refused jobs as a share of all; with a warm-up, of those that start or are refused \
+                 between it and the last arrival",
             )
             .computed(refused_share),
             main(
@@ -342,8 +345,13 @@ fn has_own_jobs(plan: &Plan) -> bool {
 }
 
 fn refused_share(summary: &Value) -> Option<Value> {
-    let measured = summary.get("measurement").unwrap_or(summary);
-    let jobs = |state| measured.get("jobs")?.get(state)?.as_f64();
+    if let Some(measurement) = summary.get("measurement") {
+        let share = Measurement::deserialize(measurement)
+            .ok()?
+            .refused_share()?;
+        return Some(json!(share));
+    }
+    let jobs = |state| summary.get("jobs")?.get(state)?.as_f64();
     Some(json!(
         jobs("refused")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?
     ))

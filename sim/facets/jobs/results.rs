@@ -8,6 +8,7 @@ mod replay;
 
 use std::cmp::Reverse;
 use std::io;
+use std::ops::RangeInclusive;
 use std::path::Path;
 
 use huddle_problem::model::{ContainerId, UNLIMITED};
@@ -142,7 +143,39 @@ fn measurement(outcome: &JobsOutcome) -> Option<Measurement> {
         from_ms: milliseconds(period.from),
         until_ms: milliseconds(period.until.min(outcome.ended_at)),
         jobs: counts(outcome.measured_jobs().map(|job| job.state)),
+        decided: (period.from > 0).then(|| decisions(outcome)),
     })
+}
+
+/// From the warm-up to the last arrival, or to the end of a run that is cut short before that.
+pub(crate) fn arrival_window(outcome: &JobsOutcome) -> RangeInclusive<Nanos> {
+    let last = match outcome.period.until {
+        Nanos::MAX => outcome.jobs.last().map_or(0, |record| record.job.arrives),
+        planned => planned.min(outcome.ended_at),
+    };
+    outcome.period.from..=last
+}
+
+/// The decisions in that window. Later ones meet a cluster that empties, so counting jobs by their
+/// arrival would reward slow auctions.
+fn decisions(outcome: &JobsOutcome) -> Decisions {
+    let window = arrival_window(outcome);
+    let mut first_starts = outcome.jobs.iter().map(|it| it.started).collect_vec();
+    for execution in &outcome.interrupted {
+        let first = &mut first_starts[execution.job as usize];
+        *first = Some(first.unwrap_or(Nanos::MAX).min(execution.started));
+    }
+    let mut decisions = Decisions::default();
+    for (record, first_start) in outcome.jobs.iter().zip(first_starts) {
+        if let Some(at) = first_start {
+            decisions.started += u64::from(window.contains(&at));
+        } else if record.state.is_refused() {
+            // Nobody notes when a job is forgotten.
+            let at = record.ended.unwrap_or(record.job.arrives);
+            decisions.refused += u64::from(window.contains(&at));
+        }
+    }
+    decisions
 }
 
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
@@ -155,6 +188,10 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
         // An earlier release has taken these means over the whole run, so they cannot be compared.
         again.allocated.clone_from(&before.allocated);
         again.kbit_per_s.clone_from(&before.kbit_per_s);
+    }
+    if let Some((again, before)) = again.measurement.as_mut().zip(before.measurement) {
+        // An earlier release has not counted them.
+        again.decided = again.decided.filter(|_| before.decided.is_some());
     }
     // It is compared as it would be stored.
     let again =

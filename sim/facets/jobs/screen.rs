@@ -90,10 +90,11 @@ fn period(measurement: &Measurement) -> String {
     if jobs.arrived == 0 {
         return format!("none: no job arrived after the warm-up of {from}");
     }
+    let refused = measurement.refused_share().map(percent);
+    let refused = refused.map_or(String::new(), |share| format!(", {share} refused"));
     format!(
-        "cover {from} to {until}: {}, {} refused",
-        counted(jobs.arrived, "job"),
-        percent(jobs.refused as f64 / jobs.arrived as f64)
+        "cover {from} to {until}: {}{refused}",
+        counted(jobs.arrived, "job")
     )
 }
 

@@ -95,6 +95,29 @@ pub struct Measurement {
     pub until_ms: f64,
     /// How the jobs ended that arrived after the warm-up.
     pub jobs: JobCounts,
+    /// The decisions between the warm-up and the last arrival; left out if there is no warm-up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decided: Option<Decisions>,
+}
+
+/// How many jobs have started for the first time, or were refused, within some time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Decisions {
+    /// Those that have started.
+    pub started: u64,
+    /// Those that were refused.
+    pub refused: u64,
+}
+
+impl Measurement {
+    /// The share of refusals, if any job counts.
+    pub fn refused_share(&self) -> Option<f64> {
+        let (refused, all) = match self.decided {
+            Some(Decisions { started, refused }) => (refused, started + refused),
+            None => (self.jobs.refused, self.jobs.arrived),
+        };
+        (all > 0).then(|| refused as f64 / all as f64)
+    }
 }
 
 /// Means over the measurement period, in kilobits per second.
