@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use huddle_sim::facets::Facets;
+use huddle_sim::facets::market::jobs::superseded_metrics;
 use huddle_sim::facets::views::screen::{cycle_rows, quality};
 use huddle_sim::metric::Unit;
 use huddle_sim::record::RunFolder;
@@ -321,11 +322,13 @@ fn intervals(summary: &StudySummary) -> &'static str {
 /// The metrics of a single variant, with their distributions.
 fn distribution(variant: &VariantSummary, facets: Facets) -> String {
     let mut table = vec![heads(&["", "mean", "median", "p90", "range"])];
+    let superseded = superseded_metrics(|key| Vec::from_iter(variant.mean(key)));
     for (key, MetricSummary { spread, .. }) in &variant.metrics {
         let Some(metric) = facets.metrics().find(key) else {
             continue;
         };
-        if !(metric.is_main || metric.key == "reassignments") || !variant.shows(key) {
+        let is_main = metric.is_main && !superseded.contains(&metric.key);
+        if !(is_main || metric.key == "reassignments") || !variant.shows(key) {
             continue;
         }
         let text = |value| metric.unit.text(value);

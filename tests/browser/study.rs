@@ -269,7 +269,7 @@ fn the_filter_of_the_guide_finds_its_runs_also_after_back() {
 
 #[test]
 #[ignore = "needs a browser"]
-fn the_mean_payment_of_a_market_is_in_sight_on_a_phone_and_in_a_narrow_terminal() {
+fn the_mean_price_of_a_market_is_in_sight_on_a_phone_and_in_a_narrow_terminal() {
     let place = Place::with(&[]);
     let sweep = format!(
         "sweep {}/scenarios/jobs/market.yaml --name it --seeds 1 --set workload.until.jobs=60 \
@@ -283,14 +283,14 @@ fn the_mean_payment_of_a_market_is_in_sight_on_a_phone_and_in_a_narrow_terminal(
     tab.resize(390, 800);
     let cells = tab.value(
         "[...document.querySelectorAll('#result td')]
-            .filter(cell => getComputedStyle(cell, '::before').content === '\"mean payment\"')
+            .filter(cell => getComputedStyle(cell, '::before').content === '\"mean price\"')
             .map(cell => [cell.innerText, cell.getBoundingClientRect().right])",
     );
     let cells: Vec<(String, f64)> = serde_json::from_value(cells).unwrap();
     assert_eq!(cells.len(), rows.len());
-    assert!(printed.contains("mean payment"), "{printed}");
+    assert!(printed.contains("mean price"), "{printed}");
     for ((text, right), row) in cells.iter().zip(&rows) {
-        let error = number(&text.replace('−', "-")) - number(&row["mean_payment"]);
+        let error = number(&text.replace('−', "-")) - number(&row["mean_price"]);
         assert!(error.abs() < 1e-3 && *right <= 390.0, "{text} at {right}");
         assert!(printed.contains(text), "{text}: {printed}");
     }

@@ -1,5 +1,5 @@
 //! Markets of jobs on the command line. A judge that reads only the tables and events of random runs
-//! confirms every payment.
+//! confirms every payment, the welfare, and the utility of every node.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,7 +56,11 @@ struct Case {
     costs: Vec<f64>,
     is_vcg: bool,
     is_per_second: bool,
+    limit_ms: f64,
 }
+
+/// How many jobs arrive in it.
+const JOBS: usize = 30;
 
 impl Case {
     fn new(seed: u64) -> Self {
@@ -75,13 +79,19 @@ impl Case {
             "{contract_net: {reach: 1, lease: 4}}",
             "{contract_net: {reach: 3, lease: 4}}",
         ][dice(4) as usize];
-        let mut kinds =
-            "small: {demand: {cpu: 1}, worth: {uniform: [1, 6]}}, free: {demand: {cpu: 2}}, \
-                         urgent: {demand: {cpu: 3}, priority: 1, worth: {uniform: [4, 14]}}"
-                .to_owned();
+        let lifetime = "lifetime: {uniform: [5s, 70s]}";
+        let mut kinds = format!(
+            "small: {{demand: {{cpu: 1}}, worth: {{uniform: [1, 6]}}, {lifetime}}}, \
+             free: {{demand: {{cpu: 2}}, {lifetime}}}, \
+             urgent: {{demand: {{cpu: 3}}, priority: 1, worth: {{uniform: [4, 14]}}, {lifetime}}}, \
+             mining: {{demand: {{cpu: 4}}, weight: 0.3, worth: 2, {lifetime}}}, \
+             service: {{demand: {{cpu: 1}}, weight: 0.3, worth: 4}}"
+        );
         if !strategy.contains("at:") {
-            kinds += ", pair: {demand: {cpu: 1}, replicas: 2, together: true, where: [{diff: {}}], \
-                      worth: {uniform: [2, 9]}}";
+            kinds += &format!(
+                ", pair: {{demand: {{cpu: 1}}, replicas: 2, together: true, where: [{{diff: {{}}}}], \
+                 worth: {{uniform: [2, 9]}}, {lifetime}}}"
+            );
         }
         let mut events = Vec::new();
         for _ in 0..=dice(3) {
@@ -95,6 +105,7 @@ impl Case {
             events.push(format!("{{at: {at}s, lasts: {}s, {what}}}", 5 + dice(35)));
         }
         let (is_vcg, is_per_second) = (dice(3) > 0, dice(2) == 0);
+        let limit_s = [40, 400][dice(3).min(1) as usize];
         let text = format!(
             "version: 1
 name: it
@@ -106,14 +117,13 @@ resources: {{cpu: {{}}}}
 workload:
   jobs: {{{kinds}}}
   arrivals: {{rate: 0.3}}
-  lifetime: {{uniform: [5s, 70s]}}
-  until: {{jobs: 30}}
+  until: {{jobs: {JOBS}}}
   when_full: {}
-credits: -cost * demand.cpu
+credits: -cost * demand.cpu + 9 * max(demand.cpu - 3, 0)
 bidding: {{strategy: {strategy}, bid: '{}', payment: {}, per: {}}}
 network: {{latency: {{uniform: [1ms, 40ms]}}, loss: {}}}
 events: [{}]
-run: {{seed: {seed}, until: {{time: {}s}}}}
+run: {{seed: {seed}, until: {{time: {limit_s}s}}}}
 ",
             ["ring", "complete"][dice(2) as usize],
             ["refuse", "wait"][dice(2) as usize],
@@ -122,13 +132,13 @@ run: {{seed: {seed}, until: {{time: {}s}}}}
             if is_per_second { "second" } else { "job" },
             [0.0, 0.05, 0.2][dice(3) as usize],
             events.join(", "),
-            [40, 400][dice(3).min(1) as usize],
         );
         Self {
             text,
             costs,
             is_vcg,
             is_per_second,
+            limit_ms: f64::from(limit_s) * 1e3,
         }
     }
 
@@ -190,6 +200,69 @@ run: {{seed: {seed}, until: {{time: {}s}}}}
     }
 }
 
+/// How many times an amount counts, and from when until when it accrues.
+#[derive(Clone, Copy, Default)]
+struct Accrual(f64, (f64, f64));
+
+impl Accrual {
+    /// How many times it counts up to a moment.
+    fn until(self, at: f64) -> f64 {
+        let Self(times, (from, until)) = self;
+        if from == until {
+            return times * f64::from(from < at);
+        }
+        times * ((at - from) / (until - from)).clamp(0.0, 1.0)
+    }
+}
+
+impl Case {
+    /// What a task is truly worth to a node.
+    fn value(&self, job: &Row, node: &str) -> f64 {
+        let cost = self.costs[node[2..].parse::<usize>().unwrap()];
+        match job["kind"].as_str() {
+            "free" => -2.0 * cost,
+            "urgent" => -3.0 * cost,
+            "mining" => 9.0 - 4.0 * cost,
+            _ => -cost,
+        }
+    }
+
+    /// For each placement of a job, how its costs count, and how the worth and positive credits do.
+    fn accruals(&self, job: &Row, stays: &[(f64, f64)], end_ms: f64) -> Vec<[Accrual; 2]> {
+        let lifetime = optional(job, "lifetime_ms");
+        let has_finished = |(from, until): &(f64, f64)| {
+            lifetime.is_some_and(|lifetime| until.is_finite() && until - from > lifetime - 1e-6)
+        };
+        let still_runs = || stays.iter().position(|(_, until)| until.is_infinite());
+        let earner = stays.iter().position(has_finished).or_else(still_runs);
+        let mut served_until = 0.0_f64;
+        let mut accruals = Vec::new();
+        for (position, &(from, until)) in stays.iter().enumerate() {
+            let until = until
+                .min(end_ms)
+                .min(from + lifetime.unwrap_or(f64::INFINITY));
+            let earns = earner == Some(position);
+            let costs = match lifetime {
+                _ if self.is_per_second => Accrual((until - from) / 1e3, (from, until)),
+                Some(lifetime) if earns => Accrual(1.0, (from, from + lifetime)),
+                Some(lifetime) => Accrual((until - from) / lifetime, (from, until)),
+                None => Accrual(1.0, (from, until)),
+            };
+            let earnings = if self.is_per_second && lifetime.is_none() {
+                let since = served_until.clamp(from, until);
+                served_until = served_until.max(until);
+                Accrual((until - since) / 1e3, (since, until))
+            } else if earns {
+                costs
+            } else {
+                Accrual::default()
+            };
+            accruals.push([costs, earnings]);
+        }
+        accruals
+    }
+}
+
 /// What a random run has had, so that the test can tell that it has tried all of it.
 type Seen = BTreeMap<&'static str, u64>;
 
@@ -201,11 +274,16 @@ fn judge(case: &Case, seen: &mut Seen) {
     let [jobs, awards, bids, reservations, events] =
         ["jobs", "awards", "job_bids", "reservations", "events"]
             .map(|name| table(&place, &format!("{name}.csv")));
-    let end_ms = summary["ended_at_ms"].as_f64().unwrap();
+    // Jobs that never end run until the limit, even if nothing happens before it.
+    let end_ms = case.limit_ms;
+    let last_arrival = jobs
+        .get(JOBS - 1)
+        .map_or(end_ms, |it| number(it, "arrives_ms"));
     let mut see = |what, is_seen: bool| *seen.entry(what).or_default() += u64::from(is_seen);
 
     let mut by_node: BTreeMap<&String, f64> = BTreeMap::new();
-    let [mut revenue, mut welfare] = [0.0; 2];
+    let mut utilities: BTreeMap<&String, f64> = BTreeMap::new();
+    let [mut revenue, mut welfare, mut early_welfare] = [0.0; 3];
     for job in &jobs {
         let is_its = |row: &&Row| row["job"] == job["job"];
         let worth = optional(
@@ -221,15 +299,11 @@ fn judge(case: &Case, seen: &mut Seen) {
             .chunk_by(|one, other| one["placement"] == other["placement"])
             .collect_vec();
 
-        // Each start before the job has finished has its award.
-        let finished = optional(job, "ended_ms").unwrap_or(f64::INFINITY);
+        // Each start has its award.
         let starts = events
             .iter()
             .filter(|it| it["kind"] == "job_started" && it["request"] == job["job"]);
-        let starts: BTreeSet<u64> = starts
-            .map(|it| it["time_ns"].parse().unwrap())
-            .filter(|at| (*at as f64) < finished * 1e6)
-            .collect();
+        let starts: BTreeSet<u64> = starts.map(|it| it["time_ns"].parse().unwrap()).collect();
         let awarded = placements
             .iter()
             .map(|it| (number(it[0], "started_ms") * 1e6).round() as u64);
@@ -258,7 +332,30 @@ fn judge(case: &Case, seen: &mut Seen) {
                 .any(|(one, next)| next.0 < one.1),
         );
 
-        let [mut paid, mut value, mut times] = [0.0; 3];
+        let finished = optional(job, "ended_ms").unwrap_or(f64::INFINITY);
+        see(
+            "ran after it had finished",
+            stays.iter().any(|(from, _)| *from > finished),
+        );
+
+        let mut add_welfare = |amount: f64, accrual: Accrual| {
+            welfare += amount * accrual.0;
+            early_welfare += amount * accrual.until(last_arrival);
+        };
+        for (winners, [costs, earnings]) in
+            placements.iter().zip(case.accruals(job, &stays, end_ms))
+        {
+            add_welfare(worth.unwrap_or(0.0), earnings);
+            for winner in *winners {
+                let value = case.value(job, &winner["node"]);
+                let accrual = if value < 0.0 { costs } else { earnings };
+                see("lost positive credits", value > 0.0 && earnings.0 == 0.0);
+                add_welfare(value, accrual);
+                *utilities.entry(&winner["node"]).or_default() += value * accrual.0;
+            }
+        }
+
+        let [mut paid, mut times] = [0.0; 2];
         for (winners, counts) in placements.iter().zip(case.counts(job, &stays, end_ms)) {
             let received = bids
                 .iter()
@@ -268,25 +365,21 @@ fn judge(case: &Case, seen: &mut Seen) {
             see("preempts", received[0]["preempts"] == "true");
             let payments = case.payments(winners, &received, worth.map(|worth| -worth));
             for (winner, payment) in winners.iter().zip(payments) {
-                let node: usize = winner["node"][2..].parse().unwrap();
-                let cpus = match job["kind"].as_str() {
-                    "free" => 2.0,
-                    "urgent" => 3.0,
-                    _ => 1.0,
-                };
-                let cost = case.costs[node] * cpus;
+                let node = &winner["node"];
+                let value = case.value(job, node);
                 let what = format!("job {} on {node}", job["job"]);
                 assert_near(number(winner, "payment"), payment, &what);
                 assert_near(number(winner, "counts"), counts, &what);
+                let bid = number(winner, "bid");
                 assert!(
-                    payment <= number(winner, "bid") + 1e-9 && number(winner, "bid") <= -cost,
+                    payment <= bid + 1e-9 && (bid <= value || value > 0.0),
                     "{what}"
                 );
                 see("shared the worth", winner["limit"] == "group_reserve");
                 see("had no rival", winner["limit"] == "pivotal");
                 *by_node.entry(&winner["node"]).or_default() += payment * counts;
                 paid += payment * counts;
-                value -= cost * counts;
+                *utilities.entry(node).or_default() -= payment * counts;
             }
             times += counts;
         }
@@ -297,7 +390,6 @@ fn judge(case: &Case, seen: &mut Seen) {
         );
         assert!(worth.is_none_or(|worth| -paid <= worth * times + 1e-6));
         revenue += paid;
-        welfare += value + worth.unwrap_or(0.0) * times;
 
         if job["state"] == "refused: too expensive" {
             let received = bids.iter().filter(is_its).map(|it| number(it, "bid"));
@@ -311,6 +403,15 @@ fn judge(case: &Case, seen: &mut Seen) {
     let total = |key: &str| summary[key].as_f64().unwrap() / 100.0;
     assert_near(total("revenue"), revenue / 100.0, "revenue");
     assert_near(total("welfare"), welfare / 100.0, "welfare");
+    assert_near(
+        total("welfare_per_s"),
+        early_welfare / last_arrival * 10.0,
+        "welfare_per_s",
+    );
+    for (node, utility) in summary["utility"].as_object().unwrap() {
+        let expected = utilities.get(node).unwrap_or(&0.0);
+        assert_near(utility.as_f64().unwrap() / 100.0, expected / 100.0, node);
+    }
     for account in table(&place, "payments.csv") {
         let paid = by_node.remove(&account["node"]).unwrap();
         assert_near(
@@ -325,7 +426,7 @@ fn judge(case: &Case, seen: &mut Seen) {
 }
 
 #[test]
-fn a_judge_confirms_each_payment_of_random_markets_with_faults() {
+fn a_judge_confirms_each_payment_and_the_books_of_random_markets_with_faults() {
     let runs = std::env::var("HUDDLE_MARKETS").map_or(20, |it| it.parse().unwrap());
     let mut seen = Seen::new();
     let mut failed = Vec::new();
@@ -340,7 +441,7 @@ fn a_judge_confirms_each_payment_of_random_markets_with_faults() {
     println!("{seen:?}");
     assert!(failed.is_empty(), "{failed:?}");
     assert!(
-        seen.len() == 6 && seen.values().all(|count| *count > 0),
+        seen.len() == 8 && seen.values().all(|count| *count > 0),
         "{seen:?}"
     );
 }

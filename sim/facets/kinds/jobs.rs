@@ -21,7 +21,7 @@ use super::explain::{ENDS_DIFFERENTLY, ensure};
 use super::{Answers, Kind, Question, StoredRun, Unexplained, repeat};
 use crate::Facets;
 use crate::jobs::results::repeats;
-use crate::market::jobs::{Ledger, is_market};
+use crate::market::jobs::{Ledger, check_end_of_rent, is_market};
 
 /// Jobs need many more messages than a request, so their events are recorded on fewer nodes.
 const MAX_NODES_WITH_EVENTS: usize = 1_000;
@@ -53,7 +53,7 @@ impl JobsKind {
         if let Some(jobs) = &mut outcome.jobs {
             huddle_refusals::explain(run, jobs, is_complete);
             if is_market(&run.plan) {
-                outcome.sections.insert(Ledger::of(&run.plan, jobs));
+                outcome.sections.insert(Ledger::of(run, jobs, is_complete));
             }
         }
         Ok((outcome, clients))
@@ -83,6 +83,7 @@ impl Kind for JobsKind {
         (entry.maker.supports)(plan, workload)?;
         entry.description.supports(plan)?;
         support::market_can_run(plan, workload, entry.description.payments())?;
+        check_end_of_rent(plan, workload)?;
         if huddle_central::is_selected(plan) {
             return Ok(());
         }
@@ -168,6 +169,10 @@ impl Kind for JobsKind {
             "jobs are explained by running them again, and a live run never repeats; use a run \
              with --runtime virtual"
         );
+        if let Err(cause) = self.can_run(&plan) {
+            // An earlier release has run what this one refuses.
+            return recorded::explain(stored.folder, &cause.to_string(), question, answers);
+        }
         explain::check(&plan, question)?;
         let outcome = repeat(self, &plan, plan.run.seed)?;
         if !repeats(stored.recording, &outcome) {

@@ -55,7 +55,7 @@ const GROUPS: &[Group] = &[Group {
             Credits,
             More,
             "the sum of the credits, less the cost of paths and of violated soft conditions; in a \
-                 market of jobs, the credits and the worth of those that pay",
+                 market of jobs, the credits of all work, and the worth of each job once",
         )
         .measures(Quality),
         metric(

@@ -17,6 +17,7 @@
 
 use huddle_facets::Facets;
 use huddle_facets::jobs::{self, JobRole};
+use huddle_facets::market::jobs::superseded_metrics;
 use huddle_facets::page::{PageData, micros};
 use huddle_problem::metric;
 use huddle_record::{Measured, Recording, Summary};
@@ -99,6 +100,7 @@ fn metrics(recording: &Recording) -> Vec<Value> {
         }
     }
     let all = facets.metrics().read(&values);
+    let superseded = superseded_metrics(|key| Vec::from_iter(all.get(key).copied().flatten()));
     let has_clients = matches!(role, JobRole::OfClients { .. });
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = facets.metrics().find(key)?;
@@ -122,7 +124,7 @@ fn metrics(recording: &Recording) -> Vec<Value> {
             "value": value,
             "unit": unit,
             "about": about,
-            "is_main": metric.is_main,
+            "is_main": metric.is_main && !superseded.contains(&metric.key),
             "is_open": is_open,
         }))
     };

@@ -44,7 +44,7 @@ pub struct JobTracker {
     amounts: Vec<(Nanos, ContainerId, Demand)>,
     interrupted: Vec<Execution>,
     forgotten: Vec<(u32, ContainerId, Nanos)>,
-    started_again: Option<(u32, Nanos)>,
+    reruns: Vec<Execution>,
     /// Which nodes look after a job that waits.
     waiting: BTreeSet<(u32, ContainerId)>,
     /// The jobs in `interrupted`, each with the position of its last stay.
@@ -94,7 +94,7 @@ impl JobTracker {
             amounts: Vec::new(),
             interrupted: Vec::new(),
             forgotten: Vec::new(),
-            started_again: None,
+            reruns: Vec::new(),
             waiting: BTreeSet::new(),
             has_run: FxHashMap::default(),
             are_on_demand: false,
@@ -191,7 +191,15 @@ impl JobTracker {
                     JobState::Waiting => {}
                     JobState::Running => self.interrupt(job),
                     JobState::Finished => {
-                        return self.started_again = self.started_again.or(Some((job as u32, now)));
+                        return self.reruns.push(Execution {
+                            job: job as u32,
+                            started: now,
+                            ended: Nanos::MAX,
+                            places,
+                            paths,
+                            deal,
+                            ..Execution::default()
+                        });
                     }
                     // On the other side of a partition it was given up.
                     _ => self.load.waiting += 1,
@@ -868,7 +876,7 @@ impl JobTracker {
             are_on_demand: self.are_on_demand,
             interrupted: self.interrupted,
             forgotten: self.forgotten,
-            started_again: self.started_again,
+            reruns: self.reruns,
             reservations,
             link_reservations: self.links.reservations,
             amounts: self.amounts,

@@ -6,7 +6,7 @@ use huddle_record::Recording;
 use itertools::Itertools;
 
 use super::series::{Interval, Series};
-use super::totals::Totals;
+use super::totals::{Totals, rounded_mean};
 use crate::axis::Axis;
 use crate::legend::Legend;
 use crate::plot::{Plot, wide_panel};
@@ -35,7 +35,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let too_expensive = jobs.refused.too_expensive.unwrap_or(0);
     let is_rate = totals.payment_per == Per::Second.name();
     let whole = if is_rate { "whole " } else { "" };
-    let mut title = match totals.mean_payment {
+    let mut title = match totals.mean_payment.map(rounded_mean) {
         Some(mean) if mean <= 0.0 => {
             format!("A {whole}job costs {} on average", credits(mean.abs()))
         }

@@ -42,9 +42,9 @@ fn above_worth(outcome: &JobsOutcome, ledger: &Ledger) -> Option<String> {
     let bills = ledger.bills(outcome).into_iter().zip(&outcome.jobs);
     bills.enumerate().find_map(|(job, (bill, record))| {
         let bill = record.job.worth.and(bill)?;
-        (bill.worth + bill.amounts.payment < 0).then(|| {
+        (bill.budget + bill.amounts.payment < 0).then(|| {
             let paid = in_credits(-bill.amounts.payment);
-            let worth = in_credits(bill.worth);
+            let worth = in_credits(bill.budget);
             format!("the owner of job {job} pays {paid}, although it is worth {worth}")
         })
     })

@@ -89,7 +89,7 @@ impl<'a> Terms<'a> {
             lines.extend(at_most(MAX_SHARES, shares, |_| "...".to_owned()));
         } else if let Some(excess) = self.excess() {
             lines.push(format!(
-                "The best placement asked for {}, which is too expensive by {}.",
+                "The cheapest placement asked for {}, which is too expensive by {}.",
                 self.shown(Credits::ZERO - self.deal.bid()),
                 self.shown(excess)
             ));
@@ -149,6 +149,8 @@ impl<'a> Terms<'a> {
         for offer in by_task.flat_map(|offers| offers.iter().take(rivals)) {
             let remark = if offer.preempts {
                 "if it preempts".to_owned()
+            } else if offer.penalty < Credits::ZERO {
+                format!("soft conditions add {}", amount(-offer.penalty.to_f64()))
             } else {
                 let penalty = amount(offer.penalty.to_f64());
                 only_if(

@@ -1,8 +1,8 @@
 //! A stream of jobs as a market: what owners have paid, and what nodes have earned.
 //!
 //! ```text
-//! deals of all placements ──▶ ledger (which of them count, and for how long) ──▶ totals, invariant
-//!                                  ╰──▶ jobs.csv, awards.csv, job_bids.csv, market.csv ──▶ chart, page
+//! all starts, with their deals ──▶ ledger (what counts, and for how long) ──▶ totals, invariant
+//!                                   ╰──▶ jobs.csv, awards.csv, job_bids.csv, market.csv ──▶ chart, page
 //! ```
 //!
 //! The deals themselves are made during the run, by whichever node chooses among the bids: see
@@ -15,6 +15,7 @@ mod ledger;
 mod metrics;
 mod page;
 mod series;
+mod starts;
 mod tables;
 mod totals;
 
@@ -24,12 +25,15 @@ use std::path::Path;
 use huddle_chart::Chart;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Payment, Plan, RecordLevel};
+use huddle_problem::plan::{MAX_RUN_TIME, Payment, Per, Plan, RecordLevel};
 use huddle_problem::run::Run;
+use huddle_problem::workload::{Source, Workload};
 use huddle_record::{ReadError, Recording, Summary};
+use huddle_runtime::Unsupported;
 use huddle_screen::table::Rows;
 
 pub(crate) use self::ledger::Ledger;
+pub use self::metrics::superseded_metrics;
 pub use self::series::{Interval, intervals};
 pub(crate) use self::tables::add_columns_of_jobs;
 use self::totals::Totals;
@@ -46,6 +50,35 @@ pub struct JobMarket;
 /// Whether the jobs of a plan are paid for.
 pub(crate) fn is_market(plan: &Plan) -> bool {
     plan.jobs().is_some() && plan.bidding.payment != Payment::None
+}
+
+/// Refuses a rent for jobs that never end, unless the run says until when it is due.
+pub(crate) fn check_end_of_rent(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
+    if !is_market(plan) || plan.bidding.per != Per::Second || plan.run.until.time < MAX_RUN_TIME {
+        return Ok(());
+    }
+    let lacks_lifetime = |kind: &usize| {
+        workload.kinds[*kind]
+            .lifetime
+            .or(workload.lifetime)
+            .is_none()
+    };
+    let endless = match &workload.source {
+        Source::Kinds => (0..workload.kinds.len()).find(lacks_lifetime),
+        Source::Listed(jobs) | Source::Shuffled(jobs) => {
+            let unstated = jobs.iter().filter(|job| job.runs.is_none());
+            unstated.map(|job| job.kind as usize).find(lacks_lifetime)
+        }
+    };
+    let Some(kind) = endless else {
+        return Ok(());
+    };
+    let reason = format!(
+        "the jobs of `{}` never end, so `per: second` would charge them for ever; give them a \
+         `lifetime`, or end the run with `run.until.time`",
+        workload.kinds[kind].name
+    );
+    Err(Unsupported::at("bidding.per", reason))
 }
 
 fn ledger(outcome: &Outcome) -> &Ledger {
@@ -129,10 +162,10 @@ impl Presentation for JobMarket {
     fn result_rows(&self, run: &Shown, rows: &mut Rows) {
         let sections = &run.summary.sections;
         if let Some((payments, totals)) = sections.get::<Payments>().zip(sections.get::<Totals>()) {
-            rows.add("payments", screen::accounts(&payments));
             let total = screen::total(&payments) + &totals.mean_in_words();
             rows.add(payments.name_of_total(), [total]);
             rows.add("welfare", [totals.welfare_in_words()]);
+            rows.add("payments", screen::accounts(&payments));
         }
     }
 

@@ -14,8 +14,9 @@ use crate::page::PageData;
 /// A job, its placement, a node, its value, bid and payment, how often they count, and the limit.
 type Award = (u32, u64, usize, f64, f64, f64, f64, Option<usize>);
 
-/// A job, its placement if there was one, a task, a node, its bid, and whether it preempts.
-type Bid = (u32, Option<u64>, usize, usize, f64, u8);
+/// A job, its placement if there was one, a task, a node, its bid, its penalty, and whether it
+/// preempts.
+type Bid = (u32, Option<u64>, usize, usize, f64, f64, u8);
 
 #[derive(Default, Serialize)]
 struct Market<'a> {
@@ -60,9 +61,15 @@ pub fn add_data(recording: &Recording, data: &mut PageData) {
         }
         for it in &tables.bids {
             let (task, node) = (text(&it.task), text(&it.node));
-            market
-                .bids
-                .push((it.job, it.placement, task, node, it.bid, it.preempts.into()));
+            market.bids.push((
+                it.job,
+                it.placement,
+                task,
+                node,
+                it.bid,
+                it.penalty,
+                it.preempts.into(),
+            ));
         }
     }
     data.insert("market", &market);

@@ -62,7 +62,7 @@ pub fn write(folder: &Path, outcome: &JobsOutcome, ledger: &Ledger) -> io::Resul
     let refusals: Vec<_> = refused
         .filter_map(|it| Some((it.ended?, it.state)))
         .collect();
-    let placements = ledger.placements.iter();
+    let placements = ledger.placements.iter().filter(|it| it.is_awarded);
     let deals: Vec<_> = placements
         .map(|it| (it.started, Arc::clone(&it.deal)))
         .collect();

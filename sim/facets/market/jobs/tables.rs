@@ -33,14 +33,18 @@ pub fn add_columns_of_jobs<'a>(
 ) {
     let stated = |job: usize| outcome.jobs[job].job.worth.map(Credits::to_f64);
     let amount = |job: usize, of: fn(Bill) -> i128| bills[job].map(of).map(in_credits);
+    columns.number("lifetime_ms", |&job| {
+        outcome.jobs[job].job.runs.map(milliseconds)
+    });
     columns.number("worth", move |&job| match per {
         Per::Job => stated(job),
         Per::Second => stated(job).and(amount(job, |bill| bill.worth)),
     });
     columns.number("value", move |&job| amount(job, |bill| bill.amounts.value));
-    columns.number("bid", move |&job| amount(job, |bill| bill.amounts.bid));
+    let if_paid = move |job: usize, of: fn(Bill) -> i128| bills[job]?.counts.and(amount(job, of));
+    columns.number("bid", move |&job| if_paid(job, |bill| bill.amounts.bid));
     columns.number("payment", move |&job| {
-        amount(job, |bill| bill.amounts.payment)
+        if_paid(job, |bill| bill.amounts.payment)
     });
     let refused_bid = |job: usize| {
         let record = &outcome.jobs[job];
@@ -53,7 +57,7 @@ pub fn add_columns_of_jobs<'a>(
     columns.number("refused_bid", move |&job| refused_bid(job));
     if per == Per::Second {
         columns.number("worth_per_s", move |&job| stated(job));
-        columns.number("paid_s", |&job| bills[job].map(|bill| times(bill.counts)));
+        columns.number("paid_s", |&job| bills[job]?.counts.map(times));
     }
 }
 
@@ -77,6 +81,8 @@ fn write_awards(folder: &Path, plan: &Plan, ledger: &Ledger) -> io::Result<()> {
     columns.number("margin", |(.., share)| share.margin.map(Credits::to_f64));
     columns.text("limit", |(.., share)| share.limit.map_or("", Limit::name));
     columns.number("counts", |(_, it, _)| times(it.counts.unwrap_or(0)));
+    columns.number("cost_counts", |(_, it, _)| times(it.costs.counts));
+    columns.number("worth_counts", |(_, it, _)| times(it.earnings.counts));
     let placements = ledger.placements.iter().enumerate();
     let rows = placements
         .flat_map(|(number, it)| it.deal.shares.iter().map(move |share| (number, it, share)));
@@ -164,6 +170,7 @@ pub struct BidRow {
     pub task: String,
     pub node: String,
     pub bid: f64,
+    pub penalty: f64,
     pub preempts: bool,
 }
 

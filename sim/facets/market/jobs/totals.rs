@@ -3,15 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{ContainerId, Expression, Limit};
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::JobsOutcome;
 use huddle_screen::wording::{amount, counted};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use super::ledger::{Amounts, Ledger, in_credits};
+use super::ledger::{Amounts, Bill, Ledger, in_credits};
 use super::tables::AWARDS;
+use crate::jobs::results::arrival_window;
 use crate::market::Account;
 use crate::market::payments::{Bidders, names};
 
@@ -27,10 +28,21 @@ pub struct Totals {
     pub revenue: f64,
     /// The values of nodes and the worth of jobs together.
     pub welfare: f64,
+    /// What accrues of it between the warm-up and the last arrival, divided by that time.
+    #[serde(default)]
+    pub welfare_per_s: Option<f64>,
+    /// Whether the means over time end at the last arrival.
+    #[serde(default)]
+    pub is_stream: bool,
     /// The worth of jobs and the payments together.
     pub owner_surplus: f64,
     /// Over the jobs after the warm-up that pay.
     pub mean_payment: Option<f64>,
+    /// The same two as the owners see them: the negatives of `revenue` and `mean_payment`.
+    #[serde(default)]
+    pub spending: f64,
+    #[serde(default)]
+    pub mean_price: Option<f64>,
     pub utility: IndexMap<String, f64>,
     pub payments: Vec<Account>,
 }
@@ -52,8 +64,13 @@ impl Totals {
         let worth: i128 = bills.iter().flatten().map(|bill| bill.worth).sum();
         let measured = bills.iter().zip(&outcome.jobs);
         let measured = measured.filter(|(_, record)| outcome.period.includes(&record.job));
-        let measured = measured.filter_map(|(bill, _)| Some(bill.as_ref()?.amounts.payment));
-        let measured = measured.collect_vec();
+        let paid = |bill: Bill| bill.counts.map(|_| bill.amounts.payment);
+        let measured = measured
+            .filter_map(|(bill, _)| paid((*bill)?))
+            .collect_vec();
+        let mean =
+            |sum: i128| (!measured.is_empty()).then(|| in_credits(sum) / measured.len() as f64);
+        let paid: i128 = measured.iter().sum();
 
         let accounts = accounts(plan, ledger);
         let bidders = Bidders::of(plan).into_iter();
@@ -67,8 +84,11 @@ impl Totals {
             revenue: in_credits(all.payment),
             welfare: in_credits(all.value + worth),
             owner_surplus: in_credits(worth + all.payment),
-            mean_payment: (!measured.is_empty())
-                .then(|| in_credits(measured.iter().sum()) / measured.len() as f64),
+            welfare_per_s: welfare_per_s(outcome, ledger),
+            is_stream: outcome.period.until < Nanos::MAX,
+            mean_payment: mean(paid),
+            spending: in_credits(-all.payment),
+            mean_price: mean(-paid),
             utility,
             payments: accounts,
             ..Self::planned(plan)
@@ -78,12 +98,18 @@ impl Totals {
     /// The end of the row with the revenue.
     pub fn mean_in_words(&self) -> String {
         self.mean_payment.map_or(String::new(), |mean| {
-            format!("; {} for a job on average", amount(mean.abs()))
+            format!(
+                "; {} for a job on average",
+                amount(rounded_mean(mean.abs()))
+            )
         })
     }
 
-    /// The welfare, and who gets it.
+    /// The welfare of a stream as a rate; otherwise the total, and who gets it.
     pub fn welfare_in_words(&self) -> String {
+        if let Some(rate) = self.welfare_per_s.filter(|_| self.is_stream) {
+            return format!("{} per second on average", amount(rounded_mean(rate)));
+        }
         format!(
             "{}: {} for the owners of jobs, {} for nodes",
             amount(self.welfare),
@@ -93,23 +119,46 @@ impl Totals {
     }
 }
 
-/// One for each node that has paid or been paid, with a limit if that applied to all its payments.
+/// Three significant digits of a mean, but all before the point.
+pub fn rounded_mean(mean: f64) -> f64 {
+    if mean.abs() >= 100.0 {
+        return mean.round();
+    }
+    format!("{mean:.2e}").parse().unwrap_or(mean)
+}
+
+/// The total would also count the jobs that start on the cluster as it empties, and so reward
+/// whatever delays them.
+fn welfare_per_s(outcome: &JobsOutcome, ledger: &Ledger) -> Option<f64> {
+    let window = arrival_window(outcome);
+    let length = window
+        .end()
+        .checked_sub(*window.start())
+        .filter(|it| *it > 0)?;
+    let welfare = ledger.welfare_between(outcome, *window.start(), *window.end());
+    Some(welfare * SECOND as f64 / length as f64)
+}
+
+/// One for each node that has run a job, with a limit if that applied to all its payments.
 fn accounts(plan: &Plan, ledger: &Ledger) -> Vec<Account> {
-    let mut sums: BTreeMap<ContainerId, (Amounts, Option<Limit>)> = BTreeMap::new();
-    for (share, amounts) in ledger.placements.iter().flat_map(|it| it.paid()) {
-        let first = (Amounts::default(), share.limit);
-        let (sum, limit) = sums.entry(share.node).or_insert(first);
+    let mut sums: BTreeMap<ContainerId, Amounts> = BTreeMap::new();
+    for (share, amounts) in ledger.placements.iter().flat_map(|it| it.amounts()) {
+        let sum = sums.entry(share.node).or_default();
         *sum = *sum + amounts;
+    }
+    let mut limits: BTreeMap<ContainerId, Option<Limit>> = BTreeMap::new();
+    for (share, _) in ledger.placements.iter().flat_map(|it| it.paid()) {
+        let limit = limits.entry(share.node).or_insert(share.limit);
         *limit = limit.filter(|limit| Some(*limit) == share.limit);
     }
-    let account = |(node, (sum, limit)): (ContainerId, (Amounts, _))| Account {
+    let account = |(node, sum): (ContainerId, Amounts)| Account {
         node: plan.instance.container.name(node).to_owned(),
         value: in_credits(sum.value),
         bid: in_credits(sum.bid),
         payment: in_credits(sum.payment),
         utility: in_credits(sum.value - sum.payment),
         estimated: false,
-        limit,
+        limit: limits.get(&node).copied().flatten(),
     };
     sums.into_iter().map(account).collect()
 }

@@ -227,9 +227,9 @@ pub struct JobsOutcome {
     pub interrupted: Vec<Execution>,
     /// Jobs that waited on a node when it lost its memory, each with that node and the time.
     pub forgotten: Vec<(u32, ContainerId, Nanos)>,
-    /// The first job that started once more after it had finished, and when. Its record does not
-    /// show that.
-    pub started_again: Option<(u32, Nanos)>,
+    /// The starts of jobs that had already finished, in time order. The records of these jobs do not
+    /// show them, and only the reservations tell when they ended.
+    pub reruns: Vec<Execution>,
     /// All reservations, in runs with faults.
     pub reservations: Vec<Reservation>,
     /// The reservations on links that nodes have reported, in time order.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
+use huddle_facets::market::jobs::superseded_metrics;
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_record::{ReadError, Recording};
 use huddle_results::RunWriter;
@@ -166,6 +167,10 @@ fn differences(runs: &[Compared]) -> Vec<Difference> {
             }
         }
     }
+    let superseded = superseded_metrics(|key| {
+        let of_runs = values.get(key).into_iter().flatten();
+        of_runs.map(|(_, value)| *value).collect()
+    });
     let mut differences = Vec::new();
     for (key, values) in values {
         let extremes = values
@@ -174,7 +179,7 @@ fn differences(runs: &[Compared]) -> Vec<Difference> {
         let metric = Facets::of(&runs[0].recording.sections)
             .metrics()
             .find(&key)
-            .filter(|metric| metric.is_main);
+            .filter(|metric| metric.is_main && !superseded.contains(&metric.key));
         if let Some((metric, (lowest, highest))) = metric.zip(extremes.into_option()) {
             differences.push(Difference {
                 size: effect_size(&key, metric, lowest.1, highest.1),

@@ -140,6 +140,7 @@ impl Paper {
         let study = Study {
             factors: factors.collect(),
             seeds: 1,
+            superseded: Study::superseded_in(&variants),
             ..Study::default()
         };
         let summary = StudySummary {

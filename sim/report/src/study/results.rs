@@ -54,6 +54,7 @@ pub fn compose_stored(stored: StoredStudy, name: &str, title: &str, width: f64) 
         study: Study {
             metrics: stored.metrics,
             facets: stored.summary.facets,
+            superseded: Study::superseded_in(&stored.summary.variants),
             ..stored.recipe?.shown
         },
         summary: stored.summary,

@@ -385,6 +385,7 @@ impl Results {
         let study = &Study {
             lacks_optimality,
             nonzero,
+            superseded: Study::superseded_in(&summary.variants),
             ..study.clone()
         };
         let fields = study

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use huddle_facets::market::jobs::superseded_metrics;
 use huddle_facets::{Facets, best_known};
 use huddle_problem::metric::{Aspect, Metric, Unit};
 use huddle_problem::plan::Plan;
@@ -64,6 +65,10 @@ pub struct Study {
     /// they are done.
     #[serde(skip)]
     pub nonzero: Vec<&'static str>,
+    /// The main metrics that others replace in this study, as `spending` replaces `revenue` in a
+    /// purchase. This is known at the same time.
+    #[serde(skip)]
+    pub superseded: Vec<&'static str>,
     /// The facets that declare its metrics.
     #[serde(skip)]
     pub facets: Facets,
@@ -101,6 +106,11 @@ fn canonical(field: &str) -> String {
 impl Study {
     /// The metrics that are main ones only in the studies in which they are not always 0.
     pub const SHOWN_UNLESS_ZERO: [&str; 2] = ["held_twice", "held_twice_ms"];
+
+    /// The [`superseded`](Self::superseded) metrics of a study with these results.
+    pub fn superseded_in(variants: &[super::VariantSummary]) -> Vec<&'static str> {
+        superseded_metrics(|key| variants.iter().filter_map(|it| it.mean(key)).collect())
+    }
 
     /// Number of variants, that is, combinations of values.
     pub fn variants(&self) -> u64 {
@@ -189,7 +199,7 @@ impl Study {
         };
         match metric.key {
             key if Self::SHOWN_UNLESS_ZERO.contains(&key) => self.nonzero.contains(&key),
-            _ if is_replaced() => false,
+            key if is_replaced() || self.superseded.contains(&key) => false,
             "welfare" => !has_share(),
             _ => metric.is_main,
         }

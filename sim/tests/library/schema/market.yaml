@@ -9,11 +9,16 @@ workload:
     round: {demand: {cpu: 1}, worth: {uniform_int: [1, 9]}}
     usual: {demand: {cpu: 1}, worth: {normal: [5, 1]}}
   worth: {exponential: 5}
+  lifetime: 10s
   until: {jobs: 5}
 credits: -1
 bidding: {strategy: central, payment: vcg, per: second}
 best_known: {welfare: 10}
 expect:
   mean_payment: {at_most: 0}
+  mean_price: {at_least: 0}
+  spending: {at_least: 0}
+  welfare_per_s: {at_least: 0}
+  is_stream: true
   ratio_to_best_known: {welfare: {at_least: 0}}
   recorded: {price: {at_least: 0}}

@@ -2,6 +2,7 @@
 
 use huddle_problem::faults::FaultTimeline;
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::outcome::Execution;
 use itertools::Itertools;
 
 use super::{Checker, ms};
@@ -18,10 +19,12 @@ impl Checker<'_> {
         let has_events =
             |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
         let may_repeat = self.network.schedule.is_some_and(has_events) || has_losses;
-        if let Some((job, at)) = self.outcome.started_again.filter(|_| !may_repeat) {
+        if let Some(Execution { job, started, .. }) =
+            self.outcome.reruns.first().filter(|_| !may_repeat)
+        {
             return Status::Violated(format!(
                 "at {} ms, job {job} starts again, although it has finished",
-                ms(at)
+                ms(*started)
             ));
         }
         // Reservations that are derived from the records of jobs cannot overlap.

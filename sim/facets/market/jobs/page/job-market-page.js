@@ -32,7 +32,7 @@ import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
  *   texts: string[],
  *   jobs: [number | null, number | null][],
  *   awards: [number, number, number, number, number, number, number, number | null][],
- *   bids: [number, number | null, number, number, number, number][],
+ *   bids: [number, number | null, number, number, number, number, number][],
  * }}
  */
 const MARKET = RUN.market;
@@ -55,14 +55,17 @@ const AWARDS = MARKET.awards.map(
 );
 
 /** A bid has no placement if its job was too expensive. */
-const BIDS = MARKET.bids.map(([job, placement, task, node, bid, preempts]) => ({
-  job,
-  placement,
-  task: MARKET.texts[task],
-  node: MARKET.texts[node],
-  bid,
-  preempts: preempts === 1,
-}));
+const BIDS = MARKET.bids.map(
+  ([job, placement, task, node, bid, penalty, preempts]) => ({
+    job,
+    placement,
+    task: MARKET.texts[task],
+    node: MARKET.texts[node],
+    bid,
+    penalty,
+    preempts: preempts === 1,
+  }),
+);
 
 /**
  * A purchase has its costs and its prices as positive amounts. A run that goes on
@@ -197,13 +200,20 @@ function bidsTable(job, placement) {
     return [];
   }
   const hasTasks = bids.some(({ task }) => task !== bids[0].task);
-  const headings = [...(hasTasks ? ["task"] : []), "node", `#${words().bid}`];
+  const hasPenalties = bids.some(({ penalty }) => penalty !== 0);
+  const headings = [
+    ...(hasTasks ? ["task"] : []),
+    "node",
+    `#${words().bid}`,
+    ...(hasPenalties ? ["#soft conditions cost"] : []),
+  ];
   return [
     element("p", "The best bids that were received:", "muted small"),
     foldedTable(`bids ${placement}`, headings, bids, (bid) => [
       ...(hasTasks ? [bid.task] : []),
       bid.node + (bid.preempts ? ", if it preempts" : ""),
       amountText(bid.bid),
+      ...(hasPenalties ? [formatAmount(bid.penalty)] : []),
     ]),
   ];
 }
@@ -249,7 +259,7 @@ function inspectDeal(job) {
   if (refusedBid !== null) {
     const asked = formatAmount(-refusedBid) + PER;
     const excess = formatAmount(-refusedBid - (worth ?? 0));
-    const text = `The best placement asked for ${asked}, which is too expensive by ${excess}.`;
+    const text = `The cheapest placement asked for ${asked}, which is too expensive by ${excess}.`;
     parts.push(element("p", text, "why"), ...bidsTable(job, null));
   }
   return parts;
@@ -275,7 +285,7 @@ function inspectEarnings(tile) {
           [words().value, amountText(account.value)],
           ["utility", formatAmount(account.utility)],
         ])
-      : element("p", "Nothing: no job has paid it.", "muted"),
+      : element("p", "Nothing: it has run no job.", "muted"),
   ];
 }
 
@@ -292,7 +302,7 @@ function showTotals() {
   const mean =
     SUMMARY.mean_payment === null
       ? ""
-      : `; ${amountText(SUMMARY.mean_payment)} for a job on average`;
+      : `; ${formatSignificant(shown(SUMMARY.mean_payment))} for a job on average`;
   const refused = SUMMARY.refused.too_expensive;
   const expensive =
     refused > 0 ? ` Too expensive: ${counted(refused, "job")}.` : "";
@@ -301,10 +311,18 @@ function showTotals() {
   );
 }
 
-// The table of payments has the revenue, and the utilities, of which there may be hundreds.
+// The table of payments has the total, and the utilities, of which there may be hundreds.
+// Of two metrics that differ only in their sign, the main one is shown.
 for (const metric of RUN.metrics) {
-  const isRevenue = metric.key === "revenue" && ACCOUNTS.length > 0;
-  if (isRevenue || metric.key.startsWith("utility.")) {
+  const { key } = metric;
+  const isTotal = key === "revenue" || key === "spending";
+  const isMean = key === "mean_payment" || key === "mean_price";
+  if (
+    (isTotal && ACCOUNTS.length > 0) ||
+    ((isTotal || isMean) && !metric.is_main) ||
+    key === "is_stream" ||
+    key.startsWith("utility.")
+  ) {
     metric.is_in_table = true;
   }
 }
