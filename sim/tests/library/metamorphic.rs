@@ -16,6 +16,7 @@ mod faults;
 mod generate;
 mod independence;
 mod irrelevant_bidder;
+mod no_gain_from_a_fault;
 mod scale;
 mod scenario;
 mod simultaneity;

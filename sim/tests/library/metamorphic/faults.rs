@@ -52,7 +52,7 @@ pub fn random(dice: &mut Dice, scenario: &Scenario) -> Vec<Fault> {
         let keys = match dice.below(8) {
             0 | 1 if stop == "crash" => json!({"crash": node, "memory": true}),
             2 => json!({"partition": node}),
-            3 => json!({"link_down": dice.pick(edges)}),
+            3 => json!({"link_down": ends(&dice.pick(edges))}),
             4 if scenario.work == Work::Jobs => json!({"drain": node}),
             5 => json!({stop: nodes[dice.below(nodes.len())..]}),
             _ => json!({stop: node}),
@@ -61,6 +61,15 @@ pub fn random(dice: &mut Dice, scenario: &Scenario) -> Vec<Fault> {
         add(at, Some(step * (1 + dice.below(2)) as Nanos), keys);
     }
     faults
+}
+
+/// The two ends of an edge, which may have attributes.
+fn ends(edge: &Value) -> Value {
+    if edge.is_object() {
+        json!([edge["from"], edge["to"]])
+    } else {
+        edge.clone()
+    }
 }
 
 /// The scenario with these faults.

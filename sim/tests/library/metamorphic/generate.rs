@@ -189,8 +189,7 @@ fn tasks_of(scenario: &mut Scenario) -> impl Iterator<Item = &mut Value> {
 /// random pauses, and so at any time.
 pub fn separate_auctions(scenario: &mut Scenario) {
     if scenario.keys["bidding"]["strategy"]["contract_net"].is_object() {
-        let kinds = scenario.keys["workload"]["jobs"].as_object_mut();
-        for kind in kinds.expect("it has jobs").values_mut() {
+        for kind in kinds_of(scenario) {
             kind["priority"] = 0.into();
         }
     }
@@ -235,6 +234,84 @@ pub fn jobs(dice: &mut Dice, prefix: &str, strategy: &str) -> Scenario {
         other => other.into(),
     };
     scenario(Work::Jobs, strategy, keys)
+}
+
+/// Such nodes and arrivals as a market, under any scheduler and any rule of payment. Jobs have a worth
+/// that some nodes exceed, soft conditions, and a priority of their own; some have two tasks, with or
+/// without a path between them.
+pub fn market(dice: &mut Dice) -> Scenario {
+    let count = 3 + dice.below(4);
+    let mut container = container(dice, "a", count, |dice, _| {
+        let disk = dice.pick(&["hdd", "ssd"]);
+        json!({"cpu": 1 + dice.below(3), "cost": 1.0 + dice.amount(100), "disk": disk})
+    });
+    let nodes = names(&container["nodes"]);
+    let strategy = match dice.below(3) {
+        0 => json!("central"),
+        1 => json!({"central": {"at": nodes[0], "not_ready_after": 15, "evict_after": 1}}),
+        _ => json!({"contract_net": {"reach": "all"}}),
+    };
+    let has_tasks = strategy["central"].is_null();
+    let mut kinds = Map::new();
+    for number in 0..2 + dice.below(8) {
+        let mut kind = json!({"demand": {"cpu": 1 + dice.below(2)}});
+        if dice.one_in(3) {
+            let weight = dice.amount(80);
+            let ssd =
+                json!({"attribute": "disk", "value": "ssd", "enforce": "soft", "weight": weight});
+            kind["where"] = json!([{"eq": ssd}]);
+        }
+        match dice.below(6) {
+            0 if has_tasks => {
+                kind["replicas"] = 2.into();
+                kind["together"] = true.into();
+            }
+            1 if has_tasks => {
+                let tasks = json!({"web": {"demand": {"cpu": 1}}, "db": {"demand": {"cpu": 2}}});
+                let edge = json!({"from": "web", "to": "db", "demand": {"bw": 1}});
+                kind = json!({"request": {"nodes": tasks, "edges": [edge]}});
+            }
+            _ => {}
+        }
+        kind["worth"] = (10.0 + dice.amount(200)).into();
+        kind["entry"] = dice.pick(&nodes).into();
+        kind["priority"] = (10 * dice.below(3) + number).into();
+        if !dice.one_in(3) {
+            kind["lifetime"] = format!("{}ms", 1_500 + 1_000 * dice.below(40) + 37 * number).into();
+        }
+        kinds.insert(format!("ak{number}"), kind);
+    }
+    for edge in container["edges"].as_array_mut().expect("edges are listed") {
+        *edge = json!({"from": edge[0], "to": edge[1], "bw": 100});
+    }
+    let keys = json!({
+        "container": container,
+        "resources": {"cpu": {}, "bw": {"of": "edges"}},
+        "credits": "-cost * demand.cpu",
+        "link_cost": dice.amount(60),
+        "workload": {"jobs": kinds, "order": "listed", "arrivals": {"interval": "3s"}},
+        "run": {"until": {"time": "1000s"}},
+    });
+    let mut scenario = scenario(Work::Jobs, strategy, keys);
+    scenario.keys["bidding"]["payment"] = dice.pick(&["first_price", "vcg", "vcg"]).into();
+    scenario.keys["workload"]["when_full"] = dice.pick(&["refuse", "wait"]).into();
+    scenario
+}
+
+/// A market under each value of `bidding.per`.
+pub fn per_job_and_second(market: &Scenario) -> [Scenario; 2] {
+    ["job", "second"].map(|per| {
+        let mut market = market.clone();
+        market.keys["bidding"]["per"] = per.into();
+        market
+    })
+}
+
+/// The kinds of the jobs of a scenario.
+pub fn kinds_of(scenario: &mut Scenario) -> impl Iterator<Item = &mut Map<String, Value>> {
+    let kinds = scenario.keys["workload"]["jobs"].as_object_mut();
+    let kinds = kinds.expect("it has jobs").values_mut();
+    kinds.map(|kind| kind.as_object_mut().expect("a mapping"))
 }
 
 /// A scenario of a kind of work under one of some strategies.

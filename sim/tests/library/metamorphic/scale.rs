@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 use super::scenario::{Results, Scenario, Work};
-use super::{Checked, close, equal, for_random_scenarios, generate};
+use super::{Checked, close, equal, faults, for_random_scenarios, generate};
 
 const FACTOR: f64 = 10.0;
 
@@ -19,6 +19,17 @@ struct Unit {
 const MONEY: Unit = Unit {
     keys: &["scores", "weight", "value", "cost"],
     metrics: &["welfare", "reward"],
+};
+
+const MONEY_IN_A_MARKET: Unit = Unit {
+    keys: &["cost", "worth", "weight", "link_cost"],
+    metrics: &[
+        "welfare",
+        "welfare_per_s",
+        "spending",
+        "mean_price",
+        "owner_surplus",
+    ],
 };
 
 const LENGTH: Unit = Unit {
@@ -90,6 +101,42 @@ fn the_unit_of_money_changes_no_node_and_no_start_of_a_job() {
     for_random_scenarios(300, |dice| {
         let strategies = ["central", "central with at", "contract_net"];
         check(&generate::any(dice, Work::Jobs, &strategies), &MONEY)
+    });
+}
+
+/// Two tasks share a surplus in whole millionths, and pay that for up to 1,000 s. So the amounts are
+/// compared in hundreds.
+fn compare_money(plain: &Results, scaled: &Results) -> Checked {
+    equal("holders", &plain.holders, &scaled.holders)?;
+    equal("preempted", &plain.preempted, &scaled.preempted)?;
+    equal("times", &plain.times_ms, &scaled.times_ms)?;
+    for (name, payment) in &plain.payments {
+        close(
+            name,
+            Some(payment * FACTOR),
+            scaled.payments.get(name).copied(),
+        )?;
+    }
+    for key in MONEY_IN_A_MARKET.metrics {
+        let expected = plain.metric(key).map(|value| value * FACTOR / 100.0);
+        close(key, expected, scaled.metric(key).map(|value| value / 100.0))?;
+    }
+    Ok(())
+}
+
+#[test]
+fn ten_times_the_money_gives_ten_times_the_payments_also_under_faults() {
+    for_random_scenarios(300, |dice| {
+        let mut market = generate::market(dice);
+        if dice.one_in(2) {
+            market = faults::apply(&market, &faults::random(dice, &market));
+        }
+        for market in generate::per_job_and_second(&market) {
+            let mut scaled = market.clone();
+            multiply(&mut scaled.keys, &MONEY_IN_A_MARKET, false);
+            market.blame(compare_money(&market.run(), &scaled.run()))?;
+        }
+        Ok(())
     });
 }
 

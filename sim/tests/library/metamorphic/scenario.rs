@@ -91,6 +91,8 @@ pub struct Results {
     pub times_ms: BTreeMap<String, f64>,
     /// Each job that was preempted, as often as it was.
     pub preempted: Vec<String>,
+    /// In a market, the payments that were agreed, by job, number of its start, and node.
+    pub payments: BTreeMap<String, f64>,
 }
 
 impl Results {
@@ -125,6 +127,17 @@ impl Results {
                 self.times_ms.insert(name.clone(), wait);
             }
             names.push(name);
+        }
+        let executions = outcome.jobs().executions().sorted_by_key(|it| it.started);
+        let mut starts = vec![0; names.len()];
+        for execution in executions {
+            let job = execution.job as usize;
+            starts[job] += 1;
+            for share in execution.deal.iter().flat_map(|deal| &deal.shares) {
+                let node = plan.instance.container.name(share.node);
+                let key = format!("{}, start {}, {node}", names[job], starts[job]);
+                self.payments.insert(key, share.payment.to_f64());
+            }
         }
         let preempted = outcome.jobs().interrupted.iter();
         let preempted = preempted.filter(|execution| execution.is_preempted);

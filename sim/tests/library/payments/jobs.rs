@@ -1,6 +1,8 @@
 //! Markets of jobs, against auction and queueing theory, and against cases that can be worked out by
 //! hand.
 
+mod awards;
+
 use huddle_sim::record::Summary;
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 use itertools::Itertools;
