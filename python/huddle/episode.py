@@ -153,9 +153,15 @@ class Episode:
             return
         earned: defaultdict[tuple[str, int], float] = defaultdict(float)
         for award in run.table("awards").to_pylist():
-            earned[award["node"], award["job"]] += award["counts"] * (award["value"] - award["payment"])
+            earned[award["node"], award["job"]] += _utility(award)
         for (node, job), bids in self._on_jobs.items():
             self._news[node] += _corrections(bids, earned.get((node, job), 0.0))
+
+
+def _utility(award: dict[str, Any]) -> float:
+    """What a row of the table `awards` has brought its node. Work has its cost also if it is not paid."""
+    counts = award["cost_counts" if award["value"] < 0 else "worth_counts"]
+    return float(award["value"] * counts - award["payment"] * award["counts"])
 
 
 def _corrections(bids: list[Settlement], earned: float) -> list[Settlement]:
