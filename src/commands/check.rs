@@ -62,7 +62,9 @@ What may happen when:
   check the live runtime, let them start at any time:
   bidding.start={uniform: [0ms, 1s]}.
   With --losses, a lost message is retransmitted at any later time. With
-  --crashes, every set of surviving nodes must have a single outcome.
+  --crashes, every set of surviving nodes must have a single outcome. A proof
+  leaves out the runs in which a message of an earlier epoch arrives so late
+  that its sender, which has crashed since, seems to be alive once more.
 
 Payments:
   Where nodes pay their prices or standing bids, the check reports the least
@@ -84,8 +86,10 @@ Jobs:
   message is lost or arrives very late. If a crash partitions the network, each
   side may run a job until a lease after the partition heals, unless the job is
   at_most_once. A single crash may lose a job only at its entry, before that
-  has handed it over, or on a node without neighbours. A counterexample is
-  printed, but not saved. Use few nodes and reach: 1.
+  has handed it over, or on a node without neighbours. A proof covers crashes
+  within half a lease of the start, and restarts within two leases. It follows
+  a run until two leases after its last change, or five if a job waits. A
+  counterexample is printed, but not saved. Use few nodes and reach: 1.
 
 Clusters:
   For entities among nodes that elect cluster heads, the check explores the
