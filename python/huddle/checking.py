@@ -25,8 +25,8 @@ class Check:
         self.proven: bool = printed["proven"]
         #: The hard conditions that an outcome breaks.
         self.violations: list[str] = printed["violations"]
-        #: Under the payment rule `price`, the `lowest` and the `highest` of the `revenue` and of what each
-        #: of the `holders` pays, or why they were `not_checked`. Otherwise `None`.
+        #: Where nodes pay their prices or standing bids, the `lowest` and the `highest` of the `revenue` and
+        #: of what each of the `holders` pays, or why they were `not_checked`. Otherwise `None`.
         self.payments: dict[str, Any] | None = printed["payments"]
         #: The counterexample: what happens, step by step. There are two if their outcomes differ.
         self.steps: list[list[str]] = [schedule["steps"] for schedule in printed["schedules"]]
