@@ -9,7 +9,7 @@ workload:
   jobs: {job: {demand: {cpu: 1}, worth: 11}}
   arrivals: {interval: 10ms}
   lifetime: 10ms
-  warm_up: 180s                    # `mean_payment` covers the last tenth
+  warm_up: 180s                    # `mean_price` covers the last tenth
   until: {jobs: 20000}
 credits: -0.5
 bidding:

@@ -330,6 +330,14 @@ impl JobNode {
         Ok(quote.map(|(value, _)| value.to_f64()))
     }
 
+    /// In a market, what the soft conditions of the tasks of a job, or of those named, count against
+    /// this node. It is no money, and no part of `bid`: subtract it where bids are compared.
+    #[pyo3(signature = (job, tasks = None))]
+    fn penalty(&self, job: &Job, tasks: Option<Vec<String>>) -> PyResult<f64> {
+        let bidder = &self.allocations()?.bidder;
+        Ok(bidder.penalty(&job.spec.kind, &job.tasks(tasks)?).to_f64())
+    }
+
     /// Reserves capacity here for the tasks of a job, or for those named. Returns a list of
     /// reservations for `run`, which a message can carry; an empty one if they do not fit.
     ///
