@@ -185,6 +185,8 @@ class JobNode(Node):
         """What this node bids by the rule of the scenario; `None` if it cannot take the tasks now."""
     def value(self, job: Job, tasks: Sequence[str] | None = None) -> float | None:
         """What the tasks are truly worth to this node, whatever it bids. A cost is negative."""
+    def penalty(self, job: Job, tasks: Sequence[str] | None = None) -> float:
+        """In a market, what soft conditions count against this node. It is no part of the bid."""
     def reserve(self, job: Job, tasks: Sequence[str] | None = None) -> list[_Reservation]:
         """Reserves capacity here. Returns reservations for `run`; none if the tasks do not fit."""
     def run(
