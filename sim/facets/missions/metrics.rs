@@ -33,7 +33,7 @@ const OUTCOME: Group = Group {
             "tasks missed",
             Count,
             Less,
-            "how many tasks have appeared and are not done",
+            "how many tasks are not done; if the mission is `exhausted`, only those that have appeared",
         )
         .blessed(),
         main(

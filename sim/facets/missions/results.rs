@@ -28,10 +28,11 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
             .filter(|visit| visit.outcome == outcome)
             .count() as u64
     };
-    let appeared = briefing
+    // A mission can be over before a task appears, if no robot is left for it.
+    let due = briefing
         .appearances
         .iter()
-        .filter(|at| **at <= log.ended_at)
+        .filter(|at| log.is_completed || **at <= log.ended_at)
         .count() as u64;
     let until = log.makespan.unwrap_or(log.ended_at);
     let nodes = (0..log.trajectories.len()).map(ContainerId::at);
@@ -68,7 +69,7 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
     MissionSummary {
         tasks: briefing.tasks.len() as u64,
         tasks_done: done,
-        tasks_missed: appeared.saturating_sub(done),
+        tasks_missed: due.saturating_sub(done),
         not_done: undone.collect(),
         duplicate_visits: count(VisitOutcome::Duplicate),
         late_visits: count(VisitOutcome::Late),

@@ -186,3 +186,22 @@ fn each_task_that_is_not_done_has_its_reason() {
         );
     }
 }
+
+#[test]
+fn tasks_that_appear_after_the_last_robot_is_lost_are_missed_for_that_reason() {
+    let text = "version: 1
+name: lost
+container: {pools: {r: {count: 2, type: r, speed: 1, x: 0, y: 0}}, range: 1000}
+request: {nodes: {early: {type: t, x: 100, y: 0}, late: {type: t, x: 5, y: 0, appears: 30s}}}
+mapping: {t: r}
+routes: {objective: makespan}
+mission: {}
+events: [{at: 20s, crash: {type: r}}]
+";
+    let alone = super::summary(text);
+    assert_eq!(alone["not_done"]["late"], alone["not_done"]["early"]);
+    assert_eq!(alone["tasks_missed"], 2);
+    // The mission ends as soon as no team can form.
+    let teams = super::summary(&text.replace("x: 100,", "x: 100, robots: 2,"));
+    assert_eq!(teams["tasks_missed"], 2);
+}

@@ -329,11 +329,11 @@ impl Judge<'_> {
             let has_reason = summary["not_done"][format!("t{task:02}")].is_string();
             assert_eq!(has_reason, with("done").all(|it| it.task != task));
         }
-        let appeared = self
+        let due = self
             .case
             .tasks
             .iter()
-            .filter(|it| it.appears <= self.ended)
+            .filter(|it| summary["verdict"] == "completed" || it.appears <= self.ended)
             .count() as f64;
         let waited: f64 = ends
             .iter()
@@ -341,7 +341,7 @@ impl Judge<'_> {
             .sum();
         for (key, expected) in [
             ("/tasks_done", done),
-            ("/tasks_missed", appeared - done),
+            ("/tasks_missed", due - done),
             ("/duplicate_visits", with("duplicate").count() as f64),
             ("/late_visits", with("late").count() as f64),
             ("/makespan_ms", makespan.map_or(0.0, |it| it - start) * 1e3),

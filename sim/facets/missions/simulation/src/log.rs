@@ -17,6 +17,8 @@ use crate::Briefing;
 pub struct MissionLog {
     /// When the mission ended.
     pub ended_at: Nanos,
+    /// Whether it has ended by itself, since nothing more could be done.
+    pub is_completed: bool,
     /// When the last task was done, or a robot last drove towards its end point, whichever is later;
     /// `None` if the mission was not completed, or no task was done.
     pub makespan: Option<Nanos>,

@@ -37,8 +37,9 @@ impl MissionWorld {
         } else {
             Verdict::Exhausted
         };
+        log.is_completed = verdict == Verdict::Completed;
         // The last task that an unfinished mission has done would make it look fast.
-        if verdict == Verdict::Completed {
+        if log.is_completed {
             let last_done = log.done().map(|visit| visit.ended).max();
             log.makespan = last_done.map(|at| at.max(self.homeward_until));
             ended.warnings.extend(warn_of_absence(&log.away, plan));

@@ -4,10 +4,10 @@ use huddle_model::route::Place;
 use huddle_model::{ContainerId, RequestId};
 
 use super::MissionWorld;
-use crate::Idle;
 use crate::log::Obstacle;
 use crate::percept::TaskState;
 use crate::strategies::planning::{alone, is_worthwhile};
+use crate::{Discovery, Idle};
 
 impl MissionWorld {
     /// The tasks that are not done by now, each with its obstacle.
@@ -112,10 +112,12 @@ impl MissionWorld {
     }
 
     fn obstacle_to_discovery(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
-        if self.discovered.contains(task.index()) || self.oracle.is_some() {
+        let mission = &self.briefing.mission;
+        // A task is announced even if no robot is up to hear of it.
+        let is_known = mission.tasks == Discovery::Announced || self.oracle.is_some();
+        if is_known || self.discovered.contains(task.index()) {
             return None;
         }
-        let mission = &self.briefing.mission;
         let height = self.briefing.start(node).z;
         let place = self.briefing.tasks[task.index()].place;
         match (mission.idle, mission.area) {
