@@ -83,13 +83,17 @@ events: [{at: 1s, partition: [C], lasts: 10s}]
     for told in [
         "C is cut off: no agreement before the next event",
         "1 link works again: agreed again after",
-        "split brain 9.7 s; x, held by A and C from 1.3 s to 11 s",
+        "split brain 9.7 s;",
+        "held by A and C from 1.3",
     ] {
         assert!(exact.contains(told), "`{told}` is missing: {exact}");
     }
     let chart = place.path("output/line/seed0-coalition-virtual/stability.svg");
     let chart = std::fs::read_to_string(chart).unwrap();
     assert!(chart.contains("held twice") && chart.contains("A and C"));
+
+    let cut = screen("--no-charts --set run.until.time=5s");
+    assert!(cut.contains("C is cut off: the run was cut short"), "{cut}");
 
     let greedy = screen("--no-charts --set bidding.strategy=cbba");
     let told = "1 link works again: agreed again, on an invalid stitching";

@@ -500,3 +500,28 @@ mission: {}
     assert!(study["variants"][0]["metrics"]["makespan_ms"].is_null());
     assert!(study["contrasts"][0]["metrics"]["makespan_ms"].is_null());
 }
+
+#[test]
+fn a_sweep_does_not_take_split_brain_that_never_ends_for_a_short_one() {
+    let pair = "version: 1
+name: pair
+container: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}
+request: {nodes: {db: {type: s}}}
+mapping: {s: h}
+events: [{at: 1s, partition: [A], lasts: 10s}]
+run: {until: {time: 20s}}
+";
+    let place = Place::with(&[("pair.yaml", pair)]);
+    let compares = |lasts: &str| {
+        let sweep =
+            format!("sweep pair.yaml --vary events[0].lasts={lasts} --no-charts --format json");
+        let study = &place
+            .run(&format!("{sweep} -o {}", lasts.len()))
+            .json_lines()[0];
+        let metrics = &study["study"]["contrasts"][0]["metrics"];
+        assert!(metrics["messages"].is_object(), "{study}");
+        metrics["held_twice_ms"].is_object()
+    };
+    assert!(compares("5s,10s"));
+    assert!(!compares("5s,100s"));
+}

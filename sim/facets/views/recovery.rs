@@ -1,6 +1,6 @@
 //! The times to recover from events, in the summary and in words.
 
-use huddle_problem::outcome::Recovery;
+use huddle_problem::outcome::{Recovery, Verdict};
 use huddle_record::{Disruption, Summary};
 use huddle_screen::console::printable;
 use huddle_screen::wording::{self, only_if};
@@ -38,13 +38,24 @@ pub(super) fn rows(summary: &Summary) -> Vec<String> {
             format!(" (and {} more)", events.len() - 1),
         );
         let is_last = all.last().is_some_and(|last| last.at_ms == event.at_ms);
-        rows.push(format!("at {at}, {what}{more}: {}", words(event, is_last)));
+        let result = words(event).unwrap_or_else(|| {
+            let without_agreement = if !is_last {
+                "no agreement before the next event"
+            } else if summary.verdict == Verdict::Exhausted.name() {
+                "the run was cut short, so no time to recover is known"
+            } else {
+                "no agreement afterwards"
+            };
+            without_agreement.to_owned()
+        });
+        rows.push(format!("at {at}, {what}{more}: {result}"));
     }
     rows
 }
 
-/// "Recovered" would suggest that nothing was lost, but the nodes may agree on fewer stitches.
-fn words(event: &Disruption, is_last: bool) -> String {
+/// What the nodes have agreed on after an event, if anything. "Recovered" would suggest that nothing
+/// was lost, but they may agree on fewer stitches.
+fn words(event: &Disruption) -> Option<String> {
     let invalid = event.invalid_after_ms.map(|after_ms| {
         if after_ms == 0.0 {
             "still agreed, on an invalid stitching"
@@ -52,17 +63,13 @@ fn words(event: &Disruption, is_last: bool) -> String {
             "agreed again, on an invalid stitching"
         }
     });
-    match (invalid, event.recovery_ms) {
-        (Some(invalid), None) => invalid.to_owned(),
-        (Some(invalid), Some(time)) => {
-            format!(
-                "{invalid}; on a valid one after {}",
-                wording::milliseconds(time)
-            )
-        }
-        (None, Some(0.0)) => "no view changed".to_owned(),
-        (None, Some(time)) => format!("agreed again after {}", wording::milliseconds(time)),
-        (None, None) if is_last => "no agreement afterwards".to_owned(),
-        (None, None) => "no agreement before the next event".to_owned(),
-    }
+    let Some(recovery_ms) = event.recovery_ms else {
+        return invalid.map(str::to_owned);
+    };
+    let time = wording::milliseconds(recovery_ms);
+    Some(match invalid {
+        Some(invalid) => format!("{invalid}; on a valid one after {time}"),
+        None if recovery_ms == 0.0 => "no view changed".to_owned(),
+        None => format!("agreed again after {time}"),
+    })
 }

@@ -191,10 +191,10 @@ pub struct SplitBrain {
 
 impl SplitBrain {
     /// The maximum number of spans that are kept.
-    pub const MAX_SPANS: usize = 200;
+    pub const MAX_SPANS: usize = 1_000;
 }
 
-/// A span of time in which a request node had holders in several partitions.
+/// A span of time in which a request node had the same holders in several partitions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HeldTwice {
     /// The request node.
@@ -203,7 +203,7 @@ pub struct HeldTwice {
     pub from: Nanos,
     /// When it ends, at the latest with the run.
     pub until: Nanos,
-    /// One holder in each partition at the end of the span; at most [`MAX_HOLDERS`](Self::MAX_HOLDERS).
+    /// One holder in each partition; at most [`MAX_HOLDERS`](Self::MAX_HOLDERS).
     pub holders: Vec<ContainerId>,
 }
 

@@ -438,7 +438,7 @@ pub struct Disruption {
     pub invalid_after_ms: Option<f64>,
 }
 
-/// A span of time in which a request node had holders in several partitions.
+/// A span of time in which a request node had the same holders in several partitions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct HeldTwiceSummary {
     /// The request node.
@@ -447,7 +447,7 @@ pub struct HeldTwiceSummary {
     pub from_ms: f64,
     /// When it ends, at the latest with the run.
     pub until_ms: f64,
-    /// One holder in each partition at the end of the span; at most 8.
+    /// One holder in each partition; at most 8.
     pub holders: Vec<String>,
 }
 

@@ -178,7 +178,7 @@ impl Environment {
         let tracker = match &self.faults {
             None => ViewTracker::new(&self.plan.instance, self.container().division().clone()),
             Some(faults) => ViewTracker::new(faults.final_problem(), faults.judged().clone())
-                .changing(faults, self.plan.run.until.time),
+                .changing(faults, &self.plan),
         };
         let mut tracker = tracker.of_strategy(strategy);
         if self.plan.has_unrepaired_faults() {

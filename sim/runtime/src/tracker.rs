@@ -33,7 +33,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{Components, Container, ContainerId, Instance, Stitching};
 use huddle_problem::outcome::{Holdings, MessageHistogram, TimeSeries};
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::mix;
 use huddle_protocol::{Decision, Inspect};
 use rustc_hash::FxHashMap;
@@ -51,6 +51,7 @@ use self::views::Views;
 use crate::error::RuntimeError;
 use huddle_problem::faults::FaultTimeline;
 
+use crate::timing::time_to_detect;
 use crate::traffic::Traffic;
 
 /// Most decisions cached by fingerprint.
@@ -255,10 +256,11 @@ impl ViewTracker {
         }
     }
 
-    /// The same for a run with faults and changes of the problem, which ends at `end` at the latest.
+    /// The same for a run of a plan with faults and changes of the problem.
     #[must_use]
-    pub fn changing(mut self, faults: &Arc<FaultTimeline>, end: Nanos) -> Self {
-        self.recoveries = Recoveries::of(faults, &self.instance.container);
+    pub fn changing(mut self, faults: &Arc<FaultTimeline>, plan: &Plan) -> Self {
+        let end = plan.run.until.time;
+        self.recoveries = Recoveries::of(faults, &self.instance.container, time_to_detect(plan));
         if faults.has_outages() {
             self.split_brain = Some(SplitBrainMeter::new(&self.instance, Some(faults)));
         }
@@ -513,7 +515,10 @@ impl ViewTracker {
         };
         if self.recoveries.are_needed() {
             let is_agreed = sample.agreement.is_none_or(|share| share == 1.0);
-            let agreed = is_agreed.then(|| (&sample.leading.stitching, sample.is_valid()));
+            // Partitions that never heal agree each by itself, but may contradict each other.
+            let mut is_split = || self.split_brain.as_mut().is_some_and(|it| it.is_split(at));
+            let view = &sample.leading.stitching;
+            let agreed = is_agreed.then(|| (view, sample.is_valid() && !is_split()));
             self.recoveries.observe(at, agreed);
         }
         let is_news = std::mem::take(&mut self.has_news);

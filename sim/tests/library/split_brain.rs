@@ -213,3 +213,36 @@ events: [{at: 1s, link_down: [C, D], lasts: 2s}]";
     assert_eq!(healed.recovery_ms, None);
     assert_eq!(summary.request().longest_recovery_ms, None);
 }
+
+#[test]
+fn each_span_names_the_holders_of_all_its_time() {
+    let summary = line_with("events: [{at: 1s, partition: [D], lasts: 10s}, {at: 8s, crash: A}]");
+    let holders_at = |at_ms: f64| {
+        let mut spans = summary.request().split_brain.iter();
+        let span = spans.find(|it| (it.from_ms..it.until_ms).contains(&at_ms));
+        span.expect("it is held twice").holders.join(" ")
+    };
+    assert_eq!([5_000.0, 10_000.0].map(holders_at), ["A D", "C D"]);
+}
+
+#[test]
+fn partitions_that_never_heal_and_hold_the_same_have_not_recovered() {
+    for later in ["", ", {at: 5s, leave: B}"] {
+        let summary = line_with(&format!("events: [{{at: 1s, partition: [D]}}{later}]"));
+        assert_eq!(summary.request().longest_recovery_ms, None, "{later}");
+        let cut = &summary.disruptions[0];
+        assert!(cut.recovery_ms.is_none() && cut.invalid_after_ms.is_some());
+    }
+}
+
+#[test]
+fn a_harmless_event_before_a_crash_is_noticed_does_not_shorten_its_recovery() {
+    let longest = |further: &str| {
+        let summary = line_with(&format!("events: [{{at: 5s, crash: D}}{further}]"));
+        summary.request().longest_recovery_ms.expect("they recover")
+    };
+    for at_ms in [5_010, 5_150, 5_290] {
+        let glitch = format!(", {{at: {at_ms}ms, link_down: [A, B], lasts: 1ms}}");
+        assert_eq!(longest(&glitch), longest(""), "{at_ms}");
+    }
+}

@@ -169,6 +169,9 @@ fn reassignments_in_words(summary: &Summary, series: &TimeSeriesRecord) -> Strin
         (_, Some(last)) => format!("{}, the last at {last}", counted(total, "reassignment")),
     };
     let reassigned = match summary.request().held_twice_ms {
+        Some(time) if time > 0.0 && summary.request().is_any_held_twice() => {
+            format!("{reassigned}; split brain until the end")
+        }
         Some(time) if time > 0.0 => format!("{reassigned}; split brain for {}", milliseconds(time)),
         _ => reassigned,
     };

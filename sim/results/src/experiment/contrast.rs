@@ -308,8 +308,12 @@ impl<'a> PairedRuns<'a> {
         }
     }
 
-    /// Tests the metric at this position; `None` if no pair has it.
+    /// Tests the metric at this position; `None` if no pair has it, or it cannot be compared.
     fn test(&self, position: usize, metric: &Metric) -> Option<MetricContrast> {
+        // Split brain that never ends is cut off as soon as the nodes fall silent, and would look short.
+        if metric.key == "held_twice_ms" && self.has_waiting(metric.key) {
+            return None;
+        }
         let values = self
             .pairs
             .iter()

@@ -114,7 +114,8 @@ impl ViewTracker {
         };
         let last_agreement = converged_at.map(|since| Agreement {
             since,
-            is_valid: time_series.samples.last().is_some_and(|it| it.is_valid),
+            is_valid: time_series.samples.last().is_some_and(|it| it.is_valid)
+                && holdings.held_twice.is_empty(),
         });
         let split_brain = self.split_brain.map(|meter| meter.finish(at));
         let request = RequestOutcome {

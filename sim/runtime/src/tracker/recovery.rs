@@ -1,7 +1,8 @@
 //! How long the nodes take to recover from each event.
 //!
 //! They have *recovered* when all nodes that are up agree on a valid stitching, and keep it until
-//! the next event or the end of the run. An event that changes no view takes no time.
+//! the next event or the end of the run. An event that changes no view takes no time, unless the
+//! next one comes before the nodes can have noticed it.
 //!
 //! The time counts from the end of a fault, or from a lasting change, even if other events come in
 //! between. A fault counts as a lasting change if the nodes recover while it lasts. Otherwise only
@@ -34,6 +35,8 @@ struct Moment {
 #[derive(Default)]
 pub struct Recoveries {
     moments: Vec<Moment>,
+    /// How long nodes may need to notice a fault.
+    time_to_detect: Nanos,
     /// The agreement just before each of the moments that have passed.
     before: Vec<Option<Agreement>>,
     /// The agreement at the last sample, and what it is about.
@@ -41,7 +44,7 @@ pub struct Recoveries {
 }
 
 impl Recoveries {
-    pub fn of(faults: &FaultTimeline, container: &Container) -> Self {
+    pub fn of(faults: &FaultTimeline, container: &Container, time_to_detect: Nanos) -> Self {
         let mut moments = BTreeMap::new();
         let mut add = |at: Nanos, until: Nanos| {
             let latest = moments.entry(at).or_default();
@@ -74,6 +77,7 @@ impl Recoveries {
         let moments = moments.into_iter().map(|(at, until)| Moment { at, until });
         Self {
             moments: moments.collect(),
+            time_to_detect,
             ..Self::default()
         }
     }
@@ -108,19 +112,22 @@ impl Recoveries {
         let mut recoveries = Vec::new();
         // From the last event backwards, so that the next recovery is known.
         let mut recovered_at = None;
+        let mut next_event = Nanos::MAX;
         for (moment, after) in self.moments.iter().zip(&self.before[1..]).rev() {
             let elapsed = |until: Nanos| until.saturating_sub(moment.at);
-            let mut invalid_after = None;
-            match after {
-                Some(agreement) if agreement.is_valid => recovered_at = Some(agreement.since),
-                Some(agreement) => invalid_after = Some(elapsed(agreement.since)),
-                None => {}
+            let valid_since = after.filter(|it| it.is_valid).map(|it| it.since);
+            let may_be_unnoticed = valid_since.is_some_and(|since| since <= moment.at)
+                && next_event - moment.at < self.time_to_detect;
+            if valid_since.is_some() && !may_be_unnoticed {
+                recovered_at = valid_since;
             }
+            let while_it_lasts = recovered_at.filter(|at| *at < moment.until);
             recoveries.push(Recovery {
                 at: moment.at,
-                took: recovered_at.filter(|at| *at < moment.until).map(elapsed),
-                invalid_after,
+                took: while_it_lasts.or(valid_since).map(elapsed),
+                invalid_after: after.filter(|it| !it.is_valid).map(|it| elapsed(it.since)),
             });
+            next_event = moment.at;
         }
         recoveries.reverse();
         recoveries

@@ -6,6 +6,7 @@
 //! auction begins, and does not count.
 
 use std::cmp::Reverse;
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -74,6 +75,12 @@ impl SplitBrainMeter {
         }
     }
 
+    /// Whether any request node is held in several partitions at a moment, which is the latest so far.
+    pub fn is_split(&mut self, at: Nanos) -> bool {
+        self.advance(at);
+        !self.held_twice().is_empty()
+    }
+
     pub fn finish(mut self, ended_at: Nanos) -> SplitBrain {
         self.advance(ended_at);
         self.measured.spans.extend(self.open.into_values());
@@ -98,7 +105,12 @@ impl SplitBrainMeter {
         }
         let mut ended = std::mem::take(&mut self.open);
         for (request, holders) in self.held_twice() {
-            let from = ended.remove(&request).map_or(self.now, |span| span.from);
+            let mut from = self.now;
+            if let Entry::Occupied(span) = ended.entry(request)
+                && span.get().holders == holders
+            {
+                from = span.remove().from;
+            }
             let span = HeldTwice {
                 request,
                 from,
