@@ -116,8 +116,8 @@ pub fn xml_error(text: &str, error: &roxmltree::Error) -> (usize, usize, String)
         );
     }
     let position = error.pos();
-    let reason = error.to_string();
-    let reason = reason.trim_suffix(&format!(" at {position}"));
+    // The diagnostic has the place. Some messages have it in their middle.
+    let reason = error.to_string().replace(&format!(" at {position}"), "");
     (
         position.row as usize,
         position.col as usize,
