@@ -519,7 +519,7 @@ run: {until: {time: 20s}}
             .run(&format!("{sweep} -o {}", lasts.len()))
             .json_lines()[0];
         let metrics = &study["study"]["contrasts"][0]["metrics"];
-        assert!(metrics["messages"].is_object(), "{study}");
+        assert!(metrics["converged"].is_object(), "{study}");
         metrics["held_twice_ms"].is_object()
     };
     assert!(compares("5s,10s"));

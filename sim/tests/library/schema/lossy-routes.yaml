@@ -19,4 +19,5 @@ expect:
   acknowledgements: {at_most: 100}
   heartbeats_per_node_s: {at_most: 10}
   longest_recovery_ms: {at_most: 60000}
+  held_twice_ms: {at_most: 60000}
   welfare_gap: {at_most: 1}
