@@ -367,3 +367,23 @@ fn all_strategies_follow_durations_and_types_of_single_robots() {
         );
     }
 }
+
+#[test]
+fn under_nearest_a_robot_takes_the_place_of_a_neighbour_that_has_crashed() {
+    // `A` and `B` have the two places. `C` stands still, or drives to its end point after `near`.
+    let lift = "lift: {type: t, x: -20, y: 0, robots: 2}";
+    let near = format!("{lift}, near: {{type: t, x: 41, y: 0, only: [C]}}");
+    for (tasks, end) in [(lift, ""), (&near, ", end_x: 60, end_y: 0")] {
+        for (crashed, at) in [("A", 5), ("A", 25), ("B", 5), ("B", 25)] {
+            let more = format!(
+                "bidding: {{strategy: nearest}}\nevents: [{{at: {at}s, crash: {crashed}}}]"
+            );
+            let text = fleet(tasks, &more).replace("power: 1", &format!("power: 1{end}"));
+            let (outcome, _) = run(&load(&text));
+            let lifted = log(&outcome).done().find(|it| it.task == RequestId(0));
+            // `C` is at most 80 from the task.
+            let seconds = lifted.unwrap().ended / SECOND;
+            assert!(seconds <= at + 80, "{seconds} s\n{text}");
+        }
+    }
+}

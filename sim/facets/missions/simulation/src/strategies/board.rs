@@ -204,6 +204,13 @@ impl Board {
         }
     }
 
+    /// Drops the plan of another robot, where plans are not passed on. It counts again if the robot
+    /// sends it anew.
+    pub(crate) fn forget(&mut self, robot: ContainerId) {
+        self.revoke(robot);
+        self.intents[robot.index()] = None;
+    }
+
     /// The stamp of the robot's next plan.
     ///
     /// It is above the time, so that it exceeds those from before a crash, and those of plans

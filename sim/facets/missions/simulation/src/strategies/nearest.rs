@@ -5,8 +5,9 @@
 //! [rendezvous](super::rendezvous) whose team is not complete with robots that would be there sooner.
 //! It stays with a complete team for as long as it has a place in it.
 
+use fixedbitset::FixedBitSet;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
-use huddle_model::time::Nanos;
+use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{ContainerId, RequestId};
 use huddle_strategies::Entry;
 use itertools::Itertools;
@@ -28,7 +29,11 @@ pub fn entry() -> Entry<Steering> {
     );
     let steering = Steering::by_robots(|setup| {
         let relays_tasks = parameter::boolean(setup.parameters, "relay", true);
-        Gossip::new(setup, Nearest { relays_tasks })
+        let policy = Nearest {
+            relays_tasks,
+            fixed_links: setup.briefing.fixed_links(),
+        };
+        Gossip::new(setup, policy)
     });
     Entry::new(
         super::spec("nearest", summary, vec![relay.or(true)]),
@@ -38,6 +43,29 @@ pub fn entry() -> Entry<Steering> {
 
 struct Nearest {
     relays_tasks: bool,
+    fixed_links: FixedBitSet,
+}
+
+impl Nearest {
+    /// Whether a robot that is no longer heard must have stopped: on its way to the task that it has
+    /// claimed, it could not have left the range.
+    fn has_stopped(&self, robot: &Onboard, claim: &Claim) -> bool {
+        let briefing = &robot.briefing;
+        let link = briefing.instance.container.link(robot.id(), claim.robot);
+        if link.is_some_and(|link| self.fixed_links.contains(link as usize)) {
+            return true;
+        }
+        let range = briefing.mission.range.unwrap_or(0.0);
+        let place = briefing.tasks[claim.task.index()].place;
+        let margin = range - place.distance(robot.position());
+        if robot.status.leg.arrives <= robot.now() {
+            // A straight line between two places within range lies within range.
+            return margin > 0.0;
+        }
+        let seconds_left = claim.ends.saturating_sub(robot.now()) as f64 / SECOND as f64;
+        let other = briefing.robot(claim.robot);
+        other.is_some_and(|other| other.speed * seconds_left < margin)
+    }
 }
 
 impl Policy for Nearest {
@@ -82,6 +110,17 @@ impl Policy for Nearest {
             turn.wakes_at = Some(join_team(robot, board));
         } else if board.is_outdated(robot) {
             board.publish(board.draft(robot));
+        }
+    }
+
+    fn part(&self, (): &mut (), turn: &mut Turn, neighbour: ContainerId) {
+        // A claim on a task for one robot lapses, but one on a place would count for the whole slot.
+        let robot = &*turn.robot;
+        let claim = turn.board.of(neighbour).and_then(|it| it.claims.first());
+        let place = claim.filter(|it| robot.is_open(it.task) && robot.briefing.needs_team(it.task));
+        if place.is_some_and(|claim| self.has_stopped(robot, claim)) {
+            turn.board.forget(neighbour);
+            turn.wakes_at = Some(robot.now());
         }
     }
 }
