@@ -279,6 +279,29 @@ def test_a_task_goes_to_the_robot_that_scores_it_highest(strategy):
     assert {visit["robot"] for visit in visits if visit["outcome"] == "done"} == {"n-1"}
 
 
+@pytest.mark.parametrize("objective", ["reward", "makespan", "distance"])
+def test_an_idle_robot_takes_over_no_task_from_one_that_scores_it_higher(objective: str) -> None:
+    class Shifted(huddle.Bidder):
+        def __init__(self, shift: float) -> None:
+            self.shift = shift
+
+        def score(self, task: huddle.Lot) -> float:
+            return task.score + self.shift
+
+    class Fixed(Shifted):
+        def score(self, task: huddle.Lot) -> float:
+            return self.shift
+
+    scenario = robots("ssi", objective, mission={})
+    for bidders in [
+        {"n-1": Shifted(1e6)},
+        {"n-2": Shifted(-1e6), "n-0": Shifted(-1e6)},
+        {"n-1": Fixed(3), "n-2": Fixed(2), "n-0": Fixed(1)},
+    ]:
+        visits = scenario.run(bidder=bidders).table("visits").to_pylist()
+        assert {visit["robot"] for visit in visits if visit["outcome"] == "done"} == {"n-1"}
+
+
 @pytest.mark.parametrize("strategy", ["cbba", "nearest"])
 def test_a_robot_takes_the_task_that_it_scores_highest(strategy):
     class Eastward(huddle.Bidder):

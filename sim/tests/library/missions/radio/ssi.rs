@@ -141,3 +141,21 @@ fn with_teams_arrivals_and_windows_it_misses_no_more_tasks_than_nearest() {
     });
     assert!(ssi <= nearest, "{ssi} against {nearest}");
 }
+
+#[test]
+fn a_robot_without_an_award_misses_no_window_for_a_task_that_can_wait() {
+    // Tasks that `A` could end sooner appear before it sets off for `due`, on its way, or while it waits.
+    for (appears, seed) in itertools::iproduct!([0, 4, 10, 14], seeds(4)) {
+        for network in ["loss: 0.99", "loss: 0.9, bandwidth: 50B/s"] {
+            let robots = "A: {type: r, x: 0, y: 0}, B: {type: r, x: 500, y: 0}";
+            let tasks = format!(
+                "due: {{type: t, x: 5, y: 0, earliest: 15, latest: 15, duration: 40}}, \
+                 near: {{type: t, x: 6, y: 0, appears: {appears}}}, \
+                 far: {{type: t, x: 0, y: 20, appears: {appears}}}"
+            );
+            let text = in_touch(robots, &tasks, "objective: makespan")
+                + &format!("network: {{{network}}}\nrun: {{seed: {seed}}}");
+            assert_eq!(summary(&text)["tasks_done"], 3, "{text}");
+        }
+    }
+}

@@ -4,7 +4,8 @@
 //! There is no auctioneer. Each robot publishes a *sheet* with its awards, and with its bids on the
 //! tasks that have none. Whoever has the sheets of its neighbours knows who wins the
 //! [round](super::auction). The winners add the award to their routes and publish new sheets, which
-//! begins the next round; all other bids still hold. A robot without an award sets off for its best bid.
+//! begins the next round; all other bids still hold. A robot without an award
+//! [sets off](errand) for its best bid.
 //!
 //! **`Ssi::score` is the number by which a robot ranks a task.** Others learn it only from its bids.
 //!
@@ -20,6 +21,7 @@
 
 mod agenda;
 mod decision;
+mod errand;
 mod failures;
 mod leeway;
 mod sheet;
@@ -90,10 +92,8 @@ impl Ssi {
 
     /// The number by which a robot ranks a task. Higher is better.
     fn score(decision: &Decision, offer: &Offer) -> f64 {
-        let task = offer.visit.task.request;
-        let size = decision.robot.briefing.teams[task.index()].size();
-        let built_in = decision.rule.score(&decision.free, offer, size);
-        decision.robot.score(task, built_in)
+        let built_in = decision.built_in_score(offer);
+        decision.robot.score(offer.visit.task.request, built_in)
     }
 
     /// Takes part in all rounds that need no further message.
@@ -184,6 +184,7 @@ impl Ssi {
                     starts: formation.starts,
                     duration: formation.duration,
                     members: bids.iter().map(member).sorted().collect(),
+                    score: None,
                 };
                 best = Some((formation.rank, award));
             }
@@ -256,9 +257,7 @@ impl Policy for Ssi {
         }
         // A round can take long. Meanwhile, the robot does what it would do without a radio.
         if route.is_empty() {
-            let offers = view.unawarded.iter();
-            let best = decision.favourite(offers.filter_map(|it| decision.offer_at_once(*it)));
-            route.extend(best.map(|offer| offer.visit.task.request));
+            route.extend(errand::choose(&decision, &view.unawarded));
         }
         let unsettled = view.unawarded.iter().chain(&view.unconfirmed).copied();
         if route.is_empty() && unsettled.clone().any(|it| robot.briefing.needs_team(it)) {

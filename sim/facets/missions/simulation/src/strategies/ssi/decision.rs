@@ -172,6 +172,18 @@ impl Decision<'_> {
         Offer::at_the_end(self.rule.objective, &self.free, &[], visit.task)
     }
 
+    /// The score of an offer, unless a bidder replaces it.
+    pub fn built_in_score(&self, offer: &Offer) -> f64 {
+        let team = &self.robot.briefing.teams[offer.visit.task.request.index()];
+        self.rule.score(&self.free, offer, team.size())
+    }
+
+    /// The score that a bidder gives to a task in an agenda, if it is not the built-in one.
+    fn custom_score(&self, agenda: &Agenda, task: RequestId, board: &Board) -> Option<f64> {
+        let offer = agenda.offer(self.robot, task, &self.leeway(agenda, board))?;
+        Some(Ssi::score(self, &offer)).filter(|score| *score != self.built_in_score(&offer))
+    }
+
     /// The offer on which it would bid most; of equal ones, the first.
     pub fn favourite(&self, offers: impl Iterator<Item = Offer>) -> Option<Offer> {
         let scored = offers.map(|offer| (Ssi::score(self, &offer), offer));
@@ -194,8 +206,11 @@ impl Decision<'_> {
     }
 
     /// Takes up an award that the robot has won.
-    pub fn take_up(&self, view: &mut View, award: Award, board: &Board) {
+    pub fn take_up(&self, view: &mut View, mut award: Award, board: &Board) {
         let task = award.task;
+        if !award.is_shared() {
+            award.score = self.custom_score(&view.agenda, task, board);
+        }
         self.add(&mut view.agenda, award, board);
         view.is_revised = true;
         if view.agenda.tasks().contains(&task) {

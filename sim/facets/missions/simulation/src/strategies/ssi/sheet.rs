@@ -35,7 +35,7 @@ impl Sheet {
     pub fn bytes(&self) -> usize {
         let award = |it: &Award| {
             let members = if it.is_shared() { it.members.len() } else { 0 };
-            ID_BYTES + 16 + members * (ID_BYTES + 8)
+            ID_BYTES + 16 + members * (ID_BYTES + 8) + it.score.map_or(0, |_| 8)
         };
         let bid = |it: &Bid| ID_BYTES + 24 + if it.deadline < Nanos::MAX { 8 } else { 0 };
         32 + set_bytes(&self.considered)
@@ -45,12 +45,14 @@ impl Sheet {
 }
 
 /// A task, with the robots that have won it.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Award {
     pub task: RequestId,
     pub starts: Nanos,
     pub duration: Nanos,
     pub members: Vec<Member>,
+    /// For a task for one robot, the score of its holder if that is not the built-in one.
+    pub score: Option<f64>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -77,6 +79,7 @@ impl Award {
             starts,
             duration,
             members: vec![Member { robot, revision: 0 }],
+            score: None,
         }
     }
 

@@ -6,6 +6,7 @@
 use huddle_model::route::{Place, Robot, RouteObjective};
 use huddle_model::{ContainerId, RequestId};
 
+use super::Ssi;
 use super::decision::Decision;
 use super::sheet::{Award, Sheet};
 use crate::Onboard;
@@ -25,9 +26,17 @@ pub fn best<'a>(
         let is_sooner = offer.visit.starts.saturating_add(decision.renewal) < award.starts
             && offer.visit.ends() < award.ends();
         let holder = Holder::of(robot, board, award).filter(|_| is_sooner)?;
-        holder.is_worse(robot, award, &offer)?.then_some(offer)
+        let is_better = holder.is_worse(robot, award, &offer)?;
+        (is_better && !is_outbid(decision, award, &offer)).then_some(offer)
     });
     decision.favourite(offers)
+}
+
+/// Whether bidders give the task to its holder, whatever the objective says. A holder with the built-in
+/// score is worse than the robot's built-in score, so there the robot must only not fall below that.
+fn is_outbid(decision: &Decision, award: &Award, offer: &Offer) -> bool {
+    let built_in = decision.built_in_score(offer);
+    Ssi::score(decision, offer) < award.score.unwrap_or(built_in)
 }
 
 /// The robot that has the award of a task for one robot.
