@@ -38,6 +38,7 @@ mod own_files;
 mod pipes;
 mod place;
 mod placement;
+mod prices;
 mod processes;
 mod profile;
 mod report;

@@ -87,7 +87,7 @@ impl<'a> Floors<'a> {
     }
 }
 
-/// The lowest bid of a live node on these request nodes together, or 0 if none is negative.
+/// The lowest bid of any node of the auction on these request nodes together, or 0 if none is negative.
 fn highest_cost(as_bid: &Instance, members: &[RequestId]) -> Credits {
     let credits = members.iter().map(|it| as_bid.base_credits_for(*it));
     let credits = credits.collect_vec();

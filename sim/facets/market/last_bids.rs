@@ -15,7 +15,8 @@ const FILE_NAME: &str = "last_bids.csv";
 
 pub fn write(folder: &Path, outcome: &Outcome, prices: &LastPrices) -> io::Result<()> {
     let end = outcome.request();
-    let problem = end.problem.as_bid(outcome.run.plan.bidding.bid.as_ref());
+    let problem = prices.last_problem(outcome);
+    let problem = problem.as_bid(outcome.run.plan.bidding.bid.as_ref());
     let mut rows = Vec::new();
     for (request, node, bid, at) in prices.standing_bids(&problem) {
         let held = end.holdings.by_node.get(&node);

@@ -1,11 +1,15 @@
 //! Where the bidding stands: all that payments read of the events of a run.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
+use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Nanos;
-use huddle_problem::run::Pricing;
+use huddle_problem::run::{Pricing, Run};
+
+use super::noticed::Noticed;
 
 /// The last prices and bids of each node.
 #[derive(Clone, Debug, Default)]
@@ -17,6 +21,7 @@ pub struct LastPrices {
     last_bids: BTreeMap<ContainerId, Credits>,
     /// With standing bids, the last one of each node on each request node, and its time.
     standing_bids: BTreeMap<(RequestId, ContainerId), (Credits, Nanos)>,
+    noticed: Noticed,
 }
 
 impl LastPrices {
@@ -29,6 +34,7 @@ impl LastPrices {
     }
 
     pub fn observe(&mut self, event: &Event) {
+        self.noticed.observe(event, self.pricing);
         let node = event.node;
         match event.kind {
             EventKind::Bid {
@@ -71,8 +77,25 @@ impl LastPrices {
         self.pricing == Pricing::StandingBids
     }
 
-    /// The standing bids in the auction of this problem, each with its time. A fault or a change of
-    /// the problem begins a new auction, and the bids of earlier ones are void.
+    /// The problem in which these prices were set, if `left` is what faults have left at a moment.
+    pub fn problem(&self, run: &Run, left: &Arc<Instance>, now: Nanos) -> Arc<Instance> {
+        match run.events() {
+            // Plain prices do not show when a strategy starts over, and rest on no rival's bid.
+            Some(timeline) if self.pricing != Pricing::Plain => {
+                self.noticed.problem(timeline, left, now)
+            }
+            _ => Arc::clone(left),
+        }
+    }
+
+    /// The same at the end of a run.
+    pub fn last_problem(&self, outcome: &Outcome) -> Arc<Instance> {
+        let run = &outcome.run;
+        self.problem(run, &outcome.request().problem, run.plan.run.until.time)
+    }
+
+    /// The standing bids in the auction of this problem, each with its time. The bids of earlier
+    /// auctions are void.
     pub fn standing_bids(
         &self,
         as_bid: &Instance,

@@ -23,6 +23,7 @@ mod last_prices;
 mod limits;
 mod live;
 mod metrics;
+mod noticed;
 mod page;
 mod payments;
 mod payments_chart;
@@ -30,6 +31,7 @@ mod prices_chart;
 mod restarts;
 mod screen;
 mod settlement;
+mod side;
 mod table;
 mod vcg;
 
@@ -54,6 +56,7 @@ use self::payments::Bidders;
 pub use self::payments::{Account, Payments};
 pub use self::restarts::{EarlierAuction, LastAuction};
 pub use self::settlement::pay_final_prices;
+use self::side::Side;
 use crate::page::{Module, PageData, modules};
 use crate::{Facet, FacetObserver, Files, Keys, Presentation, Results, Shown};
 
@@ -185,11 +188,13 @@ impl Presentation for Market {
 
     fn page_data(&self, recording: &Recording, data: &mut PageData) {
         if let Some(table) = recording.sections.get::<PriceTable>() {
-            data.insert("prices", &page::series(table));
-            data.insert("paid", &prices_chart::paid(recording, table));
+            let side = Side::of(recording, table);
+            data.insert("prices", &page::series(&side.table(table)));
+            data.insert("price_sign", &side.shown(1.0));
+            data.insert("paid", &prices_chart::paid(recording, table, side));
             data.insert(
                 "price_falls",
-                &prices_chart::why_prices_fall(recording, table),
+                &prices_chart::why_prices_fall(recording, table, side),
             );
         }
     }

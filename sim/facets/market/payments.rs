@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use huddle_problem::model::{
     Container, ContainerId, Credits, Expression, Limit, RequestId, interruption,
 };
-use huddle_problem::outcome::Outcome;
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Payment, Plan};
 use huddle_problem::wording::{count, list};
 use huddle_record::table::Columns;
@@ -154,7 +154,7 @@ impl Account {
 pub struct Settled {
     pub payments: Payments,
     pub warnings: Vec<String>,
-    /// Whether there are none since the search was interrupted.
+    /// Whether any are missing since their search was interrupted.
     pub is_cut_short: bool,
 }
 
@@ -166,8 +166,11 @@ impl Settled {
         }
         let mut warnings = Vec::new();
         let payments = Payments::of(outcome, &mut warnings);
+        let mut earlier = payments.last_auction.iter().flat_map(|it| &it.earlier);
+        let is_any_missing =
+            payments.revenue.is_none() || earlier.any(|it| it.not_computed.is_some());
         Self {
-            is_cut_short: payments.revenue.is_none() && interruption::is_requested(),
+            is_cut_short: is_any_missing && interruption::is_requested(),
             payments,
             warnings,
         }
@@ -184,11 +187,13 @@ impl Settled {
 fn last_auction(outcome: &Outcome) -> AuctionEnd<'_> {
     static NO_PRICES: LazyLock<LastPrices> = LazyLock::new(LastPrices::default);
     let history = outcome.sections.get::<History>();
+    let prices = history.map_or_else(|| &*NO_PRICES, |history| &history.last);
     AuctionEnd {
         bidding: &outcome.run.plan.bidding,
         problem: &outcome.request().problem,
+        as_noticed: prices.last_problem(outcome),
         holdings: &outcome.request().holdings,
-        prices: history.map_or_else(|| &*NO_PRICES, |history| &history.last),
+        prices,
     }
 }
 
@@ -217,7 +222,7 @@ impl Payments {
             Ok(settlement) => {
                 payments.enter(&end.problem.container, &settlement);
                 warnings.extend(payments.warn_of_estimates());
-                warnings.extend(warn_of_limits(&payments.payments));
+                warnings.extend(warn_of_limits(&payments.payments, outcome.verdict));
             }
             Err(why) => warnings.push(format!("There are no payments: {why}.")),
         }
@@ -255,6 +260,12 @@ impl Payments {
     /// Whether holders are paid more than they pay.
     pub fn is_spending(&self) -> bool {
         self.revenue.is_some_and(|revenue| revenue < 0.0)
+    }
+
+    /// Whether the holders have costs, and are paid for them.
+    pub fn is_purchase(&self) -> bool {
+        let value: f64 = self.payments.iter().map(|account| account.value).sum();
+        value < 0.0 && self.revenue.is_some_and(|revenue| revenue <= 0.0)
     }
 
     /// What people call the sum of all payments.
@@ -311,17 +322,24 @@ pub(super) fn write_accounts(folder: &Path, accounts: &[Account]) -> io::Result<
 }
 
 /// For each kind of limit, names the holders whose payments it has changed.
-fn warn_of_limits(accounts: &[Account]) -> Vec<String> {
+fn warn_of_limits(accounts: &[Account], verdict: Verdict) -> Vec<String> {
     let limited = accounts
         .iter()
         .filter_map(|it| Some(((it.limit?, it.limit_in_words()?), it.node.as_str())));
     let by_limit = limited.into_group_map().into_iter();
     let warning = |((limit, words), nodes): ((Limit, &str), Vec<&str>)| {
-        format!(
-            "The payment is limited {words} for {}, since {}. So lying may pay.",
-            names(&nodes, FILE_NAME),
-            limit.cause()
-        )
+        let limited = format!(
+            "The payment is limited {words} for {}",
+            names(&nodes, FILE_NAME)
+        );
+        if limit == Limit::NotOptimal && verdict == Verdict::Exhausted {
+            // An auction that has not ended says nothing of the incentives under its rule.
+            format!(
+                "{limited}, since the run was cut short before it had the best outcome for the bids."
+            )
+        } else {
+            format!("{limited}, since {}. So lying may pay.", limit.cause())
+        }
     };
     by_limit
         .sorted_by_key(|(limit, _)| *limit)

@@ -6,6 +6,7 @@ use huddle_record::Recording;
 use itertools::Itertools;
 
 use super::screen::about;
+use super::side::Side;
 use super::{Account, Payments};
 use crate::axis::Axis;
 use crate::geometry::Area;
@@ -25,35 +26,34 @@ const PAYMENT: Color = style::VERMILLION;
 const ESTIMATE: Color = style::rgb(0xf2c19b);
 
 /// How the chart reads for one direction of the money.
-struct Side {
-    /// The factor from an amount to the length of its bar.
-    sign: f64,
+struct Layout {
+    side: Side,
     total: &'static str,
     value: &'static str,
     payment: &'static str,
     reading: &'static str,
 }
 
-const SALE: Side = Side {
-    sign: 1.0,
+const SALE: Layout = Layout {
+    side: Side::Sale,
     total: "Revenue",
     value: "value",
     payment: "payment",
     reading: "The sums over what each node holds. Its utility is its true value less its payment.",
 };
 
-const PURCHASE: Side = Side {
-    sign: -1.0,
+const PURCHASE: Layout = Layout {
+    side: Side::Purchase,
     total: "Spending",
     value: "cost",
     payment: "is paid",
     reading: "The sums over what each node holds. Its utility is what it is paid less its true cost.",
 };
 
-impl Side {
-    /// An amount as it is shown. The sum turns −0 into 0.
+impl Layout {
+    /// An amount as it is shown.
     fn shown(&self, amount: f64) -> f64 {
-        self.sign * amount + 0.0
+        self.side.shown(amount)
     }
 
     /// The length and the colour of each bar of a holder, from the top.
@@ -77,23 +77,23 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         return None;
     }
     let value: f64 = all.iter().map(|account| account.value).sum();
-    let side = if value < 0.0 && payments.revenue? <= 0.0 {
+    let layout = if payments.is_purchase() {
         PURCHASE
     } else {
         SALE
     };
     let title = format!(
         "{} under {}: {}{}, for a {} of {}",
-        side.total,
+        layout.total,
         payments.payment_rule,
         about(payments.is_estimated()),
-        credits(side.shown(payments.revenue?)),
-        side.value,
-        credits(side.shown(value))
+        credits(layout.shown(payments.revenue?)),
+        layout.value,
+        credits(layout.shown(value))
     );
-    let mut scene = heading::begin_run(summary, width, &title, side.reading);
+    let mut scene = heading::begin_run(summary, width, &title, layout.reading);
 
-    let bars = rows.iter().flat_map(|account| side.bars(account));
+    let bars = rows.iter().flat_map(|account| layout.bars(account));
     let amounts = bars.map(|(amount, _)| amount);
     let axis = Axis::rounded(amounts.chain([0.0]), 8).titled("credits");
     // The first node is at the top.
@@ -105,7 +105,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     scene.height = plot.draw_axis_below(&mut scene);
     for (position, account) in rows.iter().rev().enumerate() {
         let mut top = plot.y(position as f64) - 1.5 * height;
-        for (amount, color) in side.bars(account) {
+        for (amount, color) in layout.bars(account) {
             let left = plot.x(amount.min(0.0));
             // An amount of 0 is still a mark.
             let right = plot.x(amount.max(0.0)).max(left + 1.0);
@@ -116,7 +116,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
 
     let above = scene.row(4.0);
     let mut legend = Legend::below(&mut scene, above);
-    legend.add_color(&format!("true {}", side.value), VALUE);
+    legend.add_color(&format!("true {}", layout.value), VALUE);
     let bid = if payments.standing_bids {
         "standing bid"
     } else {
@@ -124,10 +124,10 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     };
     legend.add_color(bid, BID);
     if !rows.iter().all(|account| account.estimated) {
-        legend.add_color(side.payment, PAYMENT);
+        legend.add_color(layout.payment, PAYMENT);
     }
     if rows.iter().any(|account| account.estimated) {
-        legend.add_color(&format!("{}, estimated", side.payment), ESTIMATE);
+        legend.add_color(&format!("{}, estimated", layout.payment), ESTIMATE);
     }
     Some(heading::end(scene, note(all)))
 }

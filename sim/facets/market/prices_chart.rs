@@ -10,6 +10,7 @@ use huddle_screen::wording::only_if;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
+use super::side::Side;
 use super::{Payments, PriceRow, PriceTable};
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, greatest, point, range};
@@ -39,9 +40,14 @@ const RESOLUTION: f64 = 1_500.0;
 /// Prices on the way may span so many times the range of the final ones before the axis is cut.
 const MAX_EXCURSION: f64 = 5.0;
 
+/// Rings whose centres are closer than this, in points, are drawn around each other.
+const RING_GAP: f64 = 3.0;
+
 /// The chart; `None` if nothing was recorded.
 pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
-    let table = recording.sections.get::<PriceTable>()?;
+    let recorded = recording.sections.get::<PriceTable>()?;
+    let side = Side::of(recording, recorded);
+    let table = &*side.table(recorded);
     let summary = &recording.summary;
     let rows = || table.requests.values().flatten();
     let last_ms = greatest(rows().map(|row| row.at_ms));
@@ -79,8 +85,12 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         "Each line is a request node. A dot is a bid by which it changes hands."
     };
     let losers = last_bids.map_or_else(Vec::new, |bids| losers(table, bids));
-    let paid = paid(recording, table);
-    let ring = only_if(!paid.is_empty(), " A ring marks what the holder pays.");
+    let paid = paid(recording, recorded, side);
+    let ring = match side {
+        Side::Sale => " A ring marks what the holder pays.",
+        Side::Purchase => " A ring marks what the holder is paid.",
+    };
+    let ring = only_if(!paid.is_empty(), ring);
     let mut scene = heading::begin_run(summary, width, &title, &format!("{reading}{ring}"));
     draw_legend(&mut scene, table);
 
@@ -94,10 +104,10 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         let area = wide_panel(&mut scene, panel, 300.0);
         let (low, high) = cut.unwrap_or((f64::MIN, f64::MAX));
         let shown = |row: &PriceRow| row.price.map(|price| price.clamp(low, high));
-        let bids = losers.iter().map(|(_, loser)| loser.bid);
+        let bids = losers.iter().map(|(_, loser)| side.shown(loser.bid));
         let marks = bids.chain(paid.values().copied()).collect_vec();
         let plot = draw_lines(&mut scene, area, table, end_ms, &marks, shown);
-        draw_crosses(&mut scene, &plot, &losers);
+        draw_crosses(&mut scene, &plot, &losers, side);
         draw_changes_of_holder(&mut scene, &plot, table, low..=high);
         draw_rings(&mut scene, &plot, table, &paid, end_ms);
         draw_distance(&mut scene, table, end_ms, subject);
@@ -130,17 +140,21 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         notes.push(why.to_owned());
     }
     if !paid.is_empty() && !summary.request().stitching.values().all_unique() {
-        let why = "A holder makes one payment for all its request nodes. Their rings add up to it: each \
+        let why = "A holder has one payment for all its request nodes. Their rings add up to it: each \
                    is off its line in proportion to its lead over the next bid.";
         notes.push(why.to_owned());
     }
-    notes.extend(why_prices_fall(recording, table));
+    notes.extend(why_prices_fall(recording, recorded, side));
     Some(heading::end(scene, notes))
 }
 
 /// What is paid for each request node that has a line. A holder makes one payment. What it pays less
 /// than its last prices is divided by their leads, so that independent lots get their second prices.
-pub(super) fn paid<'t>(recording: &Recording, table: &'t PriceTable) -> IndexMap<&'t str, f64> {
+pub(super) fn paid<'t>(
+    recording: &Recording,
+    table: &'t PriceTable,
+    side: Side,
+) -> IndexMap<&'t str, f64> {
     let summary = &recording.summary;
     let payments = summary.sections.get::<Payments>();
     let Some(payments) = payments.filter(|it| it.payment_rule != Payment::None.name()) else {
@@ -173,7 +187,7 @@ pub(super) fn paid<'t>(recording: &Recording, table: &'t PriceTable) -> IndexMap
         } else {
             1.0 / held.len() as f64
         };
-        Some(price(request) - part * discount)
+        Some(side.shown(price(request) - part * discount))
     };
     let drawn = table.requests.keys().take(MAX_LINES);
     drawn
@@ -181,8 +195,12 @@ pub(super) fn paid<'t>(recording: &Recording, table: &'t PriceTable) -> IndexMap
         .collect()
 }
 
-/// Why lines fall, if any does.
-pub(super) fn why_prices_fall(recording: &Recording, table: &PriceTable) -> Option<String> {
+/// Why recorded prices fall, if any does. In a purchase, their lines then rise.
+pub(super) fn why_prices_fall(
+    recording: &Recording,
+    table: &PriceTable,
+    side: Side,
+) -> Option<String> {
     let (mut on_offer, mut held) = (false, false);
     for rows in table.requests.values() {
         let priced = rows.iter().filter(|row| row.price.is_some());
@@ -196,24 +214,28 @@ pub(super) fn why_prices_fall(recording: &Recording, table: &PriceTable) -> Opti
     if !on_offer && !held {
         return None;
     }
+    let [falls, lower, higher, below, cut] = match side {
+        Side::Sale => ["falls", "lower", "higher", "below", "cut"],
+        Side::Purchase => ["rises", "higher", "lower", "above", "raised"],
+    };
     let mut reasons = Vec::new();
     if recording.sections.get::<LastBids>().is_some() {
-        reasons.push(
-            "Within an auction, no bid falls, but a line can while views change: a lower bid may fit \
-             the other holders better, or its node has not yet heard of a higher one.",
-        );
+        reasons.push(format!(
+            "Within an auction, no bid {falls}, but a line can while views change: a {lower} bid may \
+             fit the other holders better, or its node has not yet heard of a {higher} one."
+        ));
     } else {
-        reasons.extend(on_offer.then_some(
-            "A price falls when its request node is on offer again: a phase with another increment \
-             begins, or nobody takes what its holder has released.",
-        ));
-        reasons.extend(held.then_some(
-            "A bid can be below the last price if that has just been cut, if its node has not yet \
-             heard of it, or while a subsidy is bid away.",
-        ));
+        reasons.extend(on_offer.then_some(format!(
+            "A price {falls} when its request node is on offer again: a phase with another increment \
+             begins, or nobody takes what its holder has released."
+        )));
+        reasons.extend(held.then_some(format!(
+            "A bid can be {below} the last price if that has just been {cut}, if its node has not yet \
+             heard of it, or while a subsidy is bid away."
+        )));
     }
     if !recording.summary.disruptions.is_empty() {
-        reasons.push("After a fault or a change, a new auction begins.");
+        reasons.push("After a fault or a change, a new auction begins.".to_owned());
     }
     Some(reasons.join(" "))
 }
@@ -226,12 +248,21 @@ fn draw_rings(
     paid: &IndexMap<&str, f64>,
     end_ms: f64,
 ) {
-    for (position, request) in table.requests.keys().enumerate().rev() {
-        if let Some(payment) = paid.get(request.as_str()) {
-            let centre = plot.at(end_ms, *payment);
-            scene.disc(centre, 5.0, color(position));
-            scene.disc(centre, 3.2, style::PAPER);
-        }
+    let mut rings: Vec<(Point, f64, Color)> = Vec::new();
+    for (position, request) in table.requests.keys().enumerate() {
+        let Some(payment) = paid.get(request.as_str()) else {
+            continue;
+        };
+        let centre = plot.at(end_ms, *payment);
+        // A ring goes around those that would hide it. All grey ones share the outermost place.
+        let named = rings.iter().take(MAX_NAMED);
+        let inner = named.filter(|(other, ..)| (*other - centre).length() < RING_GAP);
+        let radius = inner.map(|(_, radius, _)| radius + 2.5).fold(5.0, f64::max);
+        rings.push((centre, radius, color(position)));
+    }
+    for (centre, radius, color) in rings.into_iter().rev() {
+        scene.disc(centre, radius, color);
+        scene.disc(centre, radius - 1.8, style::PAPER);
     }
 }
 
@@ -251,7 +282,7 @@ fn losers<'b>(table: &PriceTable, bids: &'b LastBids) -> Vec<(usize, &'b LastBid
 }
 
 /// Marks where losers have stopped. A cross that stands for several request nodes is black.
-fn draw_crosses(scene: &mut Scene, plot: &Plot, losers: &[(usize, &LastBid)]) {
+fn draw_crosses(scene: &mut Scene, plot: &Plot, losers: &[(usize, &LastBid)], side: Side) {
     for (position, loser) in losers {
         let is_shared = losers.iter().any(|(other_position, other)| {
             other_position != position && (other.time_ms, other.bid) == (loser.time_ms, loser.bid)
@@ -261,7 +292,7 @@ fn draw_crosses(scene: &mut Scene, plot: &Plot, losers: &[(usize, &LastBid)]) {
         } else {
             color(*position)
         };
-        let centre = plot.at(loser.time_ms, loser.bid);
+        let centre = plot.at(loser.time_ms, side.shown(loser.bid));
         for arm in [point(4.0, 4.0), point(4.0, -4.0)] {
             scene.line([centre - arm, centre + arm], 1.2, color);
         }

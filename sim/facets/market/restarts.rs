@@ -22,6 +22,7 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::last_prices::LastPrices;
+use super::noticed::epoch_of;
 use super::settlement::AuctionEnd;
 use super::vcg;
 use crate::milliseconds;
@@ -29,15 +30,12 @@ use crate::milliseconds;
 /// The most earlier auctions that are settled, since each needs searches of its own.
 const MAX_EARLIER: usize = 200;
 
-/// The bits of a price's version below those of its epoch: see [`EventKind::Price`].
-const VERSION_BITS: u32 = 36;
-
 /// Which auction the payments of a run belong to, if it has had several.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LastAuction {
     /// Counted from 1.
     pub number: usize,
-    /// The time of the fault or the change that has caused it.
+    /// The time of the last fault or change before its first bid.
     pub after_ms: f64,
     /// The auctions before it that came to rest; the first 200 of them.
     pub earlier: Vec<EarlierAuction>,
@@ -50,8 +48,12 @@ pub struct EarlierAuction {
     pub number: usize,
     /// When a node last bid or changed its state.
     pub rest_ms: f64,
-    /// The sum of its payments; `None` if it had none, as for an invalid outcome.
+    /// The sum of its payments; `None` if it had none, as for an invalid outcome, or if they were
+    /// not computed.
     pub revenue: Option<f64>,
+    /// Why its payments were not computed, if they were not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_computed: Option<String>,
     /// Whether that is only an estimate.
     pub estimated: bool,
 }
@@ -61,6 +63,8 @@ pub struct EarlierAuction {
 pub struct Restarts {
     /// The times of the faults to come, the next one last.
     faults: Vec<Nanos>,
+    /// Those of the others, in time order.
+    past_faults: Vec<Nanos>,
     /// For how long the strategy may be silent before it goes on.
     patience: Nanos,
     nodes: BTreeMap<ContainerId, NodeState>,
@@ -76,7 +80,7 @@ pub struct Restarts {
 #[derive(Clone, Copy, Debug, Default)]
 struct Auction {
     number: usize,
-    /// The time of the fault that has caused it.
+    /// The time of the last fault before its first bid.
     after: Nanos,
     /// When a node last bid or changed its state; `None` before the first did.
     changed_at: Option<Nanos>,
@@ -125,6 +129,7 @@ impl Restarts {
         }
         Some(Self {
             faults: faults.into_iter().rev().collect(),
+            past_faults: Vec::new(),
             patience,
             nodes: BTreeMap::new(),
             epoch: (pricing != Pricing::Plain).then_some(0),
@@ -140,6 +145,7 @@ impl Restarts {
     /// `prices` are those before the event.
     pub fn observe(&mut self, event: &Event, prices: &LastPrices) {
         while let Some(fault_at) = self.faults.pop_if(|at| *at <= event.at) {
+            self.past_faults.push(fault_at);
             // A fault before the first bid only shapes the first auction.
             if self.interrupted.is_none() && self.current.changed_at.is_some() {
                 self.interrupted = Some(self.interrupt(fault_at, prices));
@@ -155,7 +161,7 @@ impl Restarts {
                 node.changed_at = event.at;
             }
             EventKind::Price { version, .. } => {
-                self.epoch = self.epoch.map(|it| it.max(version >> VERSION_BITS));
+                self.epoch = self.epoch.map(|it| it.max(epoch_of(version)));
             }
             EventKind::Stopped | EventKind::Restarted { .. } => {
                 let node = self.nodes.entry(event.node).or_default();
@@ -170,9 +176,14 @@ impl Restarts {
             before.end.is_some() || self.epoch.is_none() || self.epoch > before.epoch
         };
         if let Some(before) = self.interrupted.take_if(has_restarted) {
+            // A price shows the new epoch only a turn after its node has opened its bids.
+            let bid_at = self.nodes.get(&event.node).and_then(|it| it.bid_at);
+            let began_at = bid_at.filter(|at| *at >= before.fault_at);
+            let began_at = began_at.unwrap_or(event.at);
+            let after = self.past_faults.iter().rfind(|at| **at <= began_at);
             self.current = Auction {
                 number: before.auction.number + 1,
-                after: before.fault_at,
+                after: after.copied().unwrap_or(before.fault_at),
                 ..Auction::default()
             };
             if before.end.is_some() && self.earlier.len() < MAX_EARLIER {
@@ -254,14 +265,20 @@ impl Interrupted {
         let end = AuctionEnd {
             bidding: &outcome.run.plan.bidding,
             problem: &problem,
+            as_noticed: prices.problem(&outcome.run, &problem, at),
             holdings: &Holdings::of(&problem, own_views),
             prices,
         };
-        let settlement = end.is_valid().then(|| end.settle(work).ok()).flatten();
+        let (settlement, not_computed) = match end.is_valid().then(|| end.settle(work)) {
+            None => (None, None),
+            Some(Ok(settlement)) => (Some(settlement), None),
+            Some(Err(why)) => (None, Some(why.to_owned())),
+        };
         Some(EarlierAuction {
             number: self.auction.number,
             rest_ms: milliseconds(self.auction.changed_at?),
             revenue: settlement.as_ref().map(|it| it.revenue().to_f64()),
+            not_computed,
             estimated: settlement.is_some_and(|it| it.shares.iter().any(|it| it.is_estimated)),
         })
     }

@@ -84,7 +84,10 @@ pub fn auctions(payments: &Payments) -> Vec<String> {
 fn earlier(auction: &EarlierAuction) -> String {
     let about = about(auction.estimated);
     let result = match auction.revenue {
-        None => "had no payments".to_owned(),
+        None => match &auction.not_computed {
+            Some(why) => format!("its payments were not computed: {}", printable(why)),
+            None => "had no payments".to_owned(),
+        },
         Some(revenue) if revenue < 0.0 => format!("spent {about}{}", amount(-revenue)),
         Some(revenue) => format!("raised {about}{}", amount(revenue)),
     };

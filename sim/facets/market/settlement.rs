@@ -39,6 +39,7 @@ pub fn pay_final_prices(
     let end = AuctionEnd {
         bidding: &run.plan.bidding,
         problem: &run.plan.instance,
+        as_noticed: Arc::clone(&run.plan.instance),
         holdings,
         prices: &prices,
     };
@@ -54,6 +55,8 @@ pub struct AuctionEnd<'a> {
     pub bidding: &'a Bidding,
     /// Its credits are the true values.
     pub problem: &'a Arc<Instance>,
+    /// The same, with the nodes and links whose loss no node has noticed.
+    pub as_noticed: Arc<Instance>,
     pub holdings: &'a Holdings,
     pub prices: &'a LastPrices,
 }
@@ -148,10 +151,12 @@ impl AuctionEnd<'_> {
 
     /// The problem whose credits are the bids that the rule reads.
     fn as_charged(&self) -> Arc<Instance> {
-        let as_bid = self.problem.as_bid(self.bidding.bid.as_ref());
+        let bid = self.bidding.bid.as_ref();
         if self.bidding.payment == Payment::Vcg {
-            return as_bid;
+            // An observer computes these payments, and it knows of every fault.
+            return self.problem.as_bid(bid);
         }
+        let as_bid = self.as_noticed.as_bid(bid);
         self.at_standing_bids(&as_bid).map_or(as_bid, Arc::new)
     }
 

@@ -16,6 +16,7 @@ import {
   paymentsText,
 } from "huddle/payments.js";
 import {
+  PRICE_SIGN,
   addPriceCharts,
   biddingAt,
   highlightSelected,
@@ -44,7 +45,7 @@ function inspectLot(lot, time) {
   const { text, payment } = paymentFor(lot);
   const parts = [element("h3", "Its price"), element("p", text, "paid")];
   const price = bidding?.price ?? null;
-  if (price !== null && price !== payment) {
+  if (price !== null && PRICE_SIGN * price !== payment) {
     const isRead =
       SUMMARY.payment_rule === "price" ||
       (SUMMARY.payment_rule === "first_price" && SUMMARY.standing_bids);

@@ -183,12 +183,15 @@ export function paymentsText() {
 /**
  * An auction that came to rest before a fault began another one.
  *
- * @param {{number: number, rest_ms: number, revenue: number | null, estimated: boolean}} auction
+ * @param {{number: number, rest_ms: number, revenue: number | null, estimated: boolean, not_computed?: string}} auction
  */
-function earlierText({ number, rest_ms, revenue, estimated }) {
+function earlierText({ number, rest_ms, revenue, estimated, not_computed }) {
+  const withoutRevenue = not_computed
+    ? `its payments were not computed: ${not_computed}`
+    : "had no payments";
   const result =
     revenue === null
-      ? "had no payments"
+      ? withoutRevenue
       : `${revenue < 0 ? "spent" : "raised"} ${amountText(Math.abs(revenue), estimated)}`;
   return `auction ${number} came to rest at ${formatDuration(rest_ms * 1e3)}, and ${result}`;
 }

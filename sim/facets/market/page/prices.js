@@ -42,6 +42,9 @@ const columns = () => (RUN.isLive ? HISTORY?.prices : RUN.prices) ?? [];
  */
 const paid = () => new Map(Object.entries(RUN.paid ?? {}));
 
+/** -1 in a purchase, whose costs are shown as positive amounts. A live run keeps the signs. */
+export const PRICE_SIGN = RUN.price_sign ?? 1;
+
 /** The table of the bidding begins with this many request nodes. */
 const FIRST_LOTS = 6;
 
@@ -102,17 +105,22 @@ function drawLines(plot, all, describe, rings) {
       (/** @type {number} */ _value, /** @type {number} */ sample) =>
         `${line.request}: ${describe(line, sample)}`,
     );
-    const payment = rings.get(line.request);
-    if (payment !== undefined) {
-      draw(plot.svg, "circle", {
-        cx: plot.x(AXIS.end),
-        cy: plot.y(payment),
-        r: 4,
-        fill: COLORS.paper,
-        stroke: colorOf(line),
-        "stroke-width": 2,
-      });
-    }
+  }
+  // A ring goes around those that it would hide.
+  const marked = named.filter((line) => rings.has(line.request));
+  const heights = marked.map((line) => plot.y(rings.get(line.request)));
+  for (const [position, line] of [...marked.entries()].toReversed()) {
+    const inner = heights
+      .slice(0, position)
+      .filter((height) => Math.abs(height - heights[position]) < 3);
+    draw(plot.svg, "circle", {
+      cx: plot.x(AXIS.end),
+      cy: heights[position],
+      r: 4 + 2.5 * inner.length,
+      fill: COLORS.paper,
+      stroke: colorOf(line),
+      "stroke-width": 2,
+    });
   }
 }
 
@@ -134,10 +142,11 @@ export function addPriceCharts() {
       ? "request node"
       : `of ${shown} of ${REQUESTS.length} request nodes`;
     const rings = name === null ? paid() : new Map();
+    const verb = PRICE_SIGN < 0 ? "is paid" : "pays";
     const notes = [
       `a line for each ${which}; select one to highlight it`,
       ...(rings.size > 0
-        ? ["A ring marks its share of what its holder pays"]
+        ? [`A ring marks its share of what its holder ${verb}`]
         : []),
       ...(name === null && RUN.price_falls ? [RUN.price_falls] : []),
     ];

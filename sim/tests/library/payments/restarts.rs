@@ -1,12 +1,18 @@
 //! Runs in which faults begin new auctions. What an earlier one has raised is judged by the run
 //! without the later faults.
 
-use huddle_sim::facets::market::Payments;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use huddle_sim::facets::market::{Limit, Payments};
+use huddle_sim::record::Measured;
+use huddle_sim::results::expectation::Judge;
+use huddle_sim::results::summarise_by;
 use itertools::Itertools;
 
 use super::auction::{Auction, Reserves, Tie};
 use super::payments;
-use crate::support::{Dice, cases};
+use crate::support::{Dice, cases, outcome, plan_of_text, run};
 
 const BIDDINGS: [&str; 5] = [
     "strategy: ascending, payment: price",
@@ -72,4 +78,119 @@ fn an_auction_that_a_fault_interrupts_has_raised_nothing() {
         }
     }
     assert!(at_rest > 5 && interrupted > 5, "{at_rest}, {interrupted}");
+}
+
+/// What each holder pays.
+fn amounts(payments: &Payments) -> Vec<(&str, f64)> {
+    let accounts = payments.payments.iter();
+    accounts.map(|it| (it.node.as_str(), it.payment)).collect()
+}
+
+#[test]
+fn a_fault_that_no_node_has_noticed_changes_no_price() {
+    let mut compared = 0;
+    let auctions = cases("HUDDLE_CASES", 1_000);
+    for seed in 0..auctions {
+        let dice = &mut Dice { seed, thrown: 0 };
+        let reserves = [Reserves::None, Reserves::Some][dice.below(2)];
+        let auction = Auction::random(dice, reserves, &[Tie::None, Tie::Diff]);
+        let strategy = ["ascending", "prices"][dice.below(2)];
+        let (transport, end) = [("raw", "1h"), ("reliable", "120001ms")][dice.below(2)];
+        let text = |events: &str| {
+            auction.text(&format!(
+                "bidding: {{strategy: {strategy}, payment: price}}
+network: {{latency: 5ms, transport: {transport}}}
+run: {{until: {{time: {end}}}}}
+events: [{events}]"
+            ))
+        };
+        // After this, the auction that is paid for is not the first one.
+        let earlier = match transport {
+            "reliable" if auction.values.len() > 2 && dice.below(2) == 0 => "{at: 60s, crash: n2},",
+            _ => "",
+        };
+        let undisturbed = payments(&text(earlier));
+        let holds = |node: &&str| undisturbed.payments.iter().any(|it| it.node == *node);
+        let Some(loser) = ["n0", "n1"].into_iter().find(|node| !holds(node)) else {
+            continue;
+        };
+        let text = text(&format!("{earlier} {{at: 120s, crash: {loser}}}"));
+        assert_eq!(amounts(&payments(&text)), amounts(&undisturbed), "{text}");
+        compared += 1;
+    }
+    assert!(compared > auctions / 5, "{compared}");
+}
+
+/// One lot, which is worth 100, 40, 10 and 25.
+fn one_lot(rest: &str) -> String {
+    format!(
+        "version: 1
+name: lot
+container:
+  nodes: {{A: {{type: h, v: 100}}, B: {{type: h, v: 40}}, C: {{type: h, v: 10}}, D: {{type: h, v: 25}}}}
+  edges: [[A, B], [B, C], [C, D], [A, C], [D, A]]
+request: {{nodes: {{lot: {{type: s}}}}}}
+mapping: {{s: h}}
+credits: v
+network: {{latency: 10ms}}
+bidding: {{strategy: {{ascending: {{increment: 5}}}}, payment: price}}
+{rest}"
+    )
+}
+
+#[test]
+fn bids_that_no_live_node_holds_raise_no_price() {
+    for (events, price) in [
+        ("{at: 5s, crash: B}", 25.0),
+        (
+            "{at: 5s, partition: [B, D]}, {at: 20s, crash: [B, D]}",
+            10.0,
+        ),
+    ] {
+        let payments = payments(&one_lot(&format!("events: [{events}]")));
+        assert_eq!(amounts(&payments), [("A", price)], "{events}");
+    }
+}
+
+#[test]
+fn an_auction_is_named_by_the_last_event_before_its_first_bid() {
+    for (events, after_ms) in [
+        ("{at: 5s, crash: [A, B, C, D], lasts: 5s}", 10_000.0),
+        ("{at: 5s, crash: B}, {at: 5001ms, leave: D}", 5_001.0),
+        ("{at: 100ms, crash: B}, {at: 101ms, leave: D}", 101.0),
+    ] {
+        let payments = payments(&one_lot(&format!("events: [{events}]")));
+        let last = payments.last_auction.expect(events);
+        assert_eq!(last.after_ms, after_ms, "{events}");
+    }
+}
+
+#[test]
+fn after_an_interrupt_an_earlier_auction_says_that_its_payments_were_not_computed() {
+    let plan = plan_of_text("lot", &one_lot("events: [{at: 5s, leave: B}]"));
+    let judge = Judge::new(&plan).until(Arc::new(AtomicBool::new(true)));
+    let summary = summarise_by(&judge, &plan, 0, &outcome(&plan, None), Measured::default());
+    let payments: Payments = summary.sections.get().unwrap();
+    let first = &payments.last_auction.unwrap().earlier[0];
+    assert_eq!(first.revenue, None);
+    assert!(first.not_computed.as_ref().unwrap().contains("interrupted"));
+    assert!(summary.partial);
+}
+
+#[test]
+fn a_run_that_is_cut_short_does_not_blame_the_rule_for_its_outcome() {
+    let mut limited = 0;
+    for end_ms in (20..430).step_by(20) {
+        let text = one_lot(&format!("run: {{until: {{time: {end_ms}ms}}}}"));
+        let summary = run(&plan_of_text("lot", &text));
+        let payments: Payments = summary.sections.get().unwrap();
+        let mut limits = payments.payments.iter().map(|it| it.limit);
+        if limits.contains(&Some(Limit::NotOptimal)) {
+            limited += 1;
+            let warnings = summary.warnings.join(" ");
+            assert!(warnings.contains("the run was cut short"), "{warnings}");
+            assert!(!warnings.contains("lying"), "{warnings}");
+        }
+    }
+    assert!(limited > 0);
 }
