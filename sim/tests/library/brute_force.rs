@@ -12,7 +12,7 @@ mod yaml;
 
 use std::ops::Range;
 
-use huddle_sim::facets::market::Payments;
+use huddle_sim::facets::market::{Limit, Payments};
 use huddle_sim::model::{ContainerId, Credits, Gap, Stitching};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::record::Summary;
@@ -125,7 +125,8 @@ impl Contender {
     }
 }
 
-/// Fails unless each holder pays its own prices: at least its opening bids, and at most its values.
+/// Fails unless each holder's standing bids lie between its opening bids and its values, and its
+/// payment between that of VCG and these bids.
 fn check_payments(
     problem: &Problem,
     hosts: &[Option<usize>],
@@ -145,12 +146,44 @@ fn check_payments(
             opening += own.min(task.reserve.unwrap_or(0));
             value += own;
         }
-        // A limit would hide a price above the value.
-        if account.limit.is_some() || !(opening as f64..=value as f64).contains(&account.payment) {
-            return Err(format!("{account:?} is not within {opening} and {value}"));
+        if !(opening as f64..=value as f64).contains(&account.bid) {
+            return Err(format!("{account:?} bids not within {opening} and {value}"));
+        }
+        // These limits would hide a price above the bid.
+        let is_hidden = matches!(
+            account.limit,
+            Some(Limit::NotOptimal | Limit::PriceAboveBid)
+        );
+        if is_hidden || account.payment > account.bid {
+            return Err(format!("{account:?} is asked for more than its bid"));
+        }
+        if account.payment < 0.0 && !has_negative_bids(problem) {
+            return Err(format!("{account:?} is paid, although no bid is negative"));
+        }
+
+        let with = problem.value(hosts).ok_or("the placement is not valid")?;
+        let without = problem.best_without(Some(*host));
+        // VCG compares welfares only if as many tasks are placed.
+        if (with.required, with.non_optional) == (without.required, without.non_optional) {
+            let vcg = value - (with.welfare - without.welfare);
+            if account.limit == Some(Limit::Pivotal) || account.payment < vcg as f64 {
+                return Err(format!("{account:?} does not pay at least {vcg}"));
+            }
         }
     }
     Ok(())
+}
+
+/// Whether any standing bid opens below 0.
+fn has_negative_bids(problem: &Problem) -> bool {
+    let mut pairs = problem
+        .tasks
+        .iter()
+        .cartesian_product(0..problem.hosts.len());
+    pairs.any(|(task, host)| {
+        let bid = problem.bid(task, host);
+        bid.is_some_and(|bid| bid.min(task.reserve.unwrap_or(0)) < 0)
+    })
 }
 
 /// The host of each task in a stitching. Fails unless its paths are the cheapest for these hosts.

@@ -19,8 +19,14 @@ pub struct Value {
 impl Problem {
     /// The best value of all valid placements.
     pub fn best(&self) -> Value {
+        self.best_without(None)
+    }
+
+    /// The same without the bids of a host. Its links and its zone stay.
+    pub fn best_without(&self, absent: Option<usize>) -> Value {
         let choices = self.tasks.iter().map(|task| {
-            let bidders = (0..self.hosts.len()).filter(|host| self.bid(task, *host).is_some());
+            let present = (0..self.hosts.len()).filter(|host| Some(*host) != absent);
+            let bidders = present.filter(|host| self.bid(task, *host).is_some());
             bidders.map(Some).chain([None]).collect_vec()
         });
         let mut best = None;
