@@ -132,6 +132,9 @@ pub struct Characteristics {
     pub quiet_period: Option<Nanos>,
     /// The same while any job has no place, if that is longer.
     pub quiet_period_while_jobs_wait: Option<Nanos>,
+    /// Whether a job that could start may pause for longer than that. While any job has no place,
+    /// the run then also waits for the timers that its nodes set.
+    pub has_long_pauses: bool,
     /// For how long a node may be silent in a run of jobs before others act on it; by default ten
     /// seconds. Slow links can make that longer.
     pub lease: Option<Nanos>,

@@ -29,7 +29,7 @@ pub struct Environment {
     pub observed: FixedBitSet,
     /// Whether nodes report their steps, so that a schedule can lead to a failure.
     pub reports_steps: bool,
-    /// Whether nodes report their longest timers, since the protocol states no quiet period.
+    /// Whether nodes report their longest timers, since the run may have to wait for them.
     pub reports_timers: bool,
     /// What keeps the run going.
     pub end_rule: &'static dyn EndRule,

@@ -112,7 +112,8 @@ fn prepare<P: JobProtocol>(
     // A job can arrive anywhere, so no node waits to be woken by a message.
     environment.plan.bidding.start = Start::All(Distribution::Constant(0));
     environment.end_rule = &end_rule::NoChange;
-    environment.reports_timers = run.protocol.quiet_period.is_none();
+    environment.reports_timers =
+        run.protocol.quiet_period.is_none() || run.protocol.has_long_pauses;
 
     let workload = plan.workload().expect("the plan has a workload");
     let is_listed = clients.is_empty();

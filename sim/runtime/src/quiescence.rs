@@ -14,8 +14,8 @@
 //! | jobs | a fault or an arrival to come, or a task that will end | a fault, or a new state of a job |
 //!
 //! The [quiet period](EndRule::quiet_period) is long enough to detect any fault and to retry any waiting
-//! job. If a protocol for jobs states none, the run also waits for the long timers that its nodes
-//! set. A run in which no event at all is pending is over at once.
+//! job. If a protocol for jobs states none, or has longer pauses, the run also waits for the long
+//! timers that its nodes set. A run in which no event at all is pending is over at once.
 
 use huddle_problem::plan::{Limits, Nanos, Plan};
 use huddle_problem::run::Run;
@@ -148,6 +148,8 @@ pub struct Quiescence {
     pub quiet_period: Nanos,
     /// The same while any job has no place.
     quiet_period_while_jobs_wait: Nanos,
+    /// Whether timers only matter as the pauses of waiting jobs.
+    has_long_pauses: bool,
     /// The time of the last fault of a node or a link, if there is any.
     last_fault: Option<Nanos>,
     limits: Limits,
@@ -169,6 +171,7 @@ impl Quiescence {
             rule: environment.end_rule,
             quiet_period,
             quiet_period_while_jobs_wait: quiet_period.max(while_jobs_wait.unwrap_or(0)),
+            has_long_pauses: environment.run.protocol.has_long_pauses,
             last_fault: timeline
                 .filter(|_| !plan.faults.is_empty())
                 .map(FaultTimeline::last),
@@ -184,8 +187,8 @@ impl Quiescence {
         }
     }
 
-    /// How much longer a run waits than until this moment: two periods of the longest timer that was
-    /// set by then. Later timers do not count, so that a back-off without end cannot keep it going.
+    /// How long a run waits for timers: two periods of the longest one that was set until this
+    /// moment. Later timers do not count, so that a back-off without end cannot keep it going.
     fn wait_for_timers(&self, until: Nanos) -> Nanos {
         let longest = self.long_timers.iter().rfind(|timer| timer.set_at <= until);
         longest.map_or(0, |timer| timer.delay.saturating_mul(2))
@@ -208,7 +211,12 @@ impl Quiescence {
         } else {
             self.quiet_period
         });
-        let deadline = quiet_at.saturating_add(self.wait_for_timers(quiet_at));
+        let for_timers = self.wait_for_timers(quiet_at);
+        let deadline = match (self.has_long_pauses, run.has_waiting_jobs) {
+            (false, _) => quiet_at.saturating_add(for_timers),
+            (true, true) => quiet_at.max(since.saturating_add(for_timers)),
+            (true, false) => quiet_at,
+        };
         // Once all faults have been detected, an idle request only waits in case of a false alarm.
         // That is no reason to call its run unfinished.
         let detected_at = self

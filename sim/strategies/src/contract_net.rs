@@ -201,6 +201,7 @@ impl Describe for Auctions {
             quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
             quiet_period_while_jobs_wait: may_leave_jobs_to_coordinators(run, workload)
                 .then(|| lease.saturating_mul(LEASES_AFTER_LOSS)),
+            has_long_pauses: do_prices_vary_by_job(run),
             lease: Some(lease),
             reach: Some(Reach {
                 hops,
@@ -214,6 +215,19 @@ impl Describe for Auctions {
             ..Characteristics::default()
         }
     }
+}
+
+/// Whether it is a market in which the price of one job says nothing about that of another.
+fn do_prices_vary_by_job(run: &Run) -> bool {
+    let plan = &run.plan;
+    let is_market = plan.bidding.payment != Payment::None;
+    plan.workload().filter(|_| is_market).is_some_and(|it| {
+        let container = &plan.instance.container;
+        let workload = it.with_counts();
+        let kinds = workload.resolved_kinds(container);
+        let scoring = workload.scoring(&kinds, container, &plan.bidding, run.seed);
+        scoring.varies_by_job()
+    })
 }
 
 fn quiet_leases(run: &Run) -> u64 {

@@ -4,6 +4,11 @@
 //! a cap. But then a run could end with a job asleep beside an idle node that it can afford. So of
 //! each kind, a holder keeps announcing the job that is worth most: the *probe*. Once that finds a
 //! place, the next one takes over.
+//!
+//! If bids vary by job, the probe says nothing about the others, and no holder hears of capacity
+//! that is released far away. So every job must be announced again before a run ends, and the run
+//! waits for the longest pause. To keep that short, pauses then grow only in proportion to what
+//! their node holds, so that its announcements still have a bounded rate.
 
 use std::cmp::Reverse;
 
@@ -12,6 +17,9 @@ use huddle_model::time::Nanos;
 use super::Holding;
 use super::placing::DOUBLINGS;
 use crate::contract_net::{Job, Step};
+
+/// If bids vary by job, a node with a backlog announces about so many of its jobs in a usual pause.
+const JOBS_PER_PAUSE: usize = 4;
 
 /// The greatest is the probe.
 fn rank(job: &Job) -> impl Ord + use<> {
@@ -42,7 +50,11 @@ impl Step<'_> {
             return usual;
         }
         let doublings = u16::from(holding.priced_out).saturating_sub(DOUBLINGS);
-        usual.saturating_mul(2_u64.saturating_pow(doublings.into()))
+        let mut factor = 2_u64.saturating_pow(doublings.into());
+        if self.net.scoring.varies_by_job() {
+            factor = factor.min(self.node.held.len().div_ceil(JOBS_PER_PAUSE) as u64);
+        }
+        usual.saturating_mul(factor)
     }
 
     /// An auction has found an affordable place for a job. If it was too expensive before, prices

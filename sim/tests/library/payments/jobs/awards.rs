@@ -269,9 +269,50 @@ workload:
     }
 }
 
+/// All nodes are idle in the end, so under any scheduler, just the jobs that none would take wait.
+#[test]
+fn the_same_jobs_wait_in_the_end_under_all_schedulers_if_bids_vary_by_job() {
+    let bids = [
+        "credits * job.worth * job.worth",
+        "credits * (4 + (job.worth - 8) * (job.worth - 8)) * 5",
+        "credits * job.worth * (1 + job.worth % 3) * 4",
+    ];
+    let mut stranded = 0;
+    for seed in 0..cases("HUDDLE_RELATIONS", 60) {
+        let dice = &mut Dice { seed, thrown: 0 };
+        let market = format!(
+            "container:
+  nodes: {{E: {{cpu: 0, cost: 1}}, A: {{cpu: {}, cost: 0.1}}, B: {{cpu: 1, cost: 10}}}}
+  edges: [[E, A], [E, B]]
+resources: {{cpu: {{}}}}
+workload:
+  jobs: {{job: {{demand: {{cpu: 1}}, worth: {{uniform: [2, 14]}}{}}}}}
+  arrivals: {{interval: {}s}}
+  lifetime: {}s
+  until: {{jobs: {}}}
+  when_full: wait
+  seed: {seed}",
+            1 + dice.below(2),
+            ["", ", entry: E"][dice.below(2)],
+            1 + dice.below(20),
+            20 + dice.below(500),
+            4 + dice.below(60),
+        );
+        let bid = bids[dice.below(bids.len())];
+        let bidding = format!("payment: first_price, bid: '{bid}'");
+        let waiting = ALL.map(|strategy| {
+            let starts = starts(&run(strategy, &bidding, &market).0);
+            starts.iter().positions(Option::is_none).collect_vec()
+        });
+        assert!(waiting.iter().all_equal(), "{waiting:?}\n{bid}\n{market}");
+        stranded += waiting[0].len();
+    }
+    assert!(stranded > 0);
+}
+
 #[test]
 fn a_backlog_of_expensive_jobs_needs_messages_in_proportion_to_its_size() {
-    let messages = |jobs: u64| {
+    let messages = |jobs: u64, bid: &str| {
         let market = format!(
             "container: {{nodes: {{A: {{cpu: 99, cost: 3}}, B: {{cpu: 99, cost: 4}}}}, edges: [[A, B]]}}
 resources: {{cpu: {{}}}}
@@ -282,10 +323,13 @@ workload:
   until: {{jobs: {jobs}}}
   when_full: wait"
         );
-        run(CONTRACT_NET, "payment: vcg", &market).0.messages
+        let bidding = format!("payment: vcg, bid: {bid}");
+        run(CONTRACT_NET, &bidding, &market).0.messages
     };
-    let (few, many) = (messages(300), messages(3_000));
-    assert!(many < 15 * few, "{few}, then {many}");
+    for bid in ["credits", "credits - 0.01 * job.worth"] {
+        let (few, many) = (messages(300, bid), messages(3_000, bid));
+        assert!(many < 15 * few, "{bid}: {few}, then {many}");
+    }
 }
 
 /// A job of 100 s that is worth 10 a second; A asks 1, B 2, and C 3.
