@@ -65,3 +65,20 @@ fn a_node_shows_what_it_earned() {
         "{details}"
     );
 }
+
+#[test]
+#[ignore = "needs a browser"]
+fn a_stream_shows_its_rate_of_welfare_before_the_total() {
+    let stream = "until: {jobs: 20}\n  lifetime: 1s\n  warm_up: 3s";
+    let text = MARKET.replace("WORTH", "10");
+    let run = Run::of(&text.replace("until: {jobs: 1}", stream), "");
+    let mut tab = Browser::shared().open(&run.page());
+    let metrics = tab.text("#metrics");
+    let rate = metrics.find("welfare per second");
+    assert!(
+        rate.is_some() && rate == metrics.find("welfare"),
+        "{metrics}"
+    );
+    assert!(metrics.matches("welfare").count() > 1, "{metrics}");
+    assert!(tab.text("#paid").contains("on average after the warm-up"));
+}

@@ -559,3 +559,68 @@ bidding: {strategy: central, payment: first_price}
         assert_eq!(ended.code, Some(0), "{ended:?}");
     }
 }
+
+/// Each job costs 1 and is worth 20. After the crash, those of the warm-up run again in the window.
+const STREAM: &str = "version: 1
+name: it
+container: {nodes: {A: {cpu: 1000, cost: 1}, B: {cpu: 1000, cost: 1}}, edges: [[A, B]]}
+resources: {cpu: {}}
+workload:
+  jobs: {job: {demand: {cpu: 1}, worth: 20, entry: B}}
+  arrivals: {rate: 1}
+  lifetime: 60s
+  warm_up: 60s
+  until: {time: 180s}
+credits: -cost
+bidding: {strategy: central, payment: first_price}
+";
+
+/// The screen of a command, in one line.
+fn screen(place: &Place, arguments: &str) -> String {
+    let ended = place.run(arguments);
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.output.split_whitespace().join(" ")
+}
+
+#[test]
+fn a_study_claims_no_rate_of_welfare_that_the_total_contradicts() {
+    let text = format!("{STREAM}events: [{{at: 65s, crash: A, lasts: 1s}}]\n");
+    // A crash at 1 s moves nothing into the window, and destroys hardly any work.
+    for times in ["1s,65s", "65s,1s"] {
+        let place = Place::with(&[("it.yaml", &text)]);
+        let sweep = format!("sweep it.yaml --seeds 8 --vary events[0].at={times} -o out");
+        let found = screen(&place, &sweep);
+        assert!(found.contains("in opposite directions"), "{found}");
+        for claim in ["welfare per second +", "welfare per second -", "welfare +"] {
+            assert!(!found.replace('−', "-").contains(claim), "{found}");
+        }
+        for file in crate::place::files_below(&place.path("out")) {
+            let text = std::fs::read_to_string(place.path("out").join(file));
+            let text = text.unwrap_or_default().to_lowercase();
+            assert!(!text.contains("welfare per second: "), "a title claims it");
+        }
+    }
+    let place = Place::with(&[("it.yaml", STREAM)]);
+    let sweep = "sweep it.yaml --seeds 8 --vary workload.jobs.job.worth=20,30";
+    let found = screen(&place, sweep);
+    assert!(found.contains("welfare per second +"), "{found}");
+}
+
+#[test]
+fn the_screen_says_which_time_and_which_jobs_each_number_covers() {
+    let text = STREAM.replace("rate: 1", "interval: 1s");
+    let place = Place::with(&[("it.yaml", &text.replace("time: 180s", "jobs: 181"))]);
+    let found = screen(&place, "run --no-charts it.yaml");
+    for expected in [
+        "1 for a job on average after the warm-up, which the total includes",
+        "welfare 19 per second from 60 s to 180 s payments",
+        "121 jobs arrived; 0 of the 121 decided in that time refused (0%)",
+    ] {
+        assert!(found.contains(expected), "{expected}: {found}");
+    }
+    let short = "--set workload.warm_up=0s --set workload.until.jobs=2";
+    let found = screen(&place, &format!("run --no-charts it.yaml {short}"));
+    let expected = "1 for a job on average welfare 0.317 per second in the first 1 s \
+                    in the whole run 38:";
+    assert!(found.contains(expected), "{found}");
+}

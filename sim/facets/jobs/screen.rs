@@ -90,10 +90,19 @@ fn period(measurement: &Measurement) -> String {
     if jobs.arrived == 0 {
         return format!("none: no job arrived after the warm-up of {from}");
     }
-    let refused = measurement.refused_share().map(percent);
-    let refused = refused.map_or(String::new(), |share| format!(", {share} refused"));
+    let share = measurement.refused_share().map(percent);
+    let refused = match (share, measurement.decided) {
+        // These are not the jobs that have arrived.
+        (Some(share), Some(decided)) => format!(
+            "; {} of the {} decided in that time refused ({share})",
+            count(decided.refused),
+            count(decided.started + decided.refused)
+        ),
+        (Some(share), None) => format!(", {share} refused"),
+        (None, _) => String::new(),
+    };
     format!(
-        "cover {from} to {until}: {}{refused}",
+        "cover {from} to {until}: {} arrived{refused}",
         counted(jobs.arrived, "job")
     )
 }

@@ -2,7 +2,7 @@
 
 use huddle_problem::metric::Aspect::Quality;
 use huddle_problem::metric::Better::{Less, More, Neither};
-use huddle_problem::metric::Unit::{Boolean, Count, Credits};
+use huddle_problem::metric::Unit::{Boolean, Count, Credits, Milliseconds};
 use huddle_problem::metric::{Group, Section, main, metric};
 
 use crate::market::metrics::NODES;
@@ -108,6 +108,14 @@ const GROUPS: &[Group] = &[
                 Neither,
                 "whether the means over time end at the last arrival; `welfare_per_s` is then shown in place of `welfare`",
             ),
+            metric(
+                "mean_lifetime_ms",
+                "mean lifetime",
+                Milliseconds,
+                Neither,
+                "how long a job must run, on average; if `welfare_per_s` covers less time, the screen of a run also shows `welfare`",
+            )
+            .or_none("no job has a lifetime"),
         ],
     },
     Group {

@@ -162,9 +162,11 @@ impl Presentation for JobMarket {
     fn result_rows(&self, run: &Shown, rows: &mut Rows) {
         let sections = &run.summary.sections;
         if let Some((payments, totals)) = sections.get::<Payments>().zip(sections.get::<Totals>()) {
-            let total = screen::total(&payments) + &totals.mean_in_words();
+            let jobs = run.summary.jobs.as_ref();
+            let period = jobs.and_then(|jobs| jobs.measurement.as_ref());
+            let total = screen::total(&payments) + &totals.mean_in_words(period);
             rows.add(payments.name_of_total(), [total]);
-            rows.add("welfare", [totals.welfare_in_words()]);
+            rows.add("welfare", totals.welfare_in_words(period));
             rows.add("payments", screen::accounts(&payments));
         }
     }

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::model::{ContainerId, Expression, Limit};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::JobsOutcome;
-use huddle_screen::wording::{amount, counted};
+use huddle_record::jobs::Measurement;
+use huddle_screen::wording::{amount, counted, milliseconds, only_if};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,9 @@ pub struct Totals {
     /// Whether the means over time end at the last arrival.
     #[serde(default)]
     pub is_stream: bool,
+    /// Over all jobs that have a lifetime.
+    #[serde(default)]
+    pub mean_lifetime_ms: Option<f64>,
     /// The worth of jobs and the payments together.
     pub owner_surplus: f64,
     /// Over the jobs after the warm-up that pay.
@@ -86,6 +90,7 @@ impl Totals {
             owner_surplus: in_credits(worth + all.payment),
             welfare_per_s: welfare_per_s(outcome, ledger),
             is_stream: outcome.period.until < Nanos::MAX,
+            mean_lifetime_ms: mean_lifetime_ms(outcome),
             mean_payment: mean(paid),
             spending: in_credits(-all.payment),
             mean_price: mean(-paid),
@@ -96,27 +101,48 @@ impl Totals {
     }
 
     /// The end of the row with the revenue.
-    pub fn mean_in_words(&self) -> String {
+    pub fn mean_in_words(&self, period: Option<&Measurement>) -> String {
+        let has_warm_up = period.is_some_and(|period| period.from_ms > 0.0);
         self.mean_payment.map_or(String::new(), |mean| {
             format!(
-                "; {} for a job on average",
-                amount(rounded_mean(mean.abs()))
+                "; {} for a job on average{}",
+                amount(rounded_mean(mean.abs())),
+                only_if(has_warm_up, " after the warm-up, which the total includes")
             )
         })
     }
 
-    /// The welfare of a stream as a rate; otherwise the total, and who gets it.
-    pub fn welfare_in_words(&self) -> String {
-        if let Some(rate) = self.welfare_per_s.filter(|_| self.is_stream) {
-            return format!("{} per second on average", amount(rounded_mean(rate)));
-        }
-        format!(
+    /// The welfare of a stream as a rate; otherwise the total, and who gets it. Both if the period
+    /// is too short to stand for the run.
+    pub fn welfare_in_words(&self, period: Option<&Measurement>) -> Vec<String> {
+        let total = format!(
             "{}: {} for the owners of jobs, {} for nodes",
             amount(self.welfare),
             amount(self.owner_surplus),
             amount(self.welfare - self.owner_surplus)
-        )
+        );
+        let Some((rate, period)) = self.welfare_per_s.filter(|_| self.is_stream).zip(period) else {
+            return vec![total];
+        };
+        let rate = amount(rounded_mean(rate));
+        let until = milliseconds(period.until_ms);
+        let mut lines = vec![if period.from_ms == 0.0 {
+            format!("{rate} per second in the first {until}")
+        } else {
+            let from = milliseconds(period.from_ms);
+            format!("{rate} per second from {from} to {until}")
+        }];
+        if Some(period.until_ms - period.from_ms) < self.mean_lifetime_ms {
+            lines.push(format!("in the whole run {total}"));
+        }
+        lines
     }
+}
+
+fn mean_lifetime_ms(outcome: &JobsOutcome) -> Option<f64> {
+    let lifetimes = outcome.jobs.iter().filter_map(|record| record.job.runs);
+    let count = lifetimes.clone().count();
+    (count > 0).then(|| lifetimes.map(crate::milliseconds).sum::<f64>() / count as f64)
 }
 
 /// Three significant digits of a mean, but all before the point.

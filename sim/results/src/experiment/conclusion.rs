@@ -9,6 +9,7 @@
 //! - A difference is claimed only if it is significant after the Holm adjustment.
 //! - It is claimed only if both variants have the metric in the same runs. Its numbers are then
 //!   those of the table and the chart, and free of survivorship bias.
+//! - Nothing is claimed of the welfare per second if the total moves the other way.
 //! - A sentence first says whether the two fail equally often, then how much they do and how
 //!   well, then what that takes, and last what it costs to agree. A title prefers them in this order.
 //! - If the order of two values depends on another field, a sentence gives both directions.
@@ -34,6 +35,8 @@ const MAX_CLAUSES: usize = 3;
 /// one of them often fails in the later ones, so a sentence names only one.
 const SUCCESS_RATES: [&str; 4] = ["converged", "valid", "complete", "optimal"];
 
+const CONTRADICTION: &str = "the rate and the total of welfare differ in opposite directions";
+
 /// One metric of one contrast.
 #[derive(Clone, Copy)]
 struct Effect<'a> {
@@ -47,7 +50,19 @@ struct Effect<'a> {
 
 impl Effect<'_> {
     fn is_established(&self) -> bool {
-        self.test.same_runs && self.test.is_significant()
+        self.test.same_runs && self.test.is_significant() && !self.is_contradicted()
+    }
+
+    /// Whether it is a significant effect on the rate of welfare, and the total shows the opposite.
+    /// Then welfare was moved across an edge of the window. The total has no adjusted p-value, as
+    /// it only withholds a claim.
+    fn is_contradicted(&self) -> bool {
+        let is_opposite = |total: &MetricContrast| {
+            total.difference.is_significant()
+                && (total.difference.estimate.mean > 0.0) != self.is_increase()
+        };
+        let total = self.contrast.metrics.get("welfare");
+        self.key == "welfare_per_s" && self.test.is_significant() && total.is_some_and(is_opposite)
     }
 
     fn is_increase(&self) -> bool {
@@ -364,6 +379,9 @@ impl StudySummary {
         if !claims().any(Effect::is_established) {
             parts.extend(self.not_compared(contrast));
         }
+        if self.effects(contrast).any(|it| it.is_contradicted()) {
+            parts.push(format!("{CONTRADICTION}, so neither is claimed"));
+        }
         parts.extend(self.shared_failures(contrast, success));
         if contrast.cut_pairs > 0 {
             parts.push(format!(
@@ -468,7 +486,7 @@ impl StudySummary {
             }
         } else if differing().all(|effect| effect.test.difference.estimate.runs == 1) {
             "one run of each is too few to test"
-        } else if differing().any(|effect| !effect.test.same_runs) {
+        } else if differing().any(|effect| !effect.test.same_runs || effect.is_contradicted()) {
             "no difference established"
         } else {
             "no significant difference"
@@ -639,6 +657,8 @@ impl StudySummary {
             "one run of each is too few for a test".to_owned()
         } else if self.contrasts.iter().any(|it| it.cut_pairs > 0) {
             "some runs stopped at a limit".to_owned()
+        } else if effects().any(|effect| effect.is_contradicted()) {
+            CONTRADICTION.to_owned()
         } else if effects().any(|effect| !effect.test.same_runs) {
             "some runs lack metrics, so not all were compared".to_owned()
         } else if tested_values.count() < other_values {

@@ -299,10 +299,14 @@ function inspectMoney() {
 /** Says on the first screen under which rule how much was paid. */
 function showTotals() {
   const sum = `Payment rule: ${SUMMARY.payment_rule}, with total ${words().total} of ${amountText(SUMMARY.revenue)}`;
+  const period =
+    SUMMARY.measurement?.from_ms > 0
+      ? " after the warm-up, which the total includes"
+      : "";
   const mean =
     SUMMARY.mean_payment === null
       ? ""
-      : `; ${formatSignificant(shown(SUMMARY.mean_payment))} for a job on average`;
+      : `; ${formatSignificant(shown(SUMMARY.mean_payment))} for a job on average${period}`;
   const refused = SUMMARY.refused.too_expensive;
   const expensive =
     refused > 0 ? ` Too expensive: ${counted(refused, "job")}.` : "";
@@ -325,6 +329,13 @@ for (const metric of RUN.metrics) {
   ) {
     metric.is_in_table = true;
   }
+}
+
+// A rate that supersedes the total comes before it.
+const total = RUN.metrics.findIndex(({ key }) => key === "welfare");
+const rate = RUN.metrics.findIndex(({ key }) => key === "welfare_per_s");
+if (total >= 0 && rate > total && RUN.metrics[rate].is_main) {
+  RUN.metrics.splice(total, 0, ...RUN.metrics.splice(rate, 1));
 }
 
 extendViewer((/** @type {any} */ viewer) => ({
