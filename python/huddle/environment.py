@@ -64,7 +64,8 @@ class Environment(AECEnv, EzPickle):  # type: ignore[misc]
         self.problem: int | None = None
         #: The result of the last episode that has ended.
         self.run: Run | None = None
-        self._scenario = scenario._accepting_any_problem()
+        self._scenario = scenario
+        self._has_problems = _has_problems(scenario)
         self._options = _known(options)
         self._rivals = _rivals(scenario, [node for node in nodes if node not in self.possible_agents], others)
         self._stop: Callable[[], object] = lambda: None
@@ -122,7 +123,8 @@ class Environment(AECEnv, EzPickle):  # type: ignore[misc]
         options = self._options | _known(options)
         for _ in range(_MAX_SKIPPED):
             drawn_seed, drawn_problem = self.np_random.integers(_SEEDS, size=2).tolist()
-            self._start(drawn_seed if seed is None else seed, options.get("problem", drawn_problem))
+            problem = options.get("problem", drawn_problem) if self._has_problems else None
+            self._start(drawn_seed if seed is None else seed, problem)
             turn = self._next_turn()
             if not isinstance(turn, Run):
                 self._take(turn)
@@ -235,6 +237,15 @@ class Environment(AECEnv, EzPickle):  # type: ignore[misc]
         """Gives up the episode, and waits for its thread to end."""
         self._stop()
         self.agents = []
+
+
+def _has_problems(scenario: Scenario) -> bool:
+    """Whether `Scenario.run` takes a `problem`."""
+    try:
+        scenario._require_problems()
+    except ValueError:
+        return False
+    return True
 
 
 def _known(options: Mapping[str, Any] | None) -> dict[str, Any]:

@@ -6,15 +6,18 @@ which waits in `bid` until the action comes. Only one of the two threads runs at
 
 from __future__ import annotations
 
+import math
 import threading
 from collections import defaultdict
 from collections.abc import Callable
+from numbers import Real
 from queue import SimpleQueue
 from typing import Any, NamedTuple, TypedDict
 
 from huddle._huddle import Lot
 from huddle.bidder import Bidder
 from huddle.command import interrupt_nodes
+from huddle.errors import StrategyError
 from huddle.run import Run
 
 #: Takes the place of an action when an episode is given up.
@@ -70,15 +73,21 @@ class Episode:
         self._news: defaultdict[str, list[Settlement]] = defaultdict(list)
         #: By node and job, all that are settled.
         self._on_jobs: defaultdict[tuple[str, int], list[Settlement]] = defaultdict(list)
+        #: What was wrong with an action. The simulator would blame the class of the bidder.
+        self._mistake: str | None = None
 
     def start(self, run: Callable[[Bidder], Run]) -> None:
         """Lets `run` begin, which gets the bidder of the learning nodes."""
 
         def work() -> None:
             try:
-                ended = run(_Learner(self))
+                ended = run(Learner(self))
                 self._correct(ended)
                 self._turns.put(ended)
+            except StrategyError as error:
+                if self._mistake is not None:
+                    error.args = (self._mistake,)
+                self._turns.put(error)
             except BaseException as error:
                 self._turns.put(error)
 
@@ -124,6 +133,8 @@ class Episode:
         if (action := self._actions.get()) is _STOP:
             raise _GivenUpError
         bid = self._bid(lot, action)
+        if isinstance(bid, Real) and math.isnan(bid):
+            self._mistake = f"the action {action} of `{node.name}` gives the bid NaN, expected a number"
         job = None if lot.job is None else lot.job.id
         step = self._steps[node.name]
         self._steps[node.name] += 1
@@ -180,15 +191,19 @@ def _corrections(bids: list[Settlement], earned: float) -> list[Settlement]:
     ]
 
 
-class _Learner(Bidder):
+class Learner(Bidder):
+    """The bidder of the learning nodes. Errors name its class."""
+
     def __init__(self, episode: Episode) -> None:
         self._episode = episode
 
-    def __deepcopy__(self, known: dict[int, Any]) -> _Learner:
-        return _Learner(self._episode)
+    def __deepcopy__(self, known: dict[int, Any]) -> Learner:
+        return Learner(self._episode)
 
     def bid(self, lot: Lot) -> float | None:
+        """Waits for the next action."""
         return self._episode.ask(self, lot)
 
     def outcome(self, lot: Lot, won: bool, payment: float) -> None:
+        """Passes the outcome on to the episode."""
         self._episode.settle(self.name, lot, won, payment)

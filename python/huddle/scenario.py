@@ -325,11 +325,11 @@ class Scenario:
             return []
         return settings([("bidding.bid", known.add_bidder(bidder, self._read_plan().nodes()))])
 
-    def _accepting_any_problem(self) -> Scenario:
-        """A copy whose `run` takes a `problem` also if nothing in it seems to be random."""
-        other = self.__copy__()
-        other._has_problems = True
-        return other
+    def _require_problems(self) -> None:
+        """Raises `ValueError` if nothing in it is random, so that all problems would be the same."""
+        if not self._has_problems:
+            self._read_plan().refuse_copies()
+            self._has_problems = True
 
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
@@ -416,9 +416,8 @@ class Scenario:
         elif strategy is not None:
             name = known.add(strategy)
         values = [] if bidder is None else [("bidding.bid", known.add_bidder(bidder, plan.nodes()))]
-        if problem is not None and not self._has_problems:
-            plan.refuse_copies()
-            self._has_problems = True
+        if problem is not None:
+            self._require_problems()
         # A folder has copies of the user's files, which must be made before these can change.
         texts = [name or "", *self._classes, *(text for _, text in values)]
         names_files = any(".py:" in text for text in texts)

@@ -137,6 +137,17 @@ def test_copies_with_consecutive_seeds_share_no_episode_and_a_seed_repeats_its_s
     assert episodes(env, np.int64(42), 50) == sequences[0]
 
 
+@pytest.mark.parametrize("options", [None, {"problem": 3}])
+@pytest.mark.parametrize("is_random", [False, True])
+def test_the_seed_and_the_problem_of_an_episode_are_arguments_of_run(is_random, options):
+    scenario = auction(payment="first_price") if is_random else duopoly()
+    for env in (huddle.env(scenario), huddle.gym_env(scenario, huddle.env(scenario).possible_agents[-1])):
+        env.reset(seed=1, options=options)
+        env.close()
+        assert (env.problem is not None) == is_random
+        assert scenario.run(env.run_seed, problem=env.problem).metrics["seed"] == 1
+
+
 def test_each_episode_has_a_new_problem_unless_an_option_fixes_it():
     scenario = auction(payment="first_price").replace({"network.latency": "1ms"})
     assert len(set(episodes(huddle.env(scenario), 1, 20))) == 20
@@ -429,8 +440,8 @@ def test_no_thread_stays_behind():
 
 
 def test_an_action_that_is_no_bid_ends_the_episode_with_its_error():
-    env = huddle.env(market("contract_net"))
+    env = huddle.env(duopoly(), ["A"], others=Rival())
     env.reset()
-    with pytest.raises(huddle.StrategyError, match="it has returned NaN"):
+    with pytest.raises(huddle.StrategyError, match=r"^the action \[nan\] of `A` gives the bid NaN"):
         env.step(np.array([np.nan]))
     assert all(env.truncations.values())
