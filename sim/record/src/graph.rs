@@ -211,7 +211,7 @@ impl LinkResource {
         let mut resources = Vec::new();
         for (position, name) in instance.container.link_resources().iter().enumerate() {
             let capacities = instance.container.edges().iter().map(|edge| {
-                let amount = edge.attributes.get(&**name).map_or(0, Value::amount);
+                let amount = edge.attributes.get(name).map_or(0, Value::amount);
                 (amount < UNLIMITED).then(|| in_units(amount))
             });
             let edges = instance.request.edges.iter();

@@ -744,7 +744,8 @@ function paintLarge(context, scene) {
     } else if (state === "up" && has === Infinity) {
       // Its jobs fill nothing of it.
       const [left, middle] = middleOf(tile);
-      const count = JOBS.length > 0 ? counted(scene.on[tile].length, "task") : "";
+      const count =
+        JOBS.length > 0 ? counted(scene.on[tile].length, "task") : "";
       writeText(context, "unlimited", left, middle - 7, COLORS.ink);
       writeText(context, count, left, middle + 8, COLORS.ink);
     }

@@ -44,7 +44,7 @@ impl Queue {
     /// Adds a job. Among those of its priority, the lowest `order` comes first.
     pub fn push(&mut self, job: u32, (kind, priority): (usize, i64), order: u64) {
         self.change(kind, |jobs| {
-            _ = jobs.insert((Reverse(priority), order), job)
+            jobs.insert((Reverse(priority), order), job);
         });
     }
 

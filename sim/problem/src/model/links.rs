@@ -54,11 +54,11 @@ impl LinkOffers {
                 reverse_latency: latency(edge, backwards),
                 free: resources
                     .iter()
-                    .map(|name| edge.attributes.get(&**name).map_or(0, Value::amount))
+                    .map(|name| edge.attributes.get(name).map_or(0, Value::amount))
                     .collect(),
                 attributes: names
                     .iter()
-                    .filter_map(|name| Some((name.clone(), edge.attributes.get(&**name)?.clone())))
+                    .filter_map(|name| Some((name.clone(), edge.attributes.get(name)?.clone())))
                     .collect(),
             });
         }

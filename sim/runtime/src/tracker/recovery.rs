@@ -58,7 +58,7 @@ impl Recoveries {
                     add(step.at, Nanos::MAX);
                 }
                 Step::Down { .. } => {
-                    add(step.at, restarts.remove(&step.node).unwrap_or(Nanos::MAX))
+                    add(step.at, restarts.remove(&step.node).unwrap_or(Nanos::MAX));
                 }
                 Step::ProblemChanged(_) => {}
             }

@@ -332,8 +332,10 @@ for (const metric of RUN.metrics) {
 }
 
 // A rate that supersedes the total comes before it.
-const total = RUN.metrics.findIndex(({ key }) => key === "welfare");
-const rate = RUN.metrics.findIndex(({ key }) => key === "welfare_per_s");
+/** @type {string[]} */
+const keys = RUN.metrics.map((/** @type {{key: string}} */ { key }) => key);
+const total = keys.indexOf("welfare");
+const rate = keys.indexOf("welfare_per_s");
 if (total >= 0 && rate > total && RUN.metrics[rate].is_main) {
   RUN.metrics.splice(total, 0, ...RUN.metrics.splice(rate, 1));
 }
