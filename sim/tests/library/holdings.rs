@@ -450,7 +450,8 @@ expect: {welfare: 10, valid: true, optimal: true, optimality: 1}
 
 #[test]
 fn nodes_that_agree_on_outdated_bids_claim_no_gap() {
-    let events = "events: [{at: 1s, attributes: {node: B, values: {rank: 9}}}]";
+    // Under the raw transport, the others keep the bids of C.
+    let events = "events: [{at: 1s, crash: [C, D]}]";
     let gap = |transport: &str| {
         let text = format!("{LINE}{events}\nnetwork: {{transport: {transport}}}");
         run(&plan_of_text("line", &text)).request().welfare_gap

@@ -19,6 +19,7 @@ expect:
   mean_price: {at_least: 0}
   spending: {at_least: 0}
   welfare_per_s: {at_least: 0}
+  mean_lifetime_ms: {at_least: 0}
   is_stream: true
   ratio_to_best_known: {welfare: {at_least: 0}}
   recorded: {price: {at_least: 0}}
