@@ -16,12 +16,12 @@ mod topology;
 use std::sync::Arc;
 
 use divan::Bencher;
+use huddle_catalogue::requests as strategies;
 use huddle_sim::agent::strategy::Coalition;
 use huddle_sim::agent::strategy::coalition::{CoalitionAgent, CoalitionMessage};
 use huddle_sim::agent::{Input, Outbox, Protocol, Strategy};
 use huddle_sim::model::{ContainerBuilder, Local};
 use huddle_sim::plan::{Bidding, Network, SECOND};
-use huddle_strategies::requests as strategies;
 
 use setting::Problem;
 

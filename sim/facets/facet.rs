@@ -3,6 +3,7 @@
 use std::io;
 use std::path::Path;
 
+use huddle_catalogue::JobSource;
 use huddle_chart::Chart;
 use huddle_problem::event::Observer;
 use huddle_problem::metric::Section;
@@ -14,7 +15,6 @@ use huddle_problem::workload::Job;
 use huddle_record::{ReadError, Recording, Summary};
 pub use huddle_scenario::{AddedKey, Keys};
 use huddle_screen::table::Rows;
-use huddle_strategies::JobSource;
 
 use crate::Facets;
 use crate::jobs::JobRole;

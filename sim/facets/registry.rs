@@ -4,6 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::{Inspect, JobProtocol};
+use huddle_catalogue::{Describe, Entry, ForJobs, ForRequests, builtin};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::bidder::BidderSpec;
@@ -21,7 +22,6 @@ use huddle_runtime::schedule::Replay;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 use huddle_scenario::Specs;
 use huddle_scenario::strategy_file::Unavailable;
-use huddle_strategies::{Describe, Entry, ForJobs, ForRequests, builtin};
 
 use crate::kinds::{JobsKind, Kind, MissionKind, RequestKind};
 use crate::{Facet, FacetObserver, Facets, bidders};

@@ -12,6 +12,7 @@ mod screen;
 use std::io;
 use std::path::Path;
 
+use huddle_catalogue::JobSource;
 use huddle_framework::FrameworkHosts;
 pub use huddle_framework::framework::*;
 use huddle_problem::metric::Section;
@@ -22,7 +23,6 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::Job;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::JobSource;
 use indexmap::IndexMap;
 
 use self::record::{FrameworksRecording, FrameworksSummary};

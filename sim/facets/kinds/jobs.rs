@@ -5,6 +5,7 @@ mod recorded;
 
 use std::sync::Arc;
 
+use huddle_catalogue::{ForJobs, JobSource, Table, support};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::{Outcome, Verdict};
@@ -15,7 +16,6 @@ use huddle_record::Summary;
 use huddle_runtime::client::Client;
 use huddle_runtime::jobs::{self, Served};
 use huddle_runtime::{Control, RuntimeError, Unsupported};
-use huddle_strategies::{ForJobs, JobSource, Table, support};
 
 use super::explain::{ENDS_DIFFERENTLY, ensure};
 use super::{Answers, Kind, Question, StoredRun, Unexplained, repeat};

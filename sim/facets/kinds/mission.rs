@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use huddle_catalogue::Table;
 use huddle_check::{CheckResult, Settings};
 use huddle_missions::{Briefing, Steering};
 use huddle_problem::event::Observer;
@@ -11,7 +12,6 @@ use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::Run;
 use huddle_record::Summary;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
-use huddle_strategies::Table;
 
 use super::{Answers, Kind, Question, StoredRun, Unexplained};
 use crate::Facet;

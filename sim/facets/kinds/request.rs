@@ -8,6 +8,7 @@ mod screen;
 use std::sync::Arc;
 
 use huddle_agent::{AnyStrategy, Inspect};
+use huddle_catalogue::{ForRequests, Table, support, time_limit};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::model::interruption;
@@ -18,7 +19,6 @@ use huddle_problem::run::Run;
 use huddle_record::Summary;
 use huddle_runtime::schedule::Replay;
 use huddle_runtime::{Control, RuntimeError, Unsupported, detector_settings, requests};
-use huddle_strategies::{ForRequests, Table, support, time_limit};
 
 use super::{Answers, Kind, Question, StoredRun, Unexplained};
 

@@ -14,11 +14,11 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use huddle_agent::strategy::coalition::Problem;
+use huddle_catalogue::requests::numbered_bids;
 use huddle_problem::model::{
     ContainerId, Credits, Instance, Limit, Objective, Stitching, TYPE_ATTRIBUTE, interruption,
 };
 use huddle_solver::{Budget, Limits, exact};
-use huddle_strategies::requests::numbered_bids;
 use itertools::Itertools;
 
 use self::last_resort::LastResorts;

@@ -20,6 +20,7 @@ mod tables;
 use std::io::{self, Write};
 use std::path::Path;
 
+use huddle_catalogue::Entry;
 use huddle_chart::Chart;
 use huddle_missions::log::MissionLog;
 pub use huddle_missions::*;
@@ -32,7 +33,6 @@ use huddle_problem::wording::counted;
 use huddle_record::file::{if_present, write_file, write_json};
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::Entry;
 use itertools::Itertools;
 
 use self::messages::Messages;

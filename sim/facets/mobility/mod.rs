@@ -16,6 +16,7 @@ mod warnings;
 use std::io;
 use std::path::Path;
 
+use huddle_catalogue::JobSource;
 use huddle_mobility::EntityJobs;
 pub use huddle_mobility::election;
 pub use huddle_mobility::mobility::*;
@@ -26,7 +27,6 @@ use huddle_problem::wording::counted;
 use huddle_record::jobs::LOAD_FILE_NAME;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
-use huddle_strategies::JobSource;
 
 use self::record::{MobilityRecording, MobilitySummary};
 use crate::jobs::JobRole;

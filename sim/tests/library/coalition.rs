@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, CompositionWeights, Mix};
 use huddle_sim::agent::strategy::Coalition;
 use huddle_sim::agent::strategy::coalition::{BidId, Retained};
@@ -14,7 +15,6 @@ use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Plan, Start};
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
-use huddle_strategies::requests as strategies;
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{

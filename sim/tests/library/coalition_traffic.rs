@@ -1,9 +1,9 @@
 //! What `coalition` sends: differences against whole sets, on slow and lossy links, and if it gathers
 //! bids first.
 
+use huddle_catalogue::requests as strategies;
 use huddle_sim::agent::Protocol;
 use huddle_sim::outcome::{Outcome, Verdict};
-use huddle_strategies::requests as strategies;
 
 use crate::support::{outcome_of_seed, plan_of_text, scaled};
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::sync::{Arc, Mutex};
 
+use huddle_catalogue::requests as strategies;
 use huddle_sim::Registry;
 use huddle_sim::agent::strategy::{Cbba, Classic, Coalition};
 use huddle_sim::agent::{
@@ -15,7 +16,6 @@ use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::{Bidding, Nanos, Plan};
 use huddle_sim::record::{RequestSummary, Summary};
 use huddle_sim::runtime::Control;
-use huddle_strategies::requests as strategies;
 use itertools::Itertools;
 
 use crate::support::{

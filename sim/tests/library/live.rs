@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::AnyStrategy;
 use huddle_sim::event::{Event, EventKind, Observer};
@@ -17,7 +18,6 @@ use huddle_sim::plan::{
     Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings,
     SECOND, Start,
 };
-use huddle_strategies::requests as strategies;
 
 use self::rally::Rally;
 use huddle_sim::runtime::live::run;

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::{Decision, Effects, Footprint, Hints, Input, Inspect, Protocol, Strategy};
 use huddle_sim::model::Local;
@@ -14,7 +15,6 @@ use huddle_sim::model::{
 use huddle_sim::plan::{Limits as RunLimits, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact};
-use huddle_strategies::requests as strategies;
 
 use crate::support::{cases, varied_latency};
 

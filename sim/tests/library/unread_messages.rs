@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::Coalition;
 use huddle_sim::agent::strategy::coalition::{BidId, CoalitionAgent};
@@ -14,7 +15,6 @@ use huddle_sim::agent::{Input, Outbox, Protocol, Timer};
 use huddle_sim::model::Container;
 use huddle_sim::model::{ContainerId, Value};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Network, Start};
-use huddle_strategies::requests as strategies;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 

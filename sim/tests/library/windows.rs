@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
 use huddle_sim::agent::contract_net::AskAll;
@@ -17,7 +18,6 @@ use huddle_sim::runtime::virtual_time::{Windows, obstacle};
 use huddle_sim::runtime::{Control, Peers, ThreadPeers};
 use huddle_sim::scenario::attributes::{Overlay, lay};
 use huddle_sim::scenario::generate::{self, Topology, generate};
-use huddle_strategies::requests as strategies;
 use proptest::prelude::*;
 
 use crate::support::{is_thorough, quick_or_thorough};

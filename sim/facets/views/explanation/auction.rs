@@ -199,7 +199,7 @@ const MAX_BOOSTS: usize = 4;
 
 /// The factors by which a strategy raises bids: its parameters whose names end in `_boost`.
 pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
-    let table = huddle_strategies::builtin::for_requests();
+    let table = huddle_catalogue::builtin::for_requests();
     let entry = table.entry(plan).into_iter();
     let parameters = entry.flat_map(|entry| &entry.spec.parameters);
     let boosts = parameters

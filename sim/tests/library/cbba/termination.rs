@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::cbba::{Beliefs, Cbba, CbbaAgent};
 use huddle_sim::agent::{Effects, Input, JobEvent, JobId, Protocol, Timer};
@@ -15,7 +16,6 @@ use huddle_sim::event::EventKind;
 use huddle_sim::model::{Capacity, Container, ContainerId, Instance, Ordering, Value};
 use huddle_sim::plan::{Bidding, MILLISECOND, Nanos, Network, Start};
 use huddle_sim::random::{Purpose, stream};
-use huddle_strategies::requests as strategies;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
