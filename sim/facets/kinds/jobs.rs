@@ -42,10 +42,6 @@ impl JobsKind {
         let maker = &self.table.entry(&run.plan)?.maker;
         let (mut outcome, clients) = if run.protocol.is_oracle {
             consult_oracle(run, clients, observer, control)
-        } else if let Some(fast_path) = &maker.fast_path
-            && run.plan.run.runtime == RuntimeKind::Virtual
-        {
-            fast_path(run, clients, observer, control)
         } else {
             jobs::run(&maker.make, run, clients, observer, control)
         }?;

@@ -39,14 +39,7 @@ impl RequestKind {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Outcome, RuntimeError> {
-        let plan = &run.plan;
-        let maker = &self.table.entry(plan)?.maker;
-        if let Some(fast_path) = &maker.fast_path
-            && plan.run.runtime == RuntimeKind::Virtual
-            && plan.transport() == Transport::Raw
-        {
-            return fast_path(run, observer, control);
-        }
+        let maker = &self.table.entry(&run.plan)?.maker;
         requests::run(&maker.make, run, observer, control)
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use huddle_catalogue::requests as strategies;
 use huddle_samples::instances::{self, Mix};
-use huddle_sim::agent::{Decision, Effects, Footprint, Hints, Input, Inspect, Protocol, Strategy};
+use huddle_sim::agent::{Decision, Effects, Footprint, Input, Inspect, Protocol, Strategy};
 use huddle_sim::model::Local;
 use huddle_sim::model::{
     Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Tender, Value, WHOLE,
@@ -227,7 +227,7 @@ struct Watched<S> {
     all: bool,
 }
 
-impl<S: Hints> Protocol for Watched<S> {
+impl<S: Inspect> Protocol for Watched<S> {
     type Agent = (ContainerId, S::Agent);
     type Message = S::Message;
 
@@ -268,7 +268,7 @@ impl<S: Hints> Protocol for Watched<S> {
     }
 }
 
-impl<S: Hints> Strategy for Watched<S> {
+impl<S: Inspect> Strategy for Watched<S> {
     type Snapshot = S::Snapshot;
 
     fn fingerprint(&self, agent: &Self::Agent) -> u64 {
@@ -288,12 +288,10 @@ impl<S: Hints> Strategy for Watched<S> {
     }
 }
 
-impl<S: Hints> Inspect for Watched<S> {}
-
-impl<S: Hints> Hints for Watched<S> {}
+impl<S: Inspect> Inspect for Watched<S> {}
 
 /// Runs a plan under watch, and returns how many request nodes are stitched at the end.
-fn watch<S: Hints>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
+fn watch<S: Inspect>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
     let watched = Watched {
         strategy,
         instance: Arc::clone(&plan.instance),

@@ -27,7 +27,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub use self::agent::AnyAgent;
 pub use self::jobs::AnyJobProtocol;
 use crate::serialize::{sets_once, to_bytes};
-use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+use crate::strategy::{Decision, Footprint, Inspect, Strategy};
 use crate::{
     Description, DutchClock, Effects, Input, JobEvent, JobId, Protocol, Serializable, Signal, Timer,
 };
@@ -524,5 +524,3 @@ impl Inspect for AnyStrategy {
         self.0.outcome_may_vary()
     }
 }
-
-impl Hints for AnyStrategy {}

@@ -27,4 +27,4 @@ pub use job::{Ends, JobEvent, JobId, JobProtocol, JobSpec, LinkLoads, Running, T
 pub use protocol::{Effects, Input, Outbox, Protocol, Serializable, Signal, TaskCommand, Timer};
 pub use resilient::{HEADER_BYTES, Packet, Resilient, ResilientAgent, TIMELESS, Timing};
 pub use serialize::to_bytes;
-pub use strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+pub use strategy::{Decision, Footprint, Inspect, Strategy};

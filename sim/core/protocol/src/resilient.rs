@@ -40,7 +40,7 @@ use huddle_model::event::{AuctionStep, MessageKind, Topic};
 use huddle_model::time::Nanos;
 use huddle_model::{Local, RequestId};
 
-use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+use crate::strategy::{Decision, Footprint, Inspect, Strategy};
 use crate::{Effects, Input, JobProtocol, Protocol};
 
 pub use epoch::Epoch;
@@ -232,5 +232,3 @@ impl<S: Inspect> Inspect for Resilient<S> {
         self.inner.views_are_local()
     }
 }
-
-impl<S: Inspect> Hints for Resilient<S> {}

@@ -7,7 +7,6 @@
 //! - [`Strategy`]: the four methods that a [`Protocol`] needs for that.
 //! - [`Inspect`]: optional. It lets `huddle check` compare states and the virtual runtime detect
 //!   endless cycles.
-//! - [`Hints`]: optional. It makes large runs faster.
 //!
 //! `sim/examples/own_strategy.rs` is a complete strategy in one file.
 
@@ -168,16 +167,6 @@ pub trait Inspect: Strategy {
     /// Whether a check accepts that the outcome depends on the order of messages. It then proves of
     /// every outcome that it is valid and, with routes, that no robot could add a task that nobody has.
     fn outcome_may_vary(&self) -> bool {
-        false
-    }
-}
-
-/// Makes large runs faster. Outcomes do not depend on it.
-pub trait Hints: Inspect {
-    /// Whether [`Start`](crate::Input::Start) does nothing at a node, so that a runtime may leave
-    /// it out. That saves one event for each node.
-    fn ignores_start(&self, node: ContainerId) -> bool {
-        let _ = node;
         false
     }
 }

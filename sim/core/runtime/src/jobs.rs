@@ -72,23 +72,6 @@ pub fn run(
     }
 }
 
-/// Like [`run`] in simulated time, but compiled for one type of protocol, which has its own
-/// transport. That is somewhat faster, and takes much longer to build.
-///
-/// # Errors
-/// As [`run`].
-#[doc(hidden)]
-pub fn simulate<P: JobProtocol>(
-    make: &dyn Fn(&JobSetup<'_>) -> P,
-    run: &Arc<Run>,
-    clients: Vec<Box<dyn Client>>,
-    observer: Option<&mut dyn Observer>,
-    control: &Control,
-) -> Result<Served, RuntimeError> {
-    let (protocol, prepared) = prepare(make, run, clients, control)?;
-    prepared.simulate(&protocol, observer, control)
-}
-
 /// A run of jobs that is about to begin.
 struct Prepared {
     environment: Environment,
@@ -98,12 +81,12 @@ struct Prepared {
     is_listed: bool,
 }
 
-fn prepare<P: JobProtocol>(
-    make: &dyn Fn(&JobSetup<'_>) -> P,
+fn prepare(
+    make: &dyn Fn(&JobSetup<'_>) -> AnyJobProtocol,
     run: &Arc<Run>,
     clients: Vec<Box<dyn Client>>,
     control: &Control,
-) -> Result<(P, Prepared), RuntimeError> {
+) -> Result<(AnyJobProtocol, Prepared), RuntimeError> {
     if control.peers().is_some() {
         return Err(crate::Unsupported::JobsInSeveralProcesses.into());
     }
@@ -145,9 +128,9 @@ fn prepare<P: JobProtocol>(
 }
 
 impl Prepared {
-    fn simulate<P: Protocol>(
+    fn simulate(
         self,
-        protocol: &P,
+        protocol: &AnyProtocol,
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> Result<Served, RuntimeError> {

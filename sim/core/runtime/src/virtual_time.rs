@@ -35,7 +35,7 @@ use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, Transport};
 use huddle_problem::run::Run;
-use huddle_protocol::{Hints, Protocol};
+use huddle_protocol::{Inspect, Protocol};
 
 #[doc(hidden)]
 pub use self::division::{Windows, obstacle};
@@ -54,7 +54,7 @@ use crate::observers::Observers;
 /// # Errors
 /// Fails if the observer fails, the plan's faults are impossible, or the connection to another
 /// process is lost.
-pub fn run<S: Hints>(
+pub fn run<S: Inspect>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -68,7 +68,7 @@ pub fn run<S: Hints>(
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_inspected<S: Hints>(
+pub fn run_inspected<S: Inspect>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -85,7 +85,7 @@ pub fn run_inspected<S: Hints>(
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_resolved<S: Hints>(
+pub fn run_resolved<S: Inspect>(
     strategy: &S,
     run: &Arc<Run>,
     observer: Option<&mut dyn Observer>,
@@ -106,7 +106,7 @@ fn windows(protocol: &impl Protocol, plan: &Plan, control: &Control) -> Option<W
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_event_by_event<S: Hints>(
+pub fn run_event_by_event<S: Inspect>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -118,7 +118,7 @@ pub fn run_event_by_event<S: Hints>(
     simulate(strategy, &run, None, observer, control, &mut inspect)
 }
 
-pub(crate) fn simulate<S: Hints>(
+pub(crate) fn simulate<S: Inspect>(
     strategy: &S,
     run: &Arc<Run>,
     windows: Option<Windows>,

@@ -13,9 +13,7 @@
 
 use crate::election::{Announcement, Election, Elector};
 use huddle_agent::job::{JobEvent, JobId};
-use huddle_agent::{
-    Decision, Effects, Footprint, Hints, Input, Inspect, Protocol, Strategy, Timer,
-};
+use huddle_agent::{Decision, Effects, Footprint, Input, Inspect, Protocol, Strategy, Timer};
 use huddle_problem::event::{EventKind, Topic};
 use huddle_problem::model::{ContainerId, Local};
 use huddle_problem::plan::Nanos;
@@ -155,8 +153,6 @@ impl Strategy for FastForward {
 }
 
 impl Inspect for FastForward {}
-
-impl Hints for FastForward {}
 
 /// Effects whose times are those of the nodes' clocks.
 struct ClockEffects<'a, E> {

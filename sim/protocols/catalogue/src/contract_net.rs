@@ -31,7 +31,7 @@ const LEASES_AFTER_LOSS: u64 = 42;
 const CHECKED_ROUND_TRIPS: u64 = 32;
 
 pub(crate) fn entry() -> Entry<ForJobs> {
-    Entry::new(ContractNet::spec(), ForJobs::fast(supports, for_jobs)).described(Auctions)
+    Entry::new(ContractNet::spec(), ForJobs::new(supports, for_jobs)).described(Auctions)
 }
 
 fn supports(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {

@@ -21,7 +21,7 @@ use crate::support::requests;
 use crate::{Describe, Entry, ForRequests, size, unused};
 
 pub(crate) fn coalition_entry() -> Entry<ForRequests> {
-    Entry::new(Coalition::spec(), ForRequests::fast(coalition)).described(Coalitions)
+    Entry::new(Coalition::spec(), ForRequests::new(coalition)).described(Coalitions)
 }
 
 /// The strategy `coalition` for a problem.
@@ -39,7 +39,7 @@ impl Describe for Coalitions {
 }
 
 pub(crate) fn ask_all_entry() -> Entry<ForRequests> {
-    Entry::new(AskAll::spec(), ForRequests::fast(ask_all)).described(OneAuction)
+    Entry::new(AskAll::spec(), ForRequests::new(ask_all)).described(OneAuction)
 }
 
 /// The strategy `contract_net` for one request. In each connected component, it arrives at the

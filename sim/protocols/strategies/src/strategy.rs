@@ -14,7 +14,7 @@ pub mod ssi;
 
 use huddle_model::{CompositionCondition, Tender};
 
-pub use huddle_protocol::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+pub use huddle_protocol::strategy::{Decision, Footprint, Inspect, Strategy};
 
 pub use ascending::Ascending;
 pub use cbba::Cbba;

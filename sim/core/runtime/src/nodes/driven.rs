@@ -3,7 +3,7 @@
 use std::ops::Deref;
 
 use huddle_problem::model::ContainerId;
-use huddle_protocol::{AnyValue, Decision, Footprint, Hints, Protocol};
+use huddle_protocol::{AnyValue, Decision, Footprint, Inspect, Protocol};
 
 /// A protocol, and what can be observed of it from outside.
 pub struct Driven<'a, P: Protocol> {
@@ -22,7 +22,7 @@ impl<'a, P: Protocol> Driven<'a, P> {
     }
 }
 
-impl<'a, S: Hints> Driven<'a, S> {
+impl<'a, S: Inspect> Driven<'a, S> {
     /// A strategy, whose views are observed.
     pub fn with_views(strategy: &'a S) -> Self {
         Self {
@@ -41,7 +41,7 @@ impl<P: Protocol> Deref for Driven<'_, P> {
     }
 }
 
-/// What drivers use of a strategy for requests: see [`huddle_protocol::Strategy`], [`Hints`] and
+/// What drivers use of a strategy for requests: see [`huddle_protocol::Strategy`] and
 /// [`huddle_protocol::Inspect`].
 pub trait Views<A, M>: Sync {
     fn fingerprint_of(&self, agent: &A) -> u64;
@@ -58,11 +58,9 @@ pub trait Views<A, M>: Sync {
     fn footprint_of(&self, agent: &A) -> Footprint;
 
     fn recurrence_of(&self, agents: &[&A], messages: &[(ContainerId, usize, &M)]) -> Option<u64>;
-
-    fn ignores_start_of(&self, node: ContainerId) -> bool;
 }
 
-impl<S: Hints> Views<S::Agent, S::Message> for S {
+impl<S: Inspect> Views<S::Agent, S::Message> for S {
     #[inline]
     fn fingerprint_of(&self, agent: &S::Agent) -> u64 {
         self.fingerprint(agent)
@@ -90,9 +88,5 @@ impl<S: Hints> Views<S::Agent, S::Message> for S {
         messages: &[(ContainerId, usize, &S::Message)],
     ) -> Option<u64> {
         self.recurrence(agents, messages)
-    }
-
-    fn ignores_start_of(&self, node: ContainerId) -> bool {
-        self.ignores_start(node)
     }
 }

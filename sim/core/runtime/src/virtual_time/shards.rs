@@ -378,15 +378,7 @@ impl<S: Protocol> Simulation for Shards<'_, S> {
             .take_while(|(node, _)| Some(node) <= nodes.last());
         self.visit(position, |shard| {
             shard.nodes = Nodes::new(self.strategy.protocol, self.environment, nodes);
-            // A later start can be the last event of a run, and then tells when it ends.
-            let views = self.strategy.views;
-            let matters = |(node, at): &&(_, Nanos)| {
-                *at > 0 || !views.is_some_and(|it| it.ignores_start_of(*node))
-            };
-            for (node, at) in starts
-                .filter(matters)
-                .filter(|(node, _)| self.division.shard_of(*node) == position)
-            {
+            for (node, at) in starts.filter(|(node, _)| self.division.shard_of(*node) == position) {
                 shard
                     .nodes
                     .schedule(self.environment.own_key(*at, *node), Pending::Start);

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::strategy::coalition::{Coalition, Problem, Retained};
-use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+use crate::strategy::{Decision, Footprint, Inspect, Strategy};
 use crate::wire::HEADER;
 use crate::{Description, Effects, Input, Protocol};
 
@@ -316,11 +316,5 @@ impl Inspect for AskAll {
         state: &mut Description,
     ) {
         message.describe(state);
-    }
-}
-
-impl Hints for AskAll {
-    fn ignores_start(&self, node: ContainerId) -> bool {
-        !self.is_entry(node)
     }
 }

@@ -54,7 +54,6 @@ use huddle_model::{ContainerId, Value};
 use self::ceiling::CeilingRule;
 use crate::Effects;
 use crate::clock::DutchClock;
-use crate::strategy::Hints;
 use crate::strategy::common::GossipSettings;
 
 pub use channel::CoalitionMessage;
@@ -299,5 +298,3 @@ fn gains_by_gathering(problem: &Problem) -> bool {
         && problem.max_wire_bytes() >= LARGE_SET_BYTES as usize
         && Retained::select(problem, all.map(BidId)).wire_bytes() >= LARGE_SET_BYTES
 }
-
-impl Hints for Coalition {}

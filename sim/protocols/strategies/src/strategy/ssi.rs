@@ -36,8 +36,8 @@ use huddle_model::{ContainerId, Local, NodeNames, Stitching, Tender};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
+use crate::strategy::Inspect;
 use crate::strategy::common::{FLUSH, GossipSettings};
-use crate::strategy::{Hints, Inspect};
 use crate::wire::{self, HEADER, ID};
 use crate::{Decision, Description, Effects, Footprint, Input, Protocol, Strategy, Timer};
 use awards::{Award, Awards};
@@ -324,5 +324,3 @@ impl Inspect for Ssi {
         true
     }
 }
-
-impl Hints for Ssi {}

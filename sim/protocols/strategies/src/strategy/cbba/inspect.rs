@@ -13,7 +13,7 @@ use super::belief::{Beliefs, Claim};
 use super::{Cbba, CbbaAgent};
 use crate::DutchClock;
 use crate::description::{Description, counter};
-use crate::strategy::{Hints, Inspect};
+use crate::strategy::Inspect;
 
 impl Inspect for Cbba {
     fn dutch_clock(&self) -> Option<DutchClock> {
@@ -104,8 +104,6 @@ impl Inspect for Cbba {
         describe_beliefs(message, state);
     }
 }
-
-impl Hints for Cbba {}
 
 fn describe_beliefs(beliefs: &Beliefs, state: &mut Description) {
     for claim in beliefs.claims() {

@@ -25,7 +25,7 @@ use super::bidder::Bidder;
 use super::rule::OwnBids;
 use super::table::{Claim, Entry};
 use crate::strategy::common::{CLOCK, FLUSH, GossipSettings, view_fingerprint};
-use crate::strategy::{Decision, Footprint, Hints, Strategy};
+use crate::strategy::{Decision, Footprint, Strategy};
 use crate::wire::HEADER;
 use crate::{Effects, Input, Protocol};
 
@@ -295,5 +295,3 @@ impl Strategy for Classic {
         agent.bidder.footprint()
     }
 }
-
-impl Hints for Classic {}

@@ -30,7 +30,7 @@ use super::rule::OwnBids;
 use super::table::{Claim, Claims, Entry, Table};
 use crate::job::digest_of;
 use crate::strategy::common::{CLOCK, view_fingerprint};
-use crate::strategy::{Decision, Footprint, Hints, Inspect, Strategy};
+use crate::strategy::{Decision, Footprint, Inspect, Strategy};
 use crate::wire::{AMOUNT, HEADER, ID};
 use crate::{Effects, Input, Protocol};
 
@@ -376,5 +376,3 @@ impl Inspect for ClassicSync {
         Some(digest_of(&nodes.chain(messages).collect_vec()))
     }
 }
-
-impl Hints for ClassicSync {}

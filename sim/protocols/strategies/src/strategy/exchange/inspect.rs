@@ -8,7 +8,7 @@ use super::message::{Letter, Message, Offer, Proposal};
 use super::trading::Pending;
 use super::{Exchange, ExchangeAgent, Packet};
 use crate::description::{Description, counter};
-use crate::strategy::{Hints, Inspect};
+use crate::strategy::Inspect;
 
 impl Inspect for Exchange {
     fn views_are_local(&self) -> bool {
@@ -69,8 +69,6 @@ impl Inspect for Exchange {
         receiver.progress.started && is_empty
     }
 }
-
-impl Hints for Exchange {}
 
 /// The parts of a message that can still have an effect.
 fn news(receiver: &ExchangeAgent, link: usize, packet: &Packet) -> Message {

@@ -5,7 +5,7 @@ use huddle_model::ContainerId;
 use super::Prices;
 use super::gossip::{Bidder, PricesAgent};
 use super::list::{Entry, Quote, Spread};
-use crate::{Description, Hints, Inspect};
+use crate::{Description, Inspect};
 
 impl Inspect for Prices {
     fn describe(&self, _node: ContainerId, agent: &PricesAgent, state: &mut Description) -> bool {
@@ -44,8 +44,6 @@ impl Inspect for Prices {
         receiver.started && !message.iter().any(|it| receiver.list.can_use(it))
     }
 }
-
-impl Hints for Prices {}
 
 fn describe_quotes<'q>(quotes: impl Iterator<Item = &'q Quote>, state: &mut Description) {
     for quote in quotes {
