@@ -17,11 +17,10 @@ fn expect_page(page: &str, wanted: &str) {
         return fs::write(path, wanted).expect("the page can be written");
     }
     let kept = fs::read_to_string(path).unwrap_or_default();
-    let difference = similar::TextDiff::from_lines(kept.as_str(), wanted);
     assert!(
         kept == wanted,
         "{page} is out of date; `just reference` updates it:\n{}",
-        difference.unified_diff().context_radius(0)
+        diffy::create_patch(&kept, wanted)
     );
 }
 

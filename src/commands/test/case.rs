@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use diffy::{DiffOptions, PatchFormatter};
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::{Plan, Quota};
 use huddle_sim::record::{ExpectationSummary, InvariantSummary, Summary};
@@ -10,7 +11,6 @@ use huddle_sim::results::expectation::{Judge, Tally, bless};
 use huddle_sim::scenario::{Overrides, load_text, source};
 use itertools::Itertools;
 use serde::Serialize;
-use similar::TextDiff;
 
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::load;
@@ -280,13 +280,16 @@ impl Case {
 
 /// The changed lines, with one unchanged line around them.
 fn difference(old: &str, new: &str) -> String {
-    let difference = TextDiff::from_lines(old, new);
-    difference
-        .unified_diff()
-        .context_radius(1)
-        .missing_newline_hint(false)
-        .to_string()
-        .replace('\r', "")
+    let patch = DiffOptions::new().set_context_len(1).create_patch(old, new);
+    let formatter = PatchFormatter::new()
+        .missing_newline_message(false)
+        .suppress_blank_empty(false);
+    let text = formatter.fmt_patch(&patch).to_string();
+    // The first two lines would name the files.
+    text.lines()
+        .skip(2)
+        .map(|line| format!("{line}\n"))
+        .collect()
 }
 
 #[cfg(test)]
