@@ -6,6 +6,7 @@ use std::fmt;
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Value;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::counted;
 use huddle_problem::workload::Kind;
@@ -571,7 +572,7 @@ pub fn kind(word: &str) -> Option<&'static str> {
 
 /// The end of a message about an unknown name: what would fit.
 pub(crate) fn advice<'n>(name: &str, known: impl Iterator<Item = &'n String>) -> String {
-    hint(name, known.map(String::as_str).sorted().dedup())
+    hint(name, known.map(String::as_str).ordered().dedup())
         .map_or(String::new(), |hint| format!("; {hint}"))
 }
 

@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_report::page::{self, Sheet};
-use itertools::Itertools;
 use serde::Serialize;
 
 use crate::question::{Answer, Cluster, Error, Map};
@@ -43,7 +43,7 @@ pub fn html(
     changes: &[String],
     notes: &[String],
 ) -> Result<String, Error> {
-    let worst_first = answer.cases.iter().enumerate().sorted_by_key(|(_, case)| {
+    let worst_first = answer.cases.iter().enumerate().ordered_by_key(|(_, case)| {
         let pods: u64 = case.groups.iter().map(|group| group.count).sum();
         Reverse((case.verdict, case.outages.len(), pods))
     });

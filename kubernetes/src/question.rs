@@ -67,6 +67,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::directory::{Directory, LookupError, NO_CONTROLLER, Owner, advice, awaits};
 use huddle_central::{self as central, Snapshot};
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -416,7 +417,7 @@ impl<'a> Cluster<'a> {
             .jobs
             .iter()
             .zip(0..)
-            .sorted_by_cached_key(|(job, number)| {
+            .ordered_by_cached_key(|(job, number)| {
                 let turn = if variant.order == 0 {
                     0
                 } else {
@@ -729,7 +730,7 @@ impl<'a> Cluster<'a> {
             .into_iter()
             .into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
         let mut groups: IndexMap<(String, String), Group> = IndexMap::new();
-        for (kind, jobs) in by_kind.into_iter().sorted() {
+        for (kind, jobs) in by_kind.into_iter().ordered() {
             // All jobs of a kind have the same trouble.
             let owner = self.owner(kind);
             let by_loss = if owner.is_bare() && !gone.is_empty() {
@@ -761,11 +762,11 @@ impl<'a> Cluster<'a> {
             );
         }
         for group in groups.values_mut() {
-            group.names.sort();
+            group.names.order();
         }
         groups
             .into_values()
-            .sorted_by_key(|group| (Reverse(group.count), group.of.clone()))
+            .ordered_by_key(|group| (Reverse(group.count), group.of.clone()))
             .collect()
     }
 }

@@ -8,6 +8,7 @@ use huddle_catalogue::{Describe, Entry, ForJobs, ForRequests, builtin};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::bidder::BidderSpec;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
@@ -149,7 +150,7 @@ impl Registry {
     /// What scenarios may use: its protocols, and the keys of its facets.
     pub fn specs(&self) -> Specs {
         let mut strategies = self.kinds().map(Kind::specs).concat();
-        strategies.sort_by(|one, other| one.name.cmp(&other.name));
+        strategies.order_by(|one, other| one.name.cmp(&other.name));
         let mut sections = Sections::default();
         sections.insert(self.facets);
         Specs {

@@ -1,11 +1,11 @@
 //! The faults of a run, as its files have them.
 
 use huddle_problem::faults::FaultTimeline;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_record::{Cut, GraphRecord, ProblemRecord};
-use itertools::Itertools;
 
 /// The first failures of these links up to the `end` of a run.
 pub fn cuts(
@@ -26,7 +26,7 @@ pub fn cuts(
             }))
         });
     cuts.flatten()
-        .sorted_by_key(|(_, from, _)| *from)
+        .ordered_by_key(|(_, from, _)| *from)
         .take(GraphRecord::MAX_CUTS)
         .collect()
 }

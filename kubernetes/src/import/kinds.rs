@@ -7,6 +7,7 @@ mod restart;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::wording::counted;
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -360,7 +361,7 @@ fn place_node_bound<'o>(
         .into_iter()
         .map(|(owner, it)| (owner, it, keep_running(it, cluster)))
         .collect_vec();
-    all.sort_by_key(|(_, workload, _)| Reverse(workload.model().spec.priority.unwrap_or(0)));
+    all.order_by_key(|(_, workload, _)| Reverse(workload.model().spec.priority.unwrap_or(0)));
     let mut waiting = HashMap::new();
     for (owner @ [kind, namespace, name], workload, mut placed) in all {
         let (open, unplaced) = add_missing((owner, workload), &others, objects, cluster, warnings);
@@ -831,7 +832,7 @@ fn kinds_of<'o>(
         }
     }
     let written = template.map(demand);
-    alike.sort_by_key(|replicas| {
+    alike.order_by_key(|replicas| {
         let has_model = replicas.iter().any(|replica| replica.is_model);
         (
             !has_model,
@@ -842,7 +843,7 @@ fn kinds_of<'o>(
     let kinds = (1..)
         .zip(alike)
         .map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
-            replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
+            replicas.order_by_key(|replica| replica.node.unwrap_or(usize::MAX));
             let pod = template.unwrap_or(replicas[0].pod);
             let deployment = without_hash(name, pod);
             let name = deployment.unwrap_or(name);

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
@@ -129,14 +130,14 @@ fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
             &spec.os.name,
         ]
         .map(String::clone);
-        (spec.requests(), claims.sorted().collect_vec(), others)
+        (spec.requests(), claims.ordered().collect_vec(), others)
     };
     fields(new) != fields(old)
         || selected
             .iter()
             .any(|key| new.metadata.labels.get(key) != old.metadata.labels.get(key))
         || !new.spec.has_rules_of(&old.spec)
-        || new.spec.claims().sorted().ne(old.spec.claims().sorted())
+        || new.spec.claims().ordered().ne(old.spec.claims().ordered())
         || new.spec.other_scheduler() != old.spec.other_scheduler()
         || new.spec.scheduling_gates != old.spec.scheduling_gates
 }
@@ -152,7 +153,7 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
     let containers = |Object { spec, .. }: &Pod| {
         chain(&spec.containers, &spec.init_containers)
             .cloned()
-            .sorted_by_key(|it| it.name.clone())
+            .ordered_by_key(|it| it.name.clone())
             .collect_vec()
     };
     let is_same = |(new, old): (&Container, &Container)| {

@@ -2,9 +2,9 @@
 //! zone to zone.
 
 use indexmap::IndexMap;
-use itertools::Itertools;
 
 use super::cluster::{Cluster, REGION, ZONE};
+use huddle_problem::model::order::OrderItems;
 use huddle_scenario::generate::{Topology, generate};
 
 /// How long a message takes within a zone.
@@ -69,7 +69,7 @@ fn pairs<T>(things: &[T], joined: u32) -> Vec<[&T; 2]> {
         .edges()
         .iter()
         .map(|edge| [edge.from, edge.to])
-        .sorted();
+        .ordered();
     pairs
         .map(|ends| ends.map(|end| &things[end.index()]))
         .collect()

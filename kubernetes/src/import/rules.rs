@@ -9,6 +9,7 @@ mod spreading;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
 use itertools::Itertools;
 
@@ -379,7 +380,7 @@ impl Writer<'_, '_> {
                     .filter(|node| expression.matches(&node.labels));
                 fitting
                     .filter_map(|node| node.labels.get(key))
-                    .sorted()
+                    .ordered()
                     .dedup()
                     .cloned()
                     .collect()

@@ -1,6 +1,7 @@
 //! The text of the scenario: first what people change, last the long list of nodes.
 
 use huddle_problem::diagnostic::escaped;
+use huddle_problem::model::order::OrderItems;
 use itertools::{Itertools, chain};
 
 use super::Source;
@@ -176,7 +177,7 @@ fn resources<'c>(cluster: &'c Cluster) -> impl Iterator<Item = (&'c String, &'c 
     cluster
         .resources
         .iter()
-        .sorted_by_key(|(resource, _)| !STANDARD_RESOURCES.contains(&resource.as_str()))
+        .ordered_by_key(|(resource, _)| !STANDARD_RESOURCES.contains(&resource.as_str()))
 }
 
 /// Amounts of the resources that count. What a node has none of is left out, unless no node has
@@ -235,7 +236,7 @@ fn container(cluster: &Cluster) -> String {
     let labels = cluster
         .labels
         .iter()
-        .sorted_by_key(|(label, _)| ![REGION, ZONE].contains(&label.as_str()));
+        .ordered_by_key(|(label, _)| ![REGION, ZONE].contains(&label.as_str()));
     let line = |node: &Node| {
         let labels = labels
             .clone()

@@ -12,6 +12,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::model::order::OrderSlice;
 use itertools::{Itertools, chain};
 
 use super::api::{Claim, Object, Plain, Pod, Requirement, StorageClass, Volume};
@@ -458,7 +459,7 @@ impl Volumes {
         }
         let drivers = free.iter().filter_map(|volume| csi_driver(volume));
         reach.needed_drivers.extend(drivers.map(str::to_owned));
-        free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
+        free.order_by_key(|volume| volume.spec.capacity.get("storage"));
         let only_node = |volume: &&Volume| {
             Some((
                 volume.number,

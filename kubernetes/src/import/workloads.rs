@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::ops::Range;
 
+use huddle_problem::model::order::OrderItems;
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
@@ -91,7 +92,7 @@ impl<'o> Workload<'o> {
             let (kept, surplus): (Vec<_>, Vec<_>) = pods.partition(|pod| self.wants(pod));
             let surplus = surplus
                 .into_iter()
-                .sorted_by_key(|pod| Reverse(ordinal(&pod.metadata.name)));
+                .ordered_by_key(|pod| Reverse(ordinal(&pod.metadata.name)));
             if !is_ordered(kind, set) {
                 return surplus.filter(|pod| !is_unreachable(pod)).collect();
             }
@@ -109,7 +110,7 @@ impl<'o> Workload<'o> {
             .clone()
             .filter(|_| kind != "Job")
             .counts_by(|pod| &pod.spec.node_name);
-        let pods = pods.sorted_by_key(
+        let pods = pods.ordered_by_key(
             |Object {
                  metadata,
                  spec,

@@ -9,6 +9,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use itertools::{Itertools, chain};
@@ -161,7 +162,7 @@ fn try_orders(
     if !caveats.doubts.is_empty() {
         outages.retain(|outage| outage.is_certain);
     }
-    groups.sort_by_key(|group| outages.iter().all(|outage| outage.of != group.of));
+    groups.order_by_key(|group| outages.iter().all(|outage| outage.of != group.of));
     let numbers = [
         ("nodes", variant.lost.len()),
         ("pods", impact.displaced + absent.len()),
@@ -453,7 +454,7 @@ fn verdict_in_words(cases: &[Case], ends_daemon_set: bool) -> String {
     let failing = cases
         .iter()
         .filter(|case| case.verdict == Verdict::No)
-        .sorted_by_key(|case| Reverse((workloads(&case.outages), case.numbers[LOST])))
+        .ordered_by_key(|case| Reverse((workloads(&case.outages), case.numbers[LOST])))
         .collect_vec();
     let undecided = undecided_in_words(cases);
     if let [worst, others @ ..] = &failing[..] {

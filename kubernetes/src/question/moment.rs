@@ -6,6 +6,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Composition, Container, ContainerId, RequestId};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 use huddle_problem::wording::{count, counted, list, milliseconds};
@@ -35,7 +36,7 @@ fn peaks(jobs: &[Job], workload: &Workload, container: &Container) -> Vec<(Nanos
         .iter()
         .map(|job| (job.arrives, 1_i128, job.kind))
         .chain(ended)
-        .sorted_unstable();
+        .ordered();
     let mut needed = vec![0; totals.len()];
     let mut peaks = vec![None; totals.len()];
     for (at, sign, kind) in changes {
@@ -53,7 +54,7 @@ fn peaks(jobs: &[Job], workload: &Workload, container: &Container) -> Vec<(Nanos
         }
     }
     let mut kept: Vec<(Nanos, usize, Vec<i128>)> = Vec::new();
-    for ((most, _, at), resource, shares) in peaks.into_iter().flatten().sorted().rev() {
+    for ((most, _, at), resource, shares) in peaks.into_iter().flatten().ordered().rev() {
         if kept.iter().all(|(.., other)| other[resource] < most) {
             kept.push((at, resource, shares));
         }

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use crate::directory::Directory;
 use fixedbitset::FixedBitSet;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
 use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
@@ -73,7 +74,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> Result<Answer, Er
     let is_open =
         |node: &ContainerId| [not_ready, cordoned].map(|closed| !closed.contains(&node.index()));
     let nodes = nodes
-        .sorted_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
+        .ordered_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
     let is_alive =
         |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
@@ -157,9 +158,9 @@ fn by_node_group(cluster: &Cluster, gone: &[ContainerId]) -> Vec<Group> {
     }
     let mut groups = groups.into_values().collect_vec();
     groups.retain(|group| group.count > 0 || gone.is_empty());
-    groups.sort_by_key(|group| Reverse(group.count));
+    groups.order_by_key(|group| Reverse(group.count));
     for group in &mut groups {
-        group.names.sort();
+        group.names.order();
     }
     groups
 }
@@ -171,7 +172,7 @@ fn blocked_nodes(cluster: &Cluster, blockers: &BTreeMap<ContainerId, Blocker>) -
         .iter()
         .map(|(node, blocker)| (blocker, container.name(*node).to_owned()))
         .into_group_map();
-    let groups = by_reason.into_iter().sorted().map(|(blocker, names)| {
+    let groups = by_reason.into_iter().ordered().map(|(blocker, names)| {
         let (state, why) = match blocker {
             Blocker::Undrainable(why) => ("cannot be drained", why),
             Blocker::Doubtful(why) => ("not tried", why),
@@ -514,7 +515,7 @@ impl Needs {
         for (number, copies) in running
             .counts_by(|record| record.job.kind)
             .into_iter()
-            .sorted()
+            .ordered()
         {
             let kind = &workload.kinds[number as usize];
             let is_apart = kind.relations.iter().any(|relation| {
@@ -601,7 +602,7 @@ impl Needs {
             .map(|set| (self.least_of(set), set))
             .collect_vec();
         let most = needs.iter().map(|(least, _)| *least).max().unwrap_or(0);
-        needs.sort_by_key(|(least, set)| (set.count_ones(..), Reverse(*least)));
+        needs.order_by_key(|(least, set)| (set.count_ones(..), Reverse(*least)));
         let mut taken = FixedBitSet::with_capacity(self.amounts.len());
         let mut apart = 0;
         for (least, set) in needs {
@@ -632,7 +633,7 @@ impl Needs {
                 .difference(&self.stay)
                 .map(|node| u128::from(self.amounts[node][resource]));
             let before = amounts
-                .sorted()
+                .ordered()
                 .rev()
                 .scan(there, |sum, more| Some(std::mem::replace(sum, *sum + more)));
             before.take_while(|sum| *sum < needed).count()

@@ -7,6 +7,7 @@ use std::path::Path;
 use huddle_framework::framework::{
     Framework, FrameworkOutcome, QueuedExecution, QueuedJob, RatioStatistics,
 };
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::counted;
@@ -58,7 +59,7 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<WaitTimes> {
         .jobs
         .iter()
         .filter_map(|job| Some(until(job)?.saturating_sub(job.job.arrives)));
-    let waited = waited.sorted_unstable().map(seconds).collect_vec();
+    let waited = waited.ordered().map(seconds).collect_vec();
     let mean = waited.iter().sum::<f64>() / waited.len() as f64;
     Some(WaitTimes {
         mean,
@@ -207,7 +208,7 @@ pub(crate) fn jobs_on_own_hosts(
     for (host, spans) in used {
         if spans
             .iter()
-            .sorted_unstable()
+            .ordered()
             .tuple_windows()
             .any(|((_, end), (next, _))| next < end)
         {

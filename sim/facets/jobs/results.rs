@@ -11,6 +11,7 @@ use std::io;
 use std::ops::RangeInclusive;
 use std::path::Path;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{ContainerId, UNLIMITED};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, Transport};
@@ -416,7 +417,7 @@ fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
     }
     kinds
         .into_values()
-        .sorted_by_key(|kind| Reverse(kind.jobs))
+        .ordered_by_key(|kind| Reverse(kind.jobs))
         .take(JobsSummary::MAX_UNPLACED)
         .collect()
 }
@@ -472,10 +473,7 @@ pub fn time_to_place(
             });
             (start.is_some() || record.state == JobState::Waiting).then_some(wait)
         });
-    let waits = waits
-        .sorted_unstable_by(f64::total_cmp)
-        .skip(settled)
-        .collect_vec();
+    let waits = waits.ordered_by(f64::total_cmp).skip(settled).collect_vec();
     let mean = waits.iter().sum::<f64>() / waits.len() as f64;
     Some(Quantiles {
         median: percentile(&waits, 50)?,

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::metric::Unit;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::workload::refusal::Refusal;
 use huddle_record::jobs::{DisruptionImpact, EmbeddingSummary, JobsSummary, Measurement, Unplaced};
 use huddle_screen::console::{WRONG, printable, styled};
@@ -189,10 +190,10 @@ fn disruptions(summary: &JobsSummary, noun: &str) -> Vec<String> {
         .events
         .iter()
         .enumerate()
-        .sorted_by_key(|(_, event)| Reverse(event.interrupted));
+        .ordered_by_key(|(_, event)| Reverse(event.interrupted));
     for (_, event) in worst
         .take(MAX_EVENTS)
-        .sorted_by_key(|(position, _)| *position)
+        .ordered_by_key(|(position, _)| *position)
     {
         rows.push(format!(
             "{}  {}: {}",

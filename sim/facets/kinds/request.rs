@@ -14,7 +14,7 @@ use huddle_problem::event::Observer;
 use huddle_problem::model::interruption;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::{Auction, Plan, RuntimeKind, Transport};
+use huddle_problem::plan::{Auction, Plan};
 use huddle_problem::run::Run;
 use huddle_record::Summary;
 use huddle_runtime::schedule::Replay;

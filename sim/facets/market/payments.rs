@@ -6,6 +6,7 @@ use std::io;
 use std::path::Path;
 use std::sync::LazyLock;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     Container, ContainerId, Credits, Expression, Limit, RequestId, interruption,
 };
@@ -342,7 +343,7 @@ fn warn_of_limits(accounts: &[Account], verdict: Verdict) -> Vec<String> {
         }
     };
     by_limit
-        .sorted_by_key(|(limit, _)| *limit)
+        .ordered_by_key(|(limit, _)| *limit)
         .map(warning)
         .collect()
 }

@@ -1,6 +1,7 @@
 //! The `payments` chart: three bars for each holder. A purchase is drawn with costs and spending as
 //! positive amounts.
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::wording::list;
 use huddle_record::Recording;
 use itertools::Itertools;
@@ -137,7 +138,7 @@ fn note(accounts: &[Account]) -> Option<String> {
     let mut sentences = Vec::new();
     let drawn = accounts.iter().take(MAX_ROWS);
     let limited = drawn.filter_map(|it| Some((it.limit_in_words()?, it.node.clone())));
-    for (words, nodes) in limited.into_group_map().into_iter().sorted() {
+    for (words, nodes) in limited.into_group_map().into_iter().ordered() {
         sentences.push(format!("Limited {words}: {}.", list(&nodes)));
     }
     if accounts.len() > MAX_ROWS {

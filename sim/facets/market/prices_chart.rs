@@ -3,6 +3,7 @@
 
 use std::ops::RangeInclusive;
 
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::plan::Payment;
 use huddle_problem::wording::amount;
 use huddle_record::{LastBid, LastBids, Recording};
@@ -275,7 +276,7 @@ fn losers<'b>(table: &PriceTable, bids: &'b LastBids) -> Vec<(usize, &'b LastBid
             .0
             .iter()
             .filter(|it| it.request == *request && !it.holds);
-        let highest = lost.sorted_by(|one, other| other.bid.total_cmp(&one.bid));
+        let highest = lost.ordered_by(|one, other| other.bid.total_cmp(&one.bid));
         losers.extend(highest.take(MAX_LOSERS).map(|loser| (position, loser)));
     }
     losers
@@ -420,7 +421,7 @@ fn draw_distance(scene: &mut Scene, table: &PriceTable, end_ms: f64, subject: &s
             });
         }
     }
-    steps.sort_by(|one, other| one.0.total_cmp(&other.0));
+    steps.order_by(|one, other| one.0.total_cmp(&other.0));
     let requests = table.requests.len() as f64;
     let means = steps.into_iter().scan(0.0, |sum, (at_ms, change)| {
         *sum += change;

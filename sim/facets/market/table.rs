@@ -8,6 +8,7 @@ use std::path::Path;
 
 use huddle_problem::event::ValueName;
 use huddle_problem::model::Instance;
+use huddle_problem::model::order::OrderItems;
 use huddle_record::file::{if_present, read_rows};
 use huddle_record::table::Columns;
 use huddle_record::{FileError, FormatVersion, PriceRow, PriceTable, ReadError};
@@ -60,7 +61,7 @@ pub fn of(problem: &Instance, history: &History) -> PriceTable {
 fn value_names(history: &History) -> Vec<ValueName> {
     let values = history.rows.iter().flat_map(|row| &row.values);
     let names = values.map(|(name, _)| *name).unique();
-    names.sorted_by_cached_key(ValueName::to_string).collect()
+    names.ordered_by_cached_key(ValueName::to_string).collect()
 }
 
 fn value_of(row: &Row, name: ValueName) -> Option<f64> {

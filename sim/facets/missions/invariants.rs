@@ -3,6 +3,7 @@
 use huddle_missions::Briefing;
 use huddle_missions::log::{MissionLog, Visit};
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::Place;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{RuntimeKind, SECOND};
@@ -78,7 +79,7 @@ impl Checker<'_> {
 
     fn improper_visit(&self) -> Option<String> {
         let name = |visit: &Visit| self.briefing.instance.request.name(visit.task);
-        let by_task = self.log.done().sorted_by_key(|it| it.task).collect_vec();
+        let by_task = self.log.done().ordered_by_key(|it| it.task).collect_vec();
         for visits in by_task.chunk_by(|one, other| one.task == other.task) {
             if let Some(flaw) = self.flaw_of_team(visits) {
                 return Some(format!("{} is done {flaw}", name(visits[0])));

@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use huddle_missions::log::VisitOutcome;
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::file::read_json;
 use huddle_record::jobs::Quantiles;
 use huddle_record::{FileError, ReadError};
@@ -265,7 +266,7 @@ impl MissionRecord {
             }
         }
         for robots in &mut doers {
-            robots.sort_unstable();
+            robots.order();
         }
         doers
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use huddle_missions::Briefing;
 use huddle_missions::log::{MissionLog, Obstacle, Visit, VisitOutcome};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{Route, Team};
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
@@ -51,7 +52,7 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         milliseconds(visit.ended - since)
     };
     let waits = log.tasks_done().map(wait);
-    let waits = waits.sorted_by(f64::total_cmp).collect_vec();
+    let waits = waits.ordered_by(f64::total_cmp).collect_vec();
     let quantiles = percentile(&waits, 50).zip(percentile(&waits, 99));
     let undone = log.undone.iter().map(|(task, obstacle)| {
         let name = instance.request.name(*task);
@@ -327,7 +328,7 @@ fn progress(briefing: &Briefing, log: &MissionLog, closings: &[Option<Closing>])
     let mut is_open = vec![false; closings.len()];
     let mut now = Progress::default();
     let mut rows = vec![now];
-    for (at, step) in steps.sorted_by_key(|(at, _)| *at) {
+    for (at, step) in steps.ordered_by_key(|(at, _)| *at) {
         match step {
             Step::Appearance(task) => {
                 is_open[task] = true;

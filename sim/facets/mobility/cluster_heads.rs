@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::model::order::OrderItems;
 use itertools::Itertools;
 
 use super::record::MobilityRecording;
@@ -39,7 +40,7 @@ pub fn colors(MobilityRecording { attachments, map }: &MobilityRecording) -> Vec
     let mut chosen: BTreeMap<&str, usize> = BTreeMap::new();
     for (head, _) in attached_ms
         .into_iter()
-        .sorted_by(|one, other| other.1.total_cmp(&one.1))
+        .ordered_by(|one, other| other.1.total_cmp(&one.1))
     {
         let clashes = |color: &usize| {
             let same = chosen

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use huddle_mobility::mobility::{Clusters, Entity, Handover, Mobility, MobilityOutcome, Waypoint};
 use huddle_problem::model::Container;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Nanos;
 use huddle_record::file::{write_json, write_rows};
 use itertools::Itertools;
@@ -114,7 +115,7 @@ fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
         .into_iter()
         .map(|handover| handover.at);
     let middle = times.len() / 2;
-    let mut times = times.sorted_unstable();
+    let mut times = times.ordered();
     times.nth(middle).unwrap_or(mobility.ends() / 2)
 }
 

@@ -6,11 +6,11 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{Infeasible, Route, RouteObjective, Score};
 use huddle_problem::model::{Addition, ContainerId, Credits, Instance, RequestId};
 use huddle_problem::wording::{decimal, milliseconds};
 use huddle_record::Summary;
-use itertools::Itertools;
 use serde::Serialize;
 
 use super::summary::seconds;
@@ -128,11 +128,11 @@ impl<'a> TaskExplainer<'a> {
         let holder = holder.and_then(|holder| container.find(holder));
         let live = container.components().iter().flatten().copied();
         let as_bid = Some(self.unstitched.as_bid());
-        let (robots, ruled_out) = rule_out(self.problem, as_bid, live.sorted_unstable(), task);
+        let (robots, ruled_out) = rule_out(self.problem, as_bid, live.ordered(), task);
 
         let others = robots.into_iter().filter(|robot| Some(*robot) != holder);
         let tried = others.map(|it| (it, self.problem.best_addition(it, &self.tasks_of(it), task)));
-        let tried = tried.sorted_by_key(|(_, addition)| Reverse(addition.ok().map(|it| it.bid)));
+        let tried = tried.ordered_by_key(|(_, addition)| Reverse(addition.ok().map(|it| it.bid)));
         let rivals_more = tried.len().saturating_sub(max_rivals);
         let rival = |(robot, addition): (ContainerId, Result<Addition, Infeasible>)| {
             let is_on_route = self.tasks_of(robot).contains(&task);

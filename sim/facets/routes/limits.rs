@@ -1,6 +1,7 @@
 //! Says which limit keeps robots from a task even if it is their only one: a shift, a window or a
 //! length. Planned routes and missions share these words.
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{Infeasible, Route, Task};
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
 use huddle_problem::plan::{Nanos, SECOND};
@@ -23,7 +24,7 @@ impl RouteLimits<'_> {
         let misses = alone.filter_map(|(node, route)| self.miss(node, &route));
         let by_limit = misses.into_group_map_by(|miss| miss.limit);
         let is_only = by_limit.len() == 1;
-        let reasons = by_limit.into_iter().sorted_by_key(|(limit, _)| *limit);
+        let reasons = by_limit.into_iter().ordered_by_key(|(limit, _)| *limit);
         let reasons = reasons.filter_map(|(limit, misses)| {
             let robots = counted(misses.len() as u64, "robot");
             let nearest = misses

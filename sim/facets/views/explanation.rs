@@ -39,6 +39,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, Path, Paths, RequestId, Stitching, Tender,
 };
@@ -212,7 +213,7 @@ pub fn rule_out(
     (
         bidders,
         ruled_out
-            .sorted_by_key(|ruled_out| Reverse(ruled_out.nodes))
+            .ordered_by_key(|ruled_out| Reverse(ruled_out.nodes))
             .collect(),
     )
 }
@@ -535,7 +536,7 @@ impl<'a> Explainer<'a> {
             Some(own) => &container.components()[own..=own],
             None => container.components(),
         };
-        let nodes = components.iter().flatten().copied().sorted_unstable();
+        let nodes = components.iter().flatten().copied().ordered();
         let (bidders, ruled_out) = rule_out(&self.instance, self.as_bid.as_ref(), nodes, request);
         let held_twice = &self.recording.summary.request().held_elsewhere;
         let holders = held_twice.get(self.instance.request.name(request));
@@ -545,7 +546,7 @@ impl<'a> Explainer<'a> {
         };
         let rivals = bidders.iter().copied().filter(|node| !holds(*node));
         let rivals =
-            rivals.sorted_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
+            rivals.ordered_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
         (rivals.collect(), bidders.len(), ruled_out)
     }
 

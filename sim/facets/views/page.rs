@@ -5,6 +5,7 @@ pub mod history;
 mod route_map;
 pub(super) mod traffic;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_record::Recording;
 use itertools::Itertools;
 use serde_json::{Value, json};
@@ -66,6 +67,6 @@ pub fn stitching(recording: &Recording) -> Vec<(&String, Option<&String>)> {
     let positions: std::collections::BTreeMap<_, _> =
         requests.map(|node| &node.name).zip(0..).collect();
     held.chain(free)
-        .sorted_by_key(|(request, _)| positions.get(request).copied().unwrap_or(usize::MAX))
+        .ordered_by_key(|(request, _)| positions.get(request).copied().unwrap_or(usize::MAX))
         .collect()
 }

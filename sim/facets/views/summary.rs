@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 
 use huddle_agent::strategy::QRouting;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Bid, ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, HeldTwice, Holdings, RequestOutcome};
 use huddle_problem::plan::Plan;
 use huddle_record::*;
 use indexmap::IndexMap;
-use itertools::{Itertools, chain};
+use itertools::chain;
 
 use super::conditions::judge_conditions;
 use super::recovery;
@@ -183,7 +184,7 @@ fn split_brain(instance: &Instance, spans: &[HeldTwice]) -> Vec<HeldTwiceSummary
 fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummary> {
     let order = parts
         .iter()
-        .sorted_by_key(|part| (Reverse(part.nodes), part.lowest));
+        .ordered_by_key(|part| (Reverse(part.nodes), part.lowest));
     let summary = |part: &ComponentOutcome| ComponentSummary {
         lowest: instance.container.name(part.lowest).to_owned(),
         nodes: part.nodes,

@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::wording::counted;
 use itertools::Itertools;
 
@@ -219,7 +220,7 @@ fn victims<'o>(
     let mut free = node.amounts.clone();
     let mut victims = Vec::new();
     for other in
-        others.sorted_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp))
+        others.ordered_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp))
     {
         let left = combined(free.clone(), &demand(other), i128::saturating_sub);
         if priority(&other.spec) < priority(pod)

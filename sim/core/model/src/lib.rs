@@ -46,6 +46,7 @@ mod local;
 pub mod motion;
 mod names;
 mod objective;
+pub mod order;
 pub mod parameter;
 mod path;
 mod payment;

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::OnceLock;
 
 use crate::ContainerId;
+use crate::order::OrderSlice;
 
 /// The names of container nodes. Protocols need them only to describe messages for people.
 #[derive(Clone, Default)]
@@ -53,7 +54,7 @@ impl NodeNames {
     pub fn find(&self, name: &str) -> Option<ContainerId> {
         let sorted = self.sorted.get_or_init(|| {
             let mut nodes: Vec<ContainerId> = (0..self.len()).map(ContainerId::at).collect();
-            nodes.sort_by_key(|node| self.of(*node));
+            nodes.order_by_key(|node| self.of(*node));
             nodes
         });
         let first = sorted.partition_point(|node| self.of(*node) < name);

@@ -5,11 +5,11 @@ mod packing;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::AttributesRef;
+use crate::order::OrderItems;
 
 /// One of anything. Amounts are whole millionths, so that sums are exact.
 pub const WHOLE: u64 = 1_000_000;
@@ -282,7 +282,7 @@ impl FreeCapacity {
     where
         T: Iterator<Item = (&'d Demand, &'d HeldUnits)>,
     {
-        let by_priority = jobs.sorted_by_key(|(_, priority, _)| Reverse(*priority));
+        let by_priority = jobs.ordered_by_key(|(_, priority, _)| Reverse(*priority));
         by_priority
             .filter_map(|(job, _, tasks)| (!self.keep(tasks)).then_some(job))
             .collect()

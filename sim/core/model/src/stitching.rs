@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
+use crate::order::OrderSlice;
 use crate::{ContainerId, Objective, Path, Paths, Request, RequestId};
 
 /// The container node of each request node; `None` if it is unstitched.
@@ -56,7 +57,7 @@ impl Stitching {
     pub fn set_order(&mut self, mut order: Vec<RequestId>) {
         order.retain(|request| self.get(*request).is_some());
         // Equal routes must give equal stitchings.
-        order.sort_by_key(|request| self.get(*request));
+        order.order_by_key(|request| self.get(*request));
         self.order = order;
     }
 

@@ -30,6 +30,8 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
 
+use crate::model::order::OrderSlice;
+
 /// The maximum number of diagnostics to print; others are only counted.
 pub const MAX_PRINTED: usize = 50;
 
@@ -121,7 +123,7 @@ impl Diagnostics {
         fn key(diagnostic: &Diagnostic) -> impl Ord {
             (&diagnostic.file, diagnostic.place, &diagnostic.message)
         }
-        diagnostics.sort_by(|one, other| key(one).cmp(&key(other)));
+        diagnostics.order_by(|one, other| key(one).cmp(&key(other)));
         diagnostics.dedup_by(|later, earlier| key(later) == key(earlier));
         Self {
             diagnostics,

@@ -5,6 +5,7 @@ mod links;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Container, ContainerId, Instance, Paths};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Place;
@@ -444,7 +445,7 @@ impl JobTracker {
             .filter(|((_, on), _)| *on == node)
             .map(|((job, _), it)| (*job, *it))
             .collect();
-        held.sort();
+        held.order();
         for (job, position) in &held {
             faults.open.remove(&(*job, node));
             faults.reservations[*position].to = Some(at);

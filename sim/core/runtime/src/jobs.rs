@@ -25,10 +25,11 @@ mod trace;
 use std::sync::Arc;
 
 use huddle_problem::event::Observer;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Distribution, RuntimeKind, Start, Transport};
 use huddle_problem::run::Run;
-use huddle_protocol::{AnyJobProtocol, AnyProtocol, JobProtocol, Protocol, Resilient};
+use huddle_protocol::{AnyJobProtocol, AnyProtocol, JobProtocol, Resilient};
 
 use self::arrivals::Arrivals;
 pub(crate) use self::log::{Dated, Entry, JobLog};
@@ -169,6 +170,6 @@ fn given_back(mut clients: Vec<NumberedClient>, is_listed: bool) -> Vec<Box<dyn 
     if is_listed {
         return Vec::new();
     }
-    clients.sort_by_key(|(position, _)| *position);
+    clients.order_by_key(|(position, _)| *position);
     clients.into_iter().map(|(_, client)| client).collect()
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use crate::framework::Framework;
 use fixedbitset::FixedBitSet;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::FreeCapacity;
-use itertools::Itertools;
 use parking_lot::Mutex;
 use rustc_hash::FxHashMap;
 
@@ -52,7 +52,7 @@ impl WorkingHosts {
             .iter()
             .map(|step| step.at)
             .chain(faults.link_changes().into_keys());
-        let mut phases: Vec<Nanos> = times.chain([0]).sorted().collect();
+        let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
         phases.dedup();
         let resources = &framework.workload.resources;
         let mut changes = FxHashMap::<_, Vec<_>>::default();

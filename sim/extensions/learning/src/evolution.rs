@@ -5,6 +5,7 @@
 //! of the mean and of the deviations. Candidates come in antithetic pairs, one on each side of the
 //! centre, which makes their mean exact.
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::random::{Purpose, draw, standard_normal};
 
 use crate::Learner;
@@ -80,7 +81,7 @@ impl Learner for Evolution {
 
     fn learn(&mut self, rewards: &[f64]) {
         let mut order: Vec<usize> = (0..self.candidates.len()).collect();
-        order.sort_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
+        order.order_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
         let elite = &order[..self.pairs.div_ceil(2)];
         let mean = |of: &dyn Fn(&[f64]) -> f64| {
             elite

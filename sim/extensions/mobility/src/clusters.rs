@@ -4,6 +4,7 @@ use crate::election::{Election, Heartbeat};
 use crate::handover::{HandoverModel, relay};
 use crate::mobility::{Attachment, ClusterHeads, ElectionPolicy, Mobility, MobilityOutcome};
 use huddle_agent::Timing;
+use huddle_model::order::OrderSlice;
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::fast_forward::Spans;
@@ -43,7 +44,7 @@ pub fn run(
                 .map(|step| step.at)
                 .chain(timeline.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
-            faults.sort();
+            faults.order();
             // Where messages get lost, any heartbeat can be missed.
             let spans = if plan.network.impairment.is_unreliable() {
                 Spans::always()

@@ -2,6 +2,7 @@
 
 use crate::mobility::{Entity, Mobility, MobilityOutcome};
 use huddle_problem::model::Container;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::{Job, Workload};
@@ -81,7 +82,7 @@ pub fn enter(
         }
         jobs.push(leg);
     }
-    jobs.sort_by_key(|job| job.arrives);
+    jobs.order_by_key(|job| job.arrives);
     (jobs, kept)
 }
 

@@ -15,6 +15,7 @@ mod relay;
 
 use crate::mobility::{Attachment, Clusters, Entity, HandoverPolicy, Point, Waypoint};
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 use rstar::RTree;
@@ -304,7 +305,7 @@ impl MovingEntity<'_> {
         };
         let mut others: SmallVec<ContainerId, 16> =
             near.iter().map(|(member, _)| member.head).collect();
-        others.sort();
+        others.order();
         let ahead = others
             .into_iter()
             .dedup()

@@ -5,6 +5,7 @@ use std::io;
 
 use crate::election::{Election, Elector};
 use huddle_problem::event::{Event, EventKind, Observer};
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
@@ -109,7 +110,7 @@ impl History {
                 .into_keys()
                 .chain(timeline.steps().iter().map(|step| step.at)),
         );
-        times.sort();
+        times.order();
         times.dedup();
         let mut leader_of = self.at_start.clone();
         let mut changes = self.changes.iter().peekable();

@@ -1,6 +1,7 @@
 //! Puts recorded auctions into words that need no plan.
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use huddle_problem::workload::outcome::{Auction, AuctionMessage, JobsOutcome};
 use huddle_record::jobs::{AuctionMessageRecord, AuctionRecord};
@@ -40,7 +41,7 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
         let places = first.iter().flat_map(|execution| &execution.places);
         let winners = places
             .map(|place| position(place.node))
-            .sorted_unstable()
+            .ordered()
             .dedup()
             .collect();
         Some(AuctionRecord {

@@ -8,6 +8,7 @@ use std::path::Path;
 
 use huddle_problem::faults::{FaultAnnotation, FaultTimeline, annotations};
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::run::Run;
 use huddle_problem::workload::Workload;
@@ -63,7 +64,7 @@ pub(super) fn summarise(run: &Run, outcome: &JobsOutcome) -> Option<DisruptionSu
     events.retain(|(news, hit)| news.iter().any(|news| news.is_loss) || !hit.is_empty());
     let listed = events
         .iter()
-        .sorted_by_key(|(_, hit)| Reverse(hit.len()))
+        .ordered_by_key(|(_, hit)| Reverse(hit.len()))
         .take(DisruptionSummary::MAX_EVENTS);
     let why = |execution: &Execution| {
         let kind = outcome.jobs[execution.job as usize].job.kind as usize;
@@ -86,7 +87,7 @@ pub(super) fn summarise(run: &Run, outcome: &JobsOutcome) -> Option<DisruptionSu
         }
     };
     let listed = listed
-        .sorted_by_key(|(news, _)| news[0].at)
+        .ordered_by_key(|(news, _)| news[0].at)
         .map(|(news, hit)| DisruptionImpact {
             at_ms: milliseconds(news[0].at),
             what: news.iter().map(|news| &news.text).join("; "),
@@ -140,7 +141,7 @@ fn statistics(outages: &[&Execution], duplicated: &[(u32, Nanos, Nanos)]) -> Dis
             execution.job,
         ))
     });
-    let lengths = lengths.sorted_unstable().collect_vec();
+    let lengths = lengths.ordered().collect_vec();
     // Where one copy takes over from another, the job never stands still.
     let stood_still = |(length, job): &&(Nanos, u32)| {
         *length > 0
@@ -216,7 +217,7 @@ pub(super) fn duplicated(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos,
     });
     let mut duplicated = Vec::new();
     let mut last = ((u32::MAX, 0), 0);
-    for (task, from, to) in executions.sorted_unstable() {
+    for (task, from, to) in executions.ordered() {
         let known = if last.0 == task { last.1 } else { 0 };
         if known.min(to) > from && from <= ended_at {
             duplicated.push((task.0, from, known.min(to).min(ended_at)));
@@ -231,11 +232,7 @@ pub(super) fn duplicated(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos,
             Err((one, next))
         }
     };
-    duplicated
-        .into_iter()
-        .sorted_unstable()
-        .coalesce(join)
-        .collect()
+    duplicated.into_iter().ordered().coalesce(join).collect()
 }
 
 /// Writes a row for each time that a job lost its node.
@@ -300,7 +297,7 @@ fn unplaced(
     };
     let kinds = kinds
         .into_iter()
-        .sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
+        .ordered_by_key(|(_, (jobs, _))| Reverse(*jobs));
     let unplaced = kinds.take(DisruptionSummary::MAX_UNPLACED).map(
         |((kind, is_forgotten), (jobs, execution))| {
             let why = if is_forgotten {

@@ -5,6 +5,7 @@ use std::io;
 use std::path::Path;
 
 use huddle_problem::faults::FaultTimeline;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, EdgeId, LinkOffer, Paths, UNLIMITED};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, LinkReservation};
@@ -100,7 +101,7 @@ pub(super) fn time_on_broken_paths(
                 outages.extend(schedule.cuts(container, link));
             }
         }
-        outages.sort_unstable();
+        outages.order();
         // Outages may overlap.
         let mut counted_until = execution.started;
         for (fails, returns) in outages {
@@ -205,7 +206,7 @@ fn paths(outcome: &JobsOutcome) -> Vec<PathsLine> {
         let from = micros(execution.started);
         lines.push((execution.job, from, end(execution.ended), paths.collect()));
     }
-    lines.sort();
+    lines.order();
     lines
 }
 

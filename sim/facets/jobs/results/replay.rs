@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use huddle_problem::faults::{FaultAnnotation, FaultTimeline, Step, annotations, cut_off};
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::run::Run;
@@ -301,7 +302,7 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
 /// The sum of these changes by each moment at which there is one. Of very many moments, it has an
 /// even selection and the last one.
 fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u64)> {
-    let sums = changes.sorted_unstable().scan(0, |sum, (at, change)| {
+    let sums = changes.ordered().scan(0, |sum, (at, change)| {
         *sum += change;
         Some((micros(at), (*sum).max(0) as u64))
     });
@@ -320,12 +321,7 @@ pub(super) fn replay(run: &Run, outcome: &JobsOutcome) -> Replay {
     let plan = &run.plan;
     let stage = stage(run);
     let by_each_moment = |time: &dyn Fn(&JobRecord) -> Option<Nanos>| {
-        let times = outcome
-            .jobs
-            .iter()
-            .filter_map(time)
-            .sorted_unstable()
-            .collect_vec();
+        let times = outcome.jobs.iter().filter_map(time).ordered().collect_vec();
         outcome
             .time_series
             .iter()
@@ -382,7 +378,7 @@ pub(super) fn replay(run: &Run, outcome: &JobsOutcome) -> Replay {
         ran[execution.job as usize].push(line(&execution));
     }
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
-        ran.sort();
+        ran.order();
         let state = JobState::ALL
             .iter()
             .position(|state| *state == record.state)
@@ -526,7 +522,10 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Execution>) -> Vec<(
         .collect_vec();
     let steps = (steps - after.len()) as u128;
     let mut used = vec![vec![0.0; tiles]; resources];
-    let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
+    let mut changes = changes
+        .into_iter()
+        .ordered_by_key(|(at, ..)| *at)
+        .peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
     let mut turns = stage.turns.iter().peekable();
     let mut amounts = stage.amounts.iter().collect_vec();
@@ -550,7 +549,7 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Execution>) -> Vec<(
         };
         (micros(moment), (0..resources).map(of).collect())
     };
-    moments.chain(after).sorted().map(moment).collect()
+    moments.chain(after).ordered().map(moment).collect()
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, WHOLE};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
@@ -88,7 +89,7 @@ pub fn explain(
                 "warning: {MAX_JOBS_OF_KIND} of the {all} {noun}s of {name} are explained, those \
                  without a place first; name others by their numbers\n"
             ));
-            found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());
+            found.order_by_key(|job| outcome.jobs().refusal(*job).is_none());
         }
         wanted.extend(found.into_iter().take(MAX_JOBS_OF_KIND));
     }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::jobs::StoredJob;
 use huddle_screen::console::printable;
 use huddle_screen::wording::only_if;
@@ -33,7 +34,7 @@ pub fn explain(
             "there is no job `{name}`; name jobs by their numbers as in jobs.csv, or by their kind"
         );
         // Those without a place come first.
-        found.sort_by_key(|job| job.why.is_none());
+        found.order_by_key(|job| job.why.is_none());
         for job in found.into_iter().take(MAX_JOBS_OF_KIND) {
             answers.show(&of_job(job, question.is_json))?;
         }

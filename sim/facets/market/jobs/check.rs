@@ -2,6 +2,7 @@
 //! than its job is worth, and no node gets less than it asked.
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use huddle_problem::workload::Place;
 use huddle_problem::workload::outcome::JobsOutcome;
@@ -21,7 +22,7 @@ pub fn paid_fairly(plan: &Plan, outcome: &JobsOutcome, ledger: &Ledger) -> Statu
 fn misdirected(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let kinds = &plan.workload()?.kinds;
     let hosts = |places: &[Place]| -> Vec<ContainerId> {
-        places.iter().map(|it| it.node).sorted().dedup().collect()
+        places.iter().map(|it| it.node).ordered().dedup().collect()
     };
     outcome.executions().find_map(|execution| {
         let job = execution.job;

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use huddle_problem::model::Credits;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::{Execution, JobState, JobsOutcome};
@@ -71,7 +72,7 @@ pub fn starts(run: &Run, outcome: &JobsOutcome) -> Vec<Start> {
     }
     let reruns = outcome.reruns.iter().zip(ends_of_reruns(outcome));
     starts.extend(reruns.map(|(it, ended)| copy(it, ended)));
-    starts.sort_by_key(|it| (it.job, it.started));
+    starts.order_by_key(|it| (it.job, it.started));
     starts
 }
 

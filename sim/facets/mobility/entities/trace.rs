@@ -11,6 +11,7 @@ use std::sync::LazyLock;
 
 use huddle_mobility::mobility::{Point, Waypoint};
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
 use regex::Regex;
@@ -296,7 +297,7 @@ fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
     let in_order = points
         .iter()
         .enumerate()
-        .sorted_by(|(_, one), (_, other)| one.0.total_cmp(&other.0));
+        .ordered_by(|(_, one), (_, other)| one.0.total_cmp(&other.0));
     in_order
         .filter_map(|(point, (_, place))| {
             Some(last.insert(entity(point), *place)?.distance(*place))
@@ -563,7 +564,7 @@ impl TraceBuilder<'_> {
         let trajectories = self.by_entity.into_iter().map(|(name, builder)| {
             let points = builder
                 .into_iter()
-                .sorted_by(|one, other| one.0.total_cmp(&other.0))
+                .ordered_by(|one, other| one.0.total_cmp(&other.0))
                 .map(point);
             let points = points.dedup_by(|one, other| {
                 dropped += u64::from(one.at == other.at && one.place != other.place);

@@ -8,6 +8,7 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::RequestSeries;
 
 /// A stretch of time in which a request node has one holder, or none.
@@ -66,7 +67,7 @@ pub fn shares<'a, 'b: 'a>(
         .into_iter()
         .map(|(holder, time)| (holder, time / all))
         .collect();
-    shares.sort_by(|one, other| other.1.total_cmp(&one.1));
+    shares.order_by(|one, other| other.1.total_cmp(&one.1));
     shares
 }
 

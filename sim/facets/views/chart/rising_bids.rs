@@ -1,6 +1,7 @@
 //! The progress of an auction with standing bids. Its holders change until the end, so views and
 //! reassignments alone look like an oscillation.
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::{LastBids, PriceTable, Recording};
 
 use crate::axis::Axis;
@@ -32,7 +33,7 @@ impl RisingBids {
                 });
             }
         }
-        changes.sort_by(|one, other| one.0.total_cmp(&other.0));
+        changes.order_by(|one, other| one.0.total_cmp(&other.0));
 
         let mut sums = Vec::new();
         let mut sum = 0.0;

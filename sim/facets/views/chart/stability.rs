@@ -4,6 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::outcome::SplitBrain;
 use huddle_problem::wording::list;
 use huddle_record::{
@@ -265,9 +266,9 @@ fn rows<'a>(time_series: &'a TimeSeriesRecord, summary: &'a Summary, end_ms: f64
     });
     let most = rows
         .enumerate()
-        .sorted_by_key(|(_, row)| (row.held_twice.is_empty(), Reverse(row.bands.len())))
+        .ordered_by_key(|(_, row)| (row.held_twice.is_empty(), Reverse(row.bands.len())))
         .take(MAX_ROWS);
-    most.sorted_by_key(|(position, _)| *position)
+    most.ordered_by_key(|(position, _)| *position)
         .map(|(_, row)| row)
         .collect()
 }

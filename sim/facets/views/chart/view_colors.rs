@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::outcome::ViewHistory;
 use huddle_record::{RecordedView, RequestSeries, Summary, TimeSeriesRecord, ViewsRecord};
 use itertools::Itertools;
@@ -86,7 +87,7 @@ impl<'a> ViewColors<'a> {
             .filter(|view| last.is_none_or(|last| last.number != view.number))
             .take(LARGE.len())
             // Colours follow the order of appearance, so they rarely change while a run goes on.
-            .sorted_by_key(|view| view.number);
+            .ordered_by_key(|view| view.number);
 
         let mut colors = Self {
             record,
@@ -245,7 +246,7 @@ fn large_views(record: &ViewsRecord, end_ms: f64) -> impl Iterator<Item = &Recor
         .filter(|(number, usage)| {
             *number != ViewHistory::EMPTY && usage.peak * LARGE_SHARE >= record.nodes.len()
         })
-        .sorted_by_key(|(_, usage)| Reverse((usage.held_ms * 1e6) as u128))
+        .ordered_by_key(|(_, usage)| Reverse((usage.held_ms * 1e6) as u128))
         .filter_map(|(number, _)| record.view(number))
 }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::RequestId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use huddle_record::{LastBids, PriceTable, Reasons, Recording, Summary};
 use itertools::Itertools;
@@ -89,7 +90,7 @@ pub fn of_recording(recording: &Recording) -> Reasons {
         let losers = bidders.remove(name).into_iter().flatten();
         let losers = losers.filter(|node| holders.iter().all(|holder| holder != node));
         let losers = losers.filter_map(|node| Some((node, drop_out(node)?)));
-        let losers = losers.sorted_by(|(_, one), (_, other)| other.amount.total_cmp(&one.amount));
+        let losers = losers.ordered_by(|(_, one), (_, other)| other.amount.total_cmp(&one.amount));
         for (node, drop_out) in losers.take(max_losers) {
             own.entry(node.to_owned())
                 .or_insert_with(|| drop_out.to_string());

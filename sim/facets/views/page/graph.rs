@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use huddle_problem::model;
+use huddle_problem::model::order::OrderItems;
 use huddle_record::{GraphNode, GraphRecord, Recording, Summary};
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -285,7 +286,7 @@ fn joined_attributes(nodes: &[GraphNode], place_of: &[u32]) -> BTreeMap<u32, Vec
             } else {
                 let (_, most_common) = values
                     .into_iter()
-                    .sorted()
+                    .ordered()
                     .dedup_with_count()
                     .max()
                     .unwrap_or_default();

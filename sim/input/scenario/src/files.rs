@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use huddle_problem::model::order::OrderSlice;
 use itertools::Itertools;
 use walkdir::{DirEntry, WalkDir};
 
@@ -115,7 +116,7 @@ fn search(folder: &Path) -> Result<Vec<PathBuf>, walkdir::Error> {
         }
     }
     // The walk could not sort broken links among the rest.
-    files.sort();
+    files.order();
     Ok(files)
 }
 

@@ -10,6 +10,7 @@
 //! from the scenario's seed.
 
 use huddle_problem::diagnostic::quoted;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
 use huddle_problem::plan::RunSettings;
 use itertools::Itertools;
@@ -171,7 +172,7 @@ pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it ke
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &Specs, context: &Context) {
     let numbered = edits.iter().enumerate();
     for (position, edit) in
-        numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, &strategies.strategies).is_some())
+        numbered.ordered_by_key(|(_, edit)| parameter(&edit.path, &strategies.strategies).is_some())
     {
         let mark = Mark {
             origin: position as u16 + 1,

@@ -2,6 +2,8 @@
 
 use std::mem::replace;
 
+use huddle_problem::model::order::OrderSlice;
+
 /// The positions of two nodes.
 pub type Edge = (u32, u32);
 
@@ -61,7 +63,7 @@ pub fn renumbered(edges: &[Edge], number: impl Fn(u32) -> Option<u32>) -> Vec<Ed
     let mut edges: Vec<Edge> = ends
         .map(|(from, to)| (from.min(to), from.max(to)))
         .collect();
-    edges.sort_unstable();
+    edges.order();
     edges.dedup();
     edges
 }

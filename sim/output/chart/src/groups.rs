@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::random::{Purpose, draw, mix};
 use huddle_record::GraphRecord;
 use itertools::Itertools;
@@ -29,7 +30,7 @@ pub fn representatives(
     let mut chosen = vec![None; groups];
     let candidates = group_of
         .enumerate()
-        .sorted_by_key(|(node, _)| mix(*node as u64 + 1));
+        .ordered_by_key(|(node, _)| mix(*node as u64 + 1));
     for (node, group) in candidates {
         if let Some(group) = group {
             chosen[group as usize].get_or_insert(node);

@@ -11,6 +11,7 @@ mod forces;
 pub mod map;
 mod pivot;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::GraphNode;
 
 use crate::adjacency::{Adjacency, Edge};
@@ -124,7 +125,7 @@ fn upright(places: Vec<Point>) -> Vec<Point> {
 /// Arranges blocks of nodes in rows, the highest first, as close as possible to the preferred ratio
 /// of width to height.
 fn side_by_side(nodes: usize, mut blocks: Vec<(Vec<usize>, Layout)>, aspect: f64) -> Layout {
-    blocks.sort_by(|one, other| {
+    blocks.order_by(|one, other| {
         other
             .1
             .height

@@ -1,5 +1,7 @@
 //! A plot: an area with two axes. Charts give it values, and it knows their places.
 
+use huddle_problem::model::order::OrderSlice;
+
 use crate::axis::{Axis, Scale};
 use crate::geometry::{Area, Point, point};
 use crate::scene::Scene;
@@ -167,7 +169,7 @@ impl Plot {
 
     /// Writes the names of series right of the plot, at the heights at which their lines end.
     pub fn name_series(&self, scene: &mut Scene, mut series: Vec<SeriesEnd>) {
-        series.sort_by(|one, other| other.value.total_cmp(&one.value));
+        series.order_by(|one, other| other.value.total_cmp(&one.value));
         let ends: Vec<f64> = series.iter().map(|end| self.y(end.value)).collect();
         let right = self.area.right;
         for (end, y) in series.iter().zip(spread(&ends, 14.0, self.area.bottom)) {

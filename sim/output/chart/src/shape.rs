@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::model::order::OrderSlice;
 use itertools::Itertools;
 
 use crate::geometry::{Point, point};
@@ -81,7 +82,7 @@ impl<'a> Types<'a> {
     /// From the type of each node.
     pub fn of(types: impl Iterator<Item = &'a str>) -> Self {
         let mut own = Vec::from_iter(types.counts());
-        own.sort_by_key(|(name, nodes)| (Reverse(*nodes), *name));
+        own.order_by_key(|(name, nodes)| (Reverse(*nodes), *name));
         let others = if own.len() > SHAPES.len() {
             own.split_off(SHAPES.len() - 1).len()
         } else {

@@ -8,6 +8,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::Credits;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
 use itertools::Itertools;
@@ -143,7 +144,7 @@ impl BidSelection {
             .chain(self.shuffled())
             .unique_by(|ranked| ranked.number);
         let kept =
-            round_robin(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
+            round_robin(all, self.most).ordered_by_key(|ranked| (ranked.row.at, ranked.number));
         let recorded = |Ranked {
                             row:
                                 BidRow {
@@ -172,7 +173,7 @@ impl BidSelection {
     /// The sample in a random order that does not depend on the run. A withdrawal follows its bid.
     fn shuffled(&self) -> impl Iterator<Item = Ranked> + use<> {
         let chance = |ranked: &Ranked| (draw(0, Purpose::Sampling, ranked.bid, 0), ranked.number);
-        self.sample.iter().copied().sorted_by_cached_key(chance)
+        self.sample.iter().copied().ordered_by_cached_key(chance)
     }
 
     /// The highest bids by falling credits.
@@ -180,7 +181,7 @@ impl BidSelection {
         self.highest
             .values()
             .copied()
-            .sorted_by_key(|(bid, _)| (Reverse(bid.row.credits), bid.number))
+            .ordered_by_key(|(bid, _)| (Reverse(bid.row.credits), bid.number))
     }
 }
 
@@ -193,7 +194,7 @@ fn round_robin(rows: impl Iterator<Item = Ranked>, most: usize) -> impl Iterator
         ((*turn, ranked.row.request), ranked)
     };
     rows.map(with_turn)
-        .sorted_unstable_by_key(|(turn, _)| *turn)
+        .ordered_by_key(|(turn, _)| *turn)
         .take(most)
         .map(|(_, ranked)| ranked)
 }

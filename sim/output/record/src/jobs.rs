@@ -21,6 +21,7 @@ mod stored;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use huddle_problem::model::order::OrderSlice;
 use indexmap::{IndexMap, IndexSet};
 use serde::{Deserialize, Serialize};
 
@@ -341,7 +342,7 @@ impl JobsRecording {
             Ok(())
         })?;
         run.check_count(&path, "jobs", jobs, summary.counts.arrived)?;
-        recording.waits_ms.sort_by(f64::total_cmp);
+        recording.waits_ms.order_by(f64::total_cmp);
         // Any warm-up has left out the jobs that run from the start already.
         if warm_up_ms == 0.0 {
             let settled = summary.running_at_start.min(recording.waits_ms.len());

@@ -12,6 +12,7 @@
 use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::thinned::Thinned;
 use rustc_hash::FxHashMap;
 
@@ -134,9 +135,9 @@ impl TrafficSelection {
         let (mut states, states_total) = self.states.into_parts();
         let (mut statuses, statuses_total) = self.statuses.into_parts();
         // A live run records some events late.
-        flights.sort_by_key(|flight| flight.sent);
-        states.sort_by_key(|change| change.at);
-        statuses.sort_by_key(|change| change.at);
+        flights.order_by_key(|flight| flight.sent);
+        states.order_by_key(|change| change.at);
+        statuses.order_by_key(|change| change.at);
         TrafficRecord {
             flights,
             messages,

@@ -3,6 +3,7 @@
 
 use huddle_facets::{Facets, milliseconds};
 use huddle_problem::faults::{Step, partitions};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{ContainerId, interruption};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, Plan};
@@ -160,7 +161,7 @@ fn disruptions(run: &Run, ended_at: Nanos) -> Vec<Disruption> {
             invalid_after_ms: None,
         }
     };
-    all.sorted_by_key(|(at, ..)| *at)
+    all.ordered_by_key(|(at, ..)| *at)
         .take(Summary::MAX_DISRUPTIONS)
         .map(named)
         .collect()

@@ -11,6 +11,7 @@ use huddle_agent::strategy::classic::BiddingRules;
 use huddle_agent::strategy::coalition::Problem;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
 use huddle_problem::faults::FaultBudget;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, parameter};
 use huddle_problem::plan::{Bidding, Plan, Start, Transport};
 use huddle_problem::run::{Characteristics, Run};
@@ -222,7 +223,7 @@ fn calling_order(container: &Container) -> Vec<Vec<ContainerId>> {
     let edges = container.edges().iter().map(|edge| (edge.from, edge.to));
     let edges = edges
         .unique()
-        .sorted_by_key(|(from, _)| *from)
+        .ordered_by_key(|(from, _)| *from)
         .collect_vec();
     let mut order = vec![Vec::new(); container.len()];
     for (from, to) in &edges {

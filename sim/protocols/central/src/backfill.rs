@@ -18,6 +18,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Enforce};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::{Demand, FreeCapacity, Job, NoDeal, WhenFull};
@@ -337,7 +338,7 @@ impl Central {
             .map(|(at, _)| *at)
             .chain(steps.iter().map(|it| it.at))
             .collect();
-        moments.sort();
+        moments.order();
         // Free capacity only grows from one moment to the next, so few of them need a search.
         let has_capacity = |it: &Reservation| {
             self.has_capacity(self.reference(job), kind, &it.free_capacities, &it.is_up)

@@ -3,6 +3,7 @@
 
 use huddle_agent::job::JobEvent;
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobState;
@@ -197,7 +198,7 @@ impl Central {
     fn abandon_jobs(&mut self, clients: &mut Clients, entry: ContainerId, steps: &[NodeStep]) {
         let mut jobs: Vec<usize> = clients.owners.keys().copied().collect();
         jobs.retain(|job| self.job_tracker.jobs[*job].job.entry == entry);
-        jobs.sort_unstable();
+        jobs.order();
         for job in jobs {
             let node = self.job_tracker.jobs[job].places[0].node;
             let goes_down = |it: &NodeStep| it.node == node && matches!(it.step, Step::Down { .. });

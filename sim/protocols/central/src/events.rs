@@ -3,6 +3,7 @@
 
 use huddle_problem::event::{Event, EventKind, JobChange};
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Job;
 use huddle_problem::workload::Place;
@@ -85,6 +86,6 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
         }
     }
     // What happens to one job at one moment stays in its order.
-    events.sort_by_cached_key(|event| event.at);
+    events.order_by_cached_key(|event| event.at);
     events
 }

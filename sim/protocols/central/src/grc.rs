@@ -15,6 +15,7 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Demand, LinkOffer, Path, Paths, RequestEdge};
 use huddle_problem::workload::{FreeCapacity, Place, Scorer};
 use pathfinding::directed::yen::yen;
@@ -132,7 +133,7 @@ fn by_rank(mut own: Vec<f64>, edges: &[(usize, usize, &Demand)]) -> Vec<usize> {
         }
     }
     let mut nodes: Vec<usize> = (0..ranks.len()).collect();
-    nodes.sort_by(|one, other| ranks[*other].total_cmp(&ranks[*one]));
+    nodes.order_by(|one, other| ranks[*other].total_cmp(&ranks[*one]));
     nodes
 }
 

@@ -60,6 +60,7 @@ use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::job::Queue;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{ContainerId, Instance, LinkOffer, Paths};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::{StrategySpec, WorkKinds};
@@ -73,7 +74,6 @@ use huddle_problem::workload::{
     BidCache, Deal, FreeCapacity, Job, JobRef, NoDeal, Rule, Scorer, WhenFull, Workload,
 };
 use huddle_search::placement::{Best, Place, Shape, best_deal_of_all, best_of_all};
-use itertools::Itertools;
 
 use rustc_hash::FxHashMap;
 
@@ -628,7 +628,7 @@ impl Central {
                 .iter()
                 .map(|job| *job as usize)
                 .collect();
-            here.sort();
+            here.order();
             here.dedup();
             let mut resized = None;
             match step {
@@ -659,7 +659,7 @@ impl Central {
             leaving.extend(here);
         }
         leaving.extend(self.change_links(now));
-        leaving.sort();
+        leaving.order();
         self.queue.priced_out.note_release();
         self.set_aside_unplaceable();
         if let Some(delays) = &self.workload.restart_delays {
@@ -685,7 +685,7 @@ impl Central {
             for job in jobs
                 .iter()
                 .copied()
-                .sorted_by_key(|job| Reverse(self.priority(*job as u32)))
+                .ordered_by_key(|job| Reverse(self.priority(*job as u32)))
             {
                 match self.serve(job) {
                     true => {}

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Container, EdgeId, LinkOffer, Paths, RequestEdge, link_loads};
 use huddle_problem::plan::Nanos;
 
@@ -38,7 +39,7 @@ impl Links {
                 }
             }
         }
-        changes.sort_by_key(|(at, ..)| *at);
+        changes.order_by_key(|(at, ..)| *at);
         Self {
             is_down: vec![false; offers.len()],
             offers,

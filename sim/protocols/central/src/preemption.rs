@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::workload::preemption::{PreemptibleNode, Victims};
 use huddle_problem::workload::{FreeCapacity, NoDeal};
 
@@ -55,7 +56,7 @@ impl Central {
         }
         let rank =
             |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
-        found.sort_by_cached_key(rank);
+        found.order_by_cached_key(rank);
         found
     }
 
@@ -112,7 +113,7 @@ impl Central {
         let mut lower: Vec<(u32, usize)> = tenants
             .filter(|(_, other)| self.is_below(*other, kind))
             .collect();
-        lower.sort_by_key(|(job, _)| {
+        lower.order_by_key(|(job, _)| {
             (
                 Reverse(self.priority(*job)),
                 self.job_tracker.jobs[*job as usize].started,

@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Composition, Enforce};
 use huddle_problem::workload::{FreeCapacity, Kind};
 use itertools::Itertools;
@@ -77,7 +78,7 @@ fn exceed_shared_nodes(demands: &[u64], free: &[u64]) -> bool {
 }
 
 fn descending(amounts: impl Iterator<Item = u64>) -> Vec<u64> {
-    amounts.sorted_unstable_by_key(|it| Reverse(*it)).collect()
+    amounts.ordered_by_key(|it| Reverse(*it)).collect()
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@
 
 use std::iter::repeat_n;
 
+use huddle_model::order::OrderSlice;
 use smallvec::SmallVec;
 
 use crate::component::{
@@ -393,7 +394,7 @@ impl<'c> Assignment<'c> {
         let mut removed = Vec::new();
         while !self.is_valid() {
             let mut offers = self.offers();
-            offers.sort_by_key(|offer| self.component.score_of(*offer));
+            offers.order_by_key(|offer| self.component.score_of(*offer));
             for offer in offers {
                 if self.is_culprit(offer) {
                     self.remove(offer);

@@ -18,6 +18,7 @@ mod groups;
 
 use std::ops::Range;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, Demand, FreeCapacity};
 use smallvec::SmallVec;
 
@@ -253,7 +254,7 @@ impl Component<'_> {
     /// Enters the nodes of chosen offers by item. Earlier copies get the lower nodes.
     pub fn write_nodes(&self, offers: &[OfferId], nodes: &mut [Option<ContainerId>]) {
         let mut offers = offers.to_vec();
-        offers.sort_by_key(|offer| (self.offers[*offer].task, self.node_of(*offer)));
+        offers.order_by_key(|offer| (self.offers[*offer].task, self.node_of(*offer)));
         for of_task in
             offers.chunk_by(|left, right| self.offers[*left].task == self.offers[*right].task)
         {

@@ -9,6 +9,8 @@
 
 use std::cmp::Ordering;
 
+use huddle_model::order::OrderSlice;
+
 use crate::assignment::Assignment;
 use crate::branch::{Branch, Open};
 use crate::budget::Budget;
@@ -134,7 +136,7 @@ impl Waiting {
             .iter()
             .filter(|it| it.value.is_finite());
         let mut offers: Vec<_> = candidates.map(|it| (it.offer, it.value)).collect();
-        offers.sort_by(|(left, left_value), (right, right_value)| {
+        offers.order_by(|(left, left_value), (right, right_value)| {
             let by_credits = || {
                 component.offers[*left]
                     .credits

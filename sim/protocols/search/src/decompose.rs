@@ -6,6 +6,7 @@
 
 use std::hash::{Hash, Hasher};
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, Demand, Free, FreeCapacity, RequestId, no_demand};
 use petgraph::unionfind::UnionFind;
 use rustc_hash::{FxHashMap, FxHasher};
@@ -92,7 +93,7 @@ pub fn decompose(
         parts[part].push(copies);
     }
     let bids = |copies: &Copies| problem.items[copies.items[0]].bids.len();
-    parts.sort_by_cached_key(|part| part.iter().map(bids).sum::<usize>());
+    parts.order_by_cached_key(|part| part.iter().map(bids).sum::<usize>());
     parts
 }
 

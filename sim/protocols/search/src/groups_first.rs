@@ -6,6 +6,8 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderSlice;
+
 use crate::assignment::Assignment;
 use crate::budget::Budget;
 use crate::component::{Component, OfferId, TaskId};
@@ -45,7 +47,7 @@ pub fn groups_first<'c>(
             .sum()
     };
     groups.retain(|group| copies[group[0]] == 0 && count(group) > 0);
-    groups.sort_by_key(|group| Reverse(count(group)));
+    groups.order_by_key(|group| Reverse(count(group)));
     if !insert(&mut solution, &groups, budget) {
         return None;
     }

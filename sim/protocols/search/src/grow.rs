@@ -12,6 +12,8 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
 
+use huddle_model::order::OrderSlice;
+
 use crate::assignment::Assignment;
 use crate::branch::Branch;
 use crate::budget::Budget;
@@ -38,7 +40,7 @@ pub fn grow(
     let Some(first) = steps.first() else { return };
     let empty = Growth::new(component);
     let mut starts = empty.rank(first, budget);
-    starts.sort_by(|left, right| right.compare(left));
+    starts.order_by(|left, right| right.compare(left));
 
     for start in starts {
         budget.spend((component.offers.len() + component.hosts.len()) / 8);

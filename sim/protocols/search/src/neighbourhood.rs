@@ -4,6 +4,7 @@
 //!
 //! Depth-first search in a large tree never returns to its first decisions. This does.
 
+use huddle_model::order::OrderSlice;
 use huddle_model::random::{combine, unit};
 
 use crate::assignment::Assignment;
@@ -42,7 +43,7 @@ impl<'c> Neighbourhoods<'c> {
                 .map(|it| it.loss)
                 .chain(left_out)
                 .collect();
-            losses.sort_by(f64::total_cmp);
+            losses.order_by(f64::total_cmp);
             let second = losses.get(1).copied().unwrap_or(f64::MAX);
             for candidate in candidates {
                 let other = if candidate.loss == losses[0] {
@@ -98,7 +99,7 @@ impl<'c> Neighbourhoods<'c> {
         let random =
             |salt: u64, index: usize| unit(combine(combine(self.round, salt), index as u64));
         let mut by_regret = offers.to_vec();
-        by_regret.sort_by(|left, right| self.regrets[*left].total_cmp(&self.regrets[*right]));
+        by_regret.order_by(|left, right| self.regrets[*left].total_cmp(&self.regrets[*right]));
         let key = |(rank, offer): (usize, OfferId)| {
             let of_host = random(0, component.offers[offer].host);
             let task = component.task_of(offer);
@@ -113,7 +114,7 @@ impl<'c> Neighbourhoods<'c> {
             (of_group + of_copy / 2.0, offer)
         };
         let mut keyed: Vec<_> = by_regret.into_iter().enumerate().map(key).collect();
-        keyed.sort_by(|left, right| left.0.total_cmp(&right.0));
+        keyed.order_by(|left, right| left.0.total_cmp(&right.0));
         keyed.into_iter().map(|(_, offer)| offer).collect()
     }
 }

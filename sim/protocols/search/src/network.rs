@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_model::grouping::group_by_index;
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Demand, LinkOffer, Path, RequestEdge, no_demand};
 use itertools::Itertools;
@@ -122,7 +123,7 @@ impl<'a> Network<'a> {
             return network;
         }
         network.resources = edges.iter().map(|it| it.demand.len()).max().unwrap_or(0);
-        network.links = links.iter().sorted_by_key(|link| link.id).collect();
+        network.links = links.iter().ordered_by_key(|link| link.id).collect();
         network.lay_arcs(hosts);
 
         let mut known = FxHashMap::default();
@@ -167,7 +168,7 @@ impl<'a> Network<'a> {
         }
 
         let mut widest_first = (0..self.links.len()).collect_vec();
-        widest_first.sort_by_cached_key(|link| Reverse(sum(&self.links[*link].free)));
+        widest_first.order_by_cached_key(|link| Reverse(sum(&self.links[*link].free)));
         let is_symmetric = |link: &&LinkOffer| !link.directed && link.is_symmetric();
         for tail in 0..1 + usize::from(!self.links.iter().all(is_symmetric)) {
             let mut arcs = Vec::with_capacity(2 * ends.len());

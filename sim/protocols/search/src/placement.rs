@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use huddle_model::job::affinity::TieBreak;
 use huddle_model::job::{Deal, JobRef, Kind, NoDeal, Scorer};
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::{
     Composition, CompositionCondition, ContainerId, Credits, Demand, Enforce, FreeCapacity, Hosts,
     LinkOffer, Paths, RequestId,
@@ -126,7 +127,7 @@ pub fn place<'c>(
     };
 
     // Items that are alike share one list of bids, and follow each other so that they are copies.
-    let firsts = shape.alike.iter().copied().sorted().dedup().collect_vec();
+    let firsts = shape.alike.iter().copied().ordered().dedup().collect_vec();
     let demands_of = |first: &usize| -> Vec<Demand> {
         let tasks = shape.items[*first].iter();
         tasks
@@ -144,7 +145,7 @@ pub fn place<'c>(
     });
     let bids = bids.collect_vec();
     let order = (0..shape.items.len())
-        .sorted_by_key(|item| shape.alike[*item])
+        .ordered_by_key(|item| shape.alike[*item])
         .collect_vec();
     let tasks = order.iter().flat_map(|item| &shape.items[*item]);
     let tasks = tasks.map(|task| RequestId((*task).into())).collect_vec();
@@ -291,7 +292,7 @@ fn all_candidates(
     if exceeds_total_capacity(&[scorer.kind(kind)], free_capacities) {
         return candidates;
     }
-    for first in shape.alike.iter().copied().sorted().dedup() {
+    for first in shape.alike.iter().copied().ordered().dedup() {
         let item = &shape.items[first];
         for (position, capacity) in free_capacities.iter().enumerate() {
             let node = ContainerId::at(position);
@@ -304,7 +305,7 @@ fn all_candidates(
                 candidates[first].push(Candidate { node, credits });
             }
         }
-        candidates[first].sort_by_key(|bid| (Reverse(bid.credits), bid.node));
+        candidates[first].order_by_key(|bid| (Reverse(bid.credits), bid.node));
     }
     candidates
 }
@@ -333,7 +334,7 @@ fn choose_units(
     let node_of = |task: &u16| nodes[usize::from(*task)];
     let tasks = (0..nodes.len())
         .map(|task| task as u16)
-        .sorted_by_key(node_of)
+        .ordered_by_key(node_of)
         .collect_vec();
     let mut places = vec![None; nodes.len()];
     for tasks in tasks.chunk_by(|left, right| node_of(left) == node_of(right)) {

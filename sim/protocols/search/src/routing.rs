@@ -16,8 +16,8 @@ mod prices;
 
 use std::cmp::Reverse;
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::{ContainerId, Credits, Demand, LinkOffer, Paths, RequestEdge};
-use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use self::negotiation::Negotiation;
@@ -216,7 +216,7 @@ impl Router {
             match route_in_turn(network, &self.connections, &order) {
                 Ok(routes) => return self.findings.consider(&routes),
                 Err(blocked) if blocked == order[0] => return,
-                Err(blocked) => order.sort_by_key(|position| *position != blocked),
+                Err(blocked) => order.order_by_key(|position| *position != blocked),
             }
         }
     }
@@ -277,7 +277,7 @@ fn overloads_a_vertex(network: &Network, connections: &[Connection]) -> bool {
 fn widest_first(network: &Network, connections: &[Connection]) -> Vec<usize> {
     let width = |position: &usize| network.traffic[connections[*position].traffic].width();
     (0..connections.len())
-        .sorted_by_key(|position| Reverse(width(position)))
+        .ordered_by_key(|position| Reverse(width(position)))
         .collect()
 }
 

@@ -12,6 +12,7 @@ pub mod prices;
 pub mod q_routing;
 pub mod ssi;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{CompositionCondition, Tender};
 
 pub use huddle_protocol::strategy::{Decision, Footprint, Inspect, Strategy};
@@ -37,7 +38,7 @@ fn ignored(
     let mut names: Vec<String> = unknown
         .map(|(position, _)| format!("`{}`", tender.describe_condition(position)))
         .collect();
-    names.sort();
+    names.order();
     names.dedup();
     let names = names.join(", ");
     (!names.is_empty()).then(|| {

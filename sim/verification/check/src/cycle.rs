@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use huddle_problem::model::order::OrderSlice;
 use petgraph::algo::{kosaraju_scc, tarjan_scc};
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -34,9 +35,9 @@ pub fn components<T>(graph: &Graph<T>) -> Vec<Vec<StateId>> {
         .map(|component| component.into_iter().map(|node| digraph[node]).collect())
         .collect();
     for component in &mut components {
-        component.sort_by_key(|state| (graph.distance(*state), *state));
+        component.order_by_key(|state| (graph.distance(*state), *state));
     }
-    components.sort_by_key(|component| graph.distance(component[0]));
+    components.order_by_key(|component| graph.distance(component[0]));
     components
 }
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{Components, Container, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, Inspect, Strategy};
 use indexmap::IndexMap;
-use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
@@ -122,7 +122,7 @@ impl Endings {
             schedule: witness.schedule,
         });
         let steps = |end: &IntactEnd| end.schedule.as_ref().map(|it| it.steps.len());
-        ends.sorted_by_key(steps).collect()
+        ends.ordered_by_key(steps).collect()
     }
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that
@@ -156,7 +156,7 @@ impl Endings {
             !has_parts || holdings(one) != holdings(other)
         };
         let pairs = self.by_nodes_gone().filter_map(|mut ends| {
-            ends.sort_by_key(|end| end.cost);
+            ends.order_by_key(|end| end.cost);
             let other = ends[1..].iter().find(|other| differ(ends[0], other))?;
             Some((Conclusion::SeveralOutcomes, vec![ends[0], other]))
         });

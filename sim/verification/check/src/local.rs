@@ -8,6 +8,7 @@ use std::cmp::Ordering;
 use std::rc::Rc;
 
 use huddle_problem::event::EventKind;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_protocol::{Description, Input, Inspect, Timer};
 use smallvec::SmallVec;
@@ -314,7 +315,7 @@ impl LocalState {
         self.agent = Rc::clone(agent);
         self.timers
             .extend(outbox.timers.iter().map(|(_, timer)| *timer));
-        self.timers.sort();
+        self.timers.order();
         self.normalise_inbox(agents);
         let sent = outbox.sent.iter().map(|(to, message)| {
             // The node has yet to notice this crash again.
@@ -384,7 +385,7 @@ impl LocalState {
         match agents.effect(&self.agent, &in_flight) {
             Effect::Pending(effect) => {
                 self.inbox.push(Queued { in_flight, effect });
-                self.inbox.sort_by(Queued::compare);
+                self.inbox.order_by(Queued::compare);
             }
             Effect::Absorbed(agent) => {
                 self.agent = agent;
@@ -411,7 +412,7 @@ impl LocalState {
                 }
             }
         }
-        self.inbox.sort_by(Queued::compare);
+        self.inbox.order_by(Queued::compare);
     }
 
     /// Its incarnation, whether it is down, and whether it has yet to start, in one number.

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation};
@@ -163,7 +164,7 @@ fn last_refused(outcome: &JobsOutcome, max_kinds: usize) -> HashMap<usize, Nanos
         .into_group_map();
     let most = times
         .into_iter()
-        .sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind))
+        .ordered_by_key(|(kind, times)| (Reverse(times.len()), *kind))
         .take(max_kinds);
     most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?)))
         .collect()

@@ -9,6 +9,7 @@
 
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     Container, ContainerId, Demand, Instance, LinkId, LinkOffer, Paths, RequestId, UNLIMITED,
     link_loads,
@@ -93,7 +94,7 @@ pub fn refusals_with_links(
     let mut open_of_links: Vec<&LinkReservation> = Vec::new();
     let mut scorer: Option<(&Arc<Instance>, Scorer)> = None;
     let mut refusals = Vec::new();
-    for job in jobs.iter().copied().sorted_by_key(|job| moment(*job)) {
+    for job in jobs.iter().copied().ordered_by_key(|job| moment(*job)) {
         let at = moment(job);
         open_of_nodes.extend(later_of_nodes.peeking_take_while(|it| it.from <= at));
         open_of_nodes.retain(|it| it.to.is_none_or(|to| to > at));

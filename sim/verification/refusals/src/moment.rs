@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use huddle_problem::faults::{NodeStep, Step};
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Credits, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
@@ -303,7 +304,7 @@ impl<'a> Moment<'a> {
                 .affinities()
                 .add_preferences(kind, &view, is_up, &mut bids);
         }
-        bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
+        bids.order_by_key(|(node, credits)| (Reverse(*credits), *node));
         let nodes = Nodes {
             at: self.at,
             container,

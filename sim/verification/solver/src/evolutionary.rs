@@ -10,6 +10,7 @@
 //! ordered by their objective. The result is the best stitching of all generations, which may be
 //! invalid.
 
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{Instance, RequestId, Stitching};
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
 use itertools::Itertools;
@@ -157,7 +158,7 @@ impl Evolution {
             .map(|_| bidders.sample_all(source));
         let mut population = sampled
             .map(|stitching| (bidders.score(&stitching), stitching))
-            .sorted()
+            .ordered()
             .collect_vec();
         let Some(mut best) = population.first().cloned() else {
             return Stitching::empty(bidders.bids.len());
@@ -218,7 +219,7 @@ impl Evolution {
             next.push((bidders.score(&child), child));
         }
         next.truncate(size);
-        next.sort();
+        next.order();
         next
     }
 }

@@ -6,6 +6,7 @@
 //! even empty although a complete stitching exists. Edges must find paths, but what these cost plays
 //! no part in the choice of nodes.
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Credits, Instance, RequestId, Stitching};
 use itertools::Itertools;
 use rand_chacha::ChaCha8Rng;
@@ -37,7 +38,7 @@ pub(super) fn grow(
 ) -> Stitching {
     let mut stitching = Stitching::empty(bidders.bids.len());
     let order = shuffled((0..bidders.bids.len()).map(RequestId::at), &mut source);
-    let order = order.sorted_by_key(|request| bidders.necessity(*request));
+    let order = order.ordered_by_key(|request| bidders.necessity(*request));
     for request in order {
         if !meter.step() {
             break;

@@ -17,11 +17,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, LinkOffer, Path, Paths, RequestEdge, Stitching,
 };
 use huddle_problem::plan::Nanos;
-use itertools::Itertools;
 
 use self::labels::Labels;
 use crate::limits::{Limits, Meter};
@@ -328,7 +328,7 @@ impl Router {
                 let demand = |edge: &usize| self.edges[*edge].demand_of(resource);
                 let mut left = self.left(link, resource, fixed);
                 let mut rivals = Vec::new();
-                for edge in edges.iter().sorted_by_key(|edge| Reverse(demand(edge))) {
+                for edge in edges.iter().ordered_by_key(|edge| Reverse(demand(edge))) {
                     rivals.push(*edge);
                     match left.checked_sub(demand(edge)) {
                         Some(rest) => left = rest,

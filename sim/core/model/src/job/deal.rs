@@ -29,6 +29,7 @@ use smallvec::SmallVec;
 
 use super::JobRef;
 use crate::bidding::Payment;
+use crate::order::OrderSlice;
 use crate::{ContainerId, Credits, Limit, apportion};
 
 /// The terms of one placement of a job, and the bids that it was chosen from.
@@ -135,7 +136,7 @@ impl Deal {
         let cheapest = || (0..offers.len()).min_by_key(|it| Reverse(offers[*it].bid));
         let best = accepted.or_else(cheapest).ok_or(NoDeal::NoPlacement)?;
         offers.swap(0, best);
-        offers[1..].sort_by_key(|it| (!job.accepts(it.bid), Reverse(it.score()), it.node));
+        offers[1..].order_by_key(|it| (!job.accepts(it.bid), Reverse(it.score()), it.node));
         offers.truncate(Self::MAX_OFFERS);
         offers.shrink_to_fit();
 

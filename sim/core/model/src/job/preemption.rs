@@ -4,6 +4,8 @@
 
 use rustc_hash::FxHashMap;
 
+use crate::order::OrderSlice;
+
 /// A node whose jobs may be preempted for a pending job.
 pub trait PreemptibleNode {
     /// Tentatively removes a job from the node, or adds it back.
@@ -68,7 +70,7 @@ impl Victims {
         for job in &jobs {
             node.set_aside(*job, false);
         }
-        jobs.sort_by_key(|job| lower.iter().position(|(other, _)| other == job));
+        jobs.order_by_key(|job| lower.iter().position(|(other, _)| other == job));
         helps.then_some(Self {
             jobs,
             budget_violations: missing,

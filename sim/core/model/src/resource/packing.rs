@@ -10,6 +10,7 @@ use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
 use super::WHOLE;
+use crate::order::OrderSlice;
 
 /// Parts of a unit, or the rests of units, in millionths.
 type Sizes = SmallVec<u32, 8>;
@@ -36,9 +37,9 @@ pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
         .filter(|wanted| *wanted < WHOLE)
         .map(|wanted| wanted as u32)
         .collect();
-    parts.sort_by(|left, right| right.cmp(left));
+    parts.order_by(|left, right| right.cmp(left));
     let mut rests = Sizes::from(units);
-    rests.sort_by(|left, right| right.cmp(left));
+    rests.order_by(|left, right| right.cmp(left));
     rests.drain(..whole as usize);
     // If some units are enough, so are as many of the largest.
     rests.truncate(parts.len());
@@ -69,7 +70,7 @@ pub fn assigned(units: &[u32], wanted: &[u64]) -> Vec<SmallVec<usize, 1>> {
     let mut assigned = vec![SmallVec::new(); wanted.len()];
     // Whole units are all alike.
     let mut order: Vec<usize> = (0..wanted.len()).filter(|one| wanted[*one] > 0).collect();
-    order.sort_by_key(|one| std::cmp::Reverse(wanted[*one]));
+    order.order_by_key(|one| std::cmp::Reverse(wanted[*one]));
     for (done, one) in order.iter().enumerate() {
         let part = wanted[*one].min(WHOLE) as u32;
         let others = order[done + 1..].iter().map(|other| wanted[*other]);

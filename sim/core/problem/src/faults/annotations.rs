@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::model::order::{OrderItems, OrderSlice};
 use crate::model::{Container, ContainerId, Value};
 use crate::plan::Nanos;
 use crate::wording::subject;
-use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
 use super::partitions::cut_off;
@@ -171,7 +171,7 @@ pub fn annotations(
             }
         }
     }
-    all.sort_by_key(|annotation| annotation.at);
+    all.order_by_key(|annotation| annotation.at);
     all
 }
 
@@ -224,7 +224,7 @@ fn named(
         .attributes()
         .filter(|name| !resources.contains(name));
     let shared = names
-        .sorted_by_key(|name| !name.ends_with("zone"))
+        .ordered_by_key(|name| !name.ends_with("zone"))
         .find_map(|name| {
             let value = |node: &ContainerId| container.attribute(*node, name);
             let mut values: Vec<&Value> = Vec::new();

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::model::order::OrderSlice;
 use crate::model::{
     Components, Composition, Condition, Container, ContainerId, Instance, LinkId, Value,
 };
@@ -57,7 +58,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, FaultError> {
                 .map(|lasts| (event.at.saturating_add(lasts), number, true)),
         );
     }
-    moments.sort_by_key(|(at, ..)| *at);
+    moments.order_by_key(|(at, ..)| *at);
     let mut builder = Builder::new(plan);
     for (at, number, is_end) in moments {
         builder.timeline.last = at;

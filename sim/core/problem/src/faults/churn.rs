@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::model::order::{OrderItems, OrderSlice};
 use crate::model::{Container, ContainerId};
 use crate::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use crate::plan::{Nanos, SECOND};
@@ -76,7 +77,7 @@ pub fn faults(
                     .iter()
                     .map(move |other| (node.min(*other), node.max(*other)))
             };
-            nodes.iter().flat_map(ends).sorted().dedup().collect()
+            nodes.iter().flat_map(ends).ordered().dedup().collect()
         }
         ChurnKind::OneLink(from, to) => vec![(from, to)],
         _ => nodes.iter().map(|node| (*node, *node)).collect(),
@@ -134,7 +135,7 @@ fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerI
         .take_while(|(_, away)| *away <= hops)
         .map(|(node, _)| node)
         .collect();
-    near.sort();
+    near.order();
     near
 }
 

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-use itertools::Itertools;
-
 use super::{
     Bid, Container, ContainerId, Credits, Demand, FreeCapacity, NoBid, Objective, RequestId,
     RequestNode, Stitching, Tender, Validator, WHOLE, find_places,
 };
+use crate::model::order::OrderItems;
 
 /// The name of the capacity rule in violations.
 const CAPACITY: &str = "capacity";
@@ -240,7 +239,7 @@ impl Instance {
         let without_bid = held
             .iter()
             .flat_map(|(node, requests)| requests.iter().map(|request| (*request, *node)))
-            .sorted_unstable()
+            .ordered()
             .filter_map(|(request, node)| self.missing_bid(request, node));
         let compositions = self
             .composition_conditions()

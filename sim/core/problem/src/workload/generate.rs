@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Job, Listed, Source, WHOLE, Workload};
+use crate::model::order::OrderSlice;
 use crate::model::{Container, ContainerId};
 use crate::random::{Purpose, below, draw as bits, sample_distribution, unit};
 
@@ -162,7 +163,7 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
         }
     }
     // What runs already comes before what arrives at the same time, since that depends on it.
-    jobs.sort_by_key(|(runs_there, job)| (job.arrives, !runs_there));
+    jobs.order_by_key(|(runs_there, job)| (job.arrives, !runs_there));
     jobs.into_iter().map(|(_, job)| job).collect()
 }
 

@@ -4,14 +4,13 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use itertools::Itertools;
-
 use super::Place;
 use super::refusal::Refusal;
 use super::{
     Deal, Demand, FreeCapacity, HeldUnits, Job, MeasurementPeriod, TotalCapacity, Workload, Worth,
 };
 pub use crate::event::AuctionStep;
+use crate::model::order::{OrderItems, OrderSlice};
 use crate::model::{Container, ContainerId, Credits, EdgeId, Paths, link_loads};
 use crate::plan::Nanos;
 
@@ -362,7 +361,7 @@ impl JobsOutcome {
             ..
         } in self
             .executions()
-            .sorted_by_key(|execution| execution.started)
+            .ordered_by_key(|execution| execution.started)
         {
             for (place, task) in places.into_iter().zip(0..) {
                 let tasks = vec![(task, place.held)];
@@ -397,7 +396,7 @@ impl JobsOutcome {
                 });
             }
         }
-        all.sort_by_key(|reservation| reservation.from);
+        all.order_by_key(|reservation| reservation.from);
         Cow::Owned(all)
     }
 

@@ -8,12 +8,12 @@
 use std::cmp::Reverse;
 
 use indexmap::IndexMap;
-use itertools::Itertools;
 use rustc_hash::FxBuildHasher;
 
 use super::Shape;
 use super::affinity::Tally;
 use super::{FreeCapacity, JobRef, Kind, Relation, Rule, Scorer, WHOLE, Workload};
+use crate::model::order::{OrderItems, OrderSlice};
 use crate::model::{
     Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value,
 };
@@ -184,7 +184,7 @@ impl Refusal {
         }
         let obstacles = obstacles
             .into_iter()
-            .sorted_by_key(|(obstacle, count)| (Reverse(*count), obstacle.filter));
+            .ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.filter));
         let obstacles = obstacles
             .map(|(obstacle, count)| (obstacle.clone(), count))
             .collect();
@@ -213,7 +213,7 @@ impl Refusal {
             nearest.select_nth_unstable(Self::MAX_MISSES);
             nearest.truncate(Self::MAX_MISSES);
         }
-        nearest.sort();
+        nearest.order();
         let nearest = nearest
             .into_iter()
             .map(|(.., position)| misses[position].clone())

@@ -1,6 +1,7 @@
 //! Jobs that run already when a run starts.
 
 use super::{FreeCapacity, Job, Place, Scorer, Workload};
+use crate::model::order::OrderSlice;
 use crate::model::{Container, ContainerId};
 
 /// The jobs that run when the run starts, by position, and where: the first ones of each kind, on
@@ -24,7 +25,7 @@ pub fn initial_placements(
         .take_while(|(_, job)| job.arrives == 0)
         .collect();
     // Which units jobs share must not depend on their order.
-    at_start.sort_by_key(|(number, job)| (job.kind, *number));
+    at_start.order_by_key(|(number, job)| (job.kind, *number));
     let mut settled = Vec::new();
     for (job, Job { kind, .. }) in at_start {
         let kind = *kind as usize;
@@ -39,6 +40,6 @@ pub fn initial_placements(
             settled.push((job as u32, Place { node: *node, held }));
         }
     }
-    settled.sort_by_key(|(job, _)| *job);
+    settled.order_by_key(|(job, _)| *job);
     settled.into_iter()
 }

@@ -10,8 +10,8 @@
 //!   says so, and probes later.
 
 use huddle_model::ContainerId;
+use huddle_model::order::OrderItems;
 use huddle_model::time::Nanos;
-use itertools::Itertools;
 
 use super::epoch::Epoch;
 use super::node::{AgentStep, ResilientAgent, TICK};
@@ -232,7 +232,7 @@ impl<S: Inspect> ResilientAgent<S> {
                 state.mark(numbers, u64::from(number));
             }
         }
-        state.words(self.timers.iter().map(|(_, timer)| timer.0).sorted());
+        state.words(self.timers.iter().map(|(_, timer)| timer.0).ordered());
         state.word(u64::MAX);
         resilient.inner.describe(node, &self.inner, state)
     }

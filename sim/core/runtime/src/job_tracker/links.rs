@@ -1,5 +1,6 @@
 //! Follows the reservations on links that nodes report.
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Paths};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::LinkReservation;
@@ -51,7 +52,7 @@ impl LinkTracker {
                 jobs.push(*job);
             }
         }
-        jobs.sort_unstable();
+        jobs.order();
         jobs
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use huddle_problem::event::{Event, Observer};
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MILLISECOND, Nanos};
 use huddle_protocol::{AnyValue, Decision, Protocol};
@@ -234,7 +235,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
         let Some(log) = &mut self.observers.jobs else {
             return;
         };
-        self.held_back.sort_by_key(|(at, node, _)| (*at, *node));
+        self.held_back.order_by_key(|(at, node, _)| (*at, *node));
         let due = self.held_back.partition_point(|(at, _, _)| *at < moment);
         for entry in self.held_back.drain(..due) {
             log.enter(entry);

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use huddle_problem::faults::FaultTimeline;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Components, ContainerId, Instance, RequestId, Stitching};
 use huddle_problem::outcome::{HeldTwice, SplitBrain};
 use huddle_problem::plan::Nanos;
@@ -86,7 +87,7 @@ impl SplitBrainMeter {
         self.measured.spans.extend(self.open.into_values());
         keep_longest(&mut self.measured.spans);
         let spans = &mut self.measured.spans;
-        spans.sort_by_key(|span| (span.from, span.request));
+        spans.order_by_key(|span| (span.from, span.request));
         self.measured
     }
 
@@ -164,6 +165,6 @@ fn held_by(node: ContainerId, view: Option<&Stitching>) -> impl Iterator<Item = 
 }
 
 fn keep_longest(spans: &mut Vec<HeldTwice>) {
-    spans.sort_by_key(|span| Reverse(span.until - span.from));
+    spans.order_by_key(|span| Reverse(span.until - span.from));
     spans.truncate(SplitBrain::MAX_SPANS);
 }

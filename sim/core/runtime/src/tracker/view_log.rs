@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{ContainerId, Instance, RequestId};
 use huddle_problem::outcome::{NodeView, RouteChange, View, ViewHistory};
 use huddle_problem::plan::Nanos;
@@ -58,7 +59,7 @@ impl ViewLog {
     pub fn end_sample(&mut self, at: Nanos) {
         let earlier = self.entries.iter().rposition(|entry| entry.at < at);
         let first = earlier.map_or(0, |last| last + 1);
-        self.entries[first..].sort_by_key(|entry| (entry.at, entry.node));
+        self.entries[first..].order_by_key(|entry| (entry.at, entry.node));
         if self.entries.len() > ViewHistory::MAX_CHANGES {
             self.downsample();
         }
@@ -192,7 +193,7 @@ impl ViewLog {
         };
         let views = most_common_at_the_end
             .chain(held_longest)
-            .sorted()
+            .ordered()
             .dedup()
             .map(describe)
             .collect();

@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 
 use huddle_problem::event::Observer;
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::outcome::{Cycle, Outcome};
 use huddle_problem::plan::Nanos;
 
@@ -422,7 +423,7 @@ impl Engine<'_> {
             // A window is simulated node by node. Whatever an event causes at the same moment
             // happens at the same node, so a stable sort by time restores the order of the run.
             for report in &mut reports {
-                report.notes.sort_by_key(|event| event.at);
+                report.notes.order_by_key(|event| event.at);
             }
         }
 

@@ -13,6 +13,7 @@
 use std::ops::Range;
 
 use huddle_problem::event::Observer;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::Nanos;
 use huddle_protocol::Decision;
@@ -271,14 +272,14 @@ impl Simulator for ProcessGroup<'_> {
             self.control.cancel();
         }
         if self.reports_moments {
-            reports.sort_by_key(|report| report.latest);
+            reports.order_by_key(|report| report.latest);
             return Ok((next, reports));
         }
         let mut reports = merged(reports);
         for report in &mut reports {
             match self.division.windows {
-                Some(_) => report.changes.sort_by_key(|(_, node, _)| *node),
-                None => report.changes.sort_by_key(|(at, _, _)| *at),
+                Some(_) => report.changes.order_by_key(|(_, node, _)| *node),
+                None => report.changes.order_by_key(|(at, _, _)| *at),
             }
         }
         Ok((next, reports))

@@ -12,6 +12,7 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::event::{Event, Observer};
+use huddle_problem::model::order::OrderSlice;
 
 use crate::checkpoints::Checkpoints;
 use crate::error::RuntimeError;
@@ -100,7 +101,7 @@ impl Segment {
                 // already, and sorting by node would misplace a loss, which is noted for its
                 // sender.
                 let mut events = turn.remove().concat();
-                events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
+                events.order_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
                 for event in &events {
                     observer.observe(event).map_err(RuntimeError::Observer)?;
                 }

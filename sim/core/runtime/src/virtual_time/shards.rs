@@ -6,10 +6,10 @@ use std::ops::Range;
 
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
 use huddle_protocol::{Decision, Protocol, Serializable};
-use itertools::Itertools;
 use parking_lot::{Mutex, MutexGuard};
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
@@ -322,7 +322,7 @@ impl<'a, S: Protocol> Shards<'a, S> {
         let pending = shards
             .iter()
             .flat_map(|shard| shard.queue.until(Key::last_at(Nanos::MAX)));
-        let pending: Vec<_> = pending.sorted_by_key(|(key, _)| *key).collect();
+        let pending: Vec<_> = pending.ordered_by_key(|(key, _)| *key).collect();
         let received = shards
             .iter()
             .flat_map(|shard| shard.nodes.received())

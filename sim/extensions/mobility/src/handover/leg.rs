@@ -5,6 +5,7 @@
 
 use crate::mobility::{Point, Signal};
 pub use huddle_model::motion::{Quadratic, SHORTEST, Span, Spans};
+use huddle_model::order::OrderSlice;
 use huddle_problem::plan::{Nanos, SECOND};
 use itertools::Itertools;
 
@@ -128,7 +129,7 @@ pub fn both(one: &[Span], other: &[Span]) -> Spans {
 /// Joins the spans that touch.
 pub fn joined(spans: impl IntoIterator<Item = Span>) -> Spans {
     let mut spans: Spans = spans.into_iter().collect();
-    spans.sort_by(|one, other| one.0.total_cmp(&other.0));
+    spans.order_by(|one, other| one.0.total_cmp(&other.0));
     let join = |one: Span, next: Span| {
         if next.0 <= one.1 + SHORTEST {
             Ok((one.0, one.1.max(next.1)))

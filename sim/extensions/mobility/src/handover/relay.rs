@@ -2,6 +2,7 @@
 //! another entity that is near.
 
 use crate::mobility::{Attachment, Entity, Point, Waypoint};
+use huddle_model::order::OrderSlice;
 use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
@@ -22,7 +23,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<V
                     contacts(entity, other, attachments, gap, metres)
                 })
                 .collect();
-            heard.sort_by_key(|attachment| (attachment.from, attachment.head));
+            heard.order_by_key(|attachment| (attachment.from, attachment.head));
             let mut now = gap.0;
             // An entity keeps a link as long as it lasts. Then it takes the oldest one that it
             // has, since it cannot know which will last longest.
@@ -36,7 +37,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Attachment>], metres: f64) -> Vec<V
                 }
             }
         }
-        all.sort_by_key(|attachment| attachment.from);
+        all.order_by_key(|attachment| attachment.from);
         joined(all)
     };
     entities

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use huddle_problem::faults::FaultTimeline;
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, Value};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::{Execution, JobState, Reservation};
@@ -62,7 +63,7 @@ impl Checker<'_> {
         }
         let resized = self.outcome.amounts.iter().enumerate();
         changes.extend(resized.map(|(number, (at, ..))| (*at, Change::Resizes(number))));
-        changes.sort_unstable();
+        changes.order();
         let mut amounts: HashMap<(ContainerId, usize), u64> = HashMap::new();
         let mut used: HashMap<Supply, u64> = HashMap::new();
         for (at, change) in changes {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::Enforce;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::{Nanos, RuntimeKind, SECOND};
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::Execution;
@@ -83,12 +84,12 @@ impl Checker<'_> {
         let all = self
             .outcome
             .executions()
-            .sorted_by_key(|execution| (execution.started, execution.turns.start))
+            .ordered_by_key(|execution| (execution.started, execution.turns.start))
             .collect_vec();
         // For each kind, the earlier executions that may still last, and all executions by their
         // end.
         let mut by_end: Vec<Vec<&Execution>> = vec![Vec::new(); kinds.len()];
-        for execution in all.iter().sorted_by_key(|execution| execution.ended) {
+        for execution in all.iter().ordered_by_key(|execution| execution.ended) {
             by_end[self.outcome.jobs[execution.job as usize].job.kind as usize].push(execution);
         }
         let mut earlier: Vec<Vec<&Execution>> = vec![Vec::new(); kinds.len()];

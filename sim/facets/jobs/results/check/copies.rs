@@ -1,6 +1,7 @@
 //! No job runs twice, at once or one time after the other.
 
 use huddle_problem::faults::FaultTimeline;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::Execution;
 use itertools::Itertools;
@@ -44,9 +45,9 @@ impl Checker<'_> {
         for ((job, task), mut all) in tasks
             .into_group_map()
             .into_iter()
-            .sorted_by_key(|(task, _)| *task)
+            .ordered_by_key(|(task, _)| *task)
         {
-            all.sort_by_key(|reservation| reservation.from);
+            all.order_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             if !is_strict && misses_heartbeats {
                 status = Status::NotChecked(

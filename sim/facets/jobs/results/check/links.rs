@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{Edge, EdgeId, Path, RequestEdge, Value};
 use huddle_problem::plan::{Nanos, Transport};
 use huddle_problem::workload::WHOLE;
@@ -40,7 +41,7 @@ impl Checker<'_> {
             changes.push((reservation.from, true, reservation));
             changes.push((reservation.to, false, reservation));
         }
-        changes.sort_by_key(|(at, takes, _)| (*at, *takes));
+        changes.order_by_key(|(at, takes, _)| (*at, *takes));
         let resources = self.plan.instance.container.link_resources();
         let mut used: HashMap<(EdgeId, &str), u128> = HashMap::new();
         for (at, takes, LinkReservation { link, amounts, .. }) in changes {

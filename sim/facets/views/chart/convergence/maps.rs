@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_record::{GraphRecord, Summary, TimeSeriesRecord};
-use itertools::Itertools;
 
 use crate::adjacency::{Edge, evenly_sampled, renumbered};
 use crate::geometry::{Area, Point, point};
@@ -270,7 +270,7 @@ fn moments(frames: &[Frame], summary: &Summary, end_ms: f64, wanted: usize) -> V
     let duration = |frame: usize| frames[frame + 1].at_ms - frames[frame].at_ms;
     let long_lived = (0..last)
         .filter(|frame| duration(*frame) >= LONG_LIVED * (end_ms - from_ms))
-        .sorted_by(|one, other| duration(*other).total_cmp(&duration(*one)));
+        .ordered_by(|one, other| duration(*other).total_cmp(&duration(*one)));
     let mut chosen: BTreeSet<usize> = std::iter::once(last)
         .chain(long_lived)
         .take(wanted)
@@ -291,7 +291,7 @@ fn moments(frames: &[Frame], summary: &Summary, end_ms: f64, wanted: usize) -> V
         // Two maps with the same time above them would look like a contradiction.
         let captions: Vec<String> = chosen.iter().copied().map(caption).collect();
         let nearest = (0..last)
-            .sorted_by_key(|frame| frame.abs_diff(quantile))
+            .ordered_by_key(|frame| frame.abs_diff(quantile))
             .find(|frame| !captions.contains(&caption(*frame)));
         chosen.extend(nearest);
     }

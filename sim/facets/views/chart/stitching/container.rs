@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_record::{GraphNode, GraphRecord};
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -209,7 +210,7 @@ impl<'a> Drawing<'a> {
 
     /// Draws the nodes; holders come last.
     pub fn draw_nodes(&self, scene: &mut Scene) {
-        for node in self.nodes.iter().sorted_by_key(|node| node.held.is_some()) {
+        for node in self.nodes.iter().ordered_by_key(|node| node.held.is_some()) {
             let amount = amount_of(node.record, self.attribute).zip(self.amounts);
             let color = amount.map_or(WITHOUT_AMOUNT, |(amount, range)| {
                 style::sequential(amount, range)
@@ -277,7 +278,7 @@ impl<'a> Drawing<'a> {
             .flat_map(|(from, to)| [*from as usize, *to as usize])
             .counts();
         (0..self.nodes.len())
-            .sorted_by_key(|node| Reverse(edges.get(node)))
+            .ordered_by_key(|node| Reverse(edges.get(node)))
             .map(|node| &self.nodes[node])
     }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::GraphRecord;
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -103,7 +104,7 @@ impl<'a> Rows<'a> {
                 .map_or(f64::MAX, |node| node.at.x)
         };
         self.order
-            .sort_by(|one, other| across(&one.1).total_cmp(&across(&other.1)));
+            .order_by(|one, other| across(&one.1).total_cmp(&across(&other.1)));
     }
 
     /// Neighbours are in different rows, so that each row spans the whole width.

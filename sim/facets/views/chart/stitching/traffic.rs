@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_record::{GraphRecord, LinkLoadSummary, PathSummary, RequestSummary};
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -58,7 +59,7 @@ impl<'a> Traffic<'a> {
         let loads = summary
             .link_loads
             .iter()
-            .sorted_by(|one, other| other.utilisation().total_cmp(&one.utilisation()))
+            .ordered_by(|one, other| other.utilisation().total_cmp(&one.utilisation()))
             .unique_by(|load| load.link)
             .filter_map(|load| Some((load, [position(&load.from)?, position(&load.to)?])))
             .collect_vec();

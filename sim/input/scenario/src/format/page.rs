@@ -2,6 +2,7 @@
 //! of their first use. What several sections have in common is printed once, and metrics are left
 //! to their own page.
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::parameter::StrategySpec;
 use itertools::Itertools;
 
@@ -31,7 +32,7 @@ pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
     if !strategies.is_empty() {
         page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: \
                  `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
-        for kind in strategies.iter().map(|spec| spec.takes).sorted().dedup() {
+        for kind in strategies.iter().map(|spec| spec.takes).ordered().dedup() {
             page += &format!("\n### for {}\n", kind.noun());
             let own = strategies.iter().filter(|spec| spec.takes == kind);
             page.extend(own.map(with_parameters));
@@ -63,7 +64,7 @@ fn sections_of(root: &'static Section) -> Vec<&'static Section> {
     used.iter()
         .copied()
         .unique_by(|section| section.name)
-        .sorted_by_key(|section| used.iter().position(|it| topic(it) == topic(section)))
+        .ordered_by_key(|section| used.iter().position(|it| topic(it) == topic(section)))
         .collect()
 }
 
@@ -132,7 +133,7 @@ fn model_of(section: &Section, all: &[&'static Section]) -> Option<&'static Sect
     let shared = |other: &Section| rows(other).iter().filter(|row| own.contains(row)).count();
     all.iter()
         .copied()
-        .sorted_by_key(|other| depth(other))
+        .ordered_by_key(|other| depth(other))
         .take_while(|other| other.name != section.name)
         .filter(|other| shared(other) >= MIN_SHARED_KEYS)
         .min_by_key(|other| std::cmp::Reverse(shared(other)))

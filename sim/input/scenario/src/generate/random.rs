@@ -1,5 +1,6 @@
 //! Random graphs.
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerBuilder, ContainerId};
 use huddle_problem::random;
 use indexmap::IndexMap;
@@ -181,7 +182,7 @@ fn largest_distance(points: &[[f64; 2]]) -> f64 {
     // No point is farther from this one than the opposite corner is.
     let bound = |[x, y]: [f64; 2]| libm::hypot(x.max(1.0 - x), y.max(1.0 - y));
     let mut outermost_first = points.to_vec();
-    outermost_first.sort_by(|one, other| bound(*other).total_cmp(&bound(*one)));
+    outermost_first.order_by(|one, other| bound(*other).total_cmp(&bound(*one)));
     let mut largest = 0.0_f64;
     for (position, point) in outermost_first.iter().enumerate() {
         if bound(*point) <= largest {

@@ -1,7 +1,8 @@
 //! The unit disk model of radio: two nodes have a link if they are within range of each other.
 
 use huddle_problem::model::ContainerId;
-use itertools::{Itertools, iproduct};
+use huddle_problem::model::order::OrderItems;
+use itertools::iproduct;
 use rustc_hash::FxHashMap;
 
 /// Points by the square cell of the plane that they lie in.
@@ -52,7 +53,7 @@ pub fn within_range(
 ) -> impl Iterator<Item = (ContainerId, ContainerId)> {
     let grid = Grid::new(points, range);
     (0..points.len()).flat_map(move |node| {
-        let others = grid.later_neighbours(points, node).sorted_unstable();
+        let others = grid.later_neighbours(points, node).ordered();
         others.map(move |other| (ContainerId::at(node), ContainerId::at(other)))
     })
 }
@@ -80,6 +81,8 @@ pub fn has_more_pairs_than(points: &[[f64; 2]], range: f64, max: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use itertools::Itertools;
+
     use proptest::prelude::*;
 
     use super::*;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::diagnostic::{TextPosition, quoted};
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerBuilder, ContainerId, Edge, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -321,7 +322,7 @@ impl Draft {
             more_left_out,
             ..
         } = self;
-        errors.sort_by_key(|error| (error.at.is_none(), error.at));
+        errors.order_by_key(|error| (error.at.is_none(), error.at));
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
         if let Some(name) = names
             .chain(builder.attributes())

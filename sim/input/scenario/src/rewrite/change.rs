@@ -1,6 +1,6 @@
 //! Makes a change in the tree of a document, which does not depend on the layout of the text.
 
-use itertools::Itertools;
+use huddle_problem::model::order::OrderItems;
 
 use super::{Change, RewriteError, Written};
 use crate::tree::{Content, Key, Node};
@@ -81,7 +81,7 @@ fn choose(node: &mut Node, values: &[Written]) {
                 values
                     .iter()
                     .map(Written::node)
-                    .sorted_by_key(|item| !same(item, node))
+                    .ordered_by_key(|item| !same(item, node))
                     .collect(),
             );
         }

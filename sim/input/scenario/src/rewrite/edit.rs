@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::ops::Range;
 
+use huddle_problem::model::order::OrderItems;
 use itertools::Itertools;
 
 use super::RewriteError;
@@ -69,7 +70,7 @@ pub fn edited(
     for (range, replacement) in editor
         .edits
         .into_iter()
-        .sorted_by_key(|(range, _)| range.start)
+        .ordered_by_key(|(range, _)| range.start)
         .rev()
     {
         new.replace_range(range, &replacement);

@@ -6,10 +6,10 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use huddle_problem::diagnostic::quoted;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
-use itertools::Itertools;
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::fmt::strtime;
@@ -226,7 +226,7 @@ pub fn align_clocks<'a>(files: impl Iterator<Item = Dated<'a>>, context: &Contex
     let mut first = 0.0;
     let mut last = f64::NEG_INFINITY;
     for Dated { field, date, times } in
-        files.sorted_by(|one, other| one.date.total_cmp(&other.date))
+        files.ordered_by(|one, other| one.date.total_cmp(&other.date))
     {
         if date > last + WEEK {
             first = date;

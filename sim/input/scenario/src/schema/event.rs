@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Composition, Condition, Request, RequestId};
 use huddle_problem::plan::MILLISECOND;
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent, Faults, RequestChange};
@@ -175,7 +176,10 @@ pub fn read(at: &Cursor, start: Option<RequestChange>) -> Option<Faults> {
     };
     let limit = super::time_limit(at);
     let mut cut_off = Vec::new();
-    for entry in at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)) {
+    for entry in at
+        .list()?
+        .ordered_by_cached_key(|entry| time_of(entry.node))
+    {
         if super::kinds::is_unread_event(&entry) {
             continue;
         }

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{TASK_ATTRIBUTES, Team};
 use huddle_problem::model::{Expression, RESERVE_ATTRIBUTE, RequestNode, Tender, Variable};
 use huddle_problem::workload::{FREE, JOB_WORTH};
@@ -199,7 +200,7 @@ pub(super) fn misspelt<'n>(
         if known.len().abs_diff(name.len()) > 1 {
             return false;
         }
-        let is_swapped = known.chars().sorted().eq(name.chars().sorted());
+        let is_swapped = known.chars().ordered().eq(name.chars().ordered());
         let is_plural = name.strip_suffix('s') == Some(&known);
         let begins_alike = name.chars().next() == known.chars().next();
         match strsim::osa_distance(&name, &known) {

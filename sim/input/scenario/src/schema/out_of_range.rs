@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     Attributes, AttributesRef, Credits, Demand, Expression, Host, Instance, NoBid, RequestId,
     Tender, WHOLE,
@@ -71,7 +72,7 @@ fn first_after_events(start: &Instance, faults: &Faults) -> Option<String> {
     let events = faults
         .events
         .iter()
-        .sorted_by_key(|event| event.at)
+        .ordered_by_key(|event| event.at)
         .collect_vec();
     for moment in events.chunk_by(|one, next| one.at == next.at) {
         let mut affected = BTreeSet::new();

@@ -9,6 +9,7 @@ mod scores;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     Composition, CompositionCondition, Condition, Demand, DemandSpec, Enforce,
 };
@@ -297,7 +298,7 @@ pub fn read(at: &Cursor) -> Option<(RequestChange, RequestNames)> {
         .unwrap_or_default();
     for listed in events
         .iter()
-        .sorted_by_cached_key(|event| time_of(event))
+        .ordered_by_cached_key(|event| time_of(event))
         .filter_map(|event| event.get("request")?.get("nodes"))
     {
         let mut list = Vec::new();

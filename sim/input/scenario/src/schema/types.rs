@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Request, TYPE_ATTRIBUTE};
 
 use super::prelude::*;
@@ -14,7 +15,7 @@ impl Types {
     pub fn of(container: &Container) -> Self {
         let mut types: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         let all = container.values(TYPE_ATTRIBUTE).map(|(_, value)| value);
-        for value in all.unique().sorted_by_key(|value| value.kind()) {
+        for value in all.unique().ordered_by_key(|value| value.kind()) {
             types
                 .entry(value.to_string())
                 .or_default()

@@ -1,5 +1,6 @@
 //! Places nodes by their own coordinates, as on a map, so that readers recognise their graph.
 
+use huddle_problem::model::order::OrderItems;
 use huddle_record::GraphNode;
 use itertools::Itertools;
 
@@ -65,7 +66,7 @@ pub fn arrange(nodes: &[&GraphNode]) -> Option<Layout> {
 /// Moves nodes apart that are too close; returns whether there were any.
 fn push_apart(places: &mut [Point]) -> bool {
     let order = (0..places.len())
-        .sorted_by(|one, other| places[*one].x.total_cmp(&places[*other].x))
+        .ordered_by(|one, other| places[*one].x.total_cmp(&places[*other].x))
         .collect_vec();
     let mut some = false;
     for (position, &one) in order.iter().enumerate() {

@@ -5,6 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use huddle_problem::model::order::OrderSlice;
 use walkdir::WalkDir;
 
 use super::names_in;
@@ -43,7 +44,7 @@ pub fn dissolve(old: &Path, new: &Path) -> io::Result<()> {
     let mut own = Vec::new();
     rescue(old, new, Path::new(""), &manifest, &mut own)?;
     // Without a manifest, files are known by the summary beside them, so that goes last.
-    own.sort_by_key(|path| path.ends_with("summary.json") || path.ends_with("study.json"));
+    own.order_by_key(|path| path.ends_with("summary.json") || path.ends_with("study.json"));
     for file in own {
         fs::remove_file(&file).map_err(|error| located("remove", &file, error))?;
     }

@@ -2,7 +2,7 @@
 //! messages. A curve stays below 100% if some runs never converge. A single curve also has its
 //! confidence band.
 
-use itertools::Itertools;
+use huddle_problem::model::order::OrderItems;
 use plotters::style::Color as _;
 
 use crate::axis::Axis;
@@ -165,7 +165,7 @@ impl Distribution {
     fn new(values: impl Iterator<Item = f64>, runs: usize) -> Self {
         let values: Vec<f64> = values
             .filter(|value| value.is_finite())
-            .sorted_by(f64::total_cmp)
+            .ordered_by(f64::total_cmp)
             .collect();
         Self {
             runs: runs.max(values.len()).max(1),

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use huddle_facets::market::jobs::superseded_metrics;
 use huddle_problem::diagnostic::Diagnostics;
+use huddle_problem::model::order::OrderSlice;
 use huddle_record::{ReadError, Recording};
 use huddle_results::RunWriter;
 use huddle_results::experiment::effect_size;
@@ -190,7 +191,7 @@ fn differences(runs: &[Compared]) -> Vec<Difference> {
         }
     }
     differences.retain(|difference| difference.size >= MIN_EFFECT_SIZE);
-    differences.sort_by(|one, other| other.size.total_cmp(&one.size));
+    differences.order_by(|one, other| other.size.total_cmp(&one.size));
     // A total and the same per job differ by the same factor, and would say one thing twice.
     differences.dedup_by(|later, earlier| earlier.size / later.size < 1.001);
     differences.truncate(MAX_DIFFERENCES);
@@ -231,7 +232,7 @@ fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> 
 /// A table with the number of rows left out; those that differ are kept.
 fn bounded(mut rows: Vec<Row>) -> Value {
     let more = rows.len().saturating_sub(MAX_ROWS);
-    rows.sort_by_key(|row| more > 0 && row.values.iter().all_equal());
+    rows.order_by_key(|row| more > 0 && row.values.iter().all_equal());
     json!({"rows": rows[..rows.len() - more], "more": more})
 }
 

@@ -8,6 +8,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
 use huddle_profile::perf::Trace;
 use huddle_profile::{Profile, ROWS};
@@ -255,7 +256,7 @@ impl View {
         let mut heaviest = heaviest(profile);
         let (kept, entries) = loop {
             // The new positions count from 1.
-            let kept: BTreeMap<u32, u32> = heaviest.iter().copied().sorted().zip(1..).collect();
+            let kept: BTreeMap<u32, u32> = heaviest.iter().copied().ordered().zip(1..).collect();
             match entries(profile, &kept, column) {
                 Some(entries) => break (kept, entries),
                 None => heaviest.truncate(kept.len() / 4),

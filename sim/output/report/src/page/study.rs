@@ -10,6 +10,7 @@ use std::{fs, io};
 
 use huddle_facets::Facets;
 use huddle_problem::metric::{Aspect, Unit};
+use huddle_problem::model::order::OrderSlice;
 use huddle_results::experiment::{StoredStudy, StudySummary, VariantSummary, read_text};
 use itertools::Itertools;
 use serde::Serialize;
@@ -99,7 +100,7 @@ pub fn html(folder: &Path, links: Links<'_>) -> io::Result<String> {
     let mut study = StoredStudy::read(folder, Facets::default(), MAX_RUNS)?;
     // The last columns of a wide table are out of sight, so the outcome comes before the costs.
     let metrics = study.summary.facets.metrics();
-    study.summary.main_metrics.sort_by_key(|key| {
+    study.summary.main_metrics.order_by_key(|key| {
         metrics.find(key).is_none_or(|metric| {
             let is_outcome = matches!(metric.aspect, Aspect::Completion | Aspect::Quality);
             !is_outcome && metric.unit != Unit::Boolean
@@ -189,7 +190,7 @@ fn key_numbers(summary: &StudySummary) -> Vec<KeyNumber> {
         };
         ranked.push((weight, number));
     }
-    ranked.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+    ranked.order_by(|(one, _), (other, _)| other.total_cmp(one));
     let numbers = ranked.into_iter().map(|(_, number)| number);
     numbers.take(KEY_NUMBERS).collect()
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use huddle_problem::metric::{Metric, Unit};
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{
     Design, Factor, Results, Run, StoredStudy, Study, StudySummary, TRAFFIC, VariantSummary,
@@ -191,7 +192,7 @@ fn ecdf(results: &Results, layout: Layout<'_>) -> Option<Scene> {
         .positions(|variant| variant.metrics.contains_key("converged"))
         .collect_vec();
     if let Some((ascending, _)) = study.factors.first().map(values) {
-        timed.sort_by_key(|variant| ascending.iter().position(|it| it == variant));
+        timed.order_by_key(|variant| ascending.iter().position(|it| it == variant));
     }
     let shown = timed.len().min(MAX_SERIES);
     let chosen = (0..shown).map(|number| timed[number * (timed.len() - 1) / (shown - 1).max(1)]);
@@ -287,7 +288,7 @@ fn values(factor: &Factor) -> (Vec<usize>, Vec<String>) {
         .enumerate()
         .collect_vec();
     if let Some((numbers, _)) = factor.quantities() {
-        values.sort_by(|(one, _), (other, _)| numbers[*one].total_cmp(&numbers[*other]));
+        values.order_by(|(one, _), (other, _)| numbers[*one].total_cmp(&numbers[*other]));
     }
     values.into_iter().unzip()
 }
@@ -469,7 +470,7 @@ fn differing<'a>(
         ));
         let most = differing
             .iter()
-            .sorted_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
+            .ordered_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
         let most = most.take(MAX_PANELS).map(|column| column.key).collect_vec();
         differing.retain(|column| most.contains(&column.key));
     }
@@ -482,7 +483,7 @@ fn differing<'a>(
     let title = layout.title(summary, &keys);
     // The first panel shows what the title says.
     let leading = summary.leading_metric(&keys);
-    differing.sort_by_key(|column| Some(column.key) != leading);
+    differing.order_by_key(|column| Some(column.key) != leading);
     (
         differing,
         Words {

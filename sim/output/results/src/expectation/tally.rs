@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 
 use huddle_facets::Facets;
 use huddle_problem::metric::Unit;
+use huddle_problem::model::order::OrderItems;
 use huddle_record::Summary;
 use indexmap::IndexMap;
-use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 /// The most different values that are kept for one expectation.
@@ -165,6 +165,6 @@ impl Found {
     pub fn ranked(&self) -> impl Iterator<Item = &Occurrence> {
         self.values
             .values()
-            .sorted_by_key(|value| Reverse(value.runs))
+            .ordered_by_key(|value| Reverse(value.runs))
     }
 }

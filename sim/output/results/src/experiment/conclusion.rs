@@ -17,6 +17,7 @@
 
 use huddle_facets::best_known;
 use huddle_problem::metric::{Aspect, Better, Catalogue, Metric, Unit};
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::wording::{count, counted, decimal, list};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -168,7 +169,7 @@ pub fn effect_size(key: &str, metric: &Metric, one: f64, other: f64) -> f64 {
 /// Size alone would bury the outcome: strategies differ in welfare by a few percent, and in traffic
 /// by factors.
 fn ranked<'a>(effects: impl Iterator<Item = Effect<'a>>) -> std::vec::IntoIter<Effect<'a>> {
-    effects.sorted_by(|one, other| {
+    effects.ordered_by(|one, other| {
         let by_rank = one.rank().cmp(&other.rank());
         by_rank.then(other.size().total_cmp(&one.size()))
     })
@@ -201,7 +202,7 @@ impl StudySummary {
         let groups = self
             .groups()
             .map(|group| self.sentences(group))
-            .sorted_by(|one, other| size(other).total_cmp(&size(one)))
+            .ordered_by(|one, other| size(other).total_cmp(&size(one)))
             .collect_vec();
         let all = groups.iter().map(Vec::len).sum::<usize>();
         let most = MAX_SENTENCES - usize::from(all > MAX_SENTENCES);
@@ -260,7 +261,7 @@ impl StudySummary {
         let differs = |contrast| self.effects(contrast).any(|effect| effect.test.differs);
         let candidates = group
             .iter()
-            .sorted_by_key(|contrast| !differs(contrast))
+            .ordered_by_key(|contrast| !differs(contrast))
             .map(|contrast| (failure_gap(contrast), self.sentence(contrast, &reversed)))
             .collect_vec();
         let strongest = candidates
@@ -296,7 +297,7 @@ impl StudySummary {
             _ => failing.or(strongest).into_iter().cloned().collect(),
         };
         let mut sentences = chain(chosen, reversal).collect_vec();
-        sentences.sort_by(|one, other| other.size.total_cmp(&one.size));
+        sentences.order_by(|one, other| other.size.total_cmp(&one.size));
         let told = sentences.iter().flat_map(|it| it.told.clone());
         let losses = self.untold_losses(group, &told.collect_vec());
         if let Some(last) = sentences.last_mut() {
@@ -695,7 +696,7 @@ impl StudySummary {
         let metrics = variant
             .metrics
             .iter()
-            .sorted_by_key(|(key, _)| !is_failure(key));
+            .ordered_by_key(|(key, _)| !is_failure(key));
         let means = metrics.filter_map(|(key, found)| {
             let metric = self
                 .facets

@@ -5,9 +5,9 @@ use std::io;
 use std::path::Path;
 
 use huddle_facets::Facets;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use indexmap::IndexMap;
-use itertools::Itertools;
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -129,7 +129,7 @@ impl Repetition {
         let outcomes = self
             .outcomes
             .values()
-            .sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
+            .ordered_by_key(|outcome| std::cmp::Reverse(outcome.runs));
         let outcomes = outcomes.take(MAX_OUTCOMES).cloned().collect();
         let interrupted = self.study.seeds.saturating_sub(self.runs.len() as u64);
         let known = StudySummary {

@@ -8,6 +8,7 @@ use std::path::Path;
 
 use huddle_facets::Facets;
 use huddle_problem::metric::{self, Unit};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::{count, counted};
 use huddle_record::file::write_json;
@@ -227,7 +228,7 @@ impl StudySummary {
         let longest_first = self
             .short_names
             .iter()
-            .sorted_by_key(|(value, _)| Reverse(value.len()))
+            .ordered_by_key(|(value, _)| Reverse(value.len()))
             .collect_vec();
         for text in texts {
             for (value, name) in &longest_first {

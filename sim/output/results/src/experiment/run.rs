@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use super::Study;
 use huddle_facets::Facets;
 use huddle_problem::metric::Metrics;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::outcome::Verdict;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -114,7 +115,7 @@ pub(super) fn with_recorded(study: &Study, runs: &mut [Run]) -> Study {
             .collect()
     };
     let means = runs.iter().map(means).collect_vec();
-    let keys = means.iter().flat_map(BTreeMap::keys).unique().sorted();
+    let keys = means.iter().flat_map(BTreeMap::keys).unique().ordered();
     let keys = keys
         .filter(|key| study.position(key).is_none())
         .cloned()

@@ -12,6 +12,7 @@ use huddle_facets::views::summary::by_name;
 use huddle_facets::{best_known, paths, routes};
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::model::Instance;
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::outcome::Holdings;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RuntimeKind, Transport};
@@ -265,7 +266,7 @@ impl<'a> Runner<'a> {
         self.study.metrics = metrics
             .into_iter()
             .unique()
-            .sorted_by_key(position)
+            .ordered_by_key(position)
             .collect();
         if self.study.has_ratios() && !self.study.problem_seeds().is_empty() {
             let message = "holds for one problem, but the study draws several from the scenario";

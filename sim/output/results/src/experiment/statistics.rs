@@ -16,6 +16,7 @@ use special::Beta;
 
 use self::signed_rank::SignedRanks;
 use huddle_facets::percentile;
+use huddle_problem::model::order::OrderItems;
 
 /// The confidence level of every interval.
 pub const CONFIDENCE: f64 = 0.95;
@@ -120,7 +121,7 @@ pub struct Spread {
 impl Spread {
     /// The distribution of these numbers; `None` if there are none.
     pub fn of(numbers: impl Iterator<Item = f64>) -> Option<Self> {
-        let numbers = numbers.sorted_by(f64::total_cmp).collect_vec();
+        let numbers = numbers.ordered_by(f64::total_cmp).collect_vec();
         let at = |percent| percentile(&numbers, percent);
         let median = f64::midpoint(at(50)?, numbers[numbers.len() / 2]);
         Some(Self {
@@ -306,7 +307,7 @@ fn rank_test_p(differences: &[f64], mean: f64) -> Option<f64> {
 /// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal
 /// of Statistics 6 (1979).
 pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
-    let values = values.sorted_by(|one, other| one.total_cmp(other));
+    let values = values.ordered_by(|one, other| one.total_cmp(other));
     let count = values.len();
     let mut least = 0.0_f64;
     for (rank, value) in values.enumerate() {

@@ -1,5 +1,6 @@
 //! Plans the routes of robots that are under way, with the planner of static routes.
 
+use huddle_model::order::OrderItems;
 use huddle_model::route::planner::{self, Search};
 use huddle_model::route::{Bidder, Robot, Route, RouteObjective, Task, Visit};
 use huddle_model::time::Nanos;
@@ -81,12 +82,7 @@ pub fn improve(
     let origin = now.max(briefing.instance.start_of_routes());
     let search = Search { start: 0, ..search };
     let held = parties.iter().flat_map(|party| &party.route);
-    let tasks = held
-        .chain(free)
-        .copied()
-        .sorted_unstable()
-        .dedup()
-        .collect_vec();
+    let tasks = held.chain(free).copied().ordered().dedup().collect_vec();
     let mut is_held = vec![false; tasks.len()];
     let mut bidders = Vec::new();
     let mut routes = Vec::new();

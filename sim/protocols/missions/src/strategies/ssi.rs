@@ -30,6 +30,7 @@ mod watch;
 
 use fixedbitset::FixedBitSet;
 use huddle_catalogue::Entry;
+use huddle_model::order::OrderItems;
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
@@ -183,7 +184,7 @@ impl Ssi {
                     task,
                     starts: formation.starts,
                     duration: formation.duration,
-                    members: bids.iter().map(member).sorted().collect(),
+                    members: bids.iter().map(member).ordered().collect(),
                     score: None,
                 };
                 best = Some((formation.rank, award));

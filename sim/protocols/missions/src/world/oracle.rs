@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use huddle_model::RequestId;
+use huddle_model::order::OrderItems;
 use huddle_model::parameter::Parameters;
 use huddle_model::route::planner::Search;
 use huddle_problem::run::Run;
@@ -107,7 +108,7 @@ impl MissionWorld {
             ..search
         };
         let held = parties.iter().flat_map(|party| &party.route);
-        let left = held.chain(&open).copied().sorted().dedup().collect_vec();
+        let left = held.chain(&open).copied().ordered().dedup().collect_vec();
         let has_teams = left.iter().any(|task| briefing.needs_team(*task));
         // A task that is done frees a slot, but no resources. Without slots, it is no news.
         if oracle.has_new_tasks || oracle.has_fault || instance.capacity.is_some() {

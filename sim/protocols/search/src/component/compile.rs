@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::{
     Composition, CompositionCondition, ContainerId, Enforce, Free, FreeCapacity, Location, WHOLE,
 };
@@ -71,7 +72,7 @@ impl<'a> Component<'a> {
             },
             host_of: FxHashMap::default(),
             bidders: Vec::new(),
-            conditions: conditions.sorted_unstable().dedup().collect(),
+            conditions: conditions.ordered().dedup().collect(),
         };
         for copies in part {
             for bid in problem.items[copies.items[0]].bids {
@@ -239,7 +240,7 @@ impl<'a> Compiler<'_, 'a> {
             hosts,
             ..
         } = &mut self.component;
-        offers[first..].sort_by_key(|offer| {
+        offers[first..].order_by_key(|offer| {
             (
                 offer.cell,
                 Reverse(offer.credits),

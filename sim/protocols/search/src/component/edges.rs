@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{Demand, no_demand};
 
 use super::{Component, OfferId, TaskId};
@@ -72,7 +73,7 @@ impl Component<'_> {
         }
         let traffic = &self.network.traffic;
         self.edges
-            .sort_by_key(|edge| (Reverse(traffic[edge.traffic].width()), edge.position));
+            .order_by_key(|edge| (Reverse(traffic[edge.traffic].width()), edge.position));
         for (id, edge) in self.edges.iter().enumerate() {
             for end in edge.ends {
                 self.tasks[end].edges.push(id);

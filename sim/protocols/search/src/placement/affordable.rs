@@ -10,6 +10,7 @@ use std::collections::{BTreeSet, BinaryHeap};
 use std::sync::Arc;
 
 use huddle_model::job::{Auctioneer, Kind, Offer};
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::{Credits, Enforce, Expression, LinkCost};
 use itertools::Itertools;
 
@@ -153,7 +154,7 @@ impl BidsOnTasks<'_> {
         };
         let mut candidates = offers.map(candidate).collect_vec();
         let ties = self.auctioneer.ties;
-        candidates.sort_by_cached_key(|it| Reverse((it.credits, ties.rank(it.node))));
+        candidates.order_by_cached_key(|it| Reverse((it.credits, ties.rank(it.node))));
         candidates
     }
 
@@ -206,7 +207,7 @@ impl BidsOnTasks<'_> {
         let mut branches = Vec::new();
         for first in alike.iter().unique() {
             let items = alike.iter().positions(|other| other == first).collect_vec();
-            let descending = items.iter().map(|item| bids[*item]).sorted().rev();
+            let descending = items.iter().map(|item| bids[*item]).ordered().rev();
             for (rank, bid) in descending.enumerate() {
                 let offers = self.offers[*first].iter().map(|offer| offer.bid);
                 let Some(next) = offers.filter(|other| *other > bid).min() else {

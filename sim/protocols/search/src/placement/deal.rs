@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_model::job::{Auctioneer, Deal, NoDeal, Offers, Share};
+use huddle_model::order::OrderItems;
 use huddle_model::{ContainerId, Credits};
-use itertools::Itertools;
 
 use super::{BidsOnTasks, Placement};
 
@@ -73,7 +73,7 @@ impl BidsOnTasks<'_> {
         for of_item in self.offers {
             let ranked = of_item
                 .iter()
-                .sorted_by_key(|it| Reverse((it.score(), ties.rank(it.node))));
+                .ordered_by_key(|it| Reverse((it.score(), ties.rank(it.node))));
             for (rank, offer) in ranked.enumerate() {
                 if rank <= self.shape.items.len() || has_won(offer.node) {
                     best.push(*offer);

@@ -12,7 +12,7 @@
 
 use std::collections::VecDeque;
 
-use itertools::Itertools;
+use huddle_model::order::OrderItems;
 
 use crate::assignment::Assignment;
 use crate::branch::{Branch, Candidate, DeadEnd, Open};
@@ -57,7 +57,7 @@ impl Forest {
             waiting[open.task] = chooses_freely(component, open).then_some(position);
         }
         // Tasks with few candidates come first, since edges from them are cheap.
-        for root in branch.open.iter().sorted_by_key(|it| it.candidates.len()) {
+        for root in branch.open.iter().ordered_by_key(|it| it.candidates.len()) {
             let mut queue = VecDeque::from_iter(waiting[root.task].take());
             while let Some(parent) = queue.pop_front() {
                 let open = &branch.open[parent];

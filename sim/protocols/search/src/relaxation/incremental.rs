@@ -7,6 +7,7 @@
 //! spent, so the prices settle whatever its size. Blocks and edges are ignored, which does no harm
 //! to the bound: that is evaluated afterwards, and holds for any prices.
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::random::mix;
 use itertools::Itertools;
 
@@ -40,7 +41,7 @@ impl Relaxation<'_> {
         let iterations = (budget.left() as usize / steps).min(MAX_ITERATIONS);
         budget.spend(iterations * steps);
 
-        let order = (0..branch.open.len()).sorted_by_key(|position| mix(*position as u64));
+        let order = (0..branch.open.len()).ordered_by_key(|position| mix(*position as u64));
         let mut order = order.cycle();
         let tasks_per_sample = branch.open.len() as f64 / batch as f64;
         let stake = mean_stake(branch);
@@ -84,6 +85,6 @@ fn mean_stake(branch: &Branch) -> f64 {
 /// Filling has sorted the candidates of a task by value, but blocks need them cell by cell.
 fn restore_cells(branch: &mut Branch) {
     for open in branch.open.iter().filter(|open| open.copies > 1) {
-        branch.candidates[open.candidates.clone()].sort_by_key(|candidate| candidate.cell);
+        branch.candidates[open.candidates.clone()].order_by_key(|candidate| candidate.cell);
     }
 }

@@ -7,7 +7,7 @@
 //! with the conflicts.
 
 use huddle_model::Demand;
-use itertools::Itertools;
+use huddle_model::order::{OrderItems, OrderSlice};
 
 use super::{Connection, Findings, IMPOSSIBLE, Wanted, cost_of};
 use crate::budget::Budget;
@@ -99,7 +99,7 @@ impl Tree<'_> {
                 detours.push((rival, route));
             }
         }
-        detours.sort_by_key(|(rival, route)| route.cost - routes[*rival].cost);
+        detours.order_by_key(|(rival, route)| route.cost - routes[*rival].cost);
         for (rival, route) in &mut detours {
             self.decisions[*rival].push((link, Decision::Avoids));
             self.exchange(*rival, &mut routes[*rival], route, residual);
@@ -121,7 +121,7 @@ impl Tree<'_> {
         let amount = |position: &usize| i128::from(self.demand(*position)[resource]);
         let users = (0..routes.len()).filter(|position| routes[*position].links.contains(&link));
         let mut rivals = Vec::new();
-        for user in users.sorted_by_key(amount) {
+        for user in users.ordered_by_key(amount) {
             if amount(&user) < excess {
                 excess -= amount(&user);
             } else {

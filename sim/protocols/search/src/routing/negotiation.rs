@@ -14,6 +14,7 @@
 //! Once all fit, history and penalties are lowered, in search of cheaper routes.
 
 use huddle_model::Demand;
+use huddle_model::order::OrderSlice;
 use huddle_model::random::combine;
 
 use super::prices::Prices;
@@ -128,7 +129,7 @@ impl Negotiation {
         self.round += 1;
         network.spend(4 * connections.len() + self.congestion.len() / 2);
         let mut order: Vec<usize> = (0..connections.len()).collect();
-        order.sort_by_cached_key(|position| combine(self.round, *position as u64));
+        order.order_by_cached_key(|position| combine(self.round, *position as u64));
         let mut all_have_paths = true;
         for position in order {
             let is_overloaded = |link: &u32| self.residual.overload(*link as usize).is_some();

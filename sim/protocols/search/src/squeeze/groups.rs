@@ -6,6 +6,7 @@
 
 use std::ops::Range;
 
+use huddle_model::order::OrderItems;
 use huddle_model::random::combine;
 use itertools::Itertools;
 
@@ -150,7 +151,7 @@ impl Overloaded<'_> {
         budget.spend(TRIAL_STEPS * offers.len());
         let starts = offers
             .filter(|offer| self.groups.allow(component, *offer))
-            .sorted_by_cached_key(|offer| combine(self.round, *offer as u64))
+            .ordered_by_cached_key(|offer| combine(self.round, *offer as u64))
             .unique_by(|offer| component.offers[*offer].cell);
 
         let mut gatherings = Vec::new();

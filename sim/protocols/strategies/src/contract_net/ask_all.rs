@@ -19,6 +19,7 @@ use huddle_model::ContainerId;
 use huddle_model::Local;
 use huddle_model::bidding::Bidding;
 use huddle_model::event::{EventKind, MessageKind, Topic};
+use huddle_model::order::OrderSlice;
 use huddle_model::parameter::{StrategySpec, WorkKinds};
 use huddle_model::time::Nanos;
 use serde::{Deserialize, Serialize};
@@ -67,7 +68,7 @@ impl AskAll {
     /// The strategy for a problem. `entries` has the node of each connected component at which the
     /// request arrives.
     pub fn new(problem: Problem, bidding: &Bidding, mut entries: Vec<ContainerId>) -> Self {
-        entries.sort();
+        entries.order();
         Self {
             rules: Coalition::without_ceilings(problem, bidding),
             entries,
@@ -291,7 +292,7 @@ impl Inspect for AskAll {
             .iter()
             .map(|(from, bids)| (*from, bids.as_ref().map_or(0, Retained::fingerprint)))
             .collect();
-        answers.sort();
+        answers.order();
         for (from, bids) in answers {
             state.word(from.into());
             state.word(bids);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use huddle_model::job::affinity::Peer;
 use huddle_model::job::{Kind, Offer};
+use huddle_model::order::OrderSlice;
 use huddle_model::random::mix;
 use huddle_model::{
     Composition, Condition, ContainerId, Credits, Enforce, FreeCapacity, LinkOffer, Value,
@@ -210,7 +211,7 @@ pub(super) fn keep_best(net: &ContractNet, bids: &mut Bids, job: &Job, sampling:
     let kind = &*job.kind;
     let shape = &job.terms.shape;
     let most = shape.items.len() + spare;
-    bids.sort_by_key(|bid| (bid.item, bid.node));
+    bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     // With paths, it matters where a node lies, and only the holder sees enough to judge that.
     if job.terms.needs_links {
@@ -287,7 +288,7 @@ fn rank(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Option<Sampling
     }
     match sampling {
         None => bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
-        Some(Sampling { seed, is_for_ties }) => bids.sort_by_key(|bid| {
+        Some(Sampling { seed, is_for_ties }) => bids.order_by_key(|bid| {
             let do_credits_count = is_for_ties || bid.is_last_resort();
             (
                 bid.item,
@@ -323,7 +324,7 @@ fn rank_in_market(net: &ContractNet, bids: &mut Bids, job: &Job, sampling: Optio
             auctioneer.ties.rank(bid.node),
         ))
     };
-    bids.sort_by_key(|bid| (bid.item, Reverse(key(bid))));
+    bids.order_by_key(|bid| (bid.item, Reverse(key(bid))));
 }
 
 /// The attributes by which conditions relate an item to others, and whether all of them ask for

@@ -17,8 +17,8 @@ use std::sync::Arc;
 
 use huddle_model::ContainerId;
 use huddle_model::job::affinity::Peer;
+use huddle_model::order::OrderItems;
 use huddle_model::time::Nanos;
-use itertools::Itertools;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -284,7 +284,7 @@ impl ClaimLog {
         let is_silent = |Entry { job, claim, .. }: &&Entry| {
             claim.is_held() && claim.holder != own && !self.questioned.contains(job)
         };
-        let silent = valid(old).filter(is_silent).sorted_by_key(|it| it.job);
+        let silent = valid(old).filter(is_silent).ordered_by_key(|it| it.job);
         silent.map(|entry| entry.claim.clone()).collect()
     }
 
@@ -334,6 +334,8 @@ impl Finished {
 
 #[cfg(test)]
 mod tests {
+    use itertools::Itertools;
+
     use std::hash::BuildHasher;
 
     use proptest::prelude::*;

@@ -21,6 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use huddle_model::ContainerId;
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::time::Nanos;
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
@@ -303,7 +304,7 @@ impl Step<'_> {
         let held = self.node.held.values().filter(|_| left.group().is_some());
         let first_of_each_kind: Vec<JobId> = held
             .filter(is_rival)
-            .sorted_by_key(|held| (self.is_foreign(held.job()), Reverse(held.announced())))
+            .ordered_by_key(|held| (self.is_foreign(held.job()), Reverse(held.announced())))
             .unique_by(|held| held.job().kind_id)
             .map(|held| held.job().id)
             .collect();
@@ -404,7 +405,7 @@ impl Step<'_> {
     fn separate(&mut self, group: u32) {
         let mut accepted = std::mem::take(&mut self.node.groups.entry(group).or_default().accepted);
         let mut places: Vec<&Claim> = self.places(group).into_values().collect();
-        places.sort_by_key(|claim| {
+        places.order_by_key(|claim| {
             let (waits, started, born, _) = claim.rank();
             (waits, started, born, claim.job.id)
         });
@@ -461,7 +462,7 @@ impl Step<'_> {
                 && !self.node.held.contains_key(&claim.job.id)
                 && self.may_place(&claim.job)
         });
-        for claim in waiting.cloned().sorted_by_key(|claim| claim.job.id) {
+        for claim in waiting.cloned().ordered_by_key(|claim| claim.job.id) {
             self.claim(&claim);
             self.offer_vacancy(&claim.job);
         }

@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use huddle_model::event::MessageKind;
+use huddle_model::order::OrderSlice;
 use huddle_model::random::{Purpose, below, draw};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Value};
@@ -339,7 +340,7 @@ fn close_gaps(mut numbers: Numbers) -> bool {
     if used.checked_add(1).is_some_and(u64::is_power_of_two) {
         return false;
     }
-    numbers.sort_unstable_by_key(|number| **number);
+    numbers.order_by_key(|number| **number);
     let mut before = 0;
     let mut rank = 0;
     for number in numbers {

@@ -21,6 +21,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, Value};
 use itertools::Itertools;
@@ -124,7 +125,7 @@ impl Configuration {
         self.current = self.current.max(other.current);
         self.proposed.extend(&other.proposed);
         self.proposed.retain(|it| it.epoch > self.current.epoch);
-        self.proposed.sort();
+        self.proposed.order();
         self.proposed.dedup();
     }
 
@@ -183,7 +184,7 @@ impl Step<'_> {
         let neighbours = links
             .zip(&self.node.neighbours)
             .filter(|(_, neighbour)| !neighbour.is_lost())
-            .sorted_by_key(|(link, it)| (!own.contains(&link.neighbour), it.is_outside()))
+            .ordered_by_key(|(link, it)| (!own.contains(&link.neighbour), it.is_outside()))
             .map(|(link, neighbour)| (link.neighbour, neighbour.incarnation().unwrap_or(0)));
         let candidates = std::iter::once((id, self.node.incarnation))
             .chain(neighbours)
@@ -192,7 +193,7 @@ impl Step<'_> {
             .unique_by(|(member, _)| *member)
             .take(own.len())
             .collect();
-        members.sort();
+        members.order();
         members
     }
 }
@@ -246,7 +247,7 @@ pub fn quorums(nodes: &[Local], zone_attribute: &str) -> BTreeMap<ContainerId, N
         if members.len() < SIZE {
             members.truncate(1);
         }
-        members.sort();
+        members.order();
         quorums.insert(node.id, members);
     }
     quorums

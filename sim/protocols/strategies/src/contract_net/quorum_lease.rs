@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use huddle_model::ContainerId;
 use huddle_model::event::MessageKind;
+use huddle_model::order::OrderSlice;
 use huddle_model::time::Nanos;
 use smallvec::SmallVec;
 
@@ -166,7 +167,7 @@ impl Standing<'_> {
         let mut times: SmallVec<Nanos, 3> = members
             .map(|member| self.seated_until(member, self.lease.known.current))
             .collect();
-        times.sort_by_key(|until| Reverse(*until));
+        times.order_by_key(|until| Reverse(*until));
         times[times.len() / 2]
     }
 
@@ -391,7 +392,7 @@ impl Step<'_> {
             self.flood(kind, &recipients, job, attempt, content);
         }
         // The answer of this node comes at once, and may settle the matter. So it is asked last.
-        requests.sort_by_key(|(member, ..)| *member == id);
+        requests.order_by_key(|(member, ..)| *member == id);
         for (member, route, request) in requests {
             let content = Content::RequestLease(Box::new(request));
             self.post_as(kind, member, Some(route), job, attempt, content);
@@ -543,7 +544,7 @@ impl Step<'_> {
             let answer = lease.answers.entry(*member);
             answer.and_modify(|answer| answer.is_corrected = true);
         }
-        requests.sort_by_key(|(member, ..)| *member == self.node.id);
+        requests.order_by_key(|(member, ..)| *member == self.node.id);
         for (member, route, request) in requests {
             let content = Content::RequestLease(Box::new(request));
             self.post(member, Some(route), job, attempt, content);

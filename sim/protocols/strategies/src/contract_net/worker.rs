@@ -15,6 +15,7 @@ use std::sync::Arc;
 use huddle_model::event::MessageKind;
 use huddle_model::job::preemption::{PreemptibleNode, Victims};
 use huddle_model::job::{Deal, Kind};
+use huddle_model::order::OrderSlice;
 use huddle_model::time::Nanos;
 use huddle_model::{
     Attributes, Composition, ContainerId, Credits, Enforce, FreeCapacity, HeldUnits, Paths,
@@ -148,7 +149,7 @@ impl ContractNet {
         };
         let tenants = node.tenancies.values().map(|tenancy| &*tenancy.job);
         let mut lower: Vec<&Job> = tenants.filter(is_lower).collect();
-        lower.sort_by_key(|other| (Reverse(other.kind.priority), other.id));
+        lower.order_by_key(|other| (Reverse(other.kind.priority), other.id));
         let spare = |kind_id: usize| {
             let here: Vec<&&Job> = lower
                 .iter()
@@ -532,7 +533,7 @@ impl Step<'_> {
     /// The jobs that have reservations here, those that arrived first first.
     fn tenants(&self) -> Vec<u32> {
         let mut jobs: Vec<u32> = self.node.tenancies.keys().copied().collect();
-        jobs.sort();
+        jobs.order();
         jobs
     }
 

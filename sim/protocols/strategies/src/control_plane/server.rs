@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use huddle_model::event::MessageKind;
 use huddle_model::job::{Deal, Queue};
+use huddle_model::order::OrderSlice;
 use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{Attributes, ContainerId, FreeCapacity, HeldUnits};
 use serde::{Deserialize, Serialize};
@@ -919,7 +920,7 @@ impl<E: Effects<Message>> Step<'_, E> {
         let last = server.last.1;
         server.peers[own].version = last;
         let mut versions: Vec<JobId> = server.peers.iter().map(|peer| peer.version).collect();
-        versions.sort();
+        versions.order();
         let before = std::mem::replace(&mut server.agreed, versions[(versions.len() - 1) / 2]);
         if server.agreed < before {
             server.views.open_all();

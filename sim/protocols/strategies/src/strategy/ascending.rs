@@ -36,6 +36,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex};
 
 use huddle_model::bidding::Bidding;
+use huddle_model::order::OrderItems;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec, StrategySpec, WorkKinds};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Host, LinkOffer, Value};
@@ -141,7 +142,7 @@ impl Ascending {
         };
         let pairs = problem.bids.iter().map(|bid| (bid.item, bid.node));
         Self {
-            pairs: pairs.sorted_unstable().collect(),
+            pairs: pairs.ordered().collect(),
             problem,
             increment: increment.max(Credits::from_micros(1)),
             highest_profit,

@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, LinkOffer, Local, NodeNames, Request};
 use itertools::Itertools;
 
@@ -29,7 +30,7 @@ impl LinkTable {
             })
         };
         let mut offers = offers.iter().filter(is_useful).cloned().collect_vec();
-        offers.sort_by_key(|offer| (offer.owner(), offer.id));
+        offers.order_by_key(|offer| (offer.owner(), offer.id));
 
         // The link and its ends take 4 bytes each; its latency, each resource and each attribute
         // that the cost reads take 8. All of this follows from the request.

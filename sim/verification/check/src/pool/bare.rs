@@ -4,6 +4,7 @@
 //! but only 9,000 bare nodes. So what becomes of a message, and what an event does, are memoised
 //! per bare node.
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_protocol::Protocol;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
@@ -85,7 +86,7 @@ impl BareNode {
             Fate::Spent | Fate::Absorbed(_) => unreachable!("inboxes are normalised"),
         };
         let mut inbox: SmallVec<&Queued, 8> = messages.iter().map(queued).collect();
-        inbox.sort_by(|one, other| one.compare(other));
+        inbox.order_by(|one, other| one.compare(other));
         inbox
     }
 

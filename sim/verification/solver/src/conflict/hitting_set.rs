@@ -3,6 +3,7 @@
 //! The search takes the smallest set without a chosen member, and tries its members one after the
 //! other. It gives up a branch if more disjoint sets are left than members may still be chosen.
 
+use huddle_problem::model::order::OrderItems;
 use itertools::Itertools;
 
 use crate::limits::Meter;
@@ -92,7 +93,7 @@ impl HittingSet {
             .sets
             .iter()
             .filter(|set| set.iter().all(|it| states[*it] != Membership::Chosen));
-        let open = missed.map(undecided).sorted_by_key(Vec::len).collect_vec();
+        let open = missed.map(undecided).ordered_by_key(Vec::len).collect_vec();
         let Some(narrowest) = open.first().cloned() else {
             return Ok(true);
         };

@@ -21,6 +21,7 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::rc::Rc;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{
     Composition, CompositionCondition, ContainerId, Credits, Enforce, Free, Instance, RequestId,
     WHOLE,
@@ -366,7 +367,7 @@ fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
                         .sum::<u64>()
                 });
                 let rests = needs
-                    .sorted()
+                    .ordered()
                     .scan(capacity.amount(resource), |rest, need| {
                         *rest = rest.checked_sub(need)?;
                         Some(())

@@ -20,6 +20,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::route::{Robot, RouteObjective, Score, Task, Visit};
 use huddle_problem::model::time::Nanos;
 use huddle_problem::model::{ContainerId, Credits, Instance, Objective, RequestId, Stitching};
@@ -297,7 +298,7 @@ impl Bidder {
             }
             level = self.next_level(instance, &level, budget)?;
         }
-        orders.sort_by_key(|order| order.set);
+        orders.order_by_key(|order| order.set);
         Some(orders)
     }
 
@@ -427,7 +428,7 @@ fn add_robot(
     }
 
     // The order of a hash table must not decide ties.
-    let sorted = best.into_iter().sorted_by_key(|(taken, _)| *taken);
+    let sorted = best.into_iter().ordered_by_key(|(taken, _)| *taken);
     let extended = sorted.map(|(taken, extension)| {
         let earlier = extension.before.routes.clone();
         let routes = match extension.order {

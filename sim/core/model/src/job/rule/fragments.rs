@@ -17,6 +17,7 @@ use smallvec::SmallVec;
 
 use super::{best_unit, units};
 use crate::job::{Kind, Mix};
+use crate::order::OrderSlice;
 use crate::{Demand, FreeCapacity, UNLIMITED, WHOLE};
 
 /// The share of the workload whose kinds count.
@@ -68,7 +69,7 @@ impl Fragments {
             let mut ratios: Vec<f64> = with_units
                 .map(|amount| amount[other] as f64 / amount[resource] as f64)
                 .collect();
-            ratios.sort_by(f64::total_cmp);
+            ratios.order_by(f64::total_cmp);
             ratios.get(ratios.len() / 2).copied().unwrap_or(0.0)
         });
         Some(Self {
@@ -171,7 +172,7 @@ pub type PopularTask = ((usize, usize), f64);
 /// The tasks of the kinds with the largest shares.
 pub fn popular_tasks(all: &[impl Borrow<Kind>], shares: &[f64]) -> Vec<PopularTask> {
     let mut kinds: Vec<(usize, f64)> = shares.iter().copied().enumerate().collect();
-    kinds.sort_by(|(left, left_share), (right, right_share)| {
+    kinds.order_by(|(left, left_share), (right, right_share)| {
         right_share.total_cmp(left_share).then(left.cmp(right))
     });
     let mut sum = 0.0;

@@ -17,6 +17,7 @@ use smallvec::SmallVec;
 use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::job::{Kind, Mix, WhenFull};
+use crate::order::OrderSlice;
 use crate::{Demand, Free, FreeCapacity, WHOLE, free_share};
 
 /// More jobs of one kind than this make a node no more valuable.
@@ -235,7 +236,7 @@ impl Valuer {
             .map(loss)
             .filter(|loss| loss.jobs > 0)
             .collect();
-        losses.sort_by(|one, other| other.worth.total_cmp(&one.worth));
+        losses.order_by(|one, other| other.worth.total_cmp(&one.worth));
         losses
     }
 

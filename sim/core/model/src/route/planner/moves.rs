@@ -4,6 +4,7 @@ use itertools::Itertools;
 
 use super::Random;
 use super::plan::Plan;
+use crate::order::OrderItems;
 use crate::route::{Bidder, Place};
 
 /// The most tasks that are removed from one route.
@@ -68,7 +69,7 @@ impl Moves {
             .sites
             .iter()
             .filter(|it| plan.holder(it.task).is_none());
-        for site in free.sorted_by(|one, other| other.credits.total_cmp(&one.credits)) {
+        for site in free.ordered_by(|one, other| other.credits.total_cmp(&one.credits)) {
             plan.insert(site.task, None, std::iter::empty());
             if plan.is_feasible() {
                 plan.keep();

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{RequestNode, TYPE_ATTRIBUTE};
 use huddle_problem::wording::counted;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -217,7 +218,7 @@ fn bidders(
         let mut order = (0..names.len()).collect_vec();
         if is_list {
             // A list may mention the bidder 2 before the bidder 1.
-            order.sort_by_key(|bidder| names[*bidder].text.parse::<i64>().ok());
+            order.order_by_key(|bidder| names[*bidder].text.parse::<i64>().ok());
         }
         let mut bidders = container.nodes().collect_vec();
         for (bidder, node) in order.into_iter().zip(container.nodes()) {

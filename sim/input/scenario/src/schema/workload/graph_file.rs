@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
+use huddle_problem::model::order::OrderSlice;
 use huddle_problem::workload::Listed;
 
 use super::graph::{GraphError, GraphTerms};
@@ -88,7 +89,7 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
         return at.fail("the file has no request graphs", None);
     }
     if reader.needs_arrivals && !list.jobs.is_sorted_by_key(|job| job.arrives) {
-        list.jobs.sort_by_key(|job| job.arrives);
+        list.jobs.order_by_key(|job| job.arrives);
         let warning = "the requests are not in the order of their arrival, by which jobs are \
                        numbered; the `kind` of a job has the position of its request";
         reader.warnings.insert(warning.to_owned());

@@ -10,6 +10,7 @@ mod ambiguity;
 use std::collections::{HashMap, HashSet};
 
 use encoding_rs::UTF_8;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{
     Composition, CompositionCondition, Condition, Credits, Enforce, Expression, RequestId,
 };
@@ -358,9 +359,9 @@ fn finish(
         .ids
         .drain(..)
         .zip(&list.jobs)
-        .sorted_by_key(|(_, job)| job.arrives);
+        .ordered_by_key(|(_, job)| job.arrives);
     list.ids = named.map(|(id, _)| id).collect();
-    list.jobs.sort_by_key(|job| job.arrives);
+    list.jobs.order_by_key(|job| job.arrives);
     let hint = left_out
         .first()
         .map(|(reason, _)| format!("jobs {reason} are left out"));

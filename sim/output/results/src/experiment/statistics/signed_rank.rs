@@ -1,6 +1,7 @@
 //! Wilcoxon's signed-rank test ("Individual comparisons by ranking methods", Biometrics Bulletin 1,
 //! 1945). It looks only at the order of the differences' sizes, so no outlier can hide the others.
 
+use huddle_problem::model::order::OrderItems;
 use itertools::Itertools;
 use special::Error;
 
@@ -22,7 +23,7 @@ impl SignedRanks {
         let sorted = differences
             .iter()
             .filter(|difference| **difference != 0.0)
-            .sorted_by(|one, other| one.abs().total_cmp(&other.abs()))
+            .ordered_by(|one, other| one.abs().total_cmp(&other.abs()))
             .collect_vec();
         let mut ranks = Vec::new();
         let mut positive = 0;

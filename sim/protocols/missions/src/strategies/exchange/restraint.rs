@@ -5,6 +5,7 @@
 //! for good, since an idle robot takes any task that is left. So a robot that may run out of time or
 //! of range leaves none.
 
+use huddle_model::order::OrderSlice;
 use huddle_model::route::{OpenRoute, Place, Robot, RouteObjective, Score};
 use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
@@ -35,7 +36,7 @@ pub fn own_part(robot: &Onboard, board: &Board, free: Vec<RequestId>) -> Vec<Req
     let (mut part, rest): (Vec<_>, Vec<_>) = free.into_iter().partition(has_deadline);
     let nearby = nearby(robot, board, rest);
     part.extend(not_better_elsewhere(robot, board, nearby));
-    part.sort_unstable();
+    part.order();
     part
 }
 

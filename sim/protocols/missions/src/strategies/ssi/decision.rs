@@ -1,5 +1,6 @@
 //! What a robot makes of the sheets that it has: which awards it keeps, and what it publishes.
 
+use huddle_model::order::OrderSlice;
 use huddle_model::route::Robot;
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
@@ -244,9 +245,9 @@ impl Decision<'_> {
         let (mut bids, mut singles): (Vec<_>, Vec<_>) =
             all.partition(|bid| robot.briefing.needs_team(bid.task));
         drop(leeway);
-        singles.sort_by(|one, other| other.score.total_cmp(&one.score));
+        singles.order_by(|one, other| other.score.total_cmp(&one.score));
         bids.extend(singles.iter().take(SINGLE_BIDS));
-        bids.sort_by_key(|bid| bid.task);
+        bids.order_by_key(|bid| bid.task);
         let sheet = Sheet {
             awards: agenda.awards.clone(),
             considered: view.unawarded.iter().map(|task| task.index()).collect(),

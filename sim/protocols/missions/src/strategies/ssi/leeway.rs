@@ -7,9 +7,9 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 
 use huddle_model::RequestId;
+use huddle_model::order::OrderItems;
 use huddle_model::route::Task;
 use huddle_model::time::Nanos;
-use itertools::Itertools;
 
 use super::sheet::Award;
 use crate::Onboard;
@@ -41,7 +41,7 @@ impl Leeway {
         }
 
         let mut starts = vec![Nanos::MAX; briefing.tasks.len()];
-        let last_first = stops.iter().sorted_by_key(|(_, it, _)| Reverse(it.starts));
+        let last_first = stops.iter().ordered_by_key(|(_, it, _)| Reverse(it.starts));
         for &(node, award, next) in last_first {
             let Some(member) = briefing.robot(node) else {
                 continue;

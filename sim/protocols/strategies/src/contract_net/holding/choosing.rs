@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use huddle_model::job::affinity::{Peer, TieBreak};
 use huddle_model::job::{Deal, Kind, NoDeal, Offer, Offers, ReceivedBids};
+use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, Credits, FreeCapacity, Hosts, LinkOffer, Value, link_loads};
 use huddle_search::placement::{BidsOnTasks, Candidate, Shape, place};
 use rustc_hash::FxHashMap;
@@ -107,7 +108,7 @@ impl ReceivedBids for Received<'_, '_> {
     fn with_preemption(&mut self) -> Offers {
         let mut offers = self.step.offers(self.job, self.bids, Bid::is_last_resort);
         let auctioneer = self.step.net.scoring.auctioneer(self.job.reference());
-        offers.sort_by_key(|offer| {
+        offers.order_by_key(|offer| {
             Reverse((self.bid_of(offer.node).credits, auctioneer.rank(offer)))
         });
         offers
@@ -220,13 +221,13 @@ impl Step<'_> {
             }
         }
         for of_item in &mut candidates {
-            of_item.sort_by_key(|it| (Reverse(it.credits), it.node));
+            of_item.order_by_key(|it| (Reverse(it.credits), it.node));
         }
         let free_capacity = |node: ContainerId| -> &FreeCapacity {
             let free_capacity = bidders.bids[&node].free_capacity.as_deref();
             free_capacity.expect("bids on several items tell what is free")
         };
-        links.sort_unstable_by_key(|link| link.id);
+        links.order_by_key(|link| link.id);
         let search = |kind: &Kind, shape: &Shape, among: &[Vec<Candidate>], ties| {
             place(kind, shape, &bidders, among, free_capacity, &links, ties)
         };

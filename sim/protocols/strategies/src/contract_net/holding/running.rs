@@ -7,6 +7,7 @@ use huddle_model::ContainerId;
 use huddle_model::HeldUnits;
 use huddle_model::event::MessageKind;
 use huddle_model::job::Place;
+use huddle_model::order::OrderSlice;
 use huddle_model::time::Nanos;
 use smallvec::SmallVec;
 
@@ -284,7 +285,7 @@ impl Step<'_> {
                 )
             }));
         }
-        places.sort_by_key(|(task, _)| *task);
+        places.order_by_key(|(task, _)| *task);
         let claim = holding.claim.clone();
         self.node.list += 1;
         if let Some((_, _, list)) = &mut holding.giver {

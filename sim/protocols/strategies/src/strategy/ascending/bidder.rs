@@ -9,6 +9,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{Credits, Host, RequestId};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -133,7 +134,7 @@ impl Bidder {
 /// Takes an amount off the margins of some lots, which have that much together. The highest go first,
 /// down to a common level, so that the node bids on what it wants most.
 fn level(margins: &mut [Gain], mut lots: Vec<usize>, amount: Gain) {
-    lots.sort_by_key(|lot| (Reverse(margins[*lot]), *lot));
+    lots.order_by_key(|lot| (Reverse(margins[*lot]), *lot));
     // What remains to the first lots together, if they give all of the amount.
     let mut rest = -amount;
     for count in 1..=lots.len() {

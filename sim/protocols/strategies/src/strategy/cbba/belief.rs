@@ -13,6 +13,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
+use huddle_model::order::OrderItems;
 use huddle_model::route::Score;
 use huddle_model::{ContainerId, RequestId, Stitching};
 use itertools::Itertools;
@@ -175,7 +176,7 @@ impl Beliefs {
             Some((claim.node, claim.stop?, RequestId::at(at)))
         });
         let mut view = Stitching::from(winners.collect_vec());
-        view.set_order(stops.sorted().map(|(.., request)| request).collect());
+        view.set_order(stops.ordered().map(|(.., request)| request).collect());
         view
     }
 }

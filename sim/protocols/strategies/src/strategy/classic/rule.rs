@@ -13,6 +13,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use huddle_model::order::OrderItems;
 use huddle_model::{
     Composition, CompositionCondition, Condition, ContainerId, Credits, Demand, FreeCapacity, Host,
     Necessity, Objective, Request, RequestId, Tender, Value,
@@ -251,7 +252,7 @@ impl DraftBids<'_> {
         }
         let best_first = wanted
             .into_iter()
-            .sorted_by_cached_key(|(id, credits)| Reverse(objective(request, *id, *credits)));
+            .ordered_by_cached_key(|(id, credits)| Reverse(objective(request, *id, *credits)));
 
         let mut held = Vec::new();
         for (id, credits) in best_first {

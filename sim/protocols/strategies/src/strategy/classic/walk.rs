@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_model::event::{MessageKind, Topic};
+use huddle_model::order::OrderSlice;
 use huddle_model::parameter::{ParameterKind, ParameterSpec, StrategySpec};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, Stitching};
@@ -122,7 +123,7 @@ impl ClassicSync {
         mut starts: Vec<ContainerId>,
         calling_order: Vec<Vec<ContainerId>>,
     ) -> Self {
-        starts.sort();
+        starts.order();
         Self {
             rules,
             starts,

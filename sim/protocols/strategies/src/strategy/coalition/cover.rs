@@ -6,6 +6,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderSlice;
 use itertools::Itertools;
 use smallvec::SmallVec;
 
@@ -179,7 +180,7 @@ impl<'a> Rivals<'a> {
             .dedup_with_count()
             .filter(may_be_taken)
             .collect();
-        counts.sort_by_key(|count| Reverse(*count));
+        counts.order_by_key(|count| Reverse(*count));
         counts
     }
 }

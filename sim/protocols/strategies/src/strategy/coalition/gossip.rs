@@ -18,6 +18,7 @@
 use huddle_model::ContainerId;
 use huddle_model::Local;
 use huddle_model::event::{EventKind, MessageKind, Topic};
+use huddle_model::order::OrderSlice;
 use huddle_model::time::Nanos;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -494,7 +495,7 @@ impl CoalitionAgent {
         let mut sets = SmallVec::<&Retained, 8>::new();
         sets.push(&self.retained);
         sets.extend(inbox.iter().map(|(_, message)| &message.retained));
-        sets.sort_unstable_by_key(|set| set.fingerprint());
+        sets.order_by_key(|set| set.fingerprint());
         sets.dedup_by_key(|set| set.fingerprint());
         let merged = (sets.len() > 1).then(|| {
             // Own bids that were dropped take part again. With a new highest bid on another item of

@@ -17,7 +17,7 @@
 //! first, since even a message without news then has an effect.
 
 use huddle_model::ContainerId;
-use itertools::Itertools;
+use huddle_model::order::OrderItems;
 
 use super::channel::{Backlog, Channel};
 use super::gathering::Phase;
@@ -60,7 +60,7 @@ impl Inspect for Coalition {
         for (neighbour, message) in agent
             .inbox
             .iter()
-            .sorted_by_key(|(from, message)| (*from, message.header.sequence))
+            .ordered_by_key(|(from, message)| (*from, message.header.sequence))
         {
             state.word(*neighbour as u64);
             self.describe_message((node, agent), *neighbour, message, state);

@@ -16,6 +16,7 @@ mod compile;
 use std::ops::Range;
 use std::sync::Arc;
 
+use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, Credits, LinkOffer, NodeNames, RequestId, Tender};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -269,7 +270,7 @@ impl Problem {
     pub(super) fn order_bids_of_nodes<T: Ord>(&mut self, key: impl Fn(Credits) -> T) {
         for range in self.node_starts.windows(2) {
             let ids = &mut self.by_node[range[0] as usize..range[1] as usize];
-            ids.sort_by_key(|id| key(self.bids[id.0 as usize].credits));
+            ids.order_by_key(|id| key(self.bids[id.0 as usize].credits));
         }
     }
 

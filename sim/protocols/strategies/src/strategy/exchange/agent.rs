@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use huddle_model::event::EventKind;
+use huddle_model::order::OrderSlice;
 use huddle_model::route::{Bidder, OpenRoute, Route, RouteObjective, Score};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, RequestId};
@@ -284,7 +285,7 @@ impl ExchangeAgent {
     /// Takes those of some free tasks that fit, beginning with the best claim.
     fn claim(&mut self, mut claims: Vec<(RequestId, Claim)>) {
         let node = self.node();
-        claims.sort_by_key(|(_, claim)| Reverse(*claim));
+        claims.order_by_key(|(_, claim)| Reverse(*claim));
         let mut route = self.route.clone();
         // A task that is not worth its detour may be so once a later one is on the route.
         loop {

@@ -11,9 +11,9 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderItems;
 use huddle_model::route::{Bidder, Route, Score};
 use huddle_model::{Credits, Tender};
-use itertools::Itertools;
 
 /// How good some routes are.
 pub struct Measure {
@@ -42,7 +42,7 @@ impl Measure {
         let total: Score = scores.iter().copied().sum();
         let start = tender.start_of_routes();
         let ends = scores.iter().map(|it| it.makespan.saturating_sub(start));
-        let ends = ends.sorted_by_key(|end| Reverse(*end));
+        let ends = ends.ordered_by_key(|end| Reverse(*end));
         Self {
             credits: total.credits,
             least_credits: worths.into_iter().min().map_or(0.0, Credits::to_f64),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::route::{Place, Route, RouteObjective};
 use huddle_model::{ContainerId, Tender};
 use itertools::Itertools;
@@ -83,14 +84,14 @@ impl Neighbourhood {
     /// robots: those whose routes are closest, for their urgency.
     pub fn best_groups(&self, size: usize, count: usize) -> Vec<Vec<ContainerId>> {
         let mut pairs = self.pairs();
-        pairs.sort_by_cached_key(|pair| self.rank(pair));
+        pairs.order_by_cached_key(|pair| self.rank(pair));
         let Some(own) = pairs.first().map(|pair| pair[0]) else {
             return Vec::new();
         };
         let candidates = pairs.iter().take(MAX_CANDIDATES).map(|pair| pair[1]);
-        let partners = candidates.sorted().combinations(pairs.len().min(size - 1));
+        let partners = candidates.ordered().combinations(pairs.len().min(size - 1));
         let mut groups = partners.map(|it| [vec![own], it].concat()).collect_vec();
-        groups.sort_by_cached_key(|members| self.rank(members));
+        groups.order_by_cached_key(|members| self.rank(members));
         groups.truncate(count);
         groups
     }

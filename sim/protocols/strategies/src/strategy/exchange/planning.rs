@@ -1,5 +1,6 @@
 //! Plans the routes of a group anew, and says what changes hands.
 
+use huddle_model::order::OrderItems;
 use huddle_model::random::combine;
 use huddle_model::route::Bidder;
 use huddle_model::route::planner::{self, Search};
@@ -65,7 +66,7 @@ impl Situation<'_> {
             return None;
         }
         let tasks = held.into_iter().chain(self.ledger.free());
-        let tasks = tasks.sorted().dedup().collect_vec();
+        let tasks = tasks.ordered().dedup().collect_vec();
         let mut bidders = Vec::new();
         let mut routes = Vec::new();
         for party in &self.parties {

@@ -31,6 +31,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_model::order::OrderSlice;
 use serde::{Deserialize, Serialize};
 
 use super::items::Candidate;
@@ -247,7 +248,7 @@ impl SlotBidder {
                 bargains.push(Bargain { item, profit });
             }
         }
-        bargains.sort_by_key(|bargain| Reverse(bargain.profit));
+        bargains.order_by_key(|bargain| Reverse(bargain.profit));
         let runner_up = bargains.get(free).map_or(0, |bargain| bargain.profit);
         bargains.truncate(free);
 

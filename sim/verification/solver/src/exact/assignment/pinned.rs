@@ -9,8 +9,8 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::Arc;
 
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{ContainerId, Instance, Objective, RequestId, Stitching};
-use itertools::Itertools;
 
 use super::absence::Valued;
 use super::{Assignment, LOOKS_PER_UNIT, Move};
@@ -125,7 +125,7 @@ fn residual_graph(solved: &Assignment) -> Vec<Vec<Step>> {
         .taken
         .iter()
         .enumerate()
-        .sorted_by_key(|(_, own)| own.map(|it| it.host))
+        .ordered_by_key(|(_, own)| own.map(|it| it.host))
     {
         let Some(own) = *own else { continue };
         for &to in &solved.offers[request] {

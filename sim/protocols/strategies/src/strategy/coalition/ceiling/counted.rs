@@ -14,6 +14,7 @@
 
 use std::ops::Range;
 
+use huddle_model::order::{OrderItems, OrderSlice};
 use itertools::Itertools;
 use smallvec::SmallVec;
 
@@ -169,7 +170,7 @@ impl Counting {
         let blocked_values = self.blocked_values[class];
         let left = move |nodes: usize| {
             let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
-            totals.sorted().nth_back(blocked_values).cloned()
+            totals.ordered().nth_back(blocked_values).cloned()
         };
         Box::new((0..=self.nodes).map_while(left))
     }
@@ -271,7 +272,7 @@ fn sorted_by_value(bids: &[Bid], value_of: impl Fn(&Bid) -> Symbol) -> Vec<Bid> 
     let mut starts = vec![0; bids.len() + 1];
     for bid in bids {
         let Some(count) = starts.get_mut(value_of(bid) as usize + 1) else {
-            sorted.sort_by_key(value_of);
+            sorted.order_by_key(value_of);
             return sorted;
         };
         *count += 1;

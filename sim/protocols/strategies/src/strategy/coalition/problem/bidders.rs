@@ -6,6 +6,7 @@
 use std::fmt;
 use std::hash::Hash;
 
+use huddle_model::order::OrderItems;
 use huddle_model::{
     Capacity, ContainerId, Demand, FreeCapacity, Host, Hosts, RequestId, Tender, Value,
 };
@@ -61,7 +62,7 @@ impl Bidders {
     ) -> Self {
         let compositions = tender.composition_conditions();
         let names = compositions.filter_map(|(_, it)| it.composition.attribute());
-        let attributes = names.sorted().dedup().map(|name| {
+        let attributes = names.ordered().dedup().map(|name| {
             let values = hosts.clone().map(|host| host.attributes.get(name).cloned());
             (name.to_owned(), values.collect())
         });

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_model::grouping::group_by_index;
+use huddle_model::order::{OrderItems, OrderSlice};
 use huddle_model::{
     Composition, ContainerId, Credits, Enforce, Host, LinkOffer, NodeNames, RequestId, Tender,
 };
@@ -148,7 +149,7 @@ impl Problem {
         }
         for items in join(self.items.len(), classes.iter().map(|class| &class.items))
             .into_iter()
-            .sorted()
+            .ordered()
         {
             for item in &items {
                 self.items[*item].bundle = self.bundles.len();
@@ -160,7 +161,7 @@ impl Problem {
         }
         for class in classes
             .into_iter()
-            .sorted_by_key(|class| Reverse(class.items.len()))
+            .ordered_by_key(|class| Reverse(class.items.len()))
         {
             self.bundles[self.items[class.items[0]].bundle]
                 .classes
@@ -188,8 +189,8 @@ impl Problem {
             }
         }
         for item in &mut self.items {
-            item.needs = item.needs.drain(..).sorted().dedup().collect();
-            item.constraints = item.constraints.drain(..).sorted().dedup().collect();
+            item.needs = item.needs.drain(..).ordered().dedup().collect();
+            item.constraints = item.constraints.drain(..).ordered().dedup().collect();
             for (count, constraint) in item
                 .constraints
                 .iter()
@@ -200,7 +201,7 @@ impl Problem {
                     item.nshare.push((*attribute, count));
                 }
             }
-            item.nshare.sort_by_key(|(_, count)| *count);
+            item.nshare.order_by_key(|(_, count)| *count);
         }
     }
 
@@ -236,7 +237,7 @@ impl Problem {
             .constraints
             .iter()
             .map(|(_, other)| *other);
-        let related = related.chain([position]).sorted().dedup().collect_vec();
+        let related = related.chain([position]).ordered().dedup().collect_vec();
         let tied = related
             .iter()
             .filter(|other| self.takes_node(**other, position));
@@ -333,7 +334,7 @@ impl Problem {
                 }
             }
             // The sort is stable, so equal bids stay in the order of their nodes.
-            bids.sort_by_key(|(credits, ..)| Reverse(*credits));
+            bids.order_by_key(|(credits, ..)| Reverse(*credits));
             for (credits, node, key) in bids.drain(..) {
                 self.bids.push(Bid {
                     credits,
@@ -375,7 +376,7 @@ fn join_same(tender: &Tender) -> Vec<Item> {
         });
     let mut items = Vec::new();
     let mut requests_before = 0;
-    for set in join(tender.request.len(), same).into_iter().sorted() {
+    for set in join(tender.request.len(), same).into_iter().ordered() {
         items.push(Item {
             requests: set.iter().copied().map(RequestId::at).collect(),
             requests_before,
