@@ -72,7 +72,7 @@ peers:
 
 # Compare the exact solver with brute force on thousands more instances than `just test`
 solvers:
-    cargo test --release --workspace --lib -- --ignored solver::
+    cargo test --release --workspace --test huddle_solver -- --ignored
 
 # Compare the reader of scenarios with their JSON Schema on all changes of a key or a value
 schema:
@@ -97,7 +97,7 @@ faults schedules="10000":
 
 # Look for a job that is lost or runs twice, under random faults: just jobs 1000000. HUDDLE_FIRST_SCHEDULE selects a part
 jobs schedules="100000":
-    HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-agent no_job_is_lost -- --nocapture
+    HUDDLE_SCHEDULES={{schedules}} cargo test --release --workspace --test huddle_agent no_job_is_lost -- --nocapture
     HUDDLE_SCHEDULES=$(({{schedules}} / 10)) cargo test --release --package huddle-sim --test library outages::random
     HUDDLE_SCHEDULES=$(({{schedules}} / 5)) cargo test --release --package huddle-sim --test library embedding::random
     HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test library sites::random::the_promises_hold_under

@@ -60,6 +60,7 @@ mod run_errors;
 mod saved_files;
 mod schema;
 mod score_tables;
+mod search;
 mod shipped_scenarios;
 mod sites;
 mod soft_conditions;

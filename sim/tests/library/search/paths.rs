@@ -10,8 +10,8 @@ use huddle_model::{
 use huddle_search::{Blocked, find_paths};
 use itertools::Itertools;
 
-use crate::brute_force;
-use crate::case::{Case, Dice, Rank, Task, credits, instances};
+use super::brute_force;
+use super::case::{Case, Dice, Rank, Task, credits, instances};
 
 const FORMULAS: [&str; 4] = [
     "latency",

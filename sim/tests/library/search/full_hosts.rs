@@ -3,7 +3,7 @@
 use huddle_samples::effort::quick_or_thorough;
 use itertools::Itertools;
 
-use crate::case::{Case, Dice, Task, capacity};
+use super::case::{Case, Dice, Task, capacity};
 
 const HOSTS: usize = 20;
 

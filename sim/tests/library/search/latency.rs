@@ -2,7 +2,7 @@
 
 use huddle_model::{Composition, Credits};
 
-use crate::case::{Case, Dice, Task, capacity, instances};
+use super::case::{Case, Dice, Task, capacity, instances};
 
 /// The hops between any two nodes of a graph (Floyd and Warshall).
 fn hops(nodes: usize, edges: &[(usize, usize)]) -> Vec<Vec<Option<u64>>> {

@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use huddle_model::{Composition, interruption};
 use huddle_samples::effort::{quick_or_thorough, scaled};
 
-use crate::case::{Case, Dice, Task, capacity, credits};
+use super::case::{Case, Dice, Task, capacity, credits};
 
 #[test]
 fn a_linear_assignment_of_hundreds_of_tasks_finds_the_planted_optimum() {

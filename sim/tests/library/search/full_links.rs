@@ -3,7 +3,7 @@
 use huddle_model::{Composition, WHOLE};
 use itertools::Itertools;
 
-use crate::case::{Case, Dice, Task, capacity, credits, instances};
+use super::case::{Case, Dice, Task, capacity, credits, instances};
 
 /// The ends of each link.
 pub type Topology = Vec<[usize; 2]>;

@@ -8,7 +8,7 @@ use huddle_model::{
 };
 use itertools::Itertools;
 
-use crate::case::{Case, Dice, Rank, Task, credits, instances};
+use super::case::{Case, Dice, Rank, Task, credits, instances};
 
 pub fn random_case(seed: u64) -> Case {
     let dice = &mut Dice(seed);

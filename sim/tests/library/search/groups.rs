@@ -3,7 +3,7 @@
 use huddle_model::{Composition, Value};
 use itertools::Itertools;
 
-use crate::case::{Case, Dice, Task, capacity, instances};
+use super::case::{Case, Dice, Task, capacity, instances};
 
 /// A problem, and the host of each task in a complete stitching.
 struct Planted {
