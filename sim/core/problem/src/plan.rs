@@ -53,6 +53,8 @@ pub struct Plan {
     /// The other files that the scenario was read from: a graph, lists of jobs, traces, a learned
     /// table.
     pub files: Vec<PathBuf>,
+    /// For each of these that is a table, a line that says how it was read.
+    pub tables: Vec<String>,
     /// The problem.
     pub instance: Arc<Instance>,
     /// What nodes bid on.
