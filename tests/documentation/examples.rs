@@ -3,7 +3,9 @@
 
 use std::fs;
 
-use crate::page::{Item, Page, book, pages_below, workspace};
+use huddle_samples::effort::some_of;
+
+use crate::page::{Item, Page, book, is_updating, pages_below, workspace};
 use crate::reader::{Commands, NEEDS_PYTHON, Reader};
 
 /// The studies of these guides take longer than the commands of all others together.
@@ -59,9 +61,13 @@ fn slow_and_quick_guides() -> (Vec<Page>, Vec<Page>) {
 
 #[test]
 fn the_readme_the_tutorials_and_the_how_to_guides_can_be_followed() {
-    let (slow, quick) = slow_and_quick_guides();
-    follow_all(&slow, Commands::Parse);
-    follow_all(&quick, Commands::Run);
+    let (mut parsed, quick) = slow_and_quick_guides();
+    let chosen: Vec<_> = some_of(&quick).map(|page| page.path.clone()).collect();
+    let is_run = |page: &Page| is_updating() || chosen.contains(&page.path);
+    let (run, others): (Vec<_>, Vec<_>) = quick.into_iter().partition(is_run);
+    parsed.extend(others);
+    follow_all(&parsed, Commands::Parse);
+    follow_all(&run, Commands::Run);
 }
 
 #[test]

@@ -15,6 +15,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use huddle_samples::effort::some_of;
 use huddle_sim::record::Recording;
 use huddle_sim::report::charts::convergence_animation;
 use serde_json::json;
@@ -234,7 +235,7 @@ fn every_chart_of_a_single_run_is_the_one_that_its_commands_draw() {
     let mut charts = of_single_runs();
     charts.retain(|picture| !is_photograph(&picture.source));
     assert!(!charts.is_empty());
-    compare(&charts);
+    compare(&some_of(charts).collect::<Vec<_>>());
 }
 
 #[cfg(unix)]

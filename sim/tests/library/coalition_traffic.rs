@@ -2,6 +2,7 @@
 //! bids first.
 
 use huddle_catalogue::requests as strategies;
+use huddle_samples::effort::some_of;
 use huddle_sim::agent::Protocol;
 use huddle_sim::outcome::{Outcome, Verdict};
 
@@ -119,7 +120,7 @@ fn faults_while_bids_are_gathered_do_not_change_the_outcome() {
             "{at: 250ms, partition: [n0, n1], lasts: 3s}",
         ),
     ];
-    for (network, events) in faults {
+    for (network, events) in some_of(faults) {
         let [gossiped, gathered] = ["", "gather_hops: 60"]
             .map(|parameters| assignment_with_events(parameters, network, events, 0));
         assert_eq!(gathered.verdict, Verdict::Converged, "{network} {events}");

@@ -17,7 +17,7 @@ use huddle_sim::Registry;
 use huddle_sim::facets::market::{Limit, Payments};
 use itertools::Itertools;
 
-use crate::support::{Dice, from_environment, plan_of_text, run, scaled};
+use crate::support::{Dice, from_environment, plan_of_text, run, sample_size};
 
 /// A problem of nodes with one slot, or two for `n0`, which bids by the formula `lie`.
 fn market(values: &[Vec<i64>], lie: &str, bidding: &str) -> String {
@@ -165,7 +165,7 @@ bidding: {{strategy: prices, {bidding}}}"
                 );
                 payments(&text).revenue.unwrap()
             };
-            let revenues = (0..scaled(200)).map(revenue).collect_vec();
+            let revenues = (0..sample_size(200)).map(revenue).collect_vec();
             let expected = (bidders - 1.0) / (bidders + 1.0);
             assert_mean(&revenues, expected, &format!("{nodes}, {bidding}"));
         }

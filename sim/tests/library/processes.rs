@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use huddle_samples::effort::some_of;
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::outcome::Outcome;
@@ -80,7 +81,7 @@ fn compare(plan: &Plan, seed: u64, name: &str) {
 #[test]
 fn shipped_scenarios_end_alike_with_several_processes() {
     let part = std::env::var("HUDDLE_SCENARIO").unwrap_or_default();
-    for path in shipped().iter().filter(|path| stem(path).contains(&part)) {
+    for path in some_of(shipped().iter().filter(|path| stem(path).contains(&part))) {
         let plan = match stem(path) {
             "ten-thousand" => plan_with(path, &FEWER_NODES),
             "robot-fleet" if !is_thorough() => continue,

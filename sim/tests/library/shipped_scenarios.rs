@@ -4,6 +4,7 @@
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
+use huddle_samples::effort::some_of;
 use huddle_sim::Registry;
 use huddle_sim::model::{ContainerId, Credits};
 use huddle_sim::plan::{Plan, RuntimeKind};
@@ -110,7 +111,7 @@ fn at_least_twelve_scenarios_are_shipped_each_with_the_name_of_its_file_and_an_e
 
 #[test]
 fn the_same_seed_gives_the_same_events_and_the_same_summary_with_or_without_an_observer() {
-    for path in with_a_request() {
+    for path in some_of(with_a_request()) {
         let plan = smaller(&path);
         let [first, second] = std::array::from_fn(|_| {
             let mut events = EventHash::default();
@@ -350,14 +351,12 @@ const MAX_LIVE_NODES: usize = 400;
 
 #[test]
 fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
-    let mut compared = 0;
-    for path in with_a_request() {
-        let mut plan = plan_with(&path, &[]);
-        // Fault events would take seconds of real time; `faults.rs` has its own live test.
-        let too_much = plan.instance.container.len() > MAX_LIVE_NODES || !plan.faults.is_empty();
-        if plan.bidding.strategy != "coalition" || too_much {
-            continue;
-        }
+    let mut plans: Vec<_> = with_a_request().map(|path| plan_with(&path, &[])).collect();
+    // Fault events would take seconds of real time; `faults.rs` has its own live test.
+    plans.retain(|plan| plan.instance.container.len() <= MAX_LIVE_NODES && plan.faults.is_empty());
+    plans.retain(|plan| plan.bidding.strategy == "coalition");
+    assert!(plans.len() >= 15, "only {} are small enough", plans.len());
+    for mut plan in some_of(plans) {
         let simulated = run(&plan);
         plan.run.runtime = RuntimeKind::Live;
         let live = run(&plan);
@@ -369,13 +368,8 @@ fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
                 summary.request().parts.clone(),
             )
         };
-        assert_eq!(outcome(&live), outcome(&simulated), "{}", path.display());
-        compared += 1;
+        assert_eq!(outcome(&live), outcome(&simulated), "{}", plan.name);
     }
-    assert!(
-        compared >= 15,
-        "only {compared} scenarios were small enough"
-    );
 }
 
 /// A change that a scenario's comment suggests, as text to replace, and the outcome that it

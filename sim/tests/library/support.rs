@@ -9,7 +9,7 @@ use std::hash::Hasher;
 use std::io;
 use std::path::{Path, PathBuf};
 
-pub use huddle_samples::effort::{is_thorough, quick_or_thorough, scaled};
+pub use huddle_samples::effort::{is_thorough, quick_or_thorough, sample_size, scaled};
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId};
@@ -54,8 +54,8 @@ pub fn from_environment(name: &str, default: u64) -> u64 {
         .unwrap_or(default)
 }
 
-/// How many random cases a test tries: as many as this variable says, or else a fifth of `thorough`,
-/// and all of them if `HUDDLE_THOROUGH` is set.
+/// How many random cases a test tries: as many as this variable says, or else a [`scaled`] share
+/// of `thorough`.
 pub fn cases(name: &str, thorough: u64) -> u64 {
     from_environment(name, scaled(thorough))
 }

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use serde_json::json;
 
 use crate::outages::run;
-use crate::support::scaled;
+use crate::support::sample_size;
 
 const STRATEGIES: [&str; 3] = ["central", "{central: {at: n-0}}", "contract_net"];
 
@@ -48,7 +48,7 @@ fn paid(outcome: &JobsOutcome) -> Vec<Vec<f64>> {
 
 #[test]
 fn the_winner_is_paid_the_order_statistics_of_uniform_costs() {
-    let problems = scaled(500);
+    let problems = sample_size(500);
     for (strategy, providers) in STRATEGIES.into_iter().zip([2, 4, 7]) {
         for (rule, rank) in [("first_price", 1.0), ("vcg", 2.0)] {
             let price = |problem: u64| {
@@ -83,7 +83,7 @@ bidding: {{strategy: {strategy}, payment: {rule}}}
 #[test]
 fn one_provider_at_a_fixed_price_is_erlangs_loss_system_for_the_thinned_stream() {
     const SERVERS: u32 = 5;
-    let jobs = scaled(40_000);
+    let jobs = sample_size(40_000);
     // Of 4 jobs a second, those that are worth at least 4 of 10 stay for 2 s.
     let load = 4.0 * 0.6 * 2.0;
     let blocked = (1..=SERVERS).fold(1.0, |blocked, servers| {

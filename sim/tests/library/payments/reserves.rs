@@ -97,7 +97,9 @@ bidding: {{payment: vcg}}"
             );
             payments(&text).revenue.unwrap()
         };
-        let revenues = (0..cases("HUDDLE_CASES", 500)).map(revenue).collect_vec();
+        let revenues = (0..huddle_samples::effort::sample_size(500))
+            .map(revenue)
+            .collect_vec();
         assert_mean(&revenues, expected, &format!("{bidders} bidders"));
     }
 }

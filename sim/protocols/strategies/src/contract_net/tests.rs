@@ -13,7 +13,7 @@ mod world;
 use std::time::Instant;
 
 use case::{Mode, draw};
-use huddle_samples::effort::scaled;
+use huddle_samples::effort::{scaled, some_of};
 use world::World;
 
 use super::{FirstQuorum, Job, Rule};
@@ -146,7 +146,7 @@ fn the_checker_notices_each_rule_that_is_switched_off() {
         );
     };
     std::thread::scope(|scope| {
-        for rule in RULES {
+        for rule in some_of(RULES) {
             scope.spawn(move || notice(rule));
         }
     });

@@ -1,6 +1,6 @@
 //! `ssi` does not wait for its rounds, and revises their awards.
 
-use huddle_samples::effort::scaled;
+use huddle_samples::effort::sample_size;
 use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::SECOND;
 use huddle_sim::random::{combine, unit};
@@ -41,8 +41,9 @@ fn in_touch(robots: &str, tasks: &str, routes: &str) -> String {
 #[test]
 fn a_bad_radio_is_no_slower_than_none() {
     for keys in ["", "robots: {uniform_int: [1, 3]}"] {
-        let total =
-            |range, network| total_seconds(scaled(6), |it| square(it, "ssi", range, network, keys));
+        let total = |range, network| {
+            total_seconds(sample_size(6), |it| square(it, "ssi", range, network, keys))
+        };
         let without = total(0, "");
         for network in [
             "loss: 0.25, bandwidth: 69B/s",
@@ -61,7 +62,7 @@ fn a_bad_radio_is_no_slower_than_none() {
 #[test]
 fn with_a_short_radio_it_takes_about_as_long_as_cbba() {
     let [ssi, cbba] = ["ssi", "cbba"]
-        .map(|strategy| total_seconds(scaled(12), |seed| square(seed, strategy, 300, "", "")));
+        .map(|strategy| total_seconds(sample_size(12), |seed| square(seed, strategy, 300, "", "")));
     assert!(ssi <= 1.3 * cbba, "{ssi} against {cbba}");
 }
 
@@ -135,7 +136,7 @@ fn with_teams_arrivals_and_windows_it_misses_no_more_tasks_than_nearest() {
     };
     let [ssi, nearest] = ["ssi", "nearest"].map(|strategy| {
         let missed = |seed| summary(&text(seed, strategy))["tasks_missed"].as_u64();
-        seeds(scaled(15))
+        seeds(sample_size(15))
             .map(|seed| missed(seed).unwrap())
             .sum::<u64>()
     });
