@@ -114,6 +114,8 @@ pub struct Caveat {
     pub place: String,
     /// What is found, and what becomes of it here.
     pub text: String,
+    /// Whether the text names the workload. Those about volumes and classes do not.
+    pub names_owner: bool,
     /// When it makes an answer doubtful; `None` if it is only worth knowing.
     pub doubt: Option<Doubt>,
 }

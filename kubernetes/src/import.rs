@@ -27,6 +27,7 @@ mod rules;
 mod scenario;
 mod selector;
 mod volumes;
+mod warnings;
 mod workloads;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,16 +35,16 @@ use std::path::{Path, PathBuf};
 
 use huddle_problem::diagnostic::{Diagnostic, Diagnostics};
 use huddle_problem::plan::Plan;
-use huddle_scenario::Specs;
+use huddle_scenario::{Overrides, Specs};
 use itertools::Itertools;
 
 use crate::directory::{Directory, NodeBoundPods, Owner};
 pub(crate) use api::Selector;
 use cluster::Cluster;
-use huddle_scenario::NO_ATTRIBUTE;
 use huddle_scenario::graph_stitcher::Converted;
 use huddle_scenario::{source, writing};
 use objects::Objects;
+use warnings::Warnings;
 
 /// The largest file of objects: some 400,000 pods.
 const MAX_FILE_BYTES: u64 = 4 << 30;
@@ -102,9 +103,9 @@ impl Source {
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(sources: &[Source], name: &str, specs: &Specs) -> Result<Converted, Diagnostics> {
-    convert(sources, name, Interest::Waiting(""))?
-        .0
-        .checked(specs)
+    let (text, warnings, _) = convert(sources, name, Interest::Waiting(""))?;
+    let warnings = warnings.sentences().collect();
+    Converted { text, warnings }.checked(specs)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the
@@ -118,31 +119,24 @@ pub fn read(
     interest: Interest,
     specs: &Specs,
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (Converted { text, warnings }, directory) = convert(sources, name, interest)?;
-    let mut plan = writing::read_back(&text, specs)?;
-    // The answer says which labels are missing.
-    plan.warnings
-        .retain(|warning| !warning.contains(NO_ATTRIBUTE));
-    // Caveats come with the answers to which they apply.
-    let caveats = directory.owners.values().flat_map(|owner| &owner.caveats);
-    let caveats: BTreeSet<&str> = caveats.map(|caveat| caveat.text.as_str()).collect();
-    let is_caveat = |warning: &str| {
-        warning
-            .split_once(": ")
-            .is_some_and(|(_, text)| caveats.contains(text))
+    let (text, warnings, directory) = convert(sources, name, interest)?;
+    let overrides = Overrides {
+        // The answer says which labels are missing.
+        may_lack_attributes: true,
+        ..Overrides::default()
     };
-    let general = warnings
-        .into_iter()
-        .filter(|it| kinds::is_about_pods(it) && !is_caveat(it));
-    plan.warnings.splice(..0, general);
+    let mut plan = writing::read_back_with(&text, &overrides, specs)?;
+    plan.warnings
+        .splice(..0, warnings.for_questions(&directory));
     Ok((plan, directory))
 }
 
+/// The text of the scenario, and all that goes with it.
 fn convert(
     sources: &[Source],
     name: &str,
     interest: Interest,
-) -> Result<(Converted, Directory), Diagnostics> {
+) -> Result<(String, Warnings, Directory), Diagnostics> {
     let located = |found| {
         let with_source =
             |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
@@ -233,7 +227,7 @@ fn convert(
             },
         );
     }
-    Ok((Converted { text, warnings }, directory))
+    Ok((text, warnings, directory))
 }
 
 /// See [`Directory::changed_nodes`].

@@ -15,7 +15,7 @@
 //! use huddle_problem::model::{ContainerBuilder, Instance};
 //! use huddle_problem::plan::Plan;
 //! use huddle_problem::workload::{Kind, Resource, Source, Listed, WHOLE, Workload};
-//! use huddle_kubernetes::question::{Cluster, fit, lose};
+//! use huddle_kubernetes::question::{Cluster, Domain, fit, lose};
 //! use huddle_runtime::Control;
 //! use huddle_kubernetes::directory::Directory;
 //!
@@ -38,7 +38,7 @@
 //! let cluster = Cluster::new(plan, directory, &control)?;
 //!
 //! let a = cluster.container().find("a").unwrap();
-//! let answer = lose(&cluster, &[("node a".to_owned(), vec![a])])?;
+//! let answer = lose(&cluster, &[(Domain::Nodes(vec!["a".to_owned()]), vec![a])])?;
 //! assert_eq!(answer.cases[0].numbers["lost"], 1);
 //! assert_eq!(fit(&cluster, 0)?.answer, "No: not one more copy of web fits: there is too little cpu.");
 //! # Ok::<(), huddle_kubernetes::question::Error>(())
@@ -47,6 +47,7 @@
 mod answer;
 mod caveats;
 mod changes;
+mod domain;
 mod drain;
 mod failure;
 mod fit;
@@ -85,6 +86,7 @@ use huddle_results::parallel::in_order;
 use moment::Moment;
 
 pub use answer::{Answer, Case, Group, Verdict};
+pub use domain::Domain;
 pub use fit::fit;
 pub use lose::lose;
 pub(crate) use map::Map;

@@ -19,6 +19,8 @@ class Node:
     """Whether each node knows only its own part, so that it need only say what it holds itself."""
     batches_gossip: ClassVar[bool]
     """Whether `flush` is called one gossip interval after the first of some news."""
+    takes_scores: ClassVar[bool]
+    """Whether it ranks the tasks of a mission by `task_score`, so that a bidder may have a `score`."""
 
     def __init__(self, *arguments: Any, **settings: Any) -> None: ...
     @property
@@ -86,6 +88,8 @@ class Node:
         """In a mission, whether all robots learn of a task when it appears, so that none need tell of it."""
     def closed_tasks(self) -> list[str]:
         """In a mission, the tasks that this robot knows to be done or expired."""
+    def task_score(self, name: str, default: float) -> float:
+        """In a mission, the `score` that the bidder of this robot gives to a task, or else `default`."""
     def working_on(self) -> str | None:
         """In a mission, the task on which this robot works. Its route must begin with it to go on."""
     def waiting(self) -> list[str]:

@@ -44,7 +44,7 @@ use job::{Job, JobNode};
 use job_protocol::PythonJobProtocol;
 use mission::PythonMissionStrategy;
 use node::Node;
-use strategy::PythonStrategy;
+use strategy::{Declared, PythonStrategy};
 
 /// An object by name: a strategy that each node gets a copy of, or the default of an argument.
 type Named = (String, Py<PyAny>);
@@ -236,7 +236,8 @@ fn registration_of(py: Python<'_>, (name, prototype): Named, session: &Session) 
         "a strategy in Python".to_owned(),
         Vec::new(),
     );
-    registration(spec, session.clone(), move |py, _| {
+    let description = Declared::of(&representative(prototype.bind(py)));
+    registration(spec, description, session.clone(), move |py, _| {
         Ok(prototype.clone_ref(py))
     })
 }
@@ -244,6 +245,7 @@ fn registration_of(py: Python<'_>, (name, prototype): Named, session: &Session) 
 /// A strategy whose nodes are copies of the object that `prototype` makes from its parameters.
 fn registration(
     spec: StrategySpec,
+    description: Declared,
     session: Session,
     prototype: impl Fn(Python<'_>, &Parameters) -> PyResult<Py<PyAny>> + Send + Sync + 'static,
 ) -> Registration {
@@ -277,7 +279,7 @@ fn registration(
                     PythonMissionStrategy::new(class, setup)
                 });
             }
-            registry.describe(&spec.name, huddle_sim::runtime::RecordsPrices);
+            registry.describe(&spec.name, description);
         }
     })
 }
@@ -340,6 +342,7 @@ fn load_class(py: Python<'_>, name: &str) -> PyResult<Registration> {
     );
     Ok(registration(
         spec,
+        Declared::of(class.bind(py)),
         Session::current(),
         move |py, parameters| instantiate(class.bind(py), parameters),
     ))

@@ -133,17 +133,15 @@ impl Site {
 
     /// The request nodes with these names.
     pub fn requests(&self, names: &Bound<'_, PyAny>) -> PyResult<Vec<RequestId>> {
-        let known = self.request_names(names.py());
-        let mut requests = Vec::new();
-        for name in names.try_iter()? {
-            let name = name?.cast_into::<PyString>()?;
-            let Some(position) = known.find(&name)? else {
-                let text = format!("there is no request node `{name}`");
-                return Err(PyValueError::new_err(text));
-            };
-            requests.push(RequestId(position));
-        }
-        Ok(requests)
+        let names = names.try_iter()?;
+        names.map(|name| self.request(name?.cast()?)).collect()
+    }
+
+    /// The request node with this name.
+    fn request(&self, name: &Bound<'_, PyString>) -> PyResult<RequestId> {
+        let position = self.request_names(name.py()).find(name)?;
+        let unknown = || PyValueError::new_err(format!("there is no request node `{name}`"));
+        position.map(RequestId).ok_or_else(unknown)
     }
 
     /// The position of the neighbour with this name.
@@ -452,6 +450,13 @@ impl Node {
         false
     }
 
+    /// Whether the class ranks the tasks of a mission by `task_score`. Otherwise, a bidder with a
+    /// `score` is refused, since it would have no effect.
+    #[classattr]
+    fn takes_scores() -> bool {
+        false
+    }
+
     /// The simulated time in seconds. `huddle.check` proves nothing about strategies that use it,
     /// as it explores all latencies at once.
     #[getter]
@@ -601,6 +606,17 @@ impl Node {
         let names = &self.site()?.request_names(py).all;
         let closed = self.robot()?.closed_tasks();
         Ok(closed.map(|task| &names[task.index()]).collect())
+    }
+
+    /// In a mission, the number by which this robot ranks a task that it knows of, higher being better:
+    /// the `score` of its bidder, which sees `default` as `task.score`, or else `default`.
+    fn task_score(&self, name: &Bound<'_, PyString>, default: f64) -> PyResult<f64> {
+        let (robot, task) = (self.robot()?, self.site()?.request(name)?);
+        if !robot.knows(task) {
+            let text = format!("the robot does not know of the task `{name}` yet");
+            return Err(PyValueError::new_err(text));
+        }
+        Ok(robot.score(task, default))
     }
 
     /// In a mission, the task on which this robot works, if any. That work is lost unless its route

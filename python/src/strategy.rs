@@ -9,6 +9,7 @@ use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, Local, RequestId, Stitching, Tender};
 use huddle_sim::plan::{Bidding, Nanos};
 use huddle_sim::random::combine;
+use huddle_sim::runtime::Describe;
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::intern;
 use pyo3::prelude::*;
@@ -307,4 +308,34 @@ fn fingerprint_of(view: &Stitching) -> u64 {
         nodes.chain([u64::MAX - *edge as u64])
     });
     holders.chain(order).chain(paths).fold(0, combine)
+}
+
+/// What a class says about itself.
+#[derive(Clone, Copy)]
+pub struct Declared {
+    takes_scores: bool,
+}
+
+impl Declared {
+    /// That of a class, or of an object.
+    pub fn of(node: &Bound<'_, PyAny>) -> Self {
+        let flag = node.getattr("takes_scores").and_then(|it| it.is_truthy());
+        Self {
+            takes_scores: flag.unwrap_or(false),
+        }
+    }
+}
+
+impl Describe for Declared {
+    fn records_prices(&self) -> bool {
+        true
+    }
+
+    fn records_numbers(&self) -> bool {
+        true
+    }
+
+    fn takes_scores(&self) -> bool {
+        self.takes_scores
+    }
 }

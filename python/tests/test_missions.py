@@ -202,3 +202,48 @@ def test_a_robot_sees_the_team_of_a_task_and_who_waits_there(line):
     metrics = line.replace({"request": {"nodes": {"lift": task}}}).run(strategy=Helper()).metrics
     assert (metrics["tasks_done"], metrics["team_wait_ms"]) == (1, 10_000)
     assert seen[:2] == [(0, 2, {"r": 2}, []), (5, 2, {"r": 2}, ["A"])]
+
+
+class Leftmost(huddle.Node):
+    """Does the tasks in the order of their scores, by default from the left."""
+
+    takes_scores = True
+
+    def routes(self):
+        tasks = self.open_tasks()
+        scores = {name: self.task_score(name, -task["position"][0]) for name, task in tasks.items()}
+        return {"A": sorted(scores, key=lambda name: -scores[name])}
+
+
+class Contrary(huddle.Bidder):
+    def score(self, task):
+        return -task.score
+
+
+def test_a_class_takes_the_score_of_a_bidder_if_it_says_so(line):
+    done = []
+
+    class Telling(Leftmost):
+        def task_done(self, name):
+            if self.name == "A":
+                done.append(name)
+
+    for bidder, first in [(None, "near"), (Contrary(), "far")]:
+        done.clear()
+        assert line.run(strategy=Telling(), bidder=bidder).metrics["tasks_done"] == 2
+        assert done[0] == first
+
+    class Silent(Leftmost):
+        takes_scores = False
+
+    with pytest.raises(huddle.ScenarioError, match="only counts in a mission under"):
+        line.run(strategy=Silent(), bidder=Contrary())
+
+
+def test_a_robot_gets_no_score_for_a_task_that_has_not_appeared(line):
+    class Early(Leftmost):
+        def start(self):
+            self.task_score("far", 0)
+
+    with pytest.raises(huddle.StrategyError, match="does not know of the task `far` yet"):
+        line.run(strategy=Early())

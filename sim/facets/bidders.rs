@@ -6,6 +6,7 @@ use huddle_problem::model::bidder::{Bidders, Won};
 use huddle_problem::model::route::RouteObjective;
 use huddle_problem::model::{ContainerId, Credits, Request, interruption};
 use huddle_problem::outcome::Outcome;
+use huddle_problem::parameter::WorkKinds;
 use huddle_problem::plan::{Payment, Plan};
 use huddle_problem::random::combine;
 use huddle_problem::run::Run;
@@ -47,7 +48,9 @@ pub(crate) fn can_run(plan: &Plan, registry: &Registry) -> Result<(), Unsupporte
             objective.name()
         ));
     }
-    if let Some(spec) = spec.filter(|spec| spec.scores && !strategy.takes_scores()) {
+    // One description may serve a strategy both in missions and on planned routes.
+    let takes_scores = strategy.takes_scores() && plan.work.kind() == WorkKinds::World;
+    if let Some(spec) = spec.filter(|spec| spec.scores && !takes_scores) {
         let able = registry.mission.table.able_to(|it| it.takes_scores());
         return refuse(format!(
             "`{}` has a `score`, which only counts in a mission under one of {}",

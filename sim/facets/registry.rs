@@ -25,6 +25,7 @@ use huddle_scenario::Specs;
 use huddle_scenario::strategy_file::Unavailable;
 
 use crate::kinds::{JobsKind, Kind, MissionKind, RequestKind};
+use crate::missions::IgnoreObjective;
 use crate::{Facet, FacetObserver, Facets, bidders};
 
 /// The protocols that plans can name, by kind of work and name, and the facets. By default, it has
@@ -153,6 +154,9 @@ impl Registry {
         strategies.order_by(|one, other| one.name.cmp(&other.name));
         let mut sections = Sections::default();
         sections.insert(self.facets);
+        let ignoring = self.mission.table.able_to(|it| !it.follows_objective());
+        let ignoring = ignoring.into_iter().map(str::to_owned).collect();
+        sections.insert(IgnoreObjective(ignoring));
         Specs {
             strategies,
             bidders: self.bidders.clone(),

@@ -48,7 +48,7 @@ pub use huddle_solver as solver;
 
 /// What drives a run: simulated time, live actors and the model checker.
 pub mod runtime {
-    pub use huddle_catalogue::{Describe, RecordsPrices};
+    pub use huddle_catalogue::{Describe, RecordsPrices, Scheduling};
     pub use huddle_check as explore;
     pub use huddle_runtime::*;
 }

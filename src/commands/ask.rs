@@ -9,7 +9,7 @@ use clap::{ArgGroup, Args, Subcommand};
 use huddle_kubernetes::directory::{self, Directory, LookupError};
 use huddle_kubernetes::import::{self, Interest, Source};
 use huddle_kubernetes::page::html;
-use huddle_kubernetes::question::{self, Answer, Cluster, Verdict};
+use huddle_kubernetes::question::{self, Answer, Cluster, Domain, Verdict};
 use huddle_sim::Registry;
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::Plan;
@@ -23,7 +23,6 @@ use crate::files;
 use crate::options::Format;
 use crate::own::Strategies;
 use crate::pipeline::Pipeline;
-use crate::wording::list;
 
 pub const HELP: &str = "\
 Examples:
@@ -307,14 +306,16 @@ impl Question {
                 ..
             } => {
                 let nodes = ids(directory.nodes_with(selector)?);
-                question::lose(cluster, &[(selector.clone(), nodes)])
+                question::lose(cluster, &[(Domain::Selected(selector.clone()), nodes)])
             }
             Self::Lose {
                 each: Some(label), ..
             } => {
                 let domains = directory.nodes_by(label)?.into_iter();
-                let domains =
-                    domains.map(|(value, nodes)| (format!("{label} {value}"), ids(nodes)));
+                let domains = domains.map(|(value, nodes)| {
+                    let (label, value) = (label.clone(), value.to_string());
+                    (Domain::Labelled { label, value }, ids(nodes))
+                });
                 question::lose(cluster, &domains.collect_vec())
             }
             Self::Lose { nodes, .. } => question::lose(cluster, &[named(nodes, cluster)?]),
@@ -328,7 +329,7 @@ impl Question {
 }
 
 /// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`, and what to call them.
-fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), LookupError> {
+fn named(words: &[String], cluster: &Cluster) -> Result<(Domain, Vec<ContainerId>), LookupError> {
     let is_node = |word: &str| directory::kind(word) == Some("node");
     let words = match words {
         [kind, names @ ..] if is_node(kind) && !names.is_empty() => names,
@@ -340,8 +341,7 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
     });
     let names = names.unique().collect_vec();
     let nodes = names.iter().map(|name| cluster.node(name)).try_collect()?;
-    let noun = if names.len() == 1 { "node" } else { "nodes" };
-    Ok((format!("{noun} {}", list(&names)), nodes))
+    Ok((Domain::Nodes(names), nodes))
 }
 
 /// What the files describe: a cluster of Kubernetes, or a scenario.

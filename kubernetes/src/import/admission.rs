@@ -11,6 +11,7 @@ use itertools::{Itertools, chain};
 use super::api::*;
 use super::objects::{Objects, identity};
 use super::quantity::Amounts;
+use super::warnings::Warnings;
 use super::workloads::{Workload, workloads};
 use crate::directory::{Caveat, Doubt};
 
@@ -30,7 +31,7 @@ const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-ui
 
 /// Fills in what is missing in all templates, and in pods that nobody has created yet. Templates
 /// get the namespace and the place of their controllers.
-pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
+pub(super) fn admit(objects: &mut Objects, warnings: &mut Warnings) {
     learn_templates(objects);
     follow_resizing(objects);
     renew_pods(objects);
@@ -104,9 +105,10 @@ pub(super) fn admit(objects: &mut Objects, warnings: &mut Vec<String>) {
                 let caveat = Caveat {
                     place: pod.place.clone(),
                     text,
+                    names_owner: false,
                     doubt: Some(doubt),
                 };
-                warnings.push(caveat.to_string());
+                warnings.push(&caveat);
                 pod.spec.caveats.push(caveat);
             }
         }

@@ -9,12 +9,10 @@ use itertools::Itertools;
 
 use super::admission::{HASH, REVISION};
 use super::api::{Budget, BudgetStatus, IntOrPercent, Object, Pod, Selector, is_not_ready};
-use super::kinds::{Kind, SPLIT};
+use super::kinds::Kind;
 use super::objects::{Objects, identity};
+use super::warnings::{Warning, Warnings};
 use crate::directory::{Caveat, Owner};
-
-/// The first words of the reason if the cluster does not create a pod.
-const NOT_CREATED: &str = "is not created";
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
 const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
@@ -37,7 +35,7 @@ pub(super) fn keep(
     objects: &Objects,
     kinds: &mut [Kind],
     node_bound: &[(&Pod, Vec<usize>)],
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) {
     let staying = objects
         .pods
@@ -110,19 +108,29 @@ pub(super) fn keep(
             .or(is_shared.then_some("another budget covers the same pods"))
             .filter(|_| pods > 0);
         let spare = pods.saturating_sub(wanted);
-        let remarks = remarks(budget, &covered, blocks, spare);
-        let remarks = remarks.map(|remark| Caveat {
+        let caveat = |remark: String| Caveat {
             place: place.clone(),
             text: format!("the budget {} {remark}", metadata.name),
+            names_owner: false,
             doubt: None,
-        });
-        let remarks = remarks.collect_vec();
-        warnings.extend(remarks.iter().map(ToString::to_string));
+        };
+        let mut caveats = Vec::from_iter(no_eviction(budget, blocks, spare).map(caveat));
+        warnings.extend(&caveats);
+        if covered.len() > 1 {
+            let is_split = covered.iter().map(|kind| kind.workload).all_equal();
+            let several = caveat(several_kinds(is_split, spare));
+            if is_split {
+                // Answers count the pods of a controller together.
+                warnings.push(Warning::OfScenario(several.to_string()));
+            } else {
+                warnings.push(&several);
+                caveats.push(several);
+            }
+        }
         let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")
             && selected.iter().any(|pod| is_unhealthy(pod));
         for kind in covered {
-            let of_interest = remarks.iter().filter(|it| !it.text.contains(SPLIT));
-            kind.owner.caveats.extend(of_interest.cloned());
+            kind.owner.caveats.extend_from_slice(&caveats);
             let known = kind.owner.budgets.entry(about.clone()).or_default();
             let has_minimum = spec.min_available.is_some() || spec.max_unavailable.is_some();
             if has_minimum {
@@ -153,15 +161,9 @@ fn is_suspended(pod: &Pod, objects: &Objects) -> bool {
 fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
     // What the controllers ask for counts, also if the budget covers only some of their pods. One
     // whose pods are all refused is unknown to it.
-    let is_refused = |kind: &Kind| {
-        kind.reach
-            .held
-            .as_ref()
-            .is_some_and(|why| why.starts_with(NOT_CREATED))
-    };
     let known = covered
         .iter()
-        .filter(|kind| !kind.owner.pods.is_empty() || !is_refused(kind));
+        .filter(|kind| !kind.owner.pods.is_empty() || !kind.reach.is_rejected);
     let scale: usize = known
         .unique_by(|kind| kind.workload)
         .map(|kind| kind.scale)
@@ -172,16 +174,15 @@ fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
 
 /// What a reader should know about a budget that `blocks` all evictions, or can `spare` so many
 /// pods.
-fn remarks(
+fn no_eviction(
     Object {
         metadata, status, ..
     }: &Object<Budget, BudgetStatus>,
-    covered: &[&mut Kind],
     blocks: Option<&str>,
     spare: usize,
-) -> impl Iterator<Item = String> {
+) -> Option<String> {
     let was_used_up = !metadata.is_manifest() && status.disruptions_allowed == Some(0);
-    let no_eviction = blocks
+    blocks
         .map(|why| format!("allows no eviction at all: {why}"))
         .or_else(|| {
             (was_used_up && spare > 0).then(|| {
@@ -190,20 +191,20 @@ fn remarks(
                      its pods are ready"
                 )
             })
-        });
-    let is_split = covered.iter().map(|kind| kind.workload).all_equal();
+        })
+}
+
+/// The same for a budget that covers several kinds, into which one controller may be split.
+fn several_kinds(is_split: bool, spare: usize) -> String {
     let covers = if is_split {
-        SPLIT
+        "covers pods of one controller that became several kinds"
     } else {
         "covers several kinds of pods"
     };
-    let several = (covered.len() > 1).then(|| {
-        format!(
-            "{covers}; where pods preempt others, and in an imported scenario, each kind alone \
-             can spare {spare}"
-        )
-    });
-    no_eviction.into_iter().chain(several)
+    format!(
+        "{covers}; where pods preempt others, and in an imported scenario, each kind alone can \
+         spare {spare}"
+    )
 }
 
 /// Whether a pod runs, but is not ready.

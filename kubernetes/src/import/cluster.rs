@@ -11,6 +11,7 @@ use super::api::{
 };
 use super::objects::Objects;
 use super::quantity::{Amounts, Quantity, is_bytes};
+use super::warnings::Warnings;
 
 pub(super) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(super) const ZONE: &str = "topology.kubernetes.io/zone";
@@ -195,7 +196,7 @@ pub(super) struct Cluster<'o> {
 }
 
 impl<'o> Cluster<'o> {
-    pub fn new(objects: &'o Objects, warnings: &mut Vec<String>) -> Self {
+    pub fn new(objects: &'o Objects, warnings: &mut Warnings) -> Self {
         let not_ready = objects
             .nodes
             .values()
@@ -327,7 +328,7 @@ impl<'o> Cluster<'o> {
 
     /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes
     /// count them.
-    fn warn_about_annotations(&self, objects: &Objects, warnings: &mut Vec<String>) {
+    fn warn_about_annotations(&self, objects: &Objects, warnings: &mut Warnings) {
         let mut like_requests: IndexMap<&String, (&String, usize)> = IndexMap::new();
         for Object {
             metadata, place, ..
@@ -354,7 +355,7 @@ impl<'o> Cluster<'o> {
     }
 
     /// Tells of nodes that a choice by the present name of a label would miss.
-    fn warn_about_old_labels(&self, warnings: &mut Vec<String>) {
+    fn warn_about_old_labels(&self, warnings: &mut Warnings) {
         let old = self
             .nodes
             .iter()

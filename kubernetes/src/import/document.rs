@@ -154,13 +154,16 @@ pub(super) fn visit(
                 .filter_map(|document| document.and_then(&mut keep).err())
                 .collect()
         }
-        Err(SyntaxError { place, message }) if message.starts_with(tree::TOO_LARGE) => {
-            vec![DecodeError::new(
-                place,
-                format!("{message}; what `kubectl get -o json` prints may be much larger"),
-            )]
+        Err(SyntaxError {
+            place,
+            mut message,
+            is_too_large,
+        }) => {
+            if is_too_large {
+                message += "; what `kubectl get -o json` prints may be much larger";
+            }
+            vec![DecodeError::new(place, message)]
         }
-        Err(SyntaxError { place, message }) => vec![DecodeError::new(place, message)],
     }
 }
 

@@ -16,10 +16,11 @@ use super::Interest;
 use super::api::{Claim, Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::budgets;
 use super::cluster::{Cluster, NOT_READY, UNREACHABLE};
-use super::objects::{self, Identity, Objects, identity};
+use super::objects::{Identity, Objects, identity};
 use super::quantity::{Amounts, Quantity, combined};
 use super::quotas::{self, Quotas};
 use super::volumes::{Claimant, DISK, VolumeConstraints, Volumes};
+use super::warnings::{Warning, Warnings};
 use super::workloads::{
     self, Workload, is_ordered, misplaced, without_effect, without_hash, workloads,
 };
@@ -30,34 +31,6 @@ use differences::{
 };
 use node_bound::{add_missing, is_node_bound, keep_running};
 use restart::restart;
-
-/// Warnings for those who run the scenario. They say nothing about where the pods of the cluster
-/// go.
-const DIFFER: &str = "differ in what they need, and become a kind for each";
-pub(super) const SPLIT: &str = "covers pods of one controller that became several kinds";
-const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
-
-const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
-
-const NO_GANGS: &str =
-    "follow the rules of the default scheduler here, which knows no gangs or queues";
-
-/// Whether a warning matters to those who never see the scenario. Of the rules that are not
-/// simulated, answers only name those that bear on the pods in question.
-pub(super) fn is_about_pods(warning: &str) -> bool {
-    let endings = [
-        DIFFER,
-        GOES_ON,
-        RETURN,
-        NO_GANGS,
-        "stands in for them",
-        objects::UNLIMITED_STORAGE,
-        objects::UNLIMITED_ATTACHMENTS,
-        objects::UNCOUNTED_DEVICES,
-        objects::DEFAULT_SCORES,
-    ];
-    !endings.iter().any(|ending| warning.ends_with(ending)) && !warning.contains(SPLIT)
-}
 
 /// All pods.
 #[derive(Default)]
@@ -125,7 +98,7 @@ pub(super) fn gather<'o>(
     objects: &'o Objects,
     interest: Interest,
     cluster: &mut Cluster,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) -> Pods<'o> {
     let mut workloads = workloads(objects);
     let selected = selected_labels(objects, interest);
@@ -147,16 +120,19 @@ pub(super) fn gather<'o>(
     if interest != Interest::Moves {
         restart(&mut workloads, objects, cluster, warnings);
     }
-    warnings.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
+    if let Some(warning) = misplaced(objects).or_else(|| without_effect(objects)) {
+        warnings.prepend(warning);
+    }
     warnings.extend(displaced(objects, cluster));
     let is_single = |([kind, ..], workload): &(&Identity, &Workload)| {
         kind == "Pod" && workload.model().spec.is_bound()
     };
     if let Some(([.., name], workload)) = workloads.iter().find(is_single) {
-        warnings.push(format!(
-            "{}: pods without a controller, such as {name}, {RETURN}",
+        warnings.push(Warning::OfScenario(format!(
+            "{}: pods without a controller, such as {name}, start again here if their node is \
+             lost; in a cluster they do not",
             workload.model().place
-        ));
+        )));
     }
     let mut all_pods = Pods::default();
     let mut unplaced = place_node_bound(&workloads, objects, cluster, &mut all_pods, warnings);
@@ -290,13 +266,7 @@ pub(super) fn gather<'o>(
             caveats.extend(unsimulated_needs(&workload, name));
         }
         caveats.extend(unsimulated_devices(&workload, name, objects));
-        warnings.extend(
-            caveats
-                .iter()
-                .map(ToString::to_string)
-                .dedup()
-                .chain(general),
-        );
+        warnings.extend(caveats.iter().map(Warning::from).dedup().chain(general));
         caveats.extend(unsimulated_control(
             &workload, owner, interest, objects, &quotas,
         ));
@@ -339,7 +309,7 @@ fn place_node_bound<'o>(
         daemons,
         ..
     }: &mut Pods<'o>,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) -> HashMap<Identity, Vec<Replica<'o>>> {
     let (on_each_node, movable): (Vec<_>, Vec<_>) = workloads
         .iter()
@@ -388,7 +358,7 @@ fn apply_scale(
     limits: Option<&(usize, usize, bool)>,
     objects: &Objects,
     cluster: &Cluster,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) {
     let own = workload.asks_for(kind);
     let place = &workload.model().place;
@@ -576,7 +546,9 @@ fn replicas<'o>(
             .spec
             .other_scheduler()
             .filter(|name| waits || !serving.contains(name));
-        reach.held = held(&pod.spec, scheduler).or(rejected).or(reach.held);
+        let unscheduled = held(&pod.spec, scheduler);
+        reach.is_rejected = unscheduled.is_none() && rejected.is_some();
+        reach.held = unscheduled.or(rejected).or(reach.held);
         let mut requests = demand(pod);
         for disk in &reach.takes {
             requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0;
@@ -648,6 +620,7 @@ fn replicas<'o>(
             missing.reach.held = quotas
                 .admit(model, &usage)
                 .map(|why| format!("is not created: {why}"));
+            missing.reach.is_rejected = missing.reach.held.is_some();
         }
         replicas.push(missing);
     }

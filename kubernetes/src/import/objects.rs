@@ -13,17 +13,11 @@ use super::api::*;
 use super::document::{self, DecodeError, Document, Head};
 use super::manifest::{apply, apply_budget, keeps_requests};
 use super::volumes::IS_DEFAULT;
+use super::warnings::{Warning, Warnings};
 use super::workloads::{left_out, wanted};
 
 /// The label that each namespace has.
 pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
-
-// What it means that objects of some kind are left out.
-pub(super) const UNLIMITED_STORAGE: &str = "storage capacity is unlimited here";
-pub(super) const UNLIMITED_ATTACHMENTS: &str = "a node can attach any number of volumes here";
-pub(super) const UNCOUNTED_DEVICES: &str = "devices that pods claim are not counted here";
-pub(super) const DEFAULT_SCORES: &str =
-    "nodes are scored by the default plugins here; `credits: most_allocated` packs them instead";
 
 /// How objects are told apart: by kind, namespace and name.
 pub(super) type Identity = [String; 3];
@@ -513,45 +507,47 @@ impl Objects {
 
     /// What was left out and what that changes, except for objects that have nothing to do with
     /// pods.
-    pub fn warnings(&self) -> Vec<String> {
-        let warnings = self.others.iter().map(|(kind, (place, count))| {
+    pub fn warnings(&self) -> Warnings {
+        let others = self.others.iter().map(|(kind, (place, count))| {
             let more = if *count > 1 {
                 format!(" and {} more", count - 1)
             } else {
                 String::new()
             };
+            let left_out = format!("{place}: the {kind}{more} is left out");
             let consequence = match kind.as_str() {
-                "CSIStorageCapacity" => UNLIMITED_STORAGE,
+                "CSIStorageCapacity" => "storage capacity is unlimited here",
                 "DeviceClass" | "ResourceClaim" | "ResourceClaimTemplate" | "ResourceSlice" => {
-                    UNCOUNTED_DEVICES
+                    "devices that pods claim are not counted here"
                 }
-                "KubeSchedulerConfiguration" => DEFAULT_SCORES,
-                _ if *count == 1 => "if it starts pods, import these",
+                "KubeSchedulerConfiguration" => {
+                    "nodes are scored by the default plugins here; `credits: most_allocated` packs \
+                     them instead"
+                }
+                _ if *count == 1 => {
+                    return format!("{left_out}: if it starts pods, import these").into();
+                }
                 _ => {
-                    return format!(
+                    return Warning::General(format!(
                         "{place}: this {kind}{more} are left out: if they start pods, import these"
-                    );
+                    ));
                 }
             };
-            format!("{place}: the {kind}{more} is left out: {consequence}")
+            Warning::OfScenario(format!("{left_out}: {consequence}"))
         });
         let leaving = self.leaving.keys().map(|name| {
             format!("the namespace {name} is being deleted, so all that is in it is left out")
         });
         let attach_limits = self.csi_nodes.values().next().map(|first| {
-            format!(
-                "{}: CSINode objects are left out: {UNLIMITED_ATTACHMENTS}",
+            Warning::OfScenario(format!(
+                "{}: CSINode objects are left out: a node can attach any number of volumes here",
                 first.place
-            )
+            ))
         });
-        chain!(
-            warnings,
-            attach_limits,
-            leaving,
-            left_out(self),
-            self.one_namespace()
-        )
-        .collect()
+        let mut warnings = Warnings::default();
+        warnings.extend(chain(others, attach_limits));
+        warnings.extend(chain!(leaving, left_out(self), self.one_namespace()));
+        warnings
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.

@@ -17,6 +17,7 @@ use super::api::{NodeSelectorTerm, PreferredSchedulingTerm, Requirement, Taint};
 use super::cluster::{Cluster, HOSTNAME, ZONE, names};
 use super::kinds::{Kind, Pods};
 use super::objects::Objects;
+use super::warnings::Warnings;
 use huddle_scenario::writing::{braces, brackets, text, texts};
 
 /// The conditions of one kind, as they are written.
@@ -35,7 +36,7 @@ pub(super) fn of_all(
     all_pods: &Pods,
     cluster: &mut Cluster,
     objects: &Objects,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) -> Vec<Rules> {
     let taints = [true, false]
         .into_iter()
@@ -182,7 +183,7 @@ struct Writer<'w, 'c> {
     /// Whether copies may run on each node, however full it is.
     open: Vec<bool>,
     cluster: &'w mut Cluster<'c>,
-    warnings: &'w mut Vec<String>,
+    warnings: &'w mut Warnings,
     rules: Rules,
 }
 

@@ -10,6 +10,7 @@ use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
 use super::quantity::{Amounts, Quantity};
 use super::rules::{self, Rules};
+use super::warnings::{Warning, Warnings};
 use huddle_problem::model::MAX_DEMAND;
 use huddle_scenario::MAX_TOTAL_AMOUNT;
 use huddle_scenario::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
@@ -43,7 +44,7 @@ pub(super) fn write(
     cluster: &Cluster,
     kinds: &[Kind],
     rules: &[Rules],
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) -> String {
     let mut jobs: String = kinds
         .iter()
@@ -51,9 +52,9 @@ pub(super) fn write(
         .map(|(kind, rules)| job(kind, rules, cluster))
         .collect();
     if kinds.is_empty() {
-        warnings.push(format!(
+        warnings.push(Warning::OfScenario(format!(
             "there are no pods in these files: the kind `{EXAMPLE}` stands in for them"
-        ));
+        )));
         let replicas = cluster.nodes.len().min(100);
         jobs = format!(
             "    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n"
@@ -68,7 +69,10 @@ pub(super) fn write(
         .iter()
         .map(|source| escaped(&source.file.display().to_string()))
         .join(", ");
-    let notes = lines("# Note: ", warnings.iter().map(|warning| escaped(warning)));
+    let notes = lines(
+        "# Note: ",
+        warnings.sentences().map(|warning| escaped(&warning)),
+    );
     let resources = braces(resources(cluster).map(|(resource, attribute)| {
         let mut amounts = cluster
             .nodes

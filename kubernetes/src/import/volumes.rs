@@ -19,6 +19,7 @@ use super::api::{Claim, Object, Plain, Pod, Requirement, StorageClass, Volume};
 use super::cluster::{Cluster, Node, REGION, ZONE, current};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
+use super::warnings::{Warning, Warnings};
 use crate::directory::{Caveat, DiskLocation, Doubt};
 
 /// What is assumed of a claim that gets its volume when its pod starts.
@@ -54,6 +55,8 @@ pub(super) struct VolumeConstraints {
     pub nodes: Vec<bool>,
     /// Why it cannot start anywhere.
     pub held: Option<String>,
+    /// Whether it is held because the cluster does not create it.
+    pub is_rejected: bool,
     /// For each free volume on a node that it takes, the resource that stands for those of its
     /// class.
     pub takes: Vec<String>,
@@ -403,7 +406,12 @@ impl Volumes {
                     .entry(text.clone())
                     .or_insert_with(|| place.to_owned());
                 let place = place.to_owned();
-                reach.caveats.push(Caveat { place, text, doubt });
+                reach.caveats.push(Caveat {
+                    place,
+                    text,
+                    names_owner: false,
+                    doubt,
+                });
             }
         }
         if let Some(before) = before {
@@ -580,7 +588,7 @@ impl Volumes {
     }
 
     /// Gives nodes their free volumes as resources, and tells what was assumed.
-    pub fn finish(self, cluster: &mut Cluster, warnings: &mut Vec<String>) {
+    pub fn finish(self, cluster: &mut Cluster, warnings: &mut Warnings) {
         for (resource, volumes) in self.local {
             for node in volumes.into_values() {
                 cluster.nodes[node]
@@ -594,7 +602,7 @@ impl Volumes {
         warnings.extend(
             self.assumed
                 .into_iter()
-                .map(|(what, place)| format!("{place}: {what}")),
+                .map(|(text, place)| Warning::Caveat { place, text }),
         );
     }
 }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::caveats::Caveats;
-use super::{Cluster, Outage, Variant, in_units};
+use super::{Cluster, Domain, Outage, Variant, in_units};
 
 /// Whether all is well, from the best to the worst. In JSON, it is `true`, `null` or `false`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -81,6 +81,9 @@ pub struct Case {
     /// What was assumed about the pods in question.
     #[serde(skip)]
     pub notes: Vec<String>,
+    /// What is lost, if that is the question.
+    #[serde(skip)]
+    pub domain: Option<Domain>,
     /// What was different, in the order that ended worst.
     #[serde(skip)]
     pub variant: Variant,
@@ -107,6 +110,7 @@ impl Case {
             groups,
             doubts: caveats.doubts.into_iter().collect(),
             notes: caveats.notes.into_iter().collect(),
+            domain: None,
             variant,
         }
     }

@@ -79,8 +79,7 @@ impl Cluster<'_> {
                 };
                 if applies {
                     if caveat.doubt.is_some() {
-                        // Texts about volumes and classes do not say whose they are.
-                        caveats.doubts.insert(if caveat.text.contains(&owner.name) {
+                        caveats.doubts.insert(if caveat.names_owner {
                             caveat.text.clone()
                         } else {
                             format!("for {owner}, {}", caveat.text)

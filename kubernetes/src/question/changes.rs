@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
+use super::pending::WAITING;
 use super::shrink::NOT_NEEDED;
 use super::{Answer, Case, Outage, Verdict, lose};
 
@@ -101,10 +102,21 @@ impl Answer {
 
     /// Whether some workload has more pods waiting than before.
     fn more_wait(&self, earlier: &Self) -> bool {
-        let before = earlier.counts();
-        self.counts()
+        let before = earlier.waiting();
+        self.waiting()
             .iter()
-            .any(|(key, count)| key.ends_with(", waiting") && count > before.get(key).unwrap_or(&0))
+            .any(|(key, count)| count > before.get(key).unwrap_or(&0))
+    }
+
+    /// The number of pods that wait, by case and workload.
+    fn waiting(&self) -> IndexMap<(&str, &str), u64> {
+        let mut counts = IndexMap::new();
+        for case in &self.cases {
+            for group in case.groups.iter().filter(|group| group.state == WAITING) {
+                *counts.entry((&*case.about, &*group.of)).or_default() += group.count;
+            }
+        }
+        counts
     }
 
     /// The nodes that can go, if that was asked. Pods get new names all the time, so those say

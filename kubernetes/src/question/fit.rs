@@ -207,12 +207,8 @@ fn scarce(refusal: &Refusal) -> String {
             |why| format!("the next one is held back ({why})"),
         );
     };
-    match obstacle
-        .what
-        .strip_prefix("with ")
-        .filter(|_| obstacle.filter == Filter::Capacity)
-    {
-        Some(too_little) => format!("there is {too_little}"),
+    match &obstacle.scarce {
+        Some(resources) => format!("there is too little {resources}"),
         None => format!("no node is left: {count} {}", obstacle.what),
     }
 }

@@ -17,7 +17,8 @@ use itertools::{Itertools, chain};
 use super::caveats::Caveats;
 use super::outage::{Loss, workloads};
 use super::{
-    Answer, CHANGE, Case, Cluster, Error, Group, ORDERS, Outage, Variant, Verdict, map_while, worst,
+    Answer, CHANGE, Case, Cluster, Domain, Error, Group, ORDERS, Outage, Variant, Verdict,
+    map_while, worst,
 };
 
 const LOST: &str = "lost";
@@ -31,21 +32,21 @@ const MAX_NAMED: usize = 3;
 ///
 /// # Errors
 /// When the question was interrupted.
-pub fn lose(cluster: &Cluster, domains: &[(String, Vec<ContainerId>)]) -> Result<Answer, Error> {
+pub fn lose(cluster: &Cluster, domains: &[(Domain, Vec<ContainerId>)]) -> Result<Answer, Error> {
     let before = cluster.run(&Variant::default())?;
     let mut cases = Vec::new();
     // The orders that end alike are those of the domain with the fewest.
     let mut alike = vec![true; ORDERS as usize];
     let mut preempted = 0;
-    for (name, nodes) in domains {
-        let trial = try_loss(cluster, &before, name, &Variant::without(nodes))?;
+    for (domain, nodes) in domains {
+        let trial = try_loss(cluster, &before, domain, &Variant::without(nodes))?;
         preempted = preempted.max(trial.preempted);
         alike = std::cmp::min_by_key(alike, trial.alike, |it| it.iter().filter(|is| **is).count());
         cases.push(trial.case);
     }
     let daemons = domains
         .iter()
-        .find_map(|(name, nodes)| without_daemons(cluster, name, nodes));
+        .find_map(|(domain, nodes)| without_daemons(cluster, &domain.to_string(), nodes));
     let mut sentence = verdict_in_words(&cases, daemons.is_some());
     if cases.iter().all(|case| case.doubts.is_empty()) {
         sentence += &consequences(&cases, preempted);
@@ -92,9 +93,10 @@ pub(super) struct Trial {
 pub(super) fn try_loss(
     cluster: &Cluster,
     before: &JobsOutcome,
-    name: &str,
+    domain: &Domain,
     variant: &Variant,
 ) -> Result<Trial, Error> {
+    let name = &domain.to_string();
     let mut doubts = Caveats::default();
     doubts.doubts.extend(chain(
         without_control_plane(cluster, name, &variant.lost),
@@ -110,7 +112,9 @@ pub(super) fn try_loss(
     }
     let severity = |Trial { case, .. }: &Trial| (workloads(&case.outages), case.numbers[LOST]);
     let moment = worst(&trials, severity).0;
-    Ok(trials.swap_remove(moment as usize))
+    let mut trial = trials.swap_remove(moment as usize);
+    trial.case.domain = Some(domain.clone());
+    Ok(trial)
 }
 
 fn try_orders(
@@ -398,7 +402,7 @@ fn without_control_plane(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -
 
 /// `if zone a is lost`.
 fn if_lost(case: &Case) -> String {
-    let is_plural = case.about.starts_with("nodes ");
+    let is_plural = case.domain.as_ref().is_some_and(Domain::is_plural);
     let verb = if is_plural { "are" } else { "is" };
     format!("if {} {verb} lost", case.about)
 }
@@ -471,8 +475,8 @@ fn verdict_in_words(cases: &[Case], ends_daemon_set: bool) -> String {
         [] => return "Yes: nothing is lost.".to_owned(),
         [case] => if_lost(case),
         [case, ..] => {
-            let label = case.about.split(' ').next().unwrap_or_default();
-            format!("whichever {label} is lost")
+            let noun = case.domain.as_ref().map_or("one", Domain::noun);
+            format!("whichever {noun} is lost")
         }
     };
     let is_hit = |case: &Case| case.numbers[LOST] + case.numbers[HELD_BACK] > 0;

@@ -8,12 +8,15 @@ use super::caveats::Caveats;
 use super::{Answer, Case, Cluster, Error, Group, Variant, Verdict, moment, worst};
 use crate::directory::PodFilter;
 
+/// The state of pods that get no node, and the name of their number.
+pub(super) const WAITING: &str = "waiting";
+
 /// Finds the selected pods that get no node, each with the reason.
 ///
 /// # Errors
 /// When the question was interrupted.
 pub fn pending(cluster: &Cluster, filter: &PodFilter) -> Result<Answer, Error> {
-    let waiting = |answer: &Answer| answer.cases[0].numbers["waiting"];
+    let waiting = |answer: &Answer| answer.cases[0].numbers[WAITING];
     cluster.at_worst_moment(|cluster| at_one_moment(cluster, filter), waiting)
 }
 
@@ -62,7 +65,7 @@ fn at_one_moment(cluster: &Cluster, filter: &PodFilter) -> Result<Answer, Error>
             caveats.reason()
         )
     };
-    let numbers = [("all", all), ("waiting", worst.waiting)];
+    let numbers = [("all", all), (WAITING, worst.waiting)];
     let variant = Variant {
         order,
         ..Variant::default()
@@ -102,7 +105,7 @@ fn observe(cluster: &Cluster, outcome: &JobsOutcome, filter: &PodFilter) -> Obse
         running: running.len(),
         starting: starting.len(),
         is_certain,
-        groups: cluster.groups(outcome, waiting, "waiting"),
+        groups: cluster.groups(outcome, waiting, WAITING),
         caveats,
     }
 }

@@ -265,7 +265,11 @@ fn zone_loss(
         if variant.lost.is_empty() {
             continue;
         }
-        let case = lose::try_loss(cluster, before, &format!("zone {zone}"), &variant)?.case;
+        let domain = super::Domain::Labelled {
+            label: "zone".to_owned(),
+            value: zone.to_string(),
+        };
+        let case = lose::try_loss(cluster, before, &domain, &variant)?.case;
         match case.verdict {
             Verdict::No => {
                 let outage = lose::outage_in_words(&case, &case.outages);

@@ -5,7 +5,7 @@ mod recorded;
 
 use std::sync::Arc;
 
-use huddle_catalogue::{ForJobs, JobSource, Table, support};
+use huddle_catalogue::{ForJobs, JobSource, Scheduling, Table, support};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::{Outcome, Verdict};
@@ -66,8 +66,10 @@ impl Kind for JobsKind {
     }
 
     fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+        let entry = self.table.entry(plan)?;
+        let scheduling = entry.description.scheduling(plan);
         if let Some(source) = source_of(plan) {
-            source.can_run(plan)?;
+            source.can_run(plan, scheduling)?;
             if is_market(plan) {
                 let reason = "only the jobs of a plain `workload` are paid for: those of frameworks \
                               and of entities that move have no owner who pays once";
@@ -75,12 +77,11 @@ impl Kind for JobsKind {
             }
         }
         let workload = plan.workload().expect("the plan has jobs");
-        let entry = self.table.entry(plan)?;
         (entry.maker.supports)(plan, workload)?;
         entry.description.supports(plan)?;
         support::market_can_run(plan, workload, entry.description.payments())?;
         check_end_of_rent(plan, workload)?;
-        if huddle_central::is_selected(plan) {
+        if scheduling == Scheduling::Oracle {
             return Ok(());
         }
         support::jobs_can_run(workload, &entry.spec)

@@ -68,9 +68,12 @@ impl Kind for RequestKind {
             run.plan.run.until.time =
                 time_limit::default(plan, entry.description.always_ends(plan));
         }
-        if matches!(plan.bidding.auction, Auction::Dutch { start: None, .. }) {
+        if let Auction::Dutch { start, .. } = plan.bidding.auction {
             let clock = self.strategy(&run)?.dutch_clock();
-            run.protocol.dutch_start = clock.map(|it| it.highest.to_f64());
+            run.protocol.lacks_dutch_clock = clock.is_none();
+            if start.is_none() {
+                run.protocol.dutch_start = clock.map(|it| it.highest.to_f64());
+            }
         }
         Ok(run)
     }

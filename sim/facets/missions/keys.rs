@@ -5,8 +5,8 @@ use huddle_problem::plan::{MAX_RUN_TIME, Plan, Transport};
 use huddle_scenario::schema::prelude::*;
 use huddle_scenario::schema::time_limit;
 
-use super::Missions;
 use super::area::WrittenArea;
+use super::{IgnoreObjective, Missions};
 use crate::{AddedKey, Keys};
 
 section! {
@@ -170,7 +170,9 @@ fn check_others(at: &Cursor, plan: &Plan) {
     let has_objective = at
         .get("routes")
         .is_some_and(|it| it.has("objective") || it.has("discount"));
-    if !has_objective && plan.bidding.strategy != "nearest" && at.has("routes") {
+    let ignoring = plan.sections.get::<IgnoreObjective>();
+    let is_ignored = ignoring.is_some_and(|it| it.0.contains(&plan.bidding.strategy));
+    if !has_objective && !is_ignored && at.has("routes") {
         at.context.warn(
             "routes: without an `objective` or a `discount`, only the total distance counts, and one \
              robot may get all tasks; `objective: makespan` ends the mission soonest"

@@ -44,6 +44,11 @@ use crate::{
     Shown, style,
 };
 
+/// The names of the strategies that do not follow `routes.objective`. Scenarios are read without a
+/// registry, so it hands them over as a section of its specs.
+#[derive(Debug)]
+pub(crate) struct IgnoreObjective(pub Vec<String>);
+
 /// Adds a strategy for missions under the name in its spec, or replaces the one of that name. `make`
 /// builds it for one run.
 pub fn register<S: MissionStrategy>(

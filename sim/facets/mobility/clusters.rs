@@ -7,12 +7,12 @@ use super::entities::{self, Plane};
 use huddle_scenario::schema::lookup::{NODE_LIST, read_listed};
 use huddle_scenario::schema::prelude::*;
 
-const METRES: Form = Form::Pattern(
+const METRES: Form = Form::Quantity(
     r"^[0-9]+(\.[0-9]+)?\s*(m|km)$",
     "a length, such as `400 m` or `1.5 km`",
 );
 
-const LENGTH_OR_LOSS: Form = Form::Pattern(
+const LENGTH_OR_LOSS: Form = Form::Quantity(
     r"^[0-9]+(\.[0-9]+)?\s*(m|km|dB)$",
     "a length or a number of dB, such as `200 m` or `3 dB`",
 );

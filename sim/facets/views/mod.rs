@@ -68,7 +68,7 @@ impl Results for Views {
     fn begin(&self, run: &Run, recording: &mut Recording) {
         let plan = &run.plan;
         let section = recording.summary.request_mut();
-        section.auction = plan.bidding.auction.name().to_owned();
+        section.auction = summary::auction(run);
         section.request_nodes = plan.instance.request.len();
         recording.time_series = Some(TimeSeriesRecord::of(&plan.instance, &TimeSeries::default()));
         recording.graph = graph_with_cuts(run, &plan.instance, FaultTimeline::END);
@@ -76,7 +76,7 @@ impl Results for Views {
 
     fn summarise(&self, plan: &Plan, outcome: &Outcome, summary: &mut Summary) {
         let request = outcome.request();
-        let section = summary::summarise(plan, request, outcome.messages);
+        let section = summary::summarise(plan, outcome);
         recovery::enter(&mut summary.disruptions, &request.recoveries);
         summary.request = Some(Box::new(section));
         summary
@@ -111,7 +111,7 @@ impl Results for Views {
         if files.level >= RecordLevel::Events {
             write_json(
                 &folder.join(Recording::REASONS_FILE_NAME),
-                &reasons::to_record(plan, summary),
+                &reasons::to_record(plan, &outcome.run.protocol, summary),
             )?;
         }
         Ok(())

@@ -2,11 +2,13 @@
 
 use std::cmp::Reverse;
 
-use huddle_agent::strategy::QRouting;
 use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Bid, ContainerId, Instance, RequestId, Stitching, Violation};
-use huddle_problem::outcome::{ComponentOutcome, Cycle, HeldTwice, Holdings, RequestOutcome};
-use huddle_problem::plan::Plan;
+use huddle_problem::outcome::{
+    ComponentOutcome, Cycle, HeldTwice, Holdings, Outcome, RequestOutcome,
+};
+use huddle_problem::plan::{Auction, Plan};
+use huddle_problem::run::Run;
 use huddle_record::*;
 use indexmap::IndexMap;
 use itertools::chain;
@@ -15,22 +17,31 @@ use super::conditions::judge_conditions;
 use super::recovery;
 use crate::milliseconds;
 
-/// Summarises what became of a request. `messages` are the protocol's own.
-pub(crate) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
+/// The name of the auction that a run holds. Without a Dutch clock, all bids are made at once.
+pub(super) fn auction(run: &Run) -> String {
+    let held = if run.protocol.lacks_dutch_clock {
+        Auction::English
+    } else {
+        run.plan.bidding.auction
+    };
+    held.name().to_owned()
+}
+
+/// Summarises what became of the request of a run.
+pub(crate) fn summarise(plan: &Plan, outcome: &Outcome) -> RequestSummary {
+    let (run, messages) = (&outcome.run, outcome.messages);
+    let outcome = outcome.request();
     let instance = &*outcome.problem;
     let links = outcome.problem.container.link_pairs();
     let holdings = &outcome.holdings;
     let stitching = &holdings.stitching;
     let violations = violations(instance, plan.bidding.bid.as_ref(), holdings);
-    let is_needed = |request: &RequestId| {
-        plan.bidding.strategy != QRouting::NAME
-            || QRouting::needs(
-                &instance.request,
-                instance.container.names(),
-                &plan.bidding,
-                *request,
-            )
-    };
+    // Of the steps of a route, only that to the goal must be taken. If there is none, all count.
+    let last_step = run.protocol.goal.as_ref().and_then(|goal| {
+        let mut steps = instance.request.requested();
+        steps.find(|step| instance.request.name(*step) == goal)
+    });
+    let is_needed = |request: &RequestId| last_step.is_none_or(|last| last == *request);
     let unstitched = instance
         .request
         .requested()
@@ -40,7 +51,7 @@ pub(crate) fn summarise(plan: &Plan, outcome: &RequestOutcome, messages: u64) ->
     let is_withdrawn =
         |request: &RequestId| !instance.request.nodes[request.index()].is_requested();
     RequestSummary {
-        auction: plan.bidding.auction.name().to_owned(),
+        auction: auction(run),
         request_nodes: instance.request.requested().count(),
         withdrawn: names(instance, instance.request.ids().filter(is_withdrawn)),
         complete,

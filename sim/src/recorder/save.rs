@@ -106,9 +106,10 @@ impl FinishedRun {
 
     /// The optimum, if the time series is recorded. Nothing else shows it.
     fn optimum(&self) -> Option<f64> {
-        let request = self.outcome.request.as_ref();
-        let request = request.filter(|_| self.sink.destination.level >= RecordLevel::Metrics)?;
-        self.judge.known_optimum(&self.outcome.run.plan, request)
+        if self.sink.destination.level < RecordLevel::Metrics {
+            return None;
+        }
+        self.judge.known_optimum(&self.outcome)
     }
 
     /// Writes the summary, draws the charts, and puts the folder in place.

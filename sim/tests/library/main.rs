@@ -5,6 +5,7 @@ mod ascending;
 mod benchmarks;
 mod bless;
 mod brute_force;
+mod capabilities;
 mod causality;
 mod cbba;
 mod central;

@@ -113,7 +113,7 @@ mapping: {{task: host}}
 network: {{latency: 1ms}}"
         );
         let plan = plan_of_text("grid", &text);
-        Judge::new(&plan).known_optimum(&plan, outcome(&plan, None).request())
+        Judge::new(&plan).known_optimum(&outcome(&plan, None))
     };
     assert_eq!(optimum(3), Some(2.0));
     assert_eq!(optimum(10), Some(2.0));

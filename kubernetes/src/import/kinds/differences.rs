@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, NO_GANGS, is_on_unready_node, is_stuck, next_requests};
+use super::{Kind, is_on_unready_node, is_stuck, next_requests};
 use crate::directory::{Caveat, Doubt};
 use crate::import::Interest;
 use crate::import::admission::{HASH, REVISION};
@@ -17,6 +17,7 @@ use crate::import::objects::NAMESPACE_NAME;
 use crate::import::objects::{Identity, Objects, identity};
 use crate::import::quantity::exceeds;
 use crate::import::quotas::Quotas;
+use crate::import::warnings::Warning;
 use crate::import::workloads::{Workload, is_ordered, is_refused, refusal};
 
 /// The labels that tell the pods of a StatefulSet apart.
@@ -30,7 +31,7 @@ const POD_NAMES: [&str; 2] = [
 pub(super) fn displaced(
     objects: &Objects,
     cluster: &Cluster,
-) -> impl Iterator<Item = String> + use<> {
+) -> impl Iterator<Item = Warning> + use<> {
     let mut bound = objects
         .pods
         .values()
@@ -62,9 +63,10 @@ pub(super) fn displaced(
             let name = &metadata.name;
             let other = spec.other_scheduler()?;
 
-            Some(format!(
-                "{place}: pods that the scheduler {other} has placed, such as {name}, {NO_GANGS}"
-            ))
+            Some(Warning::OfScenario(format!(
+                "{place}: pods that the scheduler {other} has placed, such as {name}, follow the \
+                 rules of the default scheduler here, which knows no gangs or queues"
+            )))
         },
     );
     let keeps_others_away = |pod: &&Pod| {
@@ -118,7 +120,8 @@ pub(super) fn displaced(
             )
         },
     );
-    chain!(away, foreign, stuck, leaving, nominated)
+    let others = chain!(stuck, leaving, nominated).map(Warning::General);
+    chain!(away.map(Warning::General), foreign, others)
 }
 
 /// If no pod is of the saved template, a container that only the pods have. A webhook may have
@@ -217,7 +220,7 @@ pub(super) fn differences(
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
-) -> (Vec<String>, Vec<Caveat>) {
+) -> (Vec<Warning>, Vec<Caveat>) {
     let is_controlled = workload.controller.is_some();
     let pods = workload.pods.len();
     let wanted = workload.wanted;
@@ -451,7 +454,7 @@ pub(super) fn differences(
             }),
         ),
     ];
-    let warnings = [
+    let general = [
         gains_rules.then(|| {
             format!(
                 "{name} is being rolled out, and its new pods have more affinities or spread \
@@ -466,20 +469,27 @@ pub(super) fn differences(
                 counted(wanted as u64, "pod")
             )
         }),
-        (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
-        (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
+    ];
+    let of_scenario = [
+        (kinds.len() > 1).then(|| {
+            format!("the pods of {name} differ in what they need, and become a kind for each")
+        }),
+        (is_controlled && kind.ends_with("Job"))
+            .then(|| format!("{name} runs on for ever, unless you give it a `lifetime`")),
     ];
     let place = &workload.model().place;
-    let warnings = warnings.into_iter().flatten();
-    (
-        warnings
-            .map(|warning| format!("{place}: {warning}"))
-            .collect(),
-        located(place, caveats),
-    )
+    let placed = |text: Option<String>| Some(format!("{place}: {}", text?));
+    let warnings = chain(
+        general.into_iter().filter_map(placed).map(Warning::General),
+        of_scenario
+            .into_iter()
+            .filter_map(placed)
+            .map(Warning::OfScenario),
+    );
+    (warnings.collect(), located(place, caveats))
 }
 
-/// The caveats that have a text.
+/// The caveats that have a text, which names their workload.
 fn located(
     place: &str,
     caveats: impl IntoIterator<Item = (Option<Doubt>, Option<String>)>,
@@ -488,6 +498,7 @@ fn located(
         Some(Caveat {
             place: place.to_owned(),
             text: text?,
+            names_owner: true,
             doubt,
         })
     });
@@ -564,8 +575,12 @@ pub(super) fn unsimulated_control(
         format!("{name} is left to the scheduler {scheduler}, which is not simulated")
     });
     let is_configured = objects.has_other("KubeSchedulerConfiguration");
-    let configuration =
-        is_configured.then(|| "the KubeSchedulerConfiguration is not simulated".to_owned());
+    let configuration = is_configured.then(|| Caveat {
+        place: model.place.clone(),
+        text: "the KubeSchedulerConfiguration is not simulated".to_owned(),
+        names_owner: false,
+        doubt: Some(Doubt::IfPlaced),
+    });
     // Operators keep their services running, but pods that run to completion may be left failed.
     let is_custom =
         workload.controller.is_none() && kind != "Pod" && crate::directory::kind(kind).is_none();
@@ -604,20 +619,23 @@ pub(super) fn unsimulated_control(
     });
     // A pod that another scheduler has not placed yet does wait, whatever its reasons are.
     let is_about_now = matches!(interest, Interest::Waiting(_));
-    let caveats = [
+    let of_scheduler = [
         (
             Some(Doubt::IfPending),
             scheduler.clone().filter(|_| !is_about_now),
         ),
         (Some(Doubt::IfPlaced), scheduler),
-        (Some(Doubt::IfPlaced), configuration),
+    ];
+    let others = [
         (Some(Doubt::IfMoved), controller),
         (Some(Doubt::IfMoved), quota),
         (Some(Doubt::IfMoved), refused),
         (Some(Doubt::IfPlaced), namespaces.clone()),
         (Some(Doubt::IfPending), namespaces),
     ];
-    let mut caveats = located(&model.place, caveats);
+    let mut caveats = located(&model.place, of_scheduler);
+    caveats.extend(configuration);
+    caveats.extend(located(&model.place, others));
     for caveat in &model.spec.caveats {
         // Running pods show what their RuntimeClass adds.
         let is_shown = caveat.doubt == Some(Doubt::IfPlaced) && !workload.pods.is_empty();

@@ -16,6 +16,7 @@ use crate::import::cluster::{Cluster, Node};
 use crate::import::objects::{Identity, Objects};
 use crate::import::quantity::{Amounts, combined};
 use crate::import::volumes::{Claimant, VolumeConstraints, Volumes};
+use crate::import::warnings::Warnings;
 use crate::import::workloads::Workload;
 
 /// Whether the pods of this kind of owner never leave their nodes.
@@ -46,7 +47,7 @@ pub(super) fn add_missing<'o>(
     others: &HashMap<usize, Vec<&'o Pod>>,
     objects: &Objects,
     cluster: &mut Cluster,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) -> (Vec<usize>, Vec<Replica<'o>>) {
     let template = workload.model();
     // A pod that was evicted or is being replaced is recreated on its node.
@@ -84,7 +85,9 @@ pub(super) fn add_missing<'o>(
     };
     let reach = Volumes::new(&[], &workload.pods, objects).reach(&claimant, &[], objects, cluster);
     let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
-    let rejection = held(&template.spec, None)
+    let unscheduled = held(&template.spec, None);
+    let is_rejected = unscheduled.is_none() && template.spec.rejected.is_some();
+    let rejection = unscheduled
         .or(template.spec.rejected.clone())
         .or(without_volume);
     let mut open = Vec::new();
@@ -171,6 +174,7 @@ pub(super) fn add_missing<'o>(
         node: None,
         reach: VolumeConstraints {
             held: reason.clone(),
+            is_rejected,
             ..VolumeConstraints::default()
         },
         is_ready: true,

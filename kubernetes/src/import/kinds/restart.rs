@@ -13,6 +13,7 @@ use crate::import::api::{Affinity, Pod, PodAffinityTerm};
 use crate::import::cluster::Cluster;
 use crate::import::objects::{Identity, Objects};
 use crate::import::volumes::claims_allow;
+use crate::import::warnings::Warnings;
 use crate::import::workloads::Workload;
 
 /// A pod, and the position of its node.
@@ -24,7 +25,7 @@ pub(super) fn restart(
     workloads: &mut IndexMap<Identity, Workload>,
     objects: &Objects,
     cluster: &Cluster,
-    warnings: &mut Vec<String>,
+    warnings: &mut Warnings,
 ) {
     let [staying, replaced] = [false, true].map(|is_replaced| {
         let pods = workloads

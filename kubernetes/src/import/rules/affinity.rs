@@ -78,9 +78,7 @@ impl Writer<'_, '_> {
 
     pub(super) fn warn(&mut self, sentence: &str) {
         let warning = format!("{}: {}: {sentence}", self.kind.place, self.kind.name);
-        if self.warnings.last() != Some(&warning) {
-            self.warnings.push(warning);
-        }
+        self.warnings.push_once(warning);
     }
 
     /// The kinds that all of these terms select. If they also select pods that never leave their

@@ -158,6 +158,11 @@ pub struct Characteristics {
     pub records_numbers: bool,
     /// What these prices are.
     pub pricing: Pricing,
+    /// If its nodes find a route instead of competing: the name of the request node that is the last
+    /// step. No other step must be stitched.
+    pub goal: Option<String>,
+    /// Whether it has no Dutch clock, although the plan asks for one.
+    pub lacks_dutch_clock: bool,
     /// The credits at which its Dutch clock starts, if the plan leaves that open.
     pub dutch_start: Option<f64>,
     /// Other fields of the scenario that it derives, with their values as for `--set`.

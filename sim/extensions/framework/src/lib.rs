@@ -24,7 +24,7 @@ mod tracker;
 use std::any::Any;
 use std::sync::Arc;
 
-use huddle_catalogue::{JobSource, PlaceJobs};
+use huddle_catalogue::{JobSource, PlaceJobs, Scheduling};
 use huddle_check::{CheckResult, Settings};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Plan;
@@ -40,8 +40,8 @@ use setup::Frameworks;
 pub struct FrameworkHosts;
 
 impl JobSource for FrameworkHosts {
-    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
-        if plan.bidding.parameters.contains_key("at") && plan.bidding.strategy == "central" {
+    fn can_run(&self, _: &Plan, scheduling: Scheduling) -> Result<(), Unsupported> {
+        if scheduling == Scheduling::OnServer {
             return Err(Unsupported::Custom {
                 field: "bidding.strategy",
                 reason: "frameworks take hosts from a scheduler that sees everything, or from \

@@ -26,8 +26,7 @@ use std::sync::Arc;
 
 use crate::mobility::{ClusterHeads, ElectionPolicy, Mobility, MobilityOutcome};
 use huddle_agent::AnyStrategy;
-use huddle_agent::contract_net::ContractNet;
-use huddle_catalogue::{JobSource, PlaceJobs};
+use huddle_catalogue::{JobSource, PlaceJobs, Scheduling};
 use huddle_check::{self as explore, CheckResult, Settings};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::faults::{ChurnKind, Fault};
@@ -40,7 +39,7 @@ use huddle_runtime::{Control, RuntimeError, Unsupported};
 pub struct EntityJobs;
 
 impl JobSource for EntityJobs {
-    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported> {
+    fn can_run(&self, plan: &Plan, scheduling: Scheduling) -> Result<(), Unsupported> {
         if !has_jobs(plan) && plan.run.runtime == RuntimeKind::Live {
             return Err(Unsupported::Custom {
                 field: "run.runtime",
@@ -52,13 +51,14 @@ impl JobSource for EntityJobs {
         let has_groups = plan
             .workload()
             .is_some_and(|workload| workload.groups().iter().any(Option::is_some));
-        if has_groups && plan.bidding.strategy == ContractNet::spec().name {
+        if has_groups && scheduling == Scheduling::AtEntry {
             return Err(Unsupported::Custom {
                 field: "bidding.strategy",
-                reason: "under `contract_net`, jobs that depend on where others run must enter at \
-                         one node, but those of entities enter at their cluster heads; use \
-                         `central`"
-                    .to_owned(),
+                reason: format!(
+                    "under `{}`, jobs that depend on where others run must enter at one node, but \
+                     those of entities enter at their cluster heads; use `central`",
+                    plan.bidding.strategy
+                ),
             });
         }
         events_are_heeded(plan)

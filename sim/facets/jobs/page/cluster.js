@@ -28,6 +28,7 @@ export const STAGE = {
   nodesPerTile: stage.each,
   attributes: stage.attributes.map((attribute) => ({
     ...attribute,
+    isZone: attribute.name.split("/").pop() === "zone",
     name: attribute.name + (attribute.changes ? " (at the start)" : ""),
     values: attribute.values.map(formatAttribute),
   })),

@@ -363,7 +363,7 @@ export const GROUPINGS = [
 // Unless there are zones, the first attribute that makes few groups.
 MAP.by =
   (
-    STAGE.attributes.find(({ name }) => /(^|\/)zone( \(|$)/.test(name)) ??
+    STAGE.attributes.find(({ isZone }) => isZone) ??
     STAGE.attributes.find(
       ({ values }) => values.length <= Math.max(4, TILES / 3),
     )

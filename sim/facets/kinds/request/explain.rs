@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use huddle_agent::strategy::QRouting;
 use huddle_problem::plan::{Plan, RuntimeKind, SECOND};
 use huddle_record::{FormatVersion, Summary};
 use huddle_screen::wording::{count, milliseconds};
@@ -34,7 +33,7 @@ fn has_other_rules(kind: &RequestKind, plan: &Plan, summary: &Summary) -> bool {
         return true;
     };
     let before = summary.request();
-    let now = summarise(plan, outcome.request(), outcome.messages);
+    let now = summarise(plan, &outcome);
     before.stitching != now.stitching
         || before.valid != now.valid
         || before.complete != now.complete
@@ -50,9 +49,11 @@ pub fn explain(
     let recorded = |cause: &str, answers: &mut dyn Answers| {
         recorded::explain(recording, cause, question, answers)
     };
+    let strategy = recording.summary.strategy.as_str();
+    let routing = kind.table.able_to(|it| it.finds_route());
     ensure!(
-        recording.summary.strategy != QRouting::NAME,
-        "`q_routing` finds a route, and no node competes for a step; report.html of the run shows \
+        !routing.contains(&strategy),
+        "`{strategy}` finds a route, and no node competes for a step; report.html of the run shows \
          what each step is worth"
     );
     if recording.summary.has_routes() {

@@ -16,6 +16,8 @@ const MAX_NAMED: usize = 6;
 pub struct Headline {
     /// How the run ended, and when.
     pub title: String,
+    /// Whether the title says that the stitching is invalid.
+    says_invalid: bool,
     /// The stitching that it ended with, and its welfare; of an oscillation, also what repeats.
     pub stitching: String,
     /// The last period of an oscillation, in microseconds.
@@ -36,8 +38,10 @@ impl Headline {
     pub fn of(recording: &Recording) -> Self {
         let summary = &recording.summary;
         let request = summary.request();
+        let (title, says_invalid) = title(recording);
         Self {
-            title: title(recording),
+            title,
+            says_invalid,
             stitching: chain(
                 request.cycle.as_ref().map(what_repeats),
                 [stitching(recording)],
@@ -69,18 +73,19 @@ pub fn short(name: &str) -> String {
     LABEL.shorten(name, 260.0)
 }
 
-fn title(recording: &Recording) -> String {
+/// The title, and whether it says that the stitching is invalid.
+fn title(recording: &Recording) -> (String, bool) {
     let summary = &recording.summary;
     let request = summary.request();
     let ended = milliseconds(summary.ended_at_ms);
     let share = request.agreement.map(percent);
-    match (summary.verdict.as_str(), request.converged_at_ms) {
+    let title = match (summary.verdict.as_str(), request.converged_at_ms) {
         _ if summary.partial => match share {
             Some(share) => format!("Interrupted after {ended}, when {share} of the nodes agreed"),
             None => format!("Interrupted after {ended}"),
         },
         _ if summary.components == 0 => "No node is left at the end".to_owned(),
-        ("converged", Some(at)) => converged(summary, &milliseconds(at)),
+        ("converged", Some(at)) => return converged(summary, &milliseconds(at)),
         ("disagreement", _) => {
             let share = share.map(|share| format!("only {share} of the nodes agree"));
             let but = held_twice(request).or(share).unwrap_or_default();
@@ -102,7 +107,8 @@ fn title(recording: &Recording) -> String {
             ),
             None => format!("Not settled after {ended}, when the run reached its limit"),
         },
-    }
+    };
+    (title, false)
 }
 
 /// What happens in each period of an oscillation, as a sentence.
@@ -199,18 +205,19 @@ pub fn flaw(request: &RequestSummary) -> String {
     }
 }
 
-fn converged(summary: &Summary, time: &str) -> String {
+fn converged(summary: &Summary, time: &str) -> (String, bool) {
     let request = summary.request();
     let components = counted(summary.components, "component");
     if let Some(what) = held_twice(request) {
-        return format!("Split into {components}: {what}");
+        return (format!("Split into {components}: {what}"), false);
     }
     let scope = if summary.components > 1 {
         format!(" in each of {components}")
     } else {
         String::new()
     };
-    let flaw = if request.valid == Some(false) {
+    let is_invalid = request.valid == Some(false);
+    let flaw = if is_invalid {
         ", on an invalid stitching".to_owned()
     } else if !request.complete {
         format!(
@@ -221,7 +228,7 @@ fn converged(summary: &Summary, time: &str) -> String {
     } else {
         String::new()
     };
-    format!("Converged after {time}{scope}{flaw}")
+    (format!("Converged after {time}{scope}{flaw}"), is_invalid)
 }
 
 fn stitching(recording: &Recording) -> String {

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use huddle_agent::strategy::QRouting;
 use huddle_problem::model::RequestId;
 use huddle_problem::model::order::OrderItems;
 use huddle_problem::plan::Plan;
+use huddle_problem::run::Characteristics;
 use huddle_record::{LastBids, PriceTable, Reasons, Recording, Summary};
 use itertools::Itertools;
 
@@ -29,15 +29,15 @@ const MAX_PAIRS: usize = 20_000;
 const MAX_REQUESTS: usize = 500;
 
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it
-/// would take long, with routes, where a task has no bid of its own, or under `q_routing`, where no
-/// nodes compete.
-pub fn to_record(plan: &Plan, summary: &Summary) -> Reasons {
+/// would take long, with routes, where a task has no bid of its own, or where nodes find a route
+/// to a goal, and do not compete.
+pub fn to_record(plan: &Plan, protocol: &Characteristics, summary: &Summary) -> Reasons {
     let requests = plan.instance.request.len();
     let is_large = plan.instance.container.len() * requests > MAX_PAIRS || requests > MAX_REQUESTS;
     // Each rival needs new paths for its edges, and each search may cover the container.
     let edges = plan.instance.request.edges_with_paths().count();
     let links = plan.instance.container.link_offers().len();
-    let has_auctions = !summary.has_routes() && summary.strategy != QRouting::NAME;
+    let has_auctions = !summary.has_routes() && protocol.goal.is_none();
     if is_large || edges * links > MAX_PAIRS || !has_auctions {
         return Reasons::default();
     }

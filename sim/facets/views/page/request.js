@@ -414,8 +414,7 @@ function validityText() {
   if (SUMMARY.valid === null) {
     return [element("span", "the outcome is not checked")];
   }
-  const isSaid = RUN.headline.title.endsWith("on an invalid stitching");
-  return SUMMARY.valid || isSaid
+  return SUMMARY.valid || RUN.headline.says_invalid
     ? []
     : [element("span", "✗ the outcome is invalid", "bad")];
 }

@@ -58,6 +58,8 @@ pub struct Context<'t> {
     pub limits: Limits,
     /// See [`Overrides::is_stored`](crate::Overrides::is_stored).
     pub(crate) is_stored: bool,
+    /// See [`Overrides::may_lack_attributes`](crate::Overrides::may_lack_attributes).
+    pub(crate) may_lack_attributes: bool,
     /// Compiles regular expressions, within a limit for all of them.
     pub patterns: Patterns,
 }

@@ -53,7 +53,6 @@ pub use recorded::{
 };
 pub use schema::duration::{DurationError, parse as parse_duration};
 pub use schema::kinds;
-pub use schema::lookup::NO_ATTRIBUTE;
 pub use schema::network::parse_bandwidth;
 pub use schema::resources::MAX_TOTAL_AMOUNT;
 pub use specs::{AddedKey, Format, Keys, Specs};
@@ -93,6 +92,7 @@ pub fn load_text(
     let mut context = Context::new(file, text, edits.iter().map(|edit| edit.label.clone()));
     context.limits = overrides.generated;
     context.is_stored = overrides.is_stored;
+    context.may_lack_attributes = overrides.may_lack_attributes;
     context.bidders = &specs.bidders;
     context.unavailable = &specs.unavailable;
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;

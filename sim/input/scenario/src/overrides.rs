@@ -49,6 +49,8 @@ pub struct Overrides {
     /// Whether the scenario was stored with a run. An earlier release may have accepted keys that its
     /// kind of work does not read; these are then left out instead of refused.
     pub is_stored: bool,
+    /// Whether to leave out the warnings about attributes that no container node has.
+    pub may_lack_attributes: bool,
 }
 
 /// One edit.

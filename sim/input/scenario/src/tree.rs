@@ -35,7 +35,7 @@ const MAX_ANCHORED_COPIES: usize = 2;
 const MAX_TEXT_BYTES: usize = 256 << 20;
 
 /// How the message about a document begins that is too large.
-pub const TOO_LARGE: &str = "the document holds more than";
+const TOO_LARGE: &str = "the document holds more than";
 
 /// How deep lists and mappings may be nested.
 const MAX_DEPTH: usize = 48;
@@ -126,6 +126,8 @@ pub struct SyntaxError {
     pub place: Option<TextPosition>,
     /// What is wrong.
     pub message: String,
+    /// Whether the text itself has too many values, or too much text in them.
+    pub is_too_large: bool,
 }
 
 /// Parses one YAML document; every mark has the given origin.
@@ -281,7 +283,21 @@ fn syntax_error(error: &serde_yaml::Error, text: &str, values: usize) -> SyntaxE
         let cause = place.and_then(|place| spaces::near(text, place.line));
         describe_syntax(error) + &cause.unwrap_or_default()
     });
-    SyntaxError { place, message }
+    SyntaxError {
+        place,
+        message,
+        is_too_large: is_too_large(error),
+    }
+}
+
+fn is_too_large(error: &serde_yaml::Error) -> bool {
+    use serde_yaml::Error::{AliasError, Budget};
+    use serde_yaml::budget::BudgetBreach::{Nodes, ScalarBytes};
+    match error.without_snippet() {
+        AliasError { error, .. } => is_too_large(error),
+        Budget { breach, .. } => matches!(breach, Nodes { .. } | ScalarBytes { .. }),
+        _ => false,
+    }
 }
 
 fn describe_syntax(error: &serde_yaml::Error) -> String {
@@ -385,6 +401,7 @@ impl Node {
                         return Err(SyntaxError {
                             place: Some(key.mark.place()),
                             message,
+                            is_too_large: false,
                         });
                     }
                     key.mark.origin = origin;

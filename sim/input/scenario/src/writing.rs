@@ -23,12 +23,17 @@ pub const MAX_WIDTH: usize = 110;
 
 /// Reads a scenario that was just written, so that none is handed out that cannot be run.
 pub fn read_back(text: &str, specs: &Specs) -> Result<Plan, Diagnostics> {
-    load_text(
-        text,
-        Path::new("the scenario made of these files"),
-        &Overrides::default(),
-        specs,
-    )
+    read_back_with(text, &Overrides::default(), specs)
+}
+
+/// The same with overrides.
+pub fn read_back_with(
+    text: &str,
+    overrides: &Overrides,
+    specs: &Specs,
+) -> Result<Plan, Diagnostics> {
+    let file = Path::new("the scenario made of these files");
+    load_text(text, file, overrides, specs)
 }
 
 /// A string as a scalar: plain where nobody could read anything else in it, in double quotes

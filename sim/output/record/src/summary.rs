@@ -136,7 +136,7 @@ fn damage(subject: &str, error: Option<serde_json::Error>) -> String {
 /// What became of a request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RequestSummary {
-    /// `english` or `dutch`.
+    /// `dutch` if bids have followed a Dutch clock; otherwise `english`.
     pub auction: String,
     /// Number of request nodes at the end of the run.
     pub request_nodes: usize,
@@ -300,10 +300,8 @@ impl Summary {
     /// other value of `bidding.auction`, all bids are made at once and no price rises, so that is no
     /// English auction in the usual sense.
     pub fn strategy_in_words(&self) -> String {
-        match (&self.request, self.strategy.as_str()) {
-            (Some(request), "coalition" | "classic" | "classic_sync" | "cbba")
-                if request.auction == "dutch" =>
-            {
+        match &self.request {
+            Some(request) if request.auction == "dutch" => {
                 format!("{}, Dutch auction", self.strategy)
             }
             _ => self.strategy.clone(),

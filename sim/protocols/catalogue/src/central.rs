@@ -2,7 +2,6 @@
 //! oracle.
 
 use huddle_agent::control_plane::{self, ControlPlane};
-use huddle_central::is_selected as is_oracle;
 use huddle_problem::faults::FaultBudget;
 use huddle_problem::model::{Composition, Condition, Enforce};
 use huddle_problem::plan::{Payment, Plan, RuntimeKind, Transport};
@@ -13,7 +12,7 @@ use huddle_runtime::jobs::JobSetup;
 use huddle_runtime::timing::shortest_lease;
 
 use crate::support::routes_fit;
-use crate::{Describe, Entry, ForJobs, unused};
+use crate::{Describe, Entry, ForJobs, Scheduling, unused};
 
 /// Within so many leases, the jobs of a node that is lost are started elsewhere.
 const LEASES_TO_REPLACE: u64 = 6;
@@ -26,6 +25,10 @@ pub(crate) fn entry() -> Entry<ForJobs> {
         ForJobs::new(supports, control_plane),
     )
     .described(Scheduler)
+}
+
+fn is_oracle(plan: &Plan) -> bool {
+    !ControlPlane::is_selected(&plan.bidding.parameters)
 }
 
 fn supports(plan: &Plan, workload: &Workload) -> Result<(), Unsupported> {
@@ -55,6 +58,14 @@ struct Scheduler;
 impl Describe for Scheduler {
     fn payments(&self) -> &'static [Payment] {
         &[Payment::FirstPrice, Payment::Vcg]
+    }
+
+    fn scheduling(&self, plan: &Plan) -> Scheduling {
+        if is_oracle(plan) {
+            Scheduling::Oracle
+        } else {
+            Scheduling::OnServer
+        }
     }
 
     fn supports_check(&self, plan: &Plan, _: FaultBudget) -> Result<(), Unsupported> {

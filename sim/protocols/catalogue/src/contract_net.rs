@@ -16,7 +16,7 @@ use huddle_runtime::timing::{
 };
 
 use crate::support::routes_fit;
-use crate::{Describe, Entry, ForJobs};
+use crate::{Describe, Entry, ForJobs, Scheduling};
 
 /// The chance that a living neighbour counts as gone in an auction. Its bids are then missing.
 const MISSED_BID_CHANCE: f64 = 1e-4;
@@ -185,6 +185,10 @@ struct Auctions;
 impl Describe for Auctions {
     fn payments(&self) -> &'static [Payment] {
         &[Payment::FirstPrice, Payment::Vcg]
+    }
+
+    fn scheduling(&self, _: &Plan) -> Scheduling {
+        Scheduling::AtEntry
     }
 
     fn characteristics(&self, run: &Run) -> Characteristics {

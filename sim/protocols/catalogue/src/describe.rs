@@ -44,9 +44,27 @@ pub trait Describe: Send + Sync {
         true
     }
 
-    /// Whether its robots rank tasks by one number, which the `score` of a bidder can replace.
+    /// Whether its nodes find a route to a [goal](Characteristics::goal), whose steps are the request
+    /// nodes. No node then wins or loses a step, so there is nothing to explain.
+    fn finds_route(&self) -> bool {
+        false
+    }
+
+    /// Whether its robots rank the tasks of a mission by one number, which the `score` of a bidder
+    /// can replace. They get that number from `Onboard::score`.
     fn takes_scores(&self) -> bool {
         false
+    }
+
+    /// Whether `routes.objective` guides its robots in a mission.
+    fn follows_objective(&self) -> bool {
+        true
+    }
+
+    /// For a protocol for jobs, where it decides on their places.
+    fn scheduling(&self, plan: &Plan) -> Scheduling {
+        let _ = plan;
+        Scheduling::Other
     }
 
     /// For a protocol for jobs, the rules of payment under which it reports a
@@ -72,6 +90,19 @@ pub trait Describe: Send + Sync {
         let _ = run;
         Characteristics::default()
     }
+}
+
+/// Where a protocol decides on the places of jobs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Scheduling {
+    /// In one scheduler that sees all nodes at once, and sends no messages.
+    Oracle,
+    /// In one scheduler that runs on a node.
+    OnServer,
+    /// At the node at which a job enters, which alone knows where its jobs run.
+    AtEntry,
+    /// Elsewhere, or it does not say.
+    Other,
 }
 
 /// The description of a strategy that says nothing but that it

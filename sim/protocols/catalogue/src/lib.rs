@@ -20,7 +20,7 @@ pub mod support;
 mod table;
 pub mod time_limit;
 
-pub use describe::{Describe, RecordsPrices, unused};
+pub use describe::{Describe, RecordsPrices, Scheduling, unused};
 pub use erased::{ForJobs, ForRequests};
 pub use source::{JobSource, PlaceJobs};
 pub use table::{Entry, Table};

@@ -10,6 +10,7 @@ use huddle_agent::contract_net::AskAll;
 use huddle_agent::strategy::classic::BiddingRules;
 use huddle_agent::strategy::coalition::Problem;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
+use huddle_problem::diagnostic::quoted;
 use huddle_problem::faults::FaultBudget;
 use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, parameter};
@@ -185,10 +186,7 @@ pub(crate) fn classic_sync_entry() -> Entry<ForRequests> {
 /// The strategy `classic_sync` for a problem. It walks each connected component once.
 pub fn classic_sync(instance: &Arc<Instance>, bidding: &Bidding) -> ClassicSync {
     let container = &instance.container;
-    let named = bidding
-        .parameters
-        .get("start")
-        .and_then(|name| container.find(&name.to_string()));
+    let named = first_of_walk(container, bidding);
     // The walk can only begin at a node that starts by itself.
     let can_begin = |node: &&ContainerId| match &bidding.start {
         Start::All(_) => true,
@@ -205,10 +203,31 @@ pub fn classic_sync(instance: &Arc<Instance>, bidding: &Bidding) -> ClassicSync 
     )
 }
 
+/// The node that the parameter `start` names.
+fn first_of_walk(container: &Container, bidding: &Bidding) -> Option<ContainerId> {
+    container.find(&bidding.parameters.get("start")?.to_string())
+}
+
 /// What `classic_sync` says about itself.
 struct Walk;
 
 impl Describe for Walk {
+    fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
+        let container = &plan.instance.container;
+        if let Some(first) = first_of_walk(container, &plan.bidding)
+            && let Start::Nodes(listed) = &plan.bidding.start
+            && !listed.contains(&first)
+        {
+            let reason = format!(
+                "`classic_sync` should begin at {}, which is not among these nodes; remove one \
+                 `start`",
+                quoted(container.name(first))
+            );
+            return Err(Unsupported::at("bidding.start", reason));
+        }
+        Ok(())
+    }
+
     fn characteristics(&self, run: &Run) -> Characteristics {
         Characteristics {
             unused: unused(&run.plan, "", ["bidding.gossip_interval"]),
@@ -267,13 +286,20 @@ impl Describe for Routing {
         false
     }
 
+    fn finds_route(&self) -> bool {
+        true
+    }
+
     fn always_ends(&self, _: &Plan) -> bool {
         true
     }
 
     fn characteristics(&self, run: &Run) -> Characteristics {
         let keys = ["bidding.auction", "bidding.gossip_interval"];
+        let names = run.plan.instance.container.names();
+        let goal = QRouting::goal(names, &run.plan.bidding);
         Characteristics {
+            goal: Some(names.of(goal).to_owned()),
             unused: unused(&run.plan, "", keys),
             ..Characteristics::default()
         }

@@ -14,7 +14,9 @@ pub(crate) fn exchange_entry() -> Entry<ForRequests> {
         let names = instance.container.names().clone();
         Exchange::new(Arc::new(instance.tender.clone()), bidding, names)
     });
-    Entry::new(Exchange::spec(), maker).described(OnlyRoutes)
+    Entry::new(Exchange::spec(), maker).described(OnlyRoutes {
+        has_tables_of_edges: false,
+    })
 }
 
 pub(crate) fn ssi_entry() -> Entry<ForRequests> {
@@ -22,14 +24,18 @@ pub(crate) fn ssi_entry() -> Entry<ForRequests> {
         let names = instance.container.names().clone();
         Ssi::new(Arc::new(instance.tender.clone()), bidding, names)
     });
-    Entry::new(Ssi::spec(), maker).described(OnlyRoutes)
+    Entry::new(Ssi::spec(), maker).described(OnlyRoutes {
+        has_tables_of_edges: true,
+    })
 }
 
-struct OnlyRoutes;
+struct OnlyRoutes {
+    has_tables_of_edges: bool,
+}
 
 impl Describe for OnlyRoutes {
     fn supports(&self, plan: &Plan) -> Result<(), Unsupported> {
-        if plan.bidding.strategy == Ssi::NAME {
+        if self.has_tables_of_edges {
             size::tables_of_edges_fit(plan)?;
         }
         if plan.instance.routes.is_some() {

@@ -13,6 +13,8 @@ use huddle_runtime::client::Client;
 use huddle_runtime::jobs::Served;
 use huddle_runtime::{Control, RuntimeError, Unsupported};
 
+use crate::Scheduling;
+
 /// Places the jobs that these clients submit, and returns the clients in the same order. Without
 /// any, the jobs are those of the run's workload.
 pub type PlaceJobs<'a> =
@@ -20,11 +22,11 @@ pub type PlaceJobs<'a> =
 
 /// Brings the jobs of a run.
 pub trait JobSource: Sync {
-    /// Finds out whether it works with the strategy and the runtime of a plan.
+    /// Finds out whether it works with the runtime of a plan, and with the scheduling of its strategy.
     ///
     /// # Errors
     /// The first reason why not, as an [`Unsupported::Custom`].
-    fn can_run(&self, plan: &Plan) -> Result<(), Unsupported>;
+    fn can_run(&self, plan: &Plan, scheduling: Scheduling) -> Result<(), Unsupported>;
 
     /// Carries out a run.
     ///

@@ -104,12 +104,6 @@ pub fn spec() -> StrategySpec {
     }
 }
 
-/// Whether a plan asks for this scheduler, which sends no messages, and not for one that runs on a
-/// node.
-pub fn is_selected(plan: &Plan) -> bool {
-    plan.bidding.strategy == spec().name && !ControlPlane::is_selected(&plan.bidding.parameters)
-}
-
 /// What this scheduler says about itself.
 pub fn characteristics() -> Characteristics {
     Characteristics {

@@ -256,7 +256,8 @@ impl Onboard {
     }
 
     /// The number by which it ranks a task, higher being better: that of its bidder, or else this one.
-    pub(crate) fn score(&self, task: RequestId, built_in: f64) -> f64 {
+    /// A strategy that calls this says so in `Describe::takes_scores`.
+    pub fn score(&self, task: RequestId, built_in: f64) -> f64 {
         self.briefing.scorers().map_or(built_in, |bidders| {
             let instance = &self.briefing.instance;
             bidders.locate(self.id(), self.position(), &instance.request, &self.route);

@@ -37,18 +37,22 @@ pub fn built_in() -> Table<Steering> {
         exchange::entry().described(Capabilities {
             forms_teams: false,
             scoring: Scoring::None,
+            follows_objective: true,
         }),
         cbba::entry().described(Capabilities {
             forms_teams: false,
             scoring: Scoring::AllTasks,
+            follows_objective: true,
         }),
         ssi::entry().described(Capabilities {
             forms_teams: true,
             scoring: Scoring::AllTasks,
+            follows_objective: true,
         }),
         nearest::entry().described(Capabilities {
             forms_teams: true,
             scoring: Scoring::TasksForOneRobot,
+            follows_objective: false,
         }),
         Entry::new(central, Steering::by_oracle()),
     ];
@@ -59,6 +63,7 @@ pub fn built_in() -> Table<Steering> {
 struct Capabilities {
     forms_teams: bool,
     scoring: Scoring,
+    follows_objective: bool,
 }
 
 /// The tasks that robots rank by the `score` of their bidders.
@@ -96,6 +101,10 @@ impl Describe for Capabilities {
 
     fn takes_scores(&self) -> bool {
         self.scoring != Scoring::None
+    }
+
+    fn follows_objective(&self) -> bool {
+        self.follows_objective
     }
 }
 

@@ -45,7 +45,7 @@ mod solver;
 pub use budget::Budget;
 pub use limits::Limits;
 pub use solved::{Solved, SolvedComponent, Status};
-pub use solver::{Solver, all, by_name, with_parameters};
+pub use solver::{ExactMethod, Solver, all, by_name, with_parameters};
 
 #[cfg(test)]
 mod tests;

@@ -22,11 +22,22 @@ pub struct Solver {
     pub plans_routes: bool,
     /// Whether it can solve no other problem, and would stitch nothing.
     pub needs_routes: bool,
+    /// How it proves that a result is optimal, if it does.
+    pub exact_method: Option<ExactMethod>,
     /// The parameters that it has.
     pub parameters: Vec<ParameterSpec>,
     /// Their values, which must fit them; missing ones have their defaults.
     pub settings: Parameters,
     solve: Solve,
+}
+
+/// How a solver proves that its result is optimal.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ExactMethod {
+    /// It improves on the greedy stitching until no branch is left.
+    BranchAndBound,
+    /// It tries every stitching, and does not begin if there are too many.
+    Enumeration,
 }
 
 type Solve = fn(&Parameters, &Instance, u64, Limits) -> Solved;
@@ -49,6 +60,7 @@ pub fn all() -> Vec<Solver> {
         is_random: false,
         plans_routes: false,
         needs_routes: false,
+        exact_method: None,
         parameters: Vec::new(),
         settings: Parameters::new(),
         solve,
@@ -63,16 +75,22 @@ pub fn all() -> Vec<Solver> {
         ..fixed(name, summary, solve)
     };
     vec![
-        routing(
-            "exact",
-            "the optimum with a proof, by branch and bound",
-            |_, instance, _, limits| exact::solve(instance, limits),
-        ),
-        fixed(
-            "exhaustive",
-            "the optimum by trying every stitching, for small problems",
-            |_, instance, _, limits| exhaustive::solve(instance, limits),
-        ),
+        Solver {
+            exact_method: Some(ExactMethod::BranchAndBound),
+            ..routing(
+                "exact",
+                "the optimum with a proof, by branch and bound",
+                |_, instance, _, limits| exact::solve(instance, limits),
+            )
+        },
+        Solver {
+            exact_method: Some(ExactMethod::Enumeration),
+            ..fixed(
+                "exhaustive",
+                "the optimum by trying every stitching, for small problems",
+                |_, instance, _, limits| exhaustive::solve(instance, limits),
+            )
+        },
         random(
             "evolutionary",
             "a population of stitchings that survive, mutate and have children",

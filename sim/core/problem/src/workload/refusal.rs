@@ -59,6 +59,8 @@ pub struct Obstacle {
     pub filter: Filter,
     /// In words that follow a number of nodes, such as `with too little cpu`.
     pub what: String,
+    /// The resources of which it has too little, such as `cpu and memory`, if nothing else is wrong.
+    pub scarce: Option<String>,
 }
 
 /// A node that comes close to fitting a job.
@@ -297,6 +299,7 @@ fn obstacle(
         obstacle: Obstacle {
             filter: check,
             what,
+            scarce: None,
         },
         lacks,
     };
@@ -343,15 +346,20 @@ fn obstacle(
             .iter()
             .map(|resource| &*workload.resources[*resource].name)
             .collect();
-        let what = if !workload.has_any(container, node) && workload.has_any(nodes.before, node) {
-            "drained".to_owned()
-        } else {
-            format!("with too little {}", names.join(" and "))
+        let is_drained = !workload.has_any(container, node) && workload.has_any(nodes.before, node);
+        let scarce = (!is_drained).then(|| names.join(" and "));
+        let what = match &scarce {
+            Some(scarce) => format!("with too little {scarce}"),
+            None => "drained".to_owned(),
         };
         // The scheduler looks at capacity first, but more of it would be no help.
         return match unmet(true) {
             Some(volumes) => miss(Filter::Capacity, format!("{volumes} ({what})"), Vec::new()),
-            None => miss(Filter::Capacity, what, lacking.iter().map(lacks).collect()),
+            None => {
+                let mut miss = miss(Filter::Capacity, what, lacking.iter().map(lacks).collect());
+                miss.obstacle.scarce = scarce;
+                miss
+            }
         };
     }
     if let Some(what) = unmet(true) {

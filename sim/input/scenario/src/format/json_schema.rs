@@ -76,7 +76,7 @@ impl Renderer<'_> {
             Form::Integer(least, most) => whole(least, most),
             Form::Number(least, most) => number(least, most),
             Form::Text => json!({"type": "string"}),
-            Form::Pattern(pattern, words) => json!({
+            Form::Pattern(pattern, words) | Form::Quantity(pattern, words) => json!({
                 "type": "string",
                 "pattern": pattern,
                 "description": words,

@@ -28,6 +28,8 @@ pub enum Form {
     Text,
     /// Text of a form: as a regular expression without look-around, and in words.
     Pattern(&'static str, &'static str),
+    /// The same for a number with a unit. Its words give examples.
+    Quantity(&'static str, &'static str),
     /// The name of something, which is given in words: text that is not empty, or an integer.
     Name(&'static str),
     /// One of these words.

@@ -26,6 +26,21 @@ pub fn expected(form: &Form) -> String {
     }
 }
 
+/// Whether the [`expected`] words for a form give an example.
+pub fn has_example(form: &Form) -> bool {
+    // Inside another form, a duration is only named.
+    fn is_described_with_example(form: &Form) -> bool {
+        match form {
+            Form::Quantity(..) | Form::Section(_) => true,
+            Form::List(entry, _) | Form::Pair(entry) => is_described_with_example(entry),
+            Form::Map(map) => is_described_with_example(&map.to),
+            Form::Any(forms) => forms.iter().any(is_described_with_example),
+            _ => false,
+        }
+    }
+    matches!(form, Form::Duration) || is_described_with_example(form)
+}
+
 fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
     // What fits inside something; in brackets where one of several does.
     let inner = |form: &Form| match form {
@@ -39,7 +54,7 @@ fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
         Form::Integer(min, max) => whole(*min, *max),
         Form::Number(min, max) => number(*min, *max),
         Form::Text => "a string".to_owned(),
-        Form::Pattern(_, words) => (*words).to_owned(),
+        Form::Pattern(_, words) | Form::Quantity(_, words) => (*words).to_owned(),
         Form::Name(what) => format!("the name of {what}"),
         Form::Word(words) => listed(words, ", "),
         Form::Duration => "a duration".to_owned(),

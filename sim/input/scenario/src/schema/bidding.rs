@@ -90,20 +90,6 @@ pub fn read(scenario: &Cursor) -> Option<Bidding> {
         Some(at) => read_strategy(&at)?,
         None => (default.strategy, default.parameters),
     };
-    let first = parameters
-        .get("start")
-        .and_then(|name| at.container()?.find(&name.to_string()));
-    if let (Some(first), Start::Nodes(listed), Some(start)) =
-        (first, &bidding.start, at.get("start"))
-        && strategy == "classic_sync"
-        && !listed.contains(&first)
-    {
-        let name = quoted(at.container()?.name(first));
-        start.refuse(
-            format!("`{strategy}` should begin at {name}, which is not among these nodes"),
-            "remove one `start`",
-        );
-    }
     Some(Bidding {
         strategy,
         parameters,

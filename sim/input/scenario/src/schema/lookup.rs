@@ -125,7 +125,7 @@ impl<'a> Cursor<'a> {
     /// Adds a warning if no container node has an attribute, for a `user` to which its absence is
     /// an answer.
     pub(super) fn warn_about_attribute(&self, name: &str, user: &str) {
-        if self.lacks(name) {
+        if self.lacks(name) && !self.context.may_lack_attributes {
             self.context.warn(format!(
                 "{}: {NO_ATTRIBUTE} {} of `{user}`",
                 self.path(),
@@ -204,7 +204,7 @@ impl<'a> Cursor<'a> {
 }
 
 /// What is said of an unknown attribute, before its name.
-pub const NO_ATTRIBUTE: &str = "no container node has the attribute";
+pub(super) const NO_ATTRIBUTE: &str = "no container node has the attribute";
 
 /// The nodes that a list names, or a single name; unknown ones are left out.
 pub fn read_listed(at: &Cursor) -> Option<Vec<ContainerId>> {

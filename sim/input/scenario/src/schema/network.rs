@@ -70,7 +70,7 @@ const LOSS: Form = Form::Number(0.0, 0.99);
 const SHARE: Form = Form::Number(0.0, 1.0);
 
 /// Bytes per second.
-const BANDWIDTH: Form = Form::Pattern(
+const BANDWIDTH: Form = Form::Quantity(
     r"^\s*\+?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?\s*(B|kB|MB|GB)/s$",
     "bytes per second with a unit, such as `100kB/s`: B/s, kB/s, MB/s or GB/s",
 );

@@ -308,7 +308,7 @@ impl<'a> Cursor<'a> {
     /// The valid values here, in words and with an example.
     fn expected(&self, form: Form) -> String {
         let words = words::expected(&form);
-        let example = self.example.filter(|_| !words.contains("such as"));
+        let example = self.example.filter(|_| !words::has_example(&form));
         words + &example.map_or(String::new(), |example| format!(", such as `{example}`"))
     }
 
@@ -343,11 +343,13 @@ impl<'a> Cursor<'a> {
 
     /// The value as a string.
     pub fn text(&self) -> Option<&'a str> {
-        use Form::{Name, Pattern, Strategy, Word};
-        let form = self
-            .form
-            .alternatives()
-            .find(|form| matches!(form, Pattern(..) | Word(_) | Name(_) | Strategy));
+        use Form::{Name, Pattern, Quantity, Strategy, Word};
+        let form = self.form.alternatives().find(|form| {
+            matches!(
+                form,
+                Pattern(..) | Quantity(..) | Word(_) | Name(_) | Strategy
+            )
+        });
         self.or_mismatch(self.node.text(), form.unwrap_or(Form::Text))
     }
 
@@ -381,7 +383,7 @@ impl<'a> Cursor<'a> {
         let form = self
             .form
             .alternatives()
-            .find(|form| matches!(form, Form::Name(_) | Form::Pattern(..)));
+            .find(|form| matches!(form, Form::Name(_) | Form::Pattern(..) | Form::Quantity(..)));
         let expected = self.expected(form.unwrap_or(Form::Text));
         self.fail(
             format!("found {}, expected {expected}", self.node.describe()),

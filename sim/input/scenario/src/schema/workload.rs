@@ -106,7 +106,7 @@ section! {
     Until("workload.until") {
         /// the cumulative demand for a resource, relative to the total capacity; the job
         /// that would exceed the limit does not arrive
-        requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130%`"), 1))
+        requested = Map(&by("one resource", Form::Quantity(PERCENT, "a percentage, such as `130%`"), 1))
             .such_as(&["{gpu: 130%}"]) => read_requested,
         /// a number of jobs
         jobs = Integer(1, Workload::MAX_JOBS as i128).such_as(&["10000"]),

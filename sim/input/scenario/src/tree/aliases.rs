@@ -71,10 +71,11 @@ pub(super) fn check(text: &str, max: usize) -> Result<(), SyntaxError> {
     let mut size = Size::default();
     for (event, span) in events(text) {
         size.enter(&event);
-        let message = if size.values > max && matches!(event, Event::Alias { .. }) {
-            format!("aliases expand the document to more than {max} values, as in an alias bomb")
-        } else if size.values > max {
+        let is_too_large = size.values > max && !matches!(event, Event::Alias { .. });
+        let message = if is_too_large {
             too_many_values(max)
+        } else if size.values > max {
+            format!("aliases expand the document to more than {max} values, as in an alias bomb")
         } else if size.anchored > max_anchored {
             format!(
                 "anchors within anchors hold more than {max_anchored} values, counted once for \
@@ -86,6 +87,7 @@ pub(super) fn check(text: &str, max: usize) -> Result<(), SyntaxError> {
         return Err(SyntaxError {
             place: Some(start_of(span)),
             message,
+            is_too_large,
         });
     }
     Ok(())

@@ -66,6 +66,7 @@ pub(super) fn check(text: &str) -> Result<(), SyntaxError> {
             "found {}; replace it, or write the text in quotes",
             describe(character)
         ),
+        is_too_large: false,
     })
 }
 

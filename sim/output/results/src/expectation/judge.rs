@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
-use huddle_agent::strategy::QRouting;
 use huddle_facets::Facets;
 use huddle_facets::jobs::results::time_to_place;
 use huddle_facets::views::summary::names;
@@ -213,10 +212,12 @@ impl Judge {
 
     /// The optimal welfare of the problem that a run ends with, in credits, if an expectation needs
     /// it anyway or it is quick to prove.
-    pub fn known_optimum(&self, plan: &Plan, outcome: &RequestOutcome) -> Option<f64> {
+    pub fn known_optimum(&self, outcome: &Outcome) -> Option<f64> {
+        let run = &outcome.run;
+        let (plan, outcome) = (&run.plan, outcome.request.as_ref()?);
         // Each component has an optimum of its own, and routing looks for a short route, not for
         // welfare.
-        if outcome.components.len() > 1 || plan.bidding.strategy == QRouting::NAME {
+        if outcome.components.len() > 1 || run.protocol.goal.is_some() {
             return None;
         }
         // The shortest routes need not have the highest welfare.

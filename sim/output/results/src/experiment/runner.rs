@@ -21,7 +21,7 @@ use huddle_record::GraphRecord;
 use huddle_record::file::located;
 use huddle_runtime::{Control, RuntimeError};
 use huddle_scenario::{Overrides, Specs, load_text, parameter, source};
-use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
+use huddle_solver::{ExactMethod, Limits, Solved, Solver, Status, conflict, exact};
 use itertools::Itertools;
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
@@ -550,7 +550,8 @@ impl<'a> Runner<'a> {
         } else {
             None
         };
-        let is_exact = solver.is_some_and(|solver| solver.name == "exact");
+        let is_exact =
+            solver.is_some_and(|it| it.exact_method == Some(ExactMethod::BranchAndBound));
         let exact = match &problem {
             Some(problem) if self.exact.is_some() || is_exact => {
                 Some(self.exact(&task, problem, control))
@@ -803,9 +804,9 @@ impl Unfinished {
         if !matches!(solved.status(), Status::Bounded(_)) {
             return None;
         }
-        match solver.name {
-            "exhaustive" => Some(Self::NotTried),
-            "exact" => {
+        match solver.exact_method? {
+            ExactMethod::Enumeration => Some(Self::NotTried),
+            ExactMethod::BranchAndBound => {
                 let greedy = huddle_solver::by_name("greedy")?.solve(problem, 0, Limits::NONE);
                 if solved.objective() > greedy.objective() {
                     Some(Self::Improved)
@@ -813,7 +814,6 @@ impl Unfinished {
                     Some(Self::Greedy)
                 }
             }
-            _ => None,
         }
     }
 

@@ -70,17 +70,8 @@ impl QRouting {
     /// Its name in scenarios.
     pub const NAME: &str = "q_routing";
 
-    /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal
-    /// must be taken. If there is no such step, all count.
-    pub fn needs(request: &Request, names: &NodeNames, bidding: &Bidding, step: RequestId) -> bool {
-        let goal = names.of(Self::goal(names, bidding));
-        request
-            .requested()
-            .find(|last| request.name(*last) == goal)
-            .is_none_or(|last| last == step)
-    }
-
-    fn goal(names: &NodeNames, bidding: &Bidding) -> ContainerId {
+    /// The node at which routes end.
+    pub fn goal(names: &NodeNames, bidding: &Bidding) -> ContainerId {
         let last = ContainerId::at(names.len().saturating_sub(1));
         Self::node(names, bidding, "goal").unwrap_or(last)
     }

@@ -90,6 +90,4 @@ fn an_auction_is_only_named_where_prices_move() {
     assert_eq!(summary.strategy_in_words(), "coalition");
     summary.request_mut().auction = "dutch".to_owned();
     assert_eq!(summary.strategy_in_words(), "coalition, Dutch auction");
-    summary.strategy = "contract_net".to_owned();
-    assert_eq!(summary.strategy_in_words(), "contract_net");
 }

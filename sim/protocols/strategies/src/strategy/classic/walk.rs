@@ -33,7 +33,7 @@ use crate::job::digest_of;
 use crate::strategy::common::{CLOCK, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Inspect, Strategy};
 use crate::wire::{AMOUNT, HEADER, ID};
-use crate::{Effects, Input, Protocol};
+use crate::{DutchClock, Effects, Input, Protocol};
 
 /// The `classic_sync` strategy for one problem.
 #[derive(Debug)]
@@ -353,6 +353,10 @@ impl Strategy for ClassicSync {
 }
 
 impl Inspect for ClassicSync {
+    fn dutch_clock(&self) -> Option<DutchClock> {
+        self.rules.clock
+    }
+
     fn notes_assignments(&self) -> bool {
         true
     }
