@@ -86,6 +86,13 @@ class Node:
     @property
     def tasks_are_announced(self) -> bool:
         """In a mission, whether all robots learn of a task when it appears, so that none need tell of it."""
+    @property
+    def channel_rate(self) -> int | None:
+        """In a mission, the bytes per second of the channel that all robots share, if they do."""
+    def queued_frames(self) -> int:
+        """In a mission, how many of its messages wait for the shared channel, or are on the air."""
+    def when_clear(self, message: object) -> None:
+        """In a mission, delivers a message to this robot itself once its radio is clear to send."""
     def closed_tasks(self) -> list[str]:
         """In a mission, the tasks that this robot knows to be done or expired."""
     def task_score(self, name: str, default: float) -> float:
@@ -159,7 +166,13 @@ class Job:
         """The most that its owner pays; `None` if the scenario states no `worth`."""
     @property
     def estimate(self) -> float | None:
-        """For how many seconds its user expects it to run. No node knows the true time."""
+        """For how many seconds its user expects it to run."""
+    @property
+    def lifetime(self) -> float | None:
+        """For how many seconds it runs, if a formula of the scenario reads `job.lifetime`."""
+    @property
+    def start_by(self) -> float | None:
+        """The time at which its patience ends; `None` if it has none, or this node has started it."""
     @property
     def request(self) -> dict[str, dict[str, Any]]:
         """Its tasks by name, like `Node.request`."""
@@ -185,6 +198,8 @@ class JobNode(Node):
         """The jobs that hold capacity here."""
     def can_run(self, job: Job, tasks: Sequence[str] | None = None) -> bool:
         """Whether this node could run the tasks of a job, or those named, if it were empty."""
+    def is_abandoned(self, job: Job) -> bool:
+        """Whether the patience of a job has ended. `reserve` and `run` then fail, so drop it."""
     def bid(self, job: Job, tasks: Sequence[str] | None = None) -> float | None:
         """What this node bids by the rule of the scenario; `None` if it cannot take the tasks now."""
     def value(self, job: Job, tasks: Sequence[str] | None = None) -> float | None:
@@ -228,6 +243,15 @@ class JobOfLot:
     @property
     def kind(self) -> str:
         """The name of its kind."""
+    @property
+    def hops(self) -> int | None:
+        """The fewest hops from its entry to this node; `None` if no path leads here."""
+    @property
+    def latency(self) -> float | None:
+        """The least mean latency from its entry to this node, in milliseconds."""
+    @property
+    def lifetime(self) -> float | None:
+        """For how many seconds it runs; `None` if it never ends."""
 
 class Lot:
     """A request node, or a task of a job, as one node sees it."""
@@ -250,6 +274,9 @@ class Lot:
     @property
     def job(self) -> JobOfLot | None:
         """Its job; `None` for a request node."""
+    @property
+    def price(self) -> float | None:
+        """In `Bidder.outcome`, what the winner of this lot pays for it; `None` if nobody has won it."""
     @property
     def count(self) -> int:
         """In `Bidder.outcome`, how many tasks of a job that are alike the payment is for; otherwise 1."""
@@ -278,6 +305,7 @@ class Plan:
     has_optimum: bool
     text: str
     files: list[Path]
+    tables: list[str]
     warnings: list[str]
     def __init__(self, file: Path, values: list[tuple[str, str]]) -> None: ...
     def nodes(self) -> list[str]: ...

@@ -306,6 +306,11 @@ class Scenario:
         }
 
     @property
+    def tables(self) -> list[str]:
+        """For each table that the scenario names, a line with its layout and the roles and units of its columns."""
+        return self._read_plan().tables
+
+    @property
     def _graphs(self) -> Any:
         return json.loads(self._read_plan().graphs())
 

@@ -97,6 +97,12 @@ impl Plan {
         self.0.plan.files.to_vec()
     }
 
+    /// How each of its tables was read.
+    #[getter]
+    fn tables(&self) -> Vec<String> {
+        self.0.plan.tables.clone()
+    }
+
     #[getter]
     fn warnings(&self) -> Vec<String> {
         self.0.plan.warnings.clone()

@@ -162,3 +162,11 @@ def test_a_condition_compares_a_timedelta_with_those_of_nodes():
         hosts.add_node(name, type="t", boot=timedelta(seconds=seconds))
     quick = huddle.where("x", "boot", lte=timedelta(seconds=30))
     assert huddle.Scenario(hosts, {"x": {"type": "t"}}, conditions=[quick]).run().stitching == {"x": "fast"}
+
+
+def test_a_scenario_says_how_its_tables_were_read(tmp_path):
+    (tmp_path / "bids.csv").write_text("item,bidder,amount\nlamp,ida,10\n")
+    (tmp_path / "it.yaml").write_text(
+        "version: 1\nname: it\ncontainer: {nodes: {ida: {type: b}}}\nrequest: {scores: bids.csv}\nmapping: {lot: b}\n"
+    )
+    assert huddle.Scenario.load(tmp_path / "it.yaml").tables == ["bids.csv: 1 bid; bidder, lot item, value amount"]

@@ -73,9 +73,14 @@ fn work(plan: &Plan) -> String {
     sizes.join(", ")
 }
 
-/// A valid scenario in one line, and its warnings.
+/// A valid scenario in one line, how its tables were read, and its warnings.
 fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
-    let Plan { name, warnings, .. } = plan;
+    let Plan {
+        name,
+        tables,
+        warnings,
+        ..
+    } = plan;
     let container = &plan.instance.container;
     let file = file.display().to_string();
     let strategy = &plan.bidding.strategy;
@@ -89,7 +94,7 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
         return json_line(&json!({
             "file": file, "ok": true, "scenario": name, "strategy": strategy, "runtime": runtime,
             "nodes": nodes, "edges": edges, "shortcuts": shortcuts, "components": components,
-            "request_nodes": requests, "notices": warnings,
+            "request_nodes": requests, "tables": tables, "notices": warnings,
         }));
     }
     let mut size = format!(
@@ -109,12 +114,13 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
         "{file}: {name}: {size}; {}; {strategy}, {runtime}",
         work(plan)
     ));
-    let warnings = warnings
-        .iter()
-        .map(|warning| format!("   {} {}\n", styled(STRONG, "warning"), printable(warning)));
+    let tables = tables.iter().map(|line| ("table", line));
+    let remarks = tables.chain(warnings.iter().map(|warning| ("warning", warning)));
+    let remarks =
+        remarks.map(|(label, text)| format!("   {} {}\n", styled(STRONG, label), printable(text)));
     format!(
         "{} {line}\n{}",
         styled(GOOD, "ok"),
-        warnings.collect::<String>()
+        remarks.collect::<String>()
     )
 }

@@ -242,6 +242,35 @@ fn the_copy_of_a_scenario_with_a_file_of_robots_gives_the_same_run() {
 }
 
 #[test]
+fn a_run_whose_table_is_now_read_differently_shows_its_recorded_reasons() {
+    let scenario = "version: 1\nname: it\ncontainer: {file: robots.csv, range: 50}\n\
+        request: {nodes: {leak: {type: t, x: 1, y: 0}}}\nmapping: {t: gas}\nroutes: {}\n";
+    let robots = "name,type,x,y,speed\nnear,water,0,0,1\nfar,gas,9,0,1\n";
+    let place = Place::with(&[("it.yaml", scenario), ("robots.csv", robots)]);
+    let line = "robots.csv: 2 robots; name, type, x, y, speed (per s)";
+    for command in ["validate it.yaml", "run --no-charts it.yaml"] {
+        let ended = done(&place, command);
+        assert!(ended.output.contains(line), "{ended:?}");
+    }
+
+    // To 0.3.0, which did not say how it read tables, this type fitted no task.
+    let folder = "output/it/seed0-exchange-virtual";
+    edit(
+        &place,
+        &format!("{folder}/inputs/robots.csv"),
+        "water",
+        "gas|water",
+    );
+    let file = format!("{folder}/summary.json");
+    let mut summary: serde_json::Value = serde_json::from_str(&text(&place, &file)).unwrap();
+    summary.as_object_mut().unwrap().remove("tables").unwrap();
+    fs::write(place.path(&file), summary.to_string()).unwrap();
+    let ended = done(&place, &format!("explain {folder}"));
+    assert!(ended.error.contains("recorded reasons"), "{ended:?}");
+    assert!(ended.output.contains("leak is held by far"), "{ended:?}");
+}
+
+#[test]
 fn jobs_are_explained_from_the_recording_unless_their_file_gives_the_same_run() {
     let place = released();
     let explain = format!("explain --format json {JOBS} 0 1 2");

@@ -95,7 +95,7 @@ impl Keys for Missions {
             area,
             beacon: written.beacon,
             bundle: written.bundle,
-            range: at.optional("container", |at| at.get("range")?.number()),
+            range: at.built.and_then(|built| built.range),
             fixed_edges: at.built.map_or(0, |built| built.given_edges),
             can_stall: time_limit(at).is_none(),
         });
@@ -156,9 +156,7 @@ fn refuse_appearance(at: &Cursor, task: &str, message: String, hint: &'static st
 
 /// Refuses the values that a mission cannot follow.
 fn check_others(at: &Cursor, plan: &Plan) {
-    if at
-        .get("container")
-        .is_some_and(|container| container.has("range"))
+    if at.built.is_some_and(|built| built.range.is_some())
         && let Some(network) = at.get("network")
         && let Some(overlay) = network.get("overlay")
     {

@@ -925,15 +925,13 @@ fn dates_without_a_time_and_whole_days_are_read_as_pandas_writes_them() {
         times,
         [[0, 1], [2, 10]].map(|days| days.map(|days| days * 86_400 * SECOND))
     );
-    for table in [
-        "start,took\n1-2-3,1\n",
-        "start,took\n2023-02-29,1\n",
-        "start,took\n0,some days\n",
+    for (table, mistake) in [
+        ("start,took\n1-2-3,1\n", "begins with its year"),
+        ("start,took\n2023-02-29,1\n", "'day' for `2023-02`"),
+        ("start,took\n0,some days\n", "expected a number"),
     ] {
         assert!(
-            read(table)
-                .expect_err("it is refused")
-                .contains("expected a number"),
+            read(table).expect_err("it is refused").contains(mistake),
             "{table}"
         );
     }

@@ -63,6 +63,7 @@ fn whole(plan: &Plan, run: &SavedRun, waited: Duration) -> String {
     for facet in facets.found_in(summary) {
         facet.detail_rows(&shown, &mut rows);
     }
+    rows.add("tables", summary.tables.iter().map(|line| printable(line)));
     rows.add("transport", transport(summary));
     let rate = count(measured.messages_per_second.round() as u64);
     let rate = only_if(summary.messages > 0, format!(", {rate} messages/s"));

@@ -26,7 +26,10 @@ fn has_other_rules(kind: &RequestKind, plan: &Plan, summary: &Summary) -> bool {
     let can_repeat = plan.run.runtime == RuntimeKind::Virtual
         && !summary.partial
         && summary.messages <= MAX_REPEATED_MESSAGES;
-    if summary.format_version == FormatVersion::CURRENT || !can_repeat {
+    // A release that did not say how it read its tables may have read them differently.
+    let is_current = summary.format_version == FormatVersion::CURRENT
+        && (plan.tables.is_empty() || !summary.tables.is_empty());
+    if is_current || !can_repeat {
         return false;
     }
     let Ok(outcome) = repeat(kind, plan, summary.seed) else {

@@ -18,7 +18,8 @@ use regex::Regex;
 
 use super::{NamedTrajectory, Plane};
 use huddle_scenario::import::scanner::ParseError;
-use huddle_scenario::import::table::{CsvTable, check_closed};
+use huddle_scenario::import::table::units::{self, Quantity};
+use huddle_scenario::import::table::{CsvTable, check_closed, role_in};
 use huddle_scenario::schema::calendar::{
     self, CALENDAR, check_short_time, lacks_date, may_be_serial_date, seconds_since, serial_dates,
 };
@@ -46,13 +47,14 @@ section! {
     pub struct Columns("entities.trace.columns") {
         /// a number since an arbitrary origin, or a date and time
         time: String = Text.or("time"),
-        /// the unit of times that are numbers, by default `s`; `d` for a spreadsheet's serial dates
+        /// the unit of times that are numbers, by default the one in which the name of their column
+        /// ends, or else `s`; `d` for a spreadsheet's serial dates
         time_unit: Option<f64> = Word(&UNITS) => read_unit,
         /// the id of the entity
         entity: String = Text.or("entity"),
-        /// metres to the east
+        /// metres to the east, or the unit in which this name ends
         x: String = Text.or("x"),
-        /// metres to the north
+        /// the same to the north
         y: String = Text.or("y"),
         /// degrees
         latitude: String = Text.or("latitude"),
@@ -132,7 +134,8 @@ impl Trace {
         let read = if is_fcd {
             builder.read_fcd(&text)
         } else {
-            builder.read_table(&text, &self.columns).map_err(located)
+            let line = builder.read_table(&text, &self.columns).map_err(located);
+            line.map(|line| at.context.describe_table(&path, &line))
         };
         read.map_err(|diagnostic| file.report(diagnostic)).ok()?;
         drop(text);
@@ -364,7 +367,8 @@ impl TraceBuilder<'_> {
         }
     }
 
-    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), ParseError> {
+    /// Reads the points of a table, and returns how it was read.
+    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<String, ParseError> {
         let wanted = [
             &columns.time,
             &columns.entity,
@@ -385,9 +389,16 @@ impl TraceBuilder<'_> {
         } else {
             [find(&columns.x)?, find(&columns.y)?]
         };
+        let unit_of = |column: usize, quantity| Some(units::split(header[column], quantity)?.1);
         if columns.time_unit.is_none() {
-            check_serial_dates(&table, time)?;
+            match unit_of(time, Quantity::Time) {
+                Some(unit) => self.unit = unit.convert(1.0),
+                None => check_serial_dates(&table, time)?,
+            }
         }
+        let is_on_earth = self.plane.is_on_earth();
+        let lengths = [one, other].map(|it| unit_of(it, Quantity::Length).filter(|_| !is_on_earth));
+        let in_metres = |axis: usize, number| lengths[axis].map_or(number, |it| it.convert(number));
         // Degrees are below a thousand.
         if !self.plane.is_on_earth() {
             table.check_decimal_mark(&[time, one, other])?;
@@ -405,10 +416,13 @@ impl TraceBuilder<'_> {
             let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, Expected>| {
                 parse(&table.with_decimal_point(&row[column].text)).map_err(|expected| {
                     let [cell, name] = [&row[column].text, header[column]].map(quoted);
-                    ParseError::new(
-                        row[column].at,
-                        format!("found {cell} in the column {name}, {expected}"),
-                    )
+                    let message = match calendar::mistake_in(&row[column].text) {
+                        Some(mistake) if column == time => {
+                            format!("found {cell} in the column {name}, which {mistake}")
+                        }
+                        _ => format!("found {cell} in the column {name}, {expected}"),
+                    };
+                    ParseError::new(row[column].at, message)
                 })
             };
             let time = number(time, &|cell| self.time(cell))?;
@@ -422,8 +436,8 @@ impl TraceBuilder<'_> {
                 continue;
             }
             let place = [
-                number(one, &|cell| self.coordinate(cell, 0))?,
-                number(other, &|cell| self.coordinate(cell, 1))?,
+                in_metres(0, number(one, &|cell| self.coordinate(cell, 0))?),
+                in_metres(1, number(other, &|cell| self.coordinate(cell, 1))?),
             ];
             if let Some(column) = entity.filter(|column| row[*column].text.is_empty()) {
                 let message = format!(
@@ -453,7 +467,27 @@ impl TraceBuilder<'_> {
             others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
         // A column of positions does that too, but mostly has more values.
         let Some((column, ..)) = shorter.min_by_key(|(_, names, _)| names.len()) else {
-            return Ok(());
+            let time_unit = UNITS.iter().find(|it| seconds_of(it) == Some(self.unit));
+            let mut roles = vec![format!(
+                "{} ({})",
+                role_in("time", header[time]),
+                time_unit.unwrap_or(&"s")
+            )];
+            roles.extend(entity.map(|column| role_in("entity", header[column])));
+            for (axis, column) in [one, other].into_iter().enumerate() {
+                roles.push(if is_on_earth {
+                    role_in(["latitude", "longitude"][axis], header[column])
+                } else {
+                    let unit = lengths[axis].map_or("m", |unit| unit.name);
+                    format!("{} ({unit})", role_in(["x", "y"][axis], header[column]))
+                });
+            }
+            let points: usize = self.by_entity.values().map(Vec::len).sum();
+            return Ok(format!(
+                "{}; {}",
+                counted(points as u64, "point"),
+                roles.join(", ")
+            ));
         };
         let name = header[*column];
         let message = format!(

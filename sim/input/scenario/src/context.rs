@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use huddle_problem::diagnostic::{Diagnostic, TextPosition, quoted};
 use huddle_problem::model::bidder::BidderSpec;
+use huddle_problem::model::order::OrderSlice;
 use itertools::Itertools;
 
 use super::generate::Limits;
@@ -46,6 +47,8 @@ pub struct Context<'t> {
     pub files: RefCell<Vec<PathBuf>>,
     /// The tables of nodes that were read, by their section: `container` or `request`.
     pub(crate) tables: RefCell<HashMap<String, NodeTable>>,
+    /// For each table, its file and the line that says how it was read.
+    descriptions: RefCell<Vec<(PathBuf, String)>>,
     /// How the times of robots and tasks were written, before they became seconds.
     pub(crate) notations: RefCell<Notations>,
     compared: Cell<usize>,
@@ -154,6 +157,22 @@ impl<'t> Context<'t> {
     /// Adds a warning: something valid that is probably not intended.
     pub fn warn(&self, sentence: String) {
         self.warnings.borrow_mut().push(sentence);
+    }
+
+    /// Says how the table in a file was read: its size, and the roles and units of its columns.
+    pub fn describe_table(&self, file: &Path, reading: &str) {
+        // A folder would tell readers of a report about this machine.
+        let name = file.file_name().unwrap_or(file.as_os_str()).display();
+        let line = format!("{name}: {reading}");
+        self.descriptions.borrow_mut().push((file.to_owned(), line));
+    }
+
+    /// The line about each table, in the order in which the files were read.
+    pub(crate) fn table_descriptions(&self) -> Vec<String> {
+        let files = self.files.borrow();
+        let mut all = self.descriptions.take();
+        all.order_by_key(|(file, _)| files.iter().position(|read| read == file));
+        all.into_iter().map(|(_, line)| line).unique().collect()
     }
 
     /// A place in words, for messages that refer to another place of the same text.

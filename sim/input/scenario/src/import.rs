@@ -45,10 +45,12 @@ use huddle_problem::model::{ContainerBuilder, ContainerId};
 use super::generate::Limits;
 use super::source;
 use super::tree::Node;
+pub(crate) use csv_nodes::columns::{ALIASES, meaning};
 use draft::Draft;
 pub use node_link::Keys;
 use scanner::ParseError;
 pub use table::totals::Totals;
+use table::units::Unit;
 
 /// The largest graph file that is read, in bytes.
 pub const MAX_FILE_BYTES: u64 = 256 << 20;
@@ -66,8 +68,30 @@ pub struct Imported {
     pub graph: Option<Node>,
     /// For a table of nodes, where the row of each begins; else empty.
     pub rows: Vec<TextPosition>,
+    /// For a table, what its columns were taken for.
+    pub headings: Headings,
     /// One sentence for each thing that was left out, or is probably not meant.
     pub warnings: Vec<String>,
+}
+
+/// What the columns of a table of nodes or edges were taken for.
+#[derive(Clone, Debug, Default)]
+pub struct Headings {
+    /// The column with the names of nodes, if there is one; or those with the two ends of edges.
+    pub ids: Vec<String>,
+    /// The columns that give attributes.
+    pub roles: Vec<Role>,
+}
+
+/// A column, and an attribute that it gives.
+#[derive(Clone, Debug)]
+pub struct Role {
+    /// The column, as it is written.
+    pub heading: String,
+    /// The attribute.
+    pub attribute: String,
+    /// The unit from which it was converted.
+    pub unit: Option<&'static Unit>,
 }
 
 /// How to read what a file leaves open.
@@ -88,6 +112,10 @@ pub struct Options {
     pub limits: Limits,
     /// The attributes that the scenario reads by name. Such columns stay as they are written.
     pub mentioned: BTreeSet<String>,
+    /// The attributes that the scenario gives to all nodes, so that no column is taken for them.
+    pub overlaid: BTreeSet<String>,
+    /// The names of the rows of a table of nodes that are left out.
+    pub skip: Vec<String>,
     /// Whether the nodes are robots or tasks, whose columns may have the names of routing tools.
     pub has_routes: bool,
     /// What becomes of totals in a table of nodes; `None` refuses them.

@@ -105,6 +105,7 @@ pub fn load_text(
         context.warn(warning);
     }
     let folder = context.folder().to_owned();
+    let tables = context.table_descriptions();
     let files = context.files.take();
     let (found, warnings) = context.finish();
     let plan = plan.ok_or_else(|| located(found, file, text))?;
@@ -113,6 +114,7 @@ pub fn load_text(
         variant: overrides.variant(),
         source,
         files,
+        tables,
         warnings,
         ..plan
     })

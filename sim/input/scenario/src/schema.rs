@@ -28,6 +28,7 @@ mod mentions;
 pub(crate) mod network;
 pub(crate) mod node_table;
 mod out_of_range;
+pub(crate) mod overlay;
 mod pairs;
 pub mod prelude;
 pub(super) mod reader;
@@ -196,11 +197,14 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
     let name = at.required("name", read_name);
     let description = at.field("description");
     let run: RunSettings = at.field("run").unwrap_or_default();
-    let mapping = at.optional("mapping", request::read_mapping);
+    let mut mapping = at.optional("mapping", request::read_mapping);
     let built = at.required("container", |at| {
         container::read(at, run.seed, kind.has_moving_nodes())
     });
     let built = built.map(|built| network::add_shortcuts(&at, built));
+    if let Some((mapping, built)) = mapping.as_mut().zip(built.as_ref()) {
+        built.types.add_skilled(&at, mapping);
+    }
     let at = Cursor {
         mapping: mapping.as_ref(),
         ..at.among(built.as_ref())
@@ -233,13 +237,15 @@ pub(crate) fn read(root: &Node, specs: &Specs, context: &Context) -> Option<Plan
         ..plan.filter(|_| context.is_empty())?
     };
     plan.faults.detector = detector;
+    node_table::description::describe_all(&at, &plan);
+    let has_default_links = built.as_ref()?.default_links.is_some();
     Arc::make_mut(&mut plan.instance).container = built?.container;
     let scenario = Cursor {
         form: Form::Section(specs.format.scenario),
         kind,
         ..Cursor::root(root, context)
     };
-    links::offer(&scenario, &link_terms, &mut plan)?;
+    links::offer(&scenario, &link_terms, has_default_links, &mut plan)?;
     kind.check(&scenario, &mut plan)?;
     context.is_empty().then_some(plan)
 }

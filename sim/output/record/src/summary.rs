@@ -91,6 +91,10 @@ pub struct Summary {
     /// The invariants that apply to this run, whatever the scenario expects, each with its verdict.
     #[serde(rename = "properties")]
     pub invariants: Vec<InvariantSummary>,
+    /// For each table that the scenario names, a line that says how it was read; absent without
+    /// tables.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tables: Vec<String>,
     /// Warnings to the user, one sentence each.
     #[serde(rename = "notices")]
     pub warnings: Vec<String>,

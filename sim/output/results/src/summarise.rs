@@ -98,6 +98,7 @@ fn planned(plan: &Plan, run: &Run, until: Nanos) -> Summary {
         shortcuts: container.shortcuts().count(),
         components: container.components().len(),
         disruptions: disruptions(run, until),
+        tables: plan.tables.clone(),
         warnings: shareable_warnings(plan),
         ..Summary::default()
     }

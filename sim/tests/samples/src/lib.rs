@@ -129,6 +129,7 @@ pub fn plan() -> Plan {
     };
     Plan {
         files: Vec::new(),
+        tables: Vec::new(),
         name: "pair".to_owned(),
         description: "two request nodes on three nodes".to_owned(),
         source: Arc::from("version: 1\nname: pair\n"),

@@ -19,7 +19,7 @@ use itertools::Itertools;
 
 use super::draft::direction;
 use super::table::{Cell, CsvTable, check_closed, has_values, words};
-use super::{Draft, Options, ParseError, csv_nodes, untyped};
+use super::{Draft, Options, ParseError, Role, csv_nodes, untyped};
 
 /// The names of the columns in which edges start and end.
 pub(super) const END_COLUMNS: [[&str; 2]; 3] =
@@ -45,7 +45,7 @@ pub(super) fn read(text: &str, options: &Options, draft: &mut Draft) -> Result<(
         };
         let may_be_edges = options.keys.id.is_none() && table.header.iter().any(is_end);
         if let Some(nodes) = csv_nodes::table(text, options)
-            && (!may_be_edges || csv_nodes::has_places(&nodes))
+            && (!may_be_edges || csv_nodes::has_places(&nodes, options))
         {
             return csv_nodes::read(&nodes, options, draft);
         }
@@ -67,6 +67,14 @@ pub(super) fn read(text: &str, options: &Options, draft: &mut Draft) -> Result<(
     }
     let attributes = (0..table.width()).filter(|column| !ends.contains(column));
     table.check_decimal_mark(&attributes.collect_vec())?;
+    let heading = |column: usize| header[column].text.to_string();
+    draft.headings.ids = ends.map(heading).into();
+    let others = (usize::from(table.has_index())..table.width()).filter(|it| !ends.contains(it));
+    draft.headings.roles.extend(others.map(|column| Role {
+        heading: heading(column),
+        attribute: heading(column),
+        unit: None,
+    }));
     for error in table.misnamed_columns() {
         draft.report(error);
     }

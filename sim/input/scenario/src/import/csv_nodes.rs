@@ -9,76 +9,27 @@
 //! is an attribute, and an empty cell leaves it out. Columns with a meaning may be written in any
 //! case. This form has no edges.
 
+pub(super) mod columns;
 mod ids;
 
+use std::borrow::Cow;
+
 use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::route::{ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
-use huddle_problem::model::{TYPE_ATTRIBUTE, Value};
 use itertools::Itertools;
+use rustc_hash::FxHashMap;
 
 use super::table::totals::{self, Series, Totals};
 use super::table::{Cell, CsvTable, MAX_SUMMARY_ROWS, check_closed, has_values, words};
-use super::{Draft, Options, ParseError, untyped};
+use super::{Draft, Options, ParseError};
+use columns::ONLY;
 
-/// The column that lists the only container nodes that may take a request node.
-const ONLY: &str = "only";
-
-/// Columns of numbers, besides those that the model names.
-const NUMBERS: [&str; 5] = [
-    "speed",
-    "latitude",
-    "longitude",
-    "end_latitude",
-    "end_longitude",
-];
-
-/// Columns whose names a scenario may also use for purposes of its own.
-const OPTIONAL: [&str; 9] = [
-    "capacity",
-    "max_length",
-    "demand",
-    "appears",
-    "robots",
-    "reserve",
-    "required",
-    "optional",
-    ONLY,
-];
-
-/// Short names of some columns.
-const ALIASES: [(&str, &str); 6] = [
-    ("lat", "latitude"),
-    ("lon", "longitude"),
-    ("lng", "longitude"),
-    ("end_lat", "end_latitude"),
-    ("end_lon", "end_longitude"),
-    ("end_lng", "end_longitude"),
-];
-
-/// What routing tools call the columns of robots and tasks. Such a name counts only if the scenario
-/// does not read it, and no other column has that meaning.
-const SYNONYMS: [(&str, &[&str]); 7] = [
-    ("x", &["start_x", "xcoord"]),
-    ("y", &["start_y", "ycoord"]),
-    ("latitude", &["start_lat", "start_latitude"]),
-    ("longitude", &["start_lon", "start_lng", "start_longitude"]),
-    (
-        "earliest",
-        &["shift_start", "tw_start", "time_window_start", "ready_time"],
-    ),
-    (
-        "latest",
-        &["shift_end", "tw_end", "time_window_end", "due_time"],
-    ),
-    ("duration", &["service_time", "service_duration"]),
-];
-
-/// The table in a text, if it has a column of names or one with a meaning.
+/// The table in a text, if it has a column of names or one with a meaning. Robots and tasks need
+/// neither, so that the error is about the columns that they lack.
 pub(super) fn table<'t>(text: &'t str, options: &Options) -> Option<CsvTable<'t>> {
     let id = options.keys.id.as_deref();
     // A word such as `van` is not searched for, since rows have it as their type.
     let is_known = |column: &str| {
-        meaning(column).is_some()
+        meaning(column, options).is_some()
             || ids::is_plain(column)
             || words::identified_by(column).is_some()
             || id.is_some_and(|id| id.eq_ignore_ascii_case(column))
@@ -88,17 +39,23 @@ pub(super) fn table<'t>(text: &'t str, options: &Options) -> Option<CsvTable<'t>
     let has_names = columns.clone().any(words::names_rows);
     let has_places = columns.any(|it| {
         matches!(
-            meaning(it),
+            meaning(it, options),
             Some("x" | "y" | "latitude" | "longitude" | "speed")
         )
     });
-    (id.is_some() || has_names || has_places).then_some(table)
+    (id.is_some() || has_names || has_places || options.has_routes).then_some(table)
 }
 
 /// Whether a table has a column of places.
-pub(super) fn has_places(table: &CsvTable) -> bool {
+pub(super) fn has_places(table: &CsvTable, options: &Options) -> bool {
     let mut columns = table.header.iter();
-    columns.any(|cell| matches!(meaning(&cell.text), Some("x" | "latitude")))
+    columns.any(|cell| matches!(meaning(&cell.text, options), Some("x" | "latitude")))
+}
+
+/// The attribute with a meaning that a column may give.
+fn meaning(column: &str, options: &Options) -> Option<&'static str> {
+    let implied = || Some(options.has_routes.then(|| columns::implied(column))??.0);
+    columns::meaning(column).or_else(implied)
 }
 
 /// Reads a table into a draft.
@@ -120,34 +77,31 @@ pub(super) fn read(
     let id = ids::column(table, &rows, options)?;
 
     let header = &table.header[..table.width()];
-    let mut columns = Vec::new();
-    for (position, Cell { text, .. }) in header.iter().enumerate() {
-        let is_read = options.mentioned.contains(&**text);
-        let is_index = position == 0 && table.has_index();
-        if !is_index && (Some(position) != id || is_read && !ids::is_plain(text)) {
-            columns.push(Column::new(position, text, is_read));
-        }
-    }
-    if options.has_routes {
-        apply_synonyms(&mut columns, options);
-    }
-    let names = columns.iter().map(|column| column.attribute);
-    if let Some(twice) = names.duplicates().find(|name| meaning(name).is_some()) {
-        let message = format!("two columns give the attribute {}", quoted(twice));
-        return Err(ParseError::new(table.start(), message));
-    }
+    let columns = columns::find(table, id, options)?;
+    draft
+        .headings
+        .ids
+        .extend(id.map(|id| header[id].text.to_string()));
+    draft
+        .headings
+        .roles
+        .extend(columns.iter().map(|column| column.role(table)));
     let numbers = columns.iter().filter(|column| column.attribute != ONLY);
     table.check_decimal_mark(&numbers.map(|column| column.position).collect_vec())?;
 
     // All nodes must be there before the first attribute.
     let mut nodes = Vec::with_capacity(rows.starts.len());
+    let mut skipped: FxHashMap<&str, bool> = options.skip.iter().map(|it| (&**it, false)).collect();
     for (row, cells) in (1_usize..).zip(rows.iter()) {
-        let Some(id) = id else {
-            nodes.push(draft.node(&row.to_string(), cells[0].at)?);
+        let number = || Cell::implied(cells[0].at, row.to_string());
+        let cell = id.map_or_else(|| Cow::Owned(number()), |id| Cow::Borrowed(&cells[id]));
+        let Cell { at, text: name, .. } = &*cell;
+        if let Some(is_found) = skipped.get_mut(&**name) {
+            *is_found = true;
+            nodes.push(None);
             continue;
-        };
-        let Cell { at, text: name, .. } = &cells[id];
-        let field = || format!("row[{row}].{}", header[id].text);
+        }
+        let field = || format!("row[{row}].{}", id.map_or("", |id| &header[id].text));
         if name.is_empty() {
             draft.refuse(*at, &field(), "the name of a node is missing");
         } else if draft.find(name).is_some() {
@@ -159,9 +113,22 @@ pub(super) fn read(
                 ..error
             });
         }
-        nodes.push(draft.node(name, *at)?);
+        nodes.push(Some(draft.node(name, *at)?));
+    }
+    if let Some(unknown) = options.skip.iter().find(|name| !skipped[&***name]) {
+        let hint = match id {
+            Some(id) => format!("their names are in the column {}", quoted(&header[id].text)),
+            None => {
+                "they are numbered from 1; `keys: {id: COLUMN}` names them by a column".to_owned()
+            }
+        };
+        let message = format!("`skip` names {}, but no row is called so", quoted(unknown));
+        return Err(ParseError::new(table.start(), message).with_hint(hint));
     }
     for (node, cells) in nodes.into_iter().zip(rows.iter()) {
+        let Some(node) = node else {
+            continue;
+        };
         draft.rows.push(cells[0].at);
         let mut attributes = Vec::with_capacity(columns.len());
         for column in &columns {
@@ -248,90 +215,4 @@ fn remove_totals(
         }
     }
     Ok(())
-}
-
-/// Gives their meaning to the columns with [`SYNONYMS`].
-fn apply_synonyms(columns: &mut [Column], options: &Options) {
-    for (attribute, synonyms) in SYNONYMS {
-        let is_synonym = |heading: &str| {
-            let spelling = heading.replace([' ', '-'], "_").to_ascii_lowercase();
-            synonyms.contains(&&*spelling) && !options.mentioned.contains(heading)
-        };
-        if columns.iter().all(|column| column.attribute != attribute)
-            && let Some(column) = columns.iter_mut().find(|it| is_synonym(it.attribute))
-        {
-            *column = Column::new(column.position, attribute, false);
-        }
-    }
-}
-
-/// A column that gives an attribute.
-struct Column<'t> {
-    position: usize,
-    attribute: &'t str,
-    /// Whether its meaning calls for a number or a time.
-    is_numeric: bool,
-}
-
-impl<'t> Column<'t> {
-    /// `is_read` says whether the scenario mentions the column as it is written.
-    fn new(position: usize, heading: &'t str, is_read: bool) -> Self {
-        let attribute = match meaning(heading) {
-            Some(name) if is_read && OPTIONAL.contains(&name) => heading,
-            Some(name) => name,
-            None => heading,
-        };
-        let is_known = meaning(attribute) == Some(attribute);
-        Self {
-            position,
-            attribute,
-            is_numeric: is_known && !is_read && ![TYPE_ATTRIBUTE, ONLY].contains(&attribute),
-        }
-    }
-
-    /// The value in a cell; `None` if it has none, or an error.
-    fn value(&self, table: &CsvTable, cell: &Cell, draft: &mut Draft) -> Option<Value> {
-        if self.attribute == ONLY {
-            // `1,2` are two names.
-            return (!words::is_missing(&cell.text)).then(|| draft.text(&cell.text));
-        }
-        let text = table.with_decimal_point(&cell.text);
-        let value = untyped::value(&text, draft)?;
-        if value.as_text().is_none() || self.attribute == TYPE_ATTRIBUTE {
-            return Some(value);
-        }
-        if untyped::is_infinite(&text) {
-            return draft.infinite("node", self.attribute, &text);
-        }
-        if !self.is_numeric {
-            return Some(value);
-        }
-        if words::is_missing(&text) {
-            return None;
-        }
-        if text.contains(',') && text.replace(',', ".").parse::<f64>().is_ok() {
-            let expected = "a number with a decimal point and without commas";
-            draft.report(ParseError {
-                field: format!("row[{}].{}", draft.rows.len(), self.attribute),
-                ..ParseError::unexpected(cell.at, &quoted(&text), expected)
-            });
-            return None;
-        }
-        // Here, `+5` and `007` are no codes.
-        Some(untyped::number(&text).unwrap_or(value))
-    }
-}
-
-/// The attribute with a meaning that a column stands for, such as `max_length` for `Max length`.
-fn meaning(column: &str) -> Option<&'static str> {
-    let column = column.replace([' ', '-'], "_");
-    let known = NUMBERS
-        .into_iter()
-        .chain(OPTIONAL)
-        .chain([TYPE_ATTRIBUTE])
-        .chain(ROBOT_ATTRIBUTES)
-        .chain(TASK_ATTRIBUTES);
-    let mut spellings = known.map(|name| (name, name)).chain(ALIASES);
-    let (_, name) = spellings.find(|(spelling, _)| spelling.eq_ignore_ascii_case(&column))?;
-    Some(name)
 }

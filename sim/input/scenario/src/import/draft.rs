@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{self, POSITION};
 use super::scanner::locator;
-use super::{Imported, Options, ParseError};
+use super::{Headings, Imported, Options, ParseError};
 use crate::generate::Limits;
 use crate::schema::request;
 use crate::tree::MAX_NAME;
@@ -57,6 +57,8 @@ pub(super) struct Draft {
     pub graph: Option<crate::tree::Node>,
     /// For a table of nodes, the byte at which the row of each begins.
     pub rows: Vec<usize>,
+    /// For a table, what its columns are taken for.
+    pub headings: Headings,
     builder: ContainerBuilder,
     nodes: FxHashMap<Box<str>, ContainerId>,
     /// Strings seen as values; many nodes hold the same ones.
@@ -93,6 +95,7 @@ impl Draft {
             nested_of_edges: Vec::new(),
             graph: None,
             rows: Vec::new(),
+            headings: Headings::default(),
             builder: ContainerBuilder::default(),
             nodes: FxHashMap::default(),
             texts: FxHashSet::default(),
@@ -314,6 +317,7 @@ impl Draft {
             nested_of_edges,
             graph,
             rows,
+            headings,
             builder,
             nodes,
             mut errors,
@@ -366,6 +370,7 @@ impl Draft {
                 nested_of_edges,
                 graph,
                 rows: positions(text, rows),
+                headings,
                 warnings,
             })
         } else {

@@ -10,15 +10,20 @@
 //! An empty cell of a matrix is a forbidden pair, and so is one that a list lacks. [`shape`] tells
 //! the two apart.
 
+mod list;
 mod shape;
+
+use std::collections::BTreeSet;
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Credits;
+use huddle_problem::wording::counted;
 use indexmap::IndexMap;
+use rustc_hash::FxHashMap;
 
 use super::scanner::ParseError;
 use super::table::totals::{self, Series, Totals};
-use super::table::{Cell, CsvTable, check_closed, has_values, words};
+use super::table::{Cell, CsvTable, check_closed, has_values, listed, role_in, words};
 use shape::{Grid, Shape};
 
 /// What a scenario says about the layout of its table. `None` leaves it to the table.
@@ -34,17 +39,52 @@ pub struct Layout {
     pub bids: Option<[String; 3]>,
 }
 
+/// Which of several bids of one bidder on one lot counts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Repeats {
+    /// The one with the highest score, as it is written.
+    Highest,
+    /// The one with the lowest.
+    Lowest,
+    /// The one in the last row.
+    Last,
+}
+
+impl Repeats {
+    /// The word for it in a scenario.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Highest => "highest",
+            Self::Lowest => "lowest",
+            Self::Last => "last",
+        }
+    }
+
+    /// The score that counts. NaN is an empty cell: it loses to any number, unless it is the last.
+    fn choose(self, earlier: f64, later: f64) -> f64 {
+        match self {
+            Self::Highest => earlier.max(later),
+            Self::Lowest => earlier.min(later),
+            Self::Last => later,
+        }
+    }
+}
+
 /// What the rest of a scenario says about the cells of its table.
 #[derive(Clone, Copy)]
 pub(crate) struct Known<'a> {
     /// Whether a container node has this name.
     pub is_bidder: &'a dyn Fn(&str) -> bool,
+    /// The number of container nodes.
+    pub bidders: usize,
     /// Whether the scenario declares a request node of this name.
     pub is_lot: &'a dyn Fn(&str) -> bool,
     /// Whether a formula may turn scores into costs, of which an infinite one forbids a pair.
     pub has_formula: bool,
     /// What becomes of totals; `None` refuses them.
     pub totals: Option<Totals>,
+    /// What becomes of repeated bids; `None` refuses them.
+    pub repeats: Option<Repeats>,
     /// The most scores that are read.
     pub max_scores: usize,
 }
@@ -64,6 +104,8 @@ pub(crate) struct Scores<'t> {
     pub lots: Vec<Cell<'t>>,
     /// For each lot, the positions of the bidders that may take it, with their scores.
     pub bids: Vec<Vec<(usize, f64)>>,
+    /// The number of rows that repeat a bidder and a lot.
+    pub repeated: usize,
 }
 
 impl<'t, 'k> Matrix<'t, 'k> {
@@ -240,6 +282,7 @@ impl<'t, 'k> Matrix<'t, 'k> {
             bidders,
             lots,
             bids,
+            repeated: 0,
         })
     }
 
@@ -247,8 +290,10 @@ impl<'t, 'k> Matrix<'t, 'k> {
         self.table.check_decimal_mark(&[score])?;
         let mut bidders = IndexMap::new();
         let mut lots = IndexMap::new();
-        let mut pairs = rustc_hash::FxHashSet::default();
-        let mut bids = Vec::new();
+        // For each pair, its position among the bids on its lot.
+        let mut pairs = FxHashMap::default();
+        let mut bids: Vec<Vec<(usize, f64)>> = Vec::new();
+        let mut repeated = 0;
         for cells in self.table.rows().filter(|cells| has_values(cells)) {
             self.table.check_cells(&cells)?;
             self.check_count(pairs.len() + 1, &cells[0])?;
@@ -262,19 +307,97 @@ impl<'t, 'k> Matrix<'t, 'k> {
             }
             let from = position_of(&cells[bidder], &mut bidders)?;
             let on = position_of(&cells[lot], &mut lots)?;
-            if !pairs.insert((from, on)) {
-                let [bidder, lot] = [bidder, lot].map(|column| quoted(&cells[column].text));
-                let message = format!("duplicate score of {bidder} for {lot}");
-                return Err(ParseError::new(cells[0].at, message));
-            }
             bids.resize_with(lots.len(), Vec::new);
-            bids[on].extend(self.score(&cells[score])?.map(|score| (from, score)));
+            let score = self.score(&cells[score])?.unwrap_or(f64::NAN);
+            let next = bids[on].len() as u32;
+            let position = *pairs.entry((from as u32, on as u32)).or_insert(next);
+            match (bids[on].get_mut(position as usize), self.known.repeats) {
+                (None, _) => bids[on].push((from, score)),
+                (Some((_, earlier)), Some(repeats)) => {
+                    *earlier = repeats.choose(*earlier, score);
+                    repeated += 1;
+                }
+                (Some(_), None) => return Err(self.repetition(&cells, [bidder, lot])),
+            }
+        }
+        for bids in &mut bids {
+            bids.retain(|(_, score)| !score.is_nan());
         }
         Ok(Scores {
             bidders: bidders.into_values().collect(),
             lots: lots.into_values().collect(),
             bids,
+            repeated,
         })
+    }
+
+    /// The error about a row whose bidder and lot, in these columns, an earlier one has too.
+    fn repetition(&self, row: &[Cell], columns: [usize; 2]) -> ParseError {
+        let is_same = |other: &Vec<Cell>| {
+            let has_cell = |column: &usize| {
+                other
+                    .get(*column)
+                    .is_some_and(|it| it.text == row[*column].text)
+            };
+            columns.iter().all(has_cell)
+        };
+        let first = self
+            .table
+            .rows()
+            .find(is_same)
+            .map_or(0, |first| first[0].at);
+        let [bidder, lot] = columns.map(|column| quoted(&row[column].text));
+        let line = self.table.line_of(first);
+        let message = format!("duplicate score of {bidder} for {lot}; the first is in line {line}");
+        let hint =
+            "under `request`, write `repeats: highest`, `repeats: lowest` or `repeats: last`";
+        ParseError::new(row[0].at, message).with_hint(hint)
+    }
+
+    /// How the table was read, if it gave these scores.
+    pub fn describe(&self, scores: &Scores) -> String {
+        let heading = |column: usize| match self.table.header.get(column) {
+            Some(cell) if !cell.text.is_empty() => cell.text.to_string(),
+            _ => format!("in column {}", column + 1),
+        };
+        let bids = counted(
+            scores.bids.iter().map(Vec::len).sum::<usize>() as u64,
+            "bid",
+        );
+        let (mut parts, used) = match &self.shape {
+            Shape::List(columns) => {
+                let roles = ["bidder", "lot", "value"].iter().zip(columns);
+                let roles = roles.map(|(role, column)| role_in(role, &heading(*column)));
+                (
+                    vec![bids, roles.collect::<Vec<_>>().join(", ")],
+                    columns.to_vec(),
+                )
+            }
+            Shape::Matrix(grid) => {
+                let mut sides = [(&scores.bidders, "bidder"), (&scores.lots, "lot")];
+                sides.rotate_left(usize::from(grid.is_transposed));
+                let [rows, columns] = sides.map(|(names, noun)| counted(names.len() as u64, noun));
+                let name = grid
+                    .names
+                    .map(|it| format!(", {}", role_in("name", &heading(it))));
+                let layout = format!(
+                    "{rows} in rows, {columns} in columns{}",
+                    name.unwrap_or_default()
+                );
+                let used = grid.scores.iter().copied().chain(grid.names).collect();
+                (vec![format!("a matrix of {bids}"), layout], used)
+            }
+        };
+        let used: BTreeSet<usize> = used.into_iter().collect();
+        let others = self.table.header.iter().enumerate();
+        let others =
+            others.filter(|(column, cell)| !used.contains(column) && !cell.text.is_empty());
+        parts.extend(listed("not read", others.map(|(_, cell)| &*cell.text)));
+        if let Some(repeats) = self.known.repeats.filter(|_| scores.repeated > 0) {
+            let rows = counted(scores.repeated as u64, "repeated bid");
+            parts.push(format!("{rows}, and the {} counts", repeats.name()));
+        }
+        parts.join("; ")
     }
 
     /// Whether the rows are single bids, whose order says nothing about that of the bidders.

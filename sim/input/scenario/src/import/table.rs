@@ -9,6 +9,8 @@
 mod cells;
 mod header;
 pub mod totals;
+pub mod units;
+mod wording;
 pub mod words;
 
 use std::borrow::Cow;
@@ -20,8 +22,9 @@ use itertools::Itertools;
 use regex::Regex;
 use rustc_hash::FxHashSet;
 
-use super::scanner::{ParseError, Scanner};
+use super::scanner::{ParseError, Scanner, locator};
 pub use cells::{Cell, check_closed, has_values};
+pub use wording::{listed, role_in};
 
 /// A number such as `1.200` or `1,200`, either of which is 1200 in some languages.
 static THOUSANDS: LazyLock<Regex> = LazyLock::new(|| {
@@ -136,6 +139,11 @@ impl<'t> CsvTable<'t> {
     /// The byte at which the header starts.
     pub fn start(&self) -> usize {
         self.header.first().map_or(0, |cell| cell.at)
+    }
+
+    /// The number of the line that has a byte, from 1.
+    pub fn line_of(&self, at: usize) -> usize {
+        locator(self.text)(at).line
     }
 
     /// The number of columns that are in use.

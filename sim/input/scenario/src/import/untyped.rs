@@ -48,7 +48,7 @@ pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
 
 /// A word that is not a value of the required type.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum ValueError {
+pub(crate) enum ValueError {
     #[error("{} is not a signed 64-bit integer", quoted(.0))]
     Integer(String),
     #[error("{} is not a finite decimal number", quoted(.0))]
@@ -58,7 +58,7 @@ pub(super) enum ValueError {
 }
 
 /// Parses a number: an integer if the word has only digits, otherwise a float.
-pub(super) fn number(word: &str) -> Result<Value, ValueError> {
+pub(crate) fn number(word: &str) -> Result<Value, ValueError> {
     let digits = word.trim_prefix(['+', '-']);
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return float(word);

@@ -2,6 +2,7 @@
 //!
 //! A log of Monday and one of Tuesday begin a day apart. A log of another year begins with the run.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::LazyLock;
 
@@ -11,8 +12,9 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use jiff::Timestamp;
-use jiff::civil::Time;
+use jiff::civil::{DateTime, Time};
 use jiff::fmt::strtime;
+use jiff::fmt::temporal::Pieces;
 use jiff::tz::Offset;
 use regex::Regex;
 
@@ -30,17 +32,25 @@ pub const DAY: f64 = 86_400.0;
 /// The dates from 1990 to 2050 as spreadsheets keep them: in days since 1900.
 pub const SERIAL_DATES: Range<f64> = 32_874.0..55_154.0;
 
-/// The forms of a [`moment`]. A space stands for any white space, or for none.
-const DATE_FORMATS: [&str; 8] = [
-    "%FT %T%.f",
-    "%FT %T%.f Z",
-    "%FT %T%.f %:z",
-    "%FT %T%.f %z",
-    "%FT %T%.f %:::z",
-    "%FT %T%.f UTC",
-    "%FT %R",
-    "%F",
+/// The forms of a [`moment`] that tools write beside those of ISO 8601: without leading zeros, with a
+/// space before the zone, or on a 12-hour clock. A space stands for any white space, or for none.
+const LOOSE_FORMATS: [&str; 9] = [
+    "%F %T%.f",
+    "%F %T%.f Z",
+    "%F %T%.f %:z",
+    "%F %T%.f %z",
+    "%F %T%.f %:::z",
+    "%F %T%.f UTC",
+    "%F %R",
+    "%F %I:%M %p",
+    "%F %I:%M:%S %p",
 ];
+
+/// A date that does not begin with its year, such as `1/8/2027` or `08.01.27 08:30`, or has no dashes.
+static LOCAL_DATE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^[0-9]{1,4}[./-][0-9]{1,2}[./-][0-9]{1,4}($|[ T,])")
+        .expect("the pattern is correct")
+});
 
 /// A duration of ISO 8601. Months and years have no fixed length, so they are left out.
 static ISO_DURATION: LazyLock<Regex> = LazyLock::new(|| {
@@ -88,20 +98,84 @@ pub fn lacks_date(span: Nanos) -> Option<&'static str> {
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a
 /// zone, `2024-05-01 12:00:00+02:00` or `…+02`. A date alone means midnight.
 pub fn moment(text: &str) -> Option<f64> {
-    // The parser would also take `1-2-3` for a date, and `30-04-24` for one in the year 30.
-    if text.find('-') != Some("2024".len()) {
+    let (time, offset) = begins_with_year(text).then(|| parse_date(text).ok())??;
+    // A `Timestamp` ends before 9999-12-31, which tables use for "never".
+    let epoch = offset?.to_datetime(Timestamp::UNIX_EPOCH);
+    let nanos = time.duration_since(epoch).as_nanos();
+    Some(nanos.div_euclid(1_000) as f64 / 1e6)
+}
+
+/// Whether a text may be a [`moment`]. The parsers would also take `20240501` for a date, and
+/// `30-04-24` for one in the year 30.
+pub fn begins_with_year(text: &str) -> bool {
+    text.find('-') == Some("2024".len())
+}
+
+/// A date with its offset, which is not known if it only names a zone such as `[Europe/Berlin]`.
+fn parse_date(text: &str) -> Result<(DateTime, Option<Offset>), jiff::Error> {
+    let text = with_plain_spaces(text.trim_end());
+    let of_pieces = |pieces: Pieces| {
+        let time = pieces.date().to_datetime(pieces.time().unwrap_or_default());
+        let by_default = pieces
+            .time_zone_annotation()
+            .is_none()
+            .then_some(Offset::UTC);
+        (time, pieces.to_numeric_offset().or(by_default))
+    };
+    Pieces::parse(&*text).map(of_pieces).or_else(|error| {
+        let text = text.replacen(['T', 't'], " ", usize::from(!text.contains(' ')));
+        let mut formats = LOOSE_FORMATS.iter();
+        let fields = formats
+            .find_map(|it| strtime::parse(it, &text).ok())
+            .ok_or(error)?;
+        Ok((fields.to_datetime()?, fields.offset().or(Some(Offset::UTC))))
+    })
+}
+
+/// Spreadsheets and browsers put a narrow space before `AM`.
+fn with_plain_spaces(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() {
+        text.into()
+    } else {
+        text.replace(['\u{a0}', '\u{202f}'], " ").into()
+    }
+}
+
+/// Whether a cell is written like a date or like a time on a clock, valid or not.
+pub fn looks_like_time(text: &str) -> bool {
+    let is_number = |part: &str| part.parse::<f64>().is_ok();
+    LOCAL_DATE.is_match(text) || text.contains(':') && text.split(':').all(is_number)
+}
+
+/// What is wrong with a text that [looks like a time](looks_like_time), but is none that Huddle
+/// takes. It completes a sentence about the text.
+pub fn mistake_in(text: &str) -> Option<String> {
+    if !looks_like_time(text) {
         return None;
     }
-    let text = text.trim_end().replacen(' ', "T", 1).to_ascii_uppercase();
-    let fields = DATE_FORMATS
-        .iter()
-        .filter(|format| **format != "%F" || text.len() == "2024-05-01".len())
-        .find_map(|format| strtime::parse(format, &text).ok())?;
-    let offset = fields.offset().unwrap_or(Offset::UTC);
-    // A `Timestamp` ends before 9999-12-31, which tables use for "never".
-    let epoch = offset.to_datetime(Timestamp::UNIX_EPOCH);
-    let nanos = fields.to_datetime().ok()?.duration_since(epoch).as_nanos();
-    Some(nanos.div_euclid(1_000) as f64 / 1e6)
+    let mistake = if !LOCAL_DATE.is_match(text) {
+        let mut parts = text
+            .split(':')
+            .skip(1)
+            .filter_map(|it| it.parse::<f64>().ok());
+        parts.find(|part| *part >= 60.0)?;
+        "has more than 59 minutes or seconds"
+    } else if !begins_with_year(text) {
+        "is not a valid date, which begins with its year and has dashes, as in `2027-01-31 08:30`"
+    } else {
+        match parse_date(text) {
+            Err(error) => return Some(format!("is not a valid date: {error}")),
+            Ok((_, None)) => {
+                "names a zone without its offset; add that, as in `2027-01-31T08:30+01:00`"
+            }
+            Ok((time, _)) if time.year() <= 1970 => {
+                "is before 1970; if a spreadsheet has added this date to a time of day, write only \
+                 that, such as `08:30`"
+            }
+            Ok(_) => "is after 2069, and so more than 100 years after 1970",
+        }
+    };
+    Some(mistake.to_owned())
 }
 
 /// The seconds of a [date](moment), or of a [length of time](elapsed).
@@ -146,9 +220,8 @@ fn on_a_clock(text: &str) -> Option<f64> {
         1.0
     };
     let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
-    (2..=3)
-        .contains(&parts.len())
-        .then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
+    let is_on_a_clock = (2..=3).contains(&parts.len()) && parts[1..].iter().all(|it| *it < 60.0);
+    is_on_a_clock.then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
 /// The seconds since midnight at a time such as `08:30`, `25:00` or `8:30 PM`.
@@ -157,7 +230,8 @@ pub fn time_of_day(text: &str) -> Option<f64> {
         return Some(on_a_clock(text)? * 60.0);
     }
     let mut formats = ["%I:%M %p", "%I:%M:%S %p"].into_iter();
-    let time = formats.find_map(|format| Time::strptime(format, text).ok())?;
+    let text = with_plain_spaces(text);
+    let time = formats.find_map(|format| Time::strptime(format, &*text).ok())?;
     Some(time.duration_since(Time::midnight()).as_secs_f64())
 }
 
@@ -165,7 +239,7 @@ pub fn time_of_day(text: &str) -> Option<f64> {
 pub fn clock_text(seconds: f64) -> String {
     let whole = seconds.round() as i64;
     match Timestamp::from_second(whole) {
-        Ok(date) if seconds > CALENDAR => date.strftime("%F %T").to_string(),
+        Ok(date) if seconds > CALENDAR => date.strftime("%F %T UTC").to_string(),
         _ => format!(
             "{:02}:{:02}:{:02}",
             whole / 3_600,

@@ -1,21 +1,25 @@
 //! The section `container`: the graph whose nodes bid, built from what the scenario lists, names or
 //! generates.
 
+pub mod links;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use huddle_problem::model::route::Place;
 use huddle_problem::model::{ContainerBuilder, Edge};
 
-use super::lookup::{BuiltContainer, VALUES};
+use super::lookup::BuiltContainer;
 use super::mentions;
 use super::node_table::{self, NodeTable};
+use super::overlay::{self, lay, lay_on_edges};
 use super::prelude::*;
 use super::topology::{self, Generate};
-use crate::attributes::{self, Overlay};
+use crate::attributes::Overlay;
 use crate::generate::{Limits, has_more_pairs_than, within_range};
 use crate::import::position::{self, POSITION};
 use crate::import::{self, Format, Imported, Keys, Options, Totals};
+use links::DefaultLinks;
 
 words!(Totals { Skip, Keep });
 
@@ -25,7 +29,8 @@ section! {
         /// the nodes and their attributes
         nodes: Option<ContainerBuilder> = Map(&by("node names", NODE, 1))
             .such_as(&["{A: {type: a, rank: 2}}"]) => read_nodes,
-        /// the edges; gossip travels in both directions, even on directed edges
+        /// the edges, or further ones beside those of a `file`; gossip travels in both directions, even
+        /// on directed edges
         "edges" = List(&Any(&[Pair(&ContainerId::FORM), LINK]), 0)
             .such_as(&["[[A, B], {from: B, to: C, delay: 3ms}]"]),
         /// a graph file, relative to the scenario
@@ -40,27 +45,31 @@ section! {
         /// what becomes of a row of a table of nodes that may be the sum of the others; by default it is
         /// refused
         totals: Option<Totals> = Totals::FORM,
-        /// a generated graph
+        /// the names of rows of a table of nodes that are left out
+        "skip" = SKIP,
+        /// a generated graph; beside `file` or `pools`, only its edges count
         "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
         /// groups of identical nodes, each with a count and attributes; `generate` adds the edges
         pools: Vec<Pool> = Map(&by("names of pools", POOL, 1))
             .such_as(&["{small: {count: 20, cpu: 8}, large: {count: 5, cpu: 64}}"]) => read_pools,
         /// node attributes, sampled or listed
-        "attributes" = Map(&by("attributes", Overlay::FORM, 0))
+        "attributes" = Map(&by("attributes", overlay::OF_NODES, 0))
             .such_as(&["{type: {choice: [a, b]}, rank: {uniform_int: [0, 9]}}"]),
         /// edge attributes, sampled or listed
         "edge_attributes" = Map(&by("attributes", Overlay::FORM, 0))
             .such_as(&["{bw: {uniform_int: [50, 100]}}"]),
         /// a radio range: adds an edge between any two nodes whose `x` and `y` are at most this far
-        /// apart; with `routes`, `z` counts too. 0 is no radio, and adds no edge
+        /// apart; with `routes`, `z` counts too. 0 is no radio, and adds no edge. A table of nodes
+        /// without `range`, `edges` or `generate` gets links by default
         range: Option<f64> = Number(0.0, f64::MAX).such_as(&["800"]),
         /// the seed of generated graphs and attributes; by default `run.seed`
         seed: Option<u64> = u64::FORM,
     }
     Some(&["nodes", "file", "generate", "pools"]);
     Without("nodes", &["file", "generate", "pools"]);
-    Without("file", &["generate", "pools"]);
-    With("edges", &["nodes"]);
+    Without("file", &["pools"]);
+    With("edges", &["nodes", "file"]);
+    With("skip", &["file"]);
     With("format", &["file"]);
     With("directed", &["file"]);
     With("keys", &["file"]);
@@ -83,6 +92,9 @@ section! {
         target = Text.or("target"),
     }
 }
+
+/// The key `skip` of a section with a table of nodes.
+pub const SKIP: Key = Form::List(&Form::Name("a row"), 1).such_as(&["[depot]"]);
 
 const NODE: Form = declare! {
     /// The attributes of a container node.
@@ -117,36 +129,6 @@ const POOL: Form = declare! {
 /// The name of a pool, the number of its nodes, and their attributes by name.
 type Pool = (String, u64, BTreeMap<String, Value>);
 
-choice! {
-    /// One value of an attribute for each node or edge; it replaces the value in the graph.
-    Overlay("container.attributes");
-    /// one of these values, sampled uniformly or by weight
-    "choice" = Any(&[VALUES, Map(&by("values", Number(0.0, f64::MAX), 1))])
-        .such_as(&["[a, b]", "{a: 3, b: 1}"]) => read_choice,
-    /// a uniformly distributed integer; both bounds are inclusive
-    "uniform_int" = Pair(&i64::FORM).such_as(&["[0, 9]"]) => |at| {
-        at.both(i64::read).map(|(min, max)| Overlay::UniformInt(min, max))
-    },
-    /// a uniformly distributed number
-    "uniform" = Pair(&f64::FORM).such_as(&["[0.0, 1.0]"]) => |at| {
-        at.both(f64::read).map(|(min, max)| Overlay::Uniform(min, max))
-    },
-    /// a normally distributed number with this mean and standard deviation
-    "normal" = Pair(&f64::FORM).such_as(&["[100, 15]"]) => |at| {
-        at.both(f64::read).map(|(mean, deviation)| Overlay::Normal { mean, deviation })
-    },
-    /// an exponentially distributed number with this mean
-    "exponential" = Number(0.0, f64::MAX).such_as(&["3.5"]) => |at| Some(Overlay::Exponential { mean: at.number()? }),
-    /// these values, round-robin
-    "cycle" = VALUES.such_as(&["[r1, r2, r3]"]) => |at| at.all().map(Overlay::Cycle),
-    /// the same value for all nodes
-    "constant" = Form::Value.such_as(&["berlin"]) => |at| at.value().map(Overlay::Constant),
-    /// a value for each of these nodes; other nodes keep their values
-    "by_node" = Map(&by("node names", Value, 0)).such_as(&["{n3: 7, n9: 2}"]) => read_by_node,
-    /// the value of this other attribute; nodes without it keep their values
-    "attribute" = Name("an attribute").such_as(&["kind"]) => |at| Some(Overlay::Copy(at.name()?.into())),
-}
-
 /// The most nodes of a container whose nodes move.
 const MAX_MOVING_NODES: usize = 2_500;
 
@@ -157,7 +139,8 @@ const MAX_MOVING_NODES: usize = 2_500;
 pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContainer> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
-    let range = source.range;
+    let mut range = source.range;
+    let own_seed = source.seed.unwrap_or(0);
     let mut builder = read_graph(at, source, seed).and_then(|builder| {
         if builder.is_empty() {
             at.fail("the container graph has no nodes", None)
@@ -196,9 +179,15 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
     if at.document().has("routes") {
         super::routes::clock::Clock::of(at).convert_shifts(&mut builder);
         super::routes::fleet::fill_capacities(at, &mut builder);
+        super::routes::fleet::convert_max_length(at, &mut builder);
         projection = super::routes::places::place_robots(at, &mut builder);
     }
     let given_edges = builder.edges().len();
+    let default_links = links::add_default(at, &mut builder, own_seed);
+    let has_place = |node| Place::of(builder.attributes_of(node)).is_some();
+    if default_links == Some(DefaultLinks::UnlimitedRange) && builder.nodes().all(has_place) {
+        range = Some(f64::MAX);
+    }
     if let Some((at, range)) = at.get("range").zip(range)
         && !["x", "y"].iter().any(|it| invalid_attributes.contains(*it))
     {
@@ -235,6 +224,8 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
         invalid_attributes,
         seed,
         given_edges,
+        range,
+        default_links,
         projection,
         ..container.into()
     })
@@ -252,22 +243,15 @@ fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder
                 ..Options::default()
             },
         };
-        return file.import(at).map(|imported| imported.builder);
+        let mut builder = file.import(at)?.builder;
+        if let Some(generate) = at.get("generate") {
+            links::add_generated(&generate, &mut builder, seed)?;
+        }
+        add_listed_edges(at, &mut builder);
+        return Some(builder);
     }
     if let Some(mut builder) = source.nodes {
-        let at = Cursor {
-            nodes: Some(builder.names()),
-            ..*at
-        };
-        let edges = at
-            .get("edges")
-            .iter()
-            .flat_map(Cursor::items)
-            .filter_map(|item| read_edge(&item))
-            .collect_vec();
-        for edge in edges {
-            builder.edge(edge);
-        }
+        add_listed_edges(at, &mut builder);
         return Some(builder);
     }
     let nodes = || {
@@ -295,6 +279,22 @@ fn read_graph(at: &Cursor, source: Source, seed: u64) -> Option<ContainerBuilder
         }
     }
     Some(builder)
+}
+
+fn add_listed_edges(at: &Cursor, builder: &mut ContainerBuilder) {
+    let at = Cursor {
+        nodes: Some(builder.names()),
+        ..*at
+    };
+    let edges = at
+        .get("edges")
+        .iter()
+        .flat_map(Cursor::items)
+        .filter_map(|item| read_edge(&item))
+        .collect_vec();
+    for edge in edges {
+        builder.edge(edge);
+    }
 }
 
 /// Adds an edge between any two nodes within range that have none yet.
@@ -432,15 +432,23 @@ impl GraphFile {
         if format == Some(Format::Csv) {
             options.has_routes = at.document().has("routes");
             options.mentioned = mentions::of(at.document().node);
+            options.overlaid = overlay::given(at);
+            options.skip = at.optional("skip", Cursor::all).unwrap_or_default();
         }
         let file = at.context.file(path);
         match import::read(&file, format, &options) {
             Ok(mut imported) => {
                 if !imported.rows.is_empty() {
-                    let rows = std::mem::take(&mut imported.rows);
-                    let table = NodeTable::new(file, &imported.builder, rows);
+                    let table = NodeTable::new(file, &mut imported, options.skip);
                     let mut tables = at.context.tables.borrow_mut();
                     tables.insert(at.key().to_owned(), table);
+                } else if let Some(skip) = at.get("skip") {
+                    skip.on_key()
+                        .refuse("`skip` applies only to a table of nodes", None);
+                } else if format == Some(Format::Csv) {
+                    let edges = imported.builder.edges().len();
+                    let line = node_table::description::of_edges(edges, &imported.headings);
+                    at.context.describe_table(&file, &line);
                 }
                 for warning in &imported.warnings {
                     at.context.warn(format!("{path}: {warning}"));
@@ -509,65 +517,4 @@ fn read_edge(at: &Cursor) -> Option<Edge> {
         to: to?,
         attributes,
     })
-}
-
-/// Gives an attribute to the nodes. Without a builder its declaration is only checked.
-pub fn lay(at: &Cursor, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()> {
-    let overlay = Overlay::read(&Cursor {
-        nodes: builder.as_ref().map(|builder| builder.names()),
-        ..*at
-    })?;
-    let builder = builder?;
-    let value = at.each_entry().next()?;
-    if let Overlay::Copy(name) = &overlay {
-        let message = format!("no {} node has the attribute", graph_of(at));
-        value.find(&message, name, builder.attributes())?;
-    }
-    attributes::lay(builder, at.key(), &overlay, seed)
-        .map_err(|error| value.refuse(error, None))
-        .ok()
-}
-
-/// Gives an attribute to the edges.
-fn lay_on_edges(at: &Cursor, builder: &mut ContainerBuilder, seed: u64) -> Option<()> {
-    let overlay = Overlay::read(at)?;
-    let value = at.each_entry().next()?;
-    if let Overlay::Copy(name) = &overlay {
-        let known = builder.edges().iter().flat_map(|it| it.attributes.keys());
-        let known: BTreeSet<&str> = known.map(String::as_str).collect();
-        value.find("no edge has the attribute", name, known.iter().copied())?;
-    }
-    attributes::lay_on_edges(builder, at.key(), &overlay, seed)
-        .map_err(|error| value.refuse(error, None))
-        .ok()
-}
-
-/// The section that a value is in: overlays serve `container` and `request`.
-fn graph_of<'a>(at: &Cursor<'a>) -> &'a str {
-    match at.parent {
-        Some((parent, _)) if parent.parent.is_some() => graph_of(parent),
-        _ => at.key(),
-    }
-}
-
-fn read_by_node(at: &Cursor) -> Option<Overlay> {
-    let message = format!("unknown {} node", graph_of(at));
-    let values = at.read_entries(|entry| {
-        let node = at.nodes.and_then(|nodes| {
-            let unknown = || entry.on_key().unknown(&message, entry.key(), nodes.iter());
-            nodes.find(entry.key()).or_else(unknown)
-        });
-        node.zip(entry.value())
-    });
-    values.map(Overlay::ByNode)
-}
-
-/// Weights by value. Keys are strings, unless they are written as numbers or booleans.
-fn read_choice(at: &Cursor) -> Option<Overlay> {
-    let weights = if at.is_mapping() {
-        at.strictly(|at| at.read_entries(|entry| entry.key_value().zip(entry.number())))?
-    } else {
-        at.all()?.into_iter().map(|value| (value, 1.0)).collect()
-    };
-    Some(Overlay::Choice(weights))
 }

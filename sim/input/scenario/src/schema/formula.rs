@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{TASK_ATTRIBUTES, Team};
 use huddle_problem::model::{Expression, RESERVE_ATTRIBUTE, RequestNode, Tender, Variable};
-use huddle_problem::workload::{FREE, JOB_WORTH};
+use huddle_problem::workload::{FREE, JOB_FACTS};
 use indexmap::IndexMap;
 
 use super::comparable::{AS_A_NUMBER, looks_like_number};
+use super::node_table::hints;
 use super::prelude::*;
 
 /// Reads the formula for the credits of a request; diagnostics point into it.
@@ -46,14 +47,26 @@ pub fn read_number_or_formula(at: &Cursor) -> Option<Expression> {
     at.formula()
 }
 
+/// Reads the formula for the credits of jobs, which is the only one that may draw numbers.
+pub fn read_credits_of_jobs(at: &Cursor) -> Option<Expression> {
+    let formula = match at.node.content.number() {
+        Some(_) => read_number_or_formula(at)?,
+        None => at.formula_by(Expression::parse_with_draws)?,
+    };
+    for name in formula.attributes() {
+        check_in_credits(at, name);
+    }
+    Some(formula)
+}
+
 /// Checks one name in the formula for credits. Attributes of request nodes are checked by
 /// [`check_request_attributes`].
 pub fn check_in_credits(at: &Cursor, name: &str) {
     let has_jobs = at.work_reads("workload");
     let resource = match Variable::of(name) {
-        Variable::Host(JOB_WORTH) if has_jobs => return,
+        Variable::Host(name) if has_jobs && JOB_FACTS.contains(&name) => return,
         Variable::Host(name) if has_jobs && name.starts_with("job.") && at.lacks(name) => {
-            at.find("unknown name", name, [JOB_WORTH].into_iter());
+            at.find("unknown name", name, JOB_FACTS.into_iter());
             return;
         }
         Variable::Host(attribute) => match attribute.strip_prefix(FREE) {
@@ -97,14 +110,15 @@ pub fn read_demand(at: &Cursor) -> Option<Expression> {
 /// in vain. Since any key of a request node is an attribute, this is what catches a misspelt one,
 /// which is refused.
 ///
-/// `keys` is the form of such a node, and `field` names the nodes in warnings.
+/// `keys` is the form of such a node, and `field` names the nodes in warnings. Returns the unread
+/// attributes that are numbers.
 pub fn check_request_attributes<'n>(
     at: &Cursor,
     field: &str,
     keys: Form,
     nodes: impl Iterator<Item = &'n RequestNode>,
     formulas: impl IntoIterator<Item = &'n Expression>,
-) {
+) -> Vec<&'n str> {
     // Each attribute with the first node that has it, or the first on which it is a string.
     let mut present: IndexMap<&str, (&RequestNode, &Value)> = IndexMap::new();
     let mut in_formulas: BTreeSet<&str> =
@@ -156,8 +170,14 @@ pub fn check_request_attributes<'n>(
     let has_bidder = bid.is_some_and(super::bidding::is_bidder);
     let mut read = in_formulas;
     read.extend(read_request_attributes(at));
-    for (name, (node, _)) in &present {
-        if read.contains(name) || at.has("routes") && Team::type_in(name).is_some() {
+    let mut numbers = Vec::new();
+    let tables = at.context.tables.borrow();
+    let has_role = |name| tables.get(field).is_some_and(|table| table.has_role(name));
+    for (name, (node, value)) in &present {
+        if read.contains(name)
+            || has_role(name)
+            || at.has("routes") && Team::type_in(name).is_some()
+        {
             continue;
         }
         let unread = format!(
@@ -180,10 +200,13 @@ pub fn check_request_attributes<'n>(
             );
             section.refuse(unread, Some(hint));
         } else if !has_bidder {
-            let nearest = did_you_mean(at, name, known);
-            at.context.warn(format!("{field}: {unread}{nearest}"));
+            let how = hints::unread_column(at, field, name);
+            let how = how.unwrap_or_else(|| did_you_mean(at, name, known));
+            at.context.warn(format!("{field}: {unread}{how}"));
+            numbers.extend(value.number().map(|_| *name));
         }
     }
+    numbers
 }
 
 /// The known name of which `name` is most likely a misspelling. Short names, such as `cpu` and
@@ -195,6 +218,10 @@ pub(super) fn misspelt<'n>(
 ) -> Option<&'n str> {
     const MIN_LENGTH: usize = 6;
     let name = name.trim().to_lowercase();
+    if name == "altitude" {
+        // It is a word of its own, and two swapped letters from `latitude`.
+        return None;
+    }
     known.find(|known| {
         let known = known.to_lowercase();
         if known.len().abs_diff(name.len()) > 1 {

@@ -11,6 +11,7 @@ use huddle_problem::model::{
 use huddle_problem::plan::{Network, Plan};
 
 use super::comparable::{AS_A_NUMBER, looks_like_number};
+use super::container::links::{NEEDS_PATHS, ask_for_links};
 use super::latency;
 use super::prelude::*;
 use super::resources::{self, Quantity};
@@ -211,8 +212,14 @@ pub fn read_demand(at: &Cursor) -> Option<Demand> {
 }
 
 /// Gives the container of a finished plan its link offers, if anything needs them. `None` if
-/// latencies or costs do not suit the edges of its requests and jobs.
-pub fn offer(scenario: &Cursor, terms: &LinkTerms, plan: &mut Plan) -> Option<()> {
+/// latencies or costs do not suit the edges of its requests and jobs, or if paths would lead over
+/// links that the scenario has not given.
+pub fn offer(
+    scenario: &Cursor,
+    terms: &LinkTerms,
+    has_default_links: bool,
+    plan: &mut Plan,
+) -> Option<()> {
     let kinds = plan.workload().into_iter().flat_map(|it| &it.kinds);
     let requests = kinds
         .map(|kind| &kind.request)
@@ -224,6 +231,9 @@ pub fn offer(scenario: &Cursor, terms: &LinkTerms, plan: &mut Plan) -> Option<()
         .unique_by(|edge| (&edge.demand, edge.max_latency.is_some()))
         .cloned()
         .collect();
+    if !edges.is_empty() && has_default_links {
+        return ask_for_links(&scenario.get("container")?, NEEDS_PATHS);
+    }
     if edges.is_empty() && terms.resources.is_empty() && terms.cost.is_none() {
         return Some(());
     }

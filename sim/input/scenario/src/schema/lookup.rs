@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::comparable::{AS_A_NUMBER, looks_like_number};
+use super::container::links::DefaultLinks;
 use super::prelude::*;
 use super::types::Types;
 use crate::labels;
@@ -32,6 +33,10 @@ pub struct BuiltContainer {
     pub seed: u64,
     /// How many edges it has before those of a `range`.
     pub given_edges: usize,
+    /// The radio range, if links follow from one; `f64::MAX` is unlimited.
+    pub range: Option<f64>,
+    /// How the rows of a table were linked, if the scenario gives no links.
+    pub(crate) default_links: Option<DefaultLinks>,
     /// With routes, the map on which robots with a latitude and a longitude were placed.
     pub projection: Option<Projection>,
 }
@@ -44,6 +49,8 @@ impl From<Container> for BuiltContainer {
             container,
             invalid_attributes: BTreeSet::new(),
             seed: 0,
+            range: None,
+            default_links: None,
             projection: None,
         }
     }

@@ -1,17 +1,26 @@
-//! What a scenario remembers of a table of nodes: the line of each, and the columns that nothing
-//! reads.
+//! What a scenario remembers of a table of nodes: the line of each, the roles of its columns, and
+//! the columns that nothing reads.
 
+pub mod description;
+pub mod hints;
+
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use huddle_problem::diagnostic::{Diagnostic, TextPosition};
+use huddle_problem::model::TYPE_ATTRIBUTE;
 use huddle_problem::model::route::ROBOT_ATTRIBUTES;
-use huddle_problem::model::{ContainerBuilder, TYPE_ATTRIBUTE};
 
 use super::formula::misspelt;
 use super::mentions;
+use super::overlay;
 use super::prelude::*;
 use super::routes::fleet::{CAPACITY, MAX_LENGTH};
 use super::routes::places::DEGREES;
+use crate::import::table::units::Quantity;
+use crate::import::{Imported, Role};
+use description::Notation;
+pub use hints::missing_column;
 
 /// A table with a row for each node of the container or of the request.
 #[derive(Debug)]
@@ -24,17 +33,59 @@ pub struct NodeTable {
     names: Vec<Box<str>>,
     /// Where each row begins.
     rows: Vec<TextPosition>,
+    /// The column with their names.
+    id: Option<String>,
+    /// What its other columns give, by their headings or through `attributes`.
+    roles: Vec<Role>,
+    /// How the times among these are written.
+    notations: BTreeMap<String, Notation>,
+    /// The names of the rows that are left out.
+    skipped: Vec<String>,
 }
 
 impl NodeTable {
-    /// The table in a file, from the graph that it gives.
-    pub fn new(path: PathBuf, graph: &ContainerBuilder, rows: Vec<TextPosition>) -> Self {
+    /// The table in a file. It takes what is about the table from the graph that was `imported`.
+    pub fn new(path: PathBuf, imported: &mut Imported, skipped: Vec<String>) -> Self {
+        let graph = &imported.builder;
+        let notation = |name: &str| Some((name.to_owned(), Notation::of(name, graph)?));
         Self {
             path,
             columns: graph.attributes().map(str::to_owned).collect(),
             names: graph.names().iter().map(Box::from).collect(),
-            rows,
+            rows: std::mem::take(&mut imported.rows),
+            id: imported.headings.ids.pop(),
+            roles: std::mem::take(&mut imported.headings.roles),
+            notations: graph.attributes().filter_map(notation).collect(),
+            skipped,
         }
+    }
+
+    /// Notes that an attribute of the `nodes` is now a copy of another one.
+    pub fn assign(&mut self, mut role: Role, nodes: &Container) {
+        // The source may be what another heading gives, such as `latitude` of `lat`.
+        let source = self.roles.iter().find(|it| it.attribute == role.heading);
+        let heading = source.map(|source| source.heading.clone());
+        self.forget(&role.attribute);
+        let Some(heading) = heading else {
+            return;
+        };
+        role.heading = heading;
+        let notation = Notation::of(&role.attribute, nodes);
+        self.notations
+            .extend(notation.map(|it| (role.attribute.clone(), it)));
+        self.roles.push(role);
+    }
+
+    /// Notes that an attribute no longer comes from the table.
+    pub fn forget(&mut self, attribute: &str) {
+        self.roles.retain(|role| role.attribute != attribute);
+        self.notations.remove(attribute);
+    }
+
+    /// Whether the column with this heading gives an attribute of another name.
+    pub fn has_role(&self, heading: &str) -> bool {
+        let mut roles = self.roles.iter();
+        roles.any(|role| role.heading == heading && role.attribute != heading)
     }
 
     /// Whether a column gives this attribute.
@@ -56,61 +107,6 @@ impl NodeTable {
             ..Diagnostic::new(&self.path, Some(self.rows[row]), message, hint)
         })
     }
-
-    /// The first column that has one of these words in its name.
-    fn column_with(&self, words: &[&str]) -> Option<&str> {
-        let is_among = |word: &str| words.iter().any(|it| it.eq_ignore_ascii_case(word));
-        let mut columns = self.columns.iter().map(String::as_str);
-        columns.find(|column| column.split(|it: char| !it.is_alphabetic()).any(is_among))
-    }
-}
-
-/// Attributes that robots or tasks need together, each with the words that their columns may have.
-const NEEDED: [&[(&str, &[&str])]; 3] = [
-    &[("x", &["x", "easting"]), ("y", &["y", "northing"])],
-    &[
-        ("latitude", &["lat", "latitude"]),
-        ("longitude", &["lon", "lng", "long", "longitude"]),
-    ],
-    &[("speed", &["speed", "velocity"])],
-];
-
-/// A hint on how to give an attribute to the nodes of a `section`, if their table has no column for
-/// it.
-pub fn missing_column(at: &Cursor, section: &str, attribute: &str) -> Option<String> {
-    let tables = at.context.tables.borrow();
-    let table = tables.get(section)?;
-    let overlays = at.document().node.get(section)?.get("attributes");
-    let is_given =
-        |name: &str| table.has(name) || overlays.is_some_and(|it| it.get(name).is_some());
-    if is_given(attribute) {
-        return None;
-    }
-    // A place may be in either pair of columns.
-    let is_wanted = |group: &&[(&str, &[&str])]| match attribute {
-        "x" | "y" => group.len() == 2,
-        _ => group.iter().any(|(name, _)| *name == attribute),
-    };
-    for group in NEEDED.into_iter().filter(is_wanted) {
-        let missing = group.iter().filter(|(name, _)| !is_given(name));
-        let lines = missing.map(|(name, words)| {
-            let column = table.column_with(words)?;
-            Some(format!("`{name}: {{attribute: {column}}}`"))
-        });
-        match lines.collect::<Option<Vec<_>>>() {
-            // The places are there in degrees, and the message says why they do not count.
-            Some(lines) if lines.is_empty() => return None,
-            Some(lines) => {
-                let lines = lines.join(" and ");
-                return Some(format!("under `{section}.attributes`, write {lines}"));
-            }
-            None => {}
-        }
-    }
-    Some(format!(
-        "the table has no such column; under `{section}.attributes`, write `{attribute}: \
-         {{attribute: COLUMN}}` or `{attribute}: {{constant: NUMBER}}`"
-    ))
 }
 
 /// Names the columns of a table of bidders that nothing reads, and refuses a misspelt one. `at` is
@@ -135,6 +131,7 @@ pub fn check_columns(at: &Cursor, limits: &[&str]) {
         let mut selectors = sections.filter_map(|key| at.node.get(key));
         known.contains(&column)
             || limits.contains(&column)
+            || table.has_role(column)
             || mentioned.contains(column)
             || selectors.any(|section| mentions::occurs_in(section, column))
     };
@@ -159,7 +156,61 @@ pub fn check_columns(at: &Cursor, limits: &[&str]) {
             let how = "`capacity: {attribute: capacity}` makes it a limit";
             at.context.warn(format!("container: {unread}; {how}"));
         } else {
-            at.context.warn(format!("container: {unread}"));
+            let how = hints::unread_column(at, "container", column).unwrap_or_default();
+            at.context.warn(format!("container: {unread}{how}"));
         }
     }
+    if at.has("routes") {
+        check_speed(&section, table);
+    }
+    check_events(at, table);
+}
+
+/// Refuses a bare speed beside coordinates in another unit than metres. `at` is the container.
+fn check_speed(at: &Cursor, table: &NodeTable) -> Option<()> {
+    let role = |attribute: &str| table.roles.iter().find(|it| it.attribute == attribute);
+    let length = role("x")?
+        .unit
+        .filter(|unit| unit.convert(1.0) != 1.0)?
+        .name;
+    let speed = role("speed").filter(|speed| speed.unit.is_none())?;
+    let of_length = Quantity::Speed.units().map(|unit| unit.name);
+    let of_length = of_length.filter(|name| name.split('/').next() == Some(length));
+    let usual = if length == "mi" { "mph" } else { "km/h" };
+    let units = [usual].into_iter().chain(of_length).chain(["m/s"]).unique();
+    let mut keys = units.map(|unit| overlay::copying("speed", &speed.heading, Some(unit)));
+    at.on_key().fail(
+        format!(
+            "the coordinates are in `{length}`, but the column {} has no unit",
+            quoted(&speed.heading)
+        ),
+        Some(format!(
+            "under `container.attributes`, write {}",
+            keys.join(" or ")
+        )),
+    )
+}
+
+/// Refuses an event that sets a column with a unit, which is converted only when the table is read.
+fn check_events(at: &Cursor, table: &NodeTable) -> Option<()> {
+    let events = at.get("events").filter(|_| !at.context.is_stored)?;
+    let changes = events
+        .node
+        .items()
+        .iter()
+        .filter_map(|it| it.get("attributes"));
+    let is_set = |role: &&Role| {
+        changes
+            .clone()
+            .any(|it| mentions::occurs_in(it, &role.heading))
+    };
+    let converted = table.roles.iter().filter(|role| role.unit.is_some());
+    let role = converted
+        .filter(|role| role.heading != role.attribute)
+        .find(is_set)?;
+    let [heading, attribute] = [&role.heading, &role.attribute].map(|name| quoted(name));
+    events.on_key().fail(
+        format!("an event names the column {heading}, but robots follow {attribute}"),
+        Some(format!("set {attribute}, in metres and seconds")),
+    )
 }

@@ -21,9 +21,8 @@ use super::event::time_of;
 use super::links;
 use super::lookup::{NODE_LIST, VALUES, read_listed};
 use super::prelude::*;
-use crate::attributes::Overlay;
 use crate::context::FieldLocation;
-use crate::import::matrix::Layout;
+use crate::import::matrix::{Layout, Repeats};
 use crate::import::{Format, Keys, Totals};
 
 /// The container types that fit each request type, which is found by its text.
@@ -63,8 +62,13 @@ pub const REQUEST: Form = declare! {
         /// what becomes of a row or a column of a table that may be the sum of the others; by default it is
         /// refused
         "totals" = Totals::FORM,
+        /// which of several bids of one bidder on one lot counts, in a list of bids; by default they
+        /// are refused
+        "repeats" = Repeats::FORM,
+        /// the names of rows of a table of nodes that are left out
+        "skip" = super::container::SKIP,
         /// node attributes, sampled or listed; each replica gets its own value
-        "attributes" = Map(&by("attributes", Overlay::FORM, 0))
+        "attributes" = Map(&by("attributes", super::overlay::OF_NODES, 0))
             .such_as(&["{x: {uniform: [0, 100]}, cpu: {uniform_int: [1, 4]}}"]),
         /// the seed of sampled attributes; by default `container.seed`, or else `run.seed`
         "seed" = u64::FORM,
@@ -78,6 +82,8 @@ pub const REQUEST: Form = declare! {
     With("format", &["file"]);
     With("keys", &["file"]);
     With("layout", &["scores"]);
+    With("repeats", &["scores"]);
+    With("skip", &["file"]);
     With("totals", &["file", "scores"]);
     With("seed", &["attributes"]);
 };

@@ -14,13 +14,15 @@ use std::sync::Arc;
 use huddle_problem::model::route::{
     AttributeError, MaxLength, Robot, RouteObjective, Routes, Task,
 };
-use huddle_problem::model::{Condition, Credits, Necessity, Request};
+use huddle_problem::model::{Condition, Credits, Necessity, Request, RequestNode};
 use huddle_problem::plan::Bidding;
 use huddle_problem::plan::faults::{Fault, Faults, RequestChange};
 
+use super::calendar;
 use super::duration::UNITS;
 use super::node_table;
 use super::prelude::*;
+use crate::import::table::units::{Quantity, Unit};
 use clock::Clock;
 
 /// The most pairs of a container node and a task. Every robot values every task, and keeps track of
@@ -56,17 +58,30 @@ section! {
         /// whether robots without an end point return to their start
         "return" = Boolean.or("false"),
         /// the unit of plain numbers under `earliest`, `latest`, `duration` and `appears`, by default
-        /// `s`; `speed` is always per second
+        /// `s`, unless their column has its own; it does not apply to `speed`
         "time_unit" = Word(&UNITS),
         ..Routes::default()
     }
 }
 
-choice! {
+section! {
     /// A maximum length for each container node.
-    MaxLength("routes.max_length") or LENGTH => |at| at.number().map(MaxLength::Uniform);
-    /// the attribute that has it; a node without it has no limit
-    "attribute" = Name("a container attribute").such_as(&["battery"]) => read_attribute,
+    struct OwnLength("routes.max_length") {
+        /// the attribute that has it; a node without it has no limit
+        attribute: String = Name("a container attribute").required().such_as(&["battery"]) => read_attribute,
+        /// the unit of its numbers, in place of one at the end of its name
+        unit: Option<&'static str> = Word(&Unit::NAMES).such_as(&["km"]),
+    }
+}
+
+readable! {
+    MaxLength: Form::Any(&[LENGTH, OwnLength::FORM]) => |at| {
+        if !at.is_mapping() {
+            return at.number().map(MaxLength::Uniform);
+        }
+        let source = at.strictly(OwnLength::read)?.attribute;
+        Some(MaxLength::Attribute(fleet::attribute_of_max_length(at, source)))
+    },
 }
 
 fn read_discount(at: &Cursor) -> Option<f64> {
@@ -76,14 +91,14 @@ fn read_discount(at: &Cursor) -> Option<f64> {
     }
 }
 
-fn read_attribute(at: &Cursor) -> Option<MaxLength> {
+fn read_attribute(at: &Cursor) -> Option<String> {
     let name = at.name()?;
     at.find(
         super::lookup::NO_ATTRIBUTE,
         &name,
         at.container()?.attributes(),
     )?;
-    Some(MaxLength::Attribute(name.into_owned()))
+    Some(name.into_owned())
 }
 
 /// Reads the section, and checks that the strategy and the request fit it, also after events have
@@ -137,20 +152,31 @@ fn convert_times(at: &Cursor, source: Option<&Cursor>, request: &mut Request) ->
     let clock = Clock::of(at);
     for task in &mut request.nodes {
         if let Err(error) = clock.convert_task(task) {
-            refuse_task(at, source, &task.name, &error);
+            refuse_task(at, source, task, &error);
             return None;
         }
     }
     teams::read(at, source, request)
 }
 
-fn refuse_task(at: &Cursor, source: Option<&Cursor>, task: &str, error: &AttributeError) {
+fn refuse_task(at: &Cursor, source: Option<&Cursor>, task: &RequestNode, error: &AttributeError) {
+    let problem = problem_with(error, task.attribute(&error.name));
     let message = format!(
-        "the request node {} is a task, so its {error}",
-        quoted(task)
+        "the request node {} is a task, {problem}",
+        quoted(&task.name)
     );
     let section = source.and_then(|document| document.get("request"));
-    refuse_attribute(at, section, task, &error.name, &message);
+    refuse_attribute(at, section, &task.name, &error.name, &message, None);
+}
+
+/// What is wrong with the value of an attribute, as the end of a sentence about its node.
+fn problem_with(error: &AttributeError, value: Option<&Value>) -> String {
+    let is_time = Quantity::of(&error.name) == Some(Quantity::Time);
+    let text = value.and_then(Value::as_text).filter(|_| is_time);
+    match text.and_then(|text| Some((quoted(text), calendar::mistake_in(text)?))) {
+        Some((text, mistake)) => format!("but its `{}`, {text}, {mistake}", error.name),
+        None => format!("so its {error}"),
+    }
 }
 
 /// Checks that a request can be done on routes, and makes all its nodes optional. `source` is the
@@ -210,12 +236,13 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
         clock::open_at(routes.start as f64 / SECOND as f64, node);
         let placed = places::place_task(at, node);
         match placed.and_then(|()| Task::read(id, node, Credits::ZERO)) {
-            Err(error) => refuse_task(at, source, &node.name, &error),
+            Err(error) => refuse_task(at, source, node, &error),
             Ok(task) if task.latest.is_some_and(|latest| latest < task.earliest) => {
                 let name = quoted(&node.name);
                 let message = format!("the `latest` of {name} is before its `earliest`");
+                let hint = clock::after_midnight(task.earliest, task.latest);
                 let section = source.and_then(|document| document.get("request"));
-                refuse_attribute(at, section, &node.name, "latest", &message);
+                refuse_attribute(at, section, &node.name, "latest", &message, hint);
             }
             Ok(task) => {
                 tasks.push(task);
@@ -229,17 +256,24 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     let robot_error = at.container().and_then(|container| {
         container.nodes().find_map(|node| {
             let host = container.host(node);
-            let error = match Robot::read(routes, host.attributes) {
-                Err(error) => error,
-                Ok(robot) if robot.is_off_duty(robot.earliest) => AttributeError {
-                    name: "latest".to_owned(),
-                    expected: "no earlier than its `earliest`",
-                },
+            let (error, hint) = match Robot::read(routes, host.attributes) {
+                Err(error) => (error, None),
+                Ok(robot) if robot.is_off_duty(robot.earliest) => {
+                    let error = AttributeError {
+                        name: "latest".to_owned(),
+                        expected: "no earlier than its `earliest`",
+                    };
+                    (error, clock::after_midnight(robot.earliest, robot.latest))
+                }
                 Ok(_) => return None,
             };
             let fits = |task| request.fits(host, task);
             let name = container.name(node);
-            request.ids().any(fits).then_some((name, error))
+            let problem = problem_with(&error, container.attribute(node, &error.name));
+            request
+                .ids()
+                .any(fits)
+                .then_some((name, error.name, problem, hint))
         })
     });
     let section = source.and_then(|document| document.get("container"));
@@ -249,11 +283,12 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     }
     if source.is_some() && at.context.is_empty() {
         Clock::of(at).warn_about_unit(at, routes, &tasks);
+        clock::warn_about_midnight(at, routes, request, &tasks);
     }
-    if let Some((node, error)) = robot_error {
+    if let Some((node, attribute, problem, hint)) = robot_error {
         let name = quoted(node);
-        let message = format!("the container node {name} is a robot, so its {error}");
-        refuse_attribute(at, section, node, &error.name, &message);
+        let message = format!("the container node {name} is a robot, {problem}");
+        refuse_attribute(at, section, node, &attribute, &message, hint);
     }
 }
 
@@ -266,11 +301,14 @@ fn refuse_attribute(
     node: &str,
     attribute: &str,
     message: &str,
+    hint: Option<String>,
 ) {
     let tables = at.context.tables.borrow();
     if let Some(key) = section.map(|section| section.key())
         && let Some(table) = tables.get(key)
-        && let hint = node_table::missing_column(at, key, attribute)
+        && let hint = hint
+            .clone()
+            .or_else(|| node_table::missing_column(at, key, attribute))
         && let Some(diagnostic) = table.diagnostic(node, attribute, message, hint)
     {
         return at.report(diagnostic);
@@ -283,7 +321,7 @@ fn refuse_attribute(
         .as_ref()
         .and_then(|node| node.get(attribute).or_else(|| node.get(outer)));
     let place = value.or(node.as_ref().map(Cursor::on_key));
-    place.unwrap_or(*at).refuse(message, None);
+    place.unwrap_or(*at).refuse(message, hint);
 }
 
 /// Refuses a strategy that cannot plan routes.

@@ -18,7 +18,7 @@ section! {
         topology: &'static str = Word(&NAMES).required(),
         /// whether to connect the components of a random graph with extra edges
         connected: bool = Boolean.or("false"),
-        /// the number of nodes, unless `container.pools` determines it
+        /// the number of nodes, unless `container.pools` or `container.file` determines it
         nodes: Option<u32> = COUNT.such_as(&["100"]),
         /// the number of rows
         rows: Option<u32> = COUNT.such_as(&["10"]),
@@ -70,14 +70,16 @@ pub fn generate(at: &Cursor, names: Vec<String>, seed: u64) -> Option<ContainerB
         ..
     } = at.strictly(Generate::read)?;
     let given = names.len();
+    let (owner, has) = match at.sibling("file") {
+        Some(_) => ("file", "the file has"),
+        None => ("pools", "the pools have"),
+    };
     let takes_nodes = Topology::ALL
         .iter()
         .any(|(name, keys)| *name == topology && keys.contains(&"nodes"));
     if let Some(nodes) = at.get("nodes").filter(|_| given > 0) {
-        return nodes.fail(
-            "the number of nodes is already determined by `container.pools`",
-            None,
-        );
+        let message = format!("the number of nodes is already determined by `container.{owner}`");
+        return nodes.fail(message, None);
     }
     // All numbers that the topology needs are there, except perhaps for the nodes.
     let number = |key: &str| {
@@ -89,7 +91,7 @@ pub fn generate(at: &Cursor, names: Vec<String>, seed: u64) -> Option<ContainerB
     if given > 0 && topology.nodes() != given as u64 {
         return at.fail(
             format!(
-                "this graph has {} nodes, but the pools have {given}",
+                "this graph has {} nodes, but {has} {given}",
                 topology.nodes()
             ),
             None,

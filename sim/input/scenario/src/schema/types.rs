@@ -6,6 +6,7 @@ use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::{Request, TYPE_ATTRIBUTE};
 
 use super::prelude::*;
+use super::request::Mapping;
 
 /// The container's types by their text: `1` and `"1"` are two types with one text.
 pub struct Types(BTreeMap<String, Vec<Value>>);
@@ -34,6 +35,28 @@ impl Types {
             }
         }
         types
+    }
+
+    /// Lets a type that lists skills, such as `gas|water`, fit wherever one of these does. A type that
+    /// the mapping names as a whole is no such list.
+    pub fn add_skilled(&self, scenario: &Cursor, mapping: &mut Mapping) {
+        let named: HashSet<String> = mapping.values().flatten().map(Value::to_string).collect();
+        let mut by_skill: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+        let later = set_by_events(scenario);
+        for value in self.0.values().flatten().chain(&later) {
+            let text = value.as_text().filter(|text| !named.contains(*text));
+            for skill in text.into_iter().flat_map(skills) {
+                by_skill
+                    .entry(skill.to_owned())
+                    .or_default()
+                    .push(value.clone());
+            }
+        }
+        for fits in mapping.values_mut().filter(|_| !by_skill.is_empty()) {
+            let skilled = fits.iter().filter_map(|fit| by_skill.get(&fit.to_string()));
+            let skilled = skilled.flatten().unique().cloned().collect_vec();
+            fits.extend(skilled);
+        }
     }
 
     /// The types whose text is the key of `at`, or a diagnostic. Types that events give to nodes
@@ -78,6 +101,7 @@ impl Types {
             .iter()
             .map(|node| node.kind.to_string())
             .collect();
+        let skills: HashSet<&str> = self.0.keys().flat_map(|text| skills(text)).collect();
         for entry in mapping.each_entry() {
             let fits = entry
                 .one_or_more()
@@ -85,6 +109,7 @@ impl Types {
                 .filter_map(|at| Some((at, at.node.content.value()?)));
             let is_known = |value: &Value| {
                 later.contains(value)
+                    || skills.contains(&*value.to_string())
                     || self
                         .0
                         .get(&value.to_string())
@@ -139,6 +164,13 @@ impl Types {
         });
         quoted(&text) + &note.unwrap_or_default()
     }
+}
+
+/// The skills that a type lists, as `gas|water` does; none if it is a single word.
+pub fn skills(kind: &str) -> impl Iterator<Item = &str> {
+    const SEPARATORS: [char; 3] = ['|', ';', ','];
+    let listed = kind.contains(SEPARATORS).then(|| kind.split(SEPARATORS));
+    listed.into_iter().flatten().map(str::trim)
 }
 
 /// The types that a scenario declares, though no container node may have them at the start.

@@ -81,6 +81,11 @@ function showHeading() {
   byId("notices").replaceChildren(
     ...SUMMARY.notices.map((notice) => element("li", notice)),
   );
+  const readings = SUMMARY.tables ?? [];
+  byId("inputs").hidden = readings.length === 0;
+  byId("readings").replaceChildren(
+    ...readings.map((line) => element("li", line)),
+  );
   if (RUN.isLive) {
     return;
   }

@@ -416,6 +416,7 @@ impl Run {
             disruptions: Vec::new(),
             expectations: Vec::new(),
             invariants: Vec::new(),
+            tables: Vec::new(),
             warnings: Vec::new(),
             measured: Measured::default(),
         }

@@ -27,9 +27,12 @@ pub(super) fn column(
         return table.required_column(name).map(Some);
     }
     let heading = |column: usize| &*table.header[column].text;
+    let skipped: FxHashSet<&str> = options.skip.iter().map(String::as_str).collect();
     let is_unique = |column: &usize| {
         let mut seen = FxHashSet::default();
-        let mut names = rows.iter().map(|mut row| row.swap_remove(*column).text);
+        let names = rows.iter().map(|mut row| row.swap_remove(*column).text);
+        // A depot may be both the first row and the last.
+        let mut names = names.filter(|name| !skipped.contains(&**name));
         names.all(|name| !name.is_empty() && seen.insert(name))
     };
     let plain = PLAIN

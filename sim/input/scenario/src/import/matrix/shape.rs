@@ -4,7 +4,7 @@
 use huddle_problem::diagnostic::quoted;
 use itertools::Itertools;
 
-use super::{Known, Layout, is_forbidden};
+use super::{Known, Layout, is_forbidden, list};
 use crate::import::scanner::ParseError;
 use crate::import::table::{Cell, CsvTable, has_values, words};
 
@@ -42,8 +42,12 @@ impl Shape {
         } else {
             (known.is_bidder, known.is_lot)
         };
-        if layout.row_names.is_none() && !is_transposed && is_stacked(table) {
-            return Ok(Self::List([0, 1, 2]));
+        if layout.row_names.is_none() && is_stacked(table) {
+            // Its levels are the rows and the columns of a matrix, unless their names say otherwise.
+            let has_bidders = |level| cells(table, level).all(|it| (known.is_bidder)(&it.text));
+            let by_names = || !has_bidders(0) && has_bidders(1);
+            let is_swapped = layout.transposed.unwrap_or_else(by_names);
+            return Ok(Self::List(if is_swapped { [1, 0, 2] } else { [0, 1, 2] }));
         }
         if layout.header.is_none() {
             check_header(table, is_row)?;
@@ -51,16 +55,18 @@ impl Shape {
         if let Some(error) = table.misnamed_columns().into_iter().next() {
             return Err(error);
         }
-        if layout.row_names.is_none()
-            && !is_transposed
-            && let Some(columns) = list_columns(table, known)?
-        {
-            return Ok(Self::List(columns));
-        }
         let has_row_names = match layout.row_names {
-            Some(has_row_names) => has_row_names,
-            None => has_row_names(table, is_row, is_column)?,
+            Some(has_row_names) => Ok(has_row_names),
+            None => has_row_names(table, is_row, is_column),
         };
+        if layout.row_names.is_none() && layout.transposed.is_none() && !is_numbered(table) {
+            let has_names = *has_row_names.as_ref().unwrap_or(&false);
+            let labels = label_columns(table, has_names, is_row, is_column);
+            if let Some(columns) = list::columns(table, &labels, known)? {
+                return Ok(Self::List(columns));
+            }
+        }
+        let has_row_names = has_row_names?;
         let labels = label_columns(table, has_row_names, is_row, is_column);
         let grid = Grid {
             names: name_column(table, &labels, has_row_names, is_row),
@@ -141,13 +147,18 @@ fn name_column(
 fn check_orientation(table: &CsvTable, grid: &Grid, known: Known) -> Result<(), ParseError> {
     let headings = grid.scores.iter().filter_map(|it| table.header.get(*it));
     let mut headings = headings.filter(|it| !words::is_total(&it.text)).peekable();
+    // Numbers name container nodes by chance, and so may the rows, unless they are headed like lots.
+    let corner = grid.names.and_then(|column| table.header.get(column));
+    let has_rows_of_lots = corner.is_some_and(|cell| words::names_lots(&cell.text));
     let is_bidder = |cell: &Cell| {
-        (known.is_bidder)(&cell.text) && !(known.is_lot)(&cell.text) && !is_score(table, cell)
+        (known.is_bidder)(&cell.text)
+            && !(known.is_lot)(&cell.text)
+            && (has_rows_of_lots || !is_score(table, cell))
     };
     let first_row = grid.names.and_then(|column| cells(table, column).next());
     if headings.peek().is_none()
         || !headings.all(is_bidder)
-        || first_row.is_some_and(|name| (known.is_bidder)(&name.text))
+        || !has_rows_of_lots && first_row.is_some_and(|name| (known.is_bidder)(&name.text))
     {
         return Ok(());
     }
@@ -171,7 +182,7 @@ fn cells<'t>(table: &CsvTable<'t>, column: usize) -> impl Iterator<Item = Cell<'
     rows.filter_map(move |row| row.into_iter().nth(column))
 }
 
-fn is_score(table: &CsvTable, cell: &Cell) -> bool {
+pub(super) fn is_score(table: &CsvTable, cell: &Cell) -> bool {
     is_forbidden(&cell.text) || table.with_decimal_point(&cell.text).parse::<f64>().is_ok()
 }
 
@@ -209,81 +220,6 @@ fn check_header(table: &CsvTable, is_row: &dyn Fn(&str) -> bool) -> Result<(), P
     let hint = "under `request`, write `layout: {header: false}` for scores, or `layout: {header: \
                 true}` for names";
     Err(ParseError::new(table.start(), message).with_hint(hint))
-}
-
-/// The columns of container nodes, request nodes and scores, if the table is a list of bids.
-fn list_columns(table: &CsvTable, known: Known) -> Result<Option<[usize; 3]>, ParseError> {
-    let names = table.header.iter().take(table.width());
-    let names = names.map(|cell| &*cell.text).collect_vec();
-    if names.iter().any(|name| (known.is_lot)(name)) {
-        return Ok(None);
-    }
-    let find = |is_role: fn(&str) -> bool| names.iter().position(|name| is_role(name));
-    if let Some(bidder) = find(words::names_bidders)
-        && let Some(lot) = find(words::names_lots)
-        && let Some(score) = find(words::names_scores)
-    {
-        let mut later = names[score + 1..].iter();
-        let Some(other) = later.find(|name| words::names_scores(name)) else {
-            return Ok(Some([bidder, lot, score]));
-        };
-        let [bidder, lot, score] = [bidder, lot, score].map(|column| names[column]);
-        let message = format!(
-            "the scores may be in the column {} or in {}",
-            quoted(score),
-            quoted(other)
-        );
-        let hint = format!(
-            "under `request`, write `layout: {{bids: [{bidder}, {lot}, {score}]}}`, or name the other"
-        );
-        return Err(ParseError::new(table.start(), message).with_hint(hint));
-    }
-
-    let first = usize::from(table.has_index());
-    let Some([one, other, score]) = names.get(first..) else {
-        return Ok(None);
-    };
-    let describes = |id: &str, name: &str| {
-        words::identified_by(id).is_some_and(|noun| noun.eq_ignore_ascii_case(name))
-    };
-    if describes(one, other) || describes(other, one) {
-        // `firm` and `firm_id` both name the rows of a matrix.
-        return Ok(None);
-    }
-    let second = first + 1;
-    let has_names = |column| cells(table, column).all(|cell| !is_score(table, &cell));
-    let has_repeats = || !cells(table, first).map(|cell| cell.text).all_unique();
-    let is_list = has_names(second) && !has_names(second + 1)
-        || words::names_scores(score) && words::names_rows(other);
-    if !is_list {
-        // Whole numbers may name lots, unless they are headed like scores and no bidder has two rows.
-        let is_whole = |cell: Cell| cell.text.parse::<u64>().is_ok();
-        let is_like_scores = |name: &str| name.split([' ', '_']).any(words::names_scores);
-        if is_like_scores(score)
-            && cells(table, second).all(is_whole)
-            && (!is_like_scores(other) || has_repeats())
-        {
-            let message = "the table may be a list with one bid in each row, or a matrix";
-            let hint = format!(
-                "under `request`, write `layout: {{bids: [{one}, {other}, {score}]}}` for a list, \
-                 or `layout: {{row_names: {}}}` for a matrix",
-                table.has_index() || has_words(table, 0) || words::names_rows(one)
-            );
-            return Err(ParseError::new(table.start(), message).with_hint(hint));
-        }
-        return Ok(None);
-    }
-    let has_bidders = |column| cells(table, column).all(|cell| (known.is_bidder)(&cell.text));
-    let is_swapped = match (has_bidders(first), has_bidders(second)) {
-        (false, true) => !words::names_bidders(one),
-        (true, false) => false,
-        _ => words::names_lots(one) || words::names_bidders(other) && !words::names_bidders(one),
-    };
-    if is_swapped {
-        Ok(Some([second, first, second + 1]))
-    } else {
-        Ok(Some([first, second, second + 1]))
-    }
 }
 
 /// Whether the first column of a matrix has names. The functions say which names rows and columns

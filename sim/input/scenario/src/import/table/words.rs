@@ -87,6 +87,53 @@ pub fn names_scores(column: &str) -> bool {
     is_among(column, &words)
 }
 
+/// Whether a heading begins or ends with such a word, as `bid_amount` and `Price (EUR)` do, and is
+/// not about something else, as `bid_time` is.
+pub fn mentions_scores(column: &str) -> bool {
+    let others = [
+        "id",
+        "no",
+        "nr",
+        "number",
+        "count",
+        "time",
+        "timestamp",
+        "date",
+        "at",
+        "rank",
+        "type",
+        "status",
+    ];
+    match &of(column)[..] {
+        [] => false,
+        [only] => names_scores(only),
+        [first, .., last] => names_scores(last) || names_scores(first) && !is_among(last, &others),
+    }
+}
+
+/// Whether one of the words of a heading is among the `wanted` ones. A number may follow it.
+pub fn has_any(heading: &str, wanted: &[&str]) -> bool {
+    let is_wanted = |word: &String| wanted.contains(&word.trim_end_matches(char::is_numeric));
+    of(heading).iter().any(is_wanted)
+}
+
+/// The words of a heading in lower case, such as `speed`, `km` and `h` of `Speed (km/h)` or
+/// `speedKmH`.
+pub fn of(heading: &str) -> Vec<String> {
+    let mut spaced = String::with_capacity(heading.len());
+    for character in heading.chars() {
+        if character.is_uppercase() && spaced.ends_with(char::is_lowercase) {
+            spaced.push(' ');
+        }
+        spaced.push(character);
+    }
+    let words = spaced.split(|character: char| !character.is_alphanumeric());
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
+}
+
 /// Whether a column is called like one of ids, such as `id` or `van_id`.
 pub fn names_ids(column: &str) -> bool {
     column.eq_ignore_ascii_case("id") || identified_by(column).is_some()

@@ -48,6 +48,7 @@ impl Reading for Request {
 
     fn hint(&self, key: &str) -> Option<&'static str> {
         match key {
+            "network.channel" => Some(super::ONLY_ROBOTS_SHARE_A_CHANNEL),
             "events.drain" => Some("only jobs can be evicted; use `leave`"),
             "bidding.per" => Some("a request node has no run time, so it is paid for once"),
             _ => None,
@@ -141,7 +142,7 @@ pub(super) fn read_sections(
         unused::warn_about_base(&at, formula, &request, &conditions);
     }
     let later = faults.requests().flat_map(|change| &change.request.nodes);
-    formula::check_request_attributes(
+    let unread = formula::check_request_attributes(
         &at,
         "request",
         request::NODE.form,
@@ -152,7 +153,7 @@ pub(super) fn read_sections(
     );
     let container = Container::default();
     let mut resources = at.resources.unwrap_or_default().to_vec();
-    let limits = routes::fleet::apply(&at, &request, &mut resources, &mut capacity);
+    let limits = routes::fleet::apply(&at, &request, &unread, &mut resources, &mut capacity);
     node_table::check_columns(&at, &limits);
     let instance = Arc::new(Instance {
         container,

@@ -14,7 +14,7 @@ use huddle_problem::random::{Purpose, draw};
 use super::{MAX_VALUES, NODE, types_for};
 use crate::import::position::POSITION;
 use crate::schema::prelude::*;
-use crate::schema::{container, duration, resources};
+use crate::schema::{container, duration, overlay, resources};
 
 const REQUIRED: &str = "required";
 const OPTIONAL: &str = "optional";
@@ -201,14 +201,16 @@ fn lay_all(overlays: &Cursor, nodes: &mut [RequestNode], seed: u64) {
             overlay.on_key().refuse(message, hint);
             continue;
         }
-        if container::lay(&overlay, Some(&mut graph), seed).is_none() {
+        if overlay::lay(&overlay, Some(&mut graph), seed).is_none() {
             continue;
         }
-        for (position, value) in graph.values(name) {
-            let node = &mut nodes[position.index()];
-            // One diagnostic is enough for all nodes.
-            if node.is_requested() && set(&overlay, node, name, value.clone()).is_none() {
-                break;
+        for name in [name, overlay::attribute_of(&overlay)].into_iter().dedup() {
+            for (position, value) in graph.values(name) {
+                let node = &mut nodes[position.index()];
+                // One diagnostic is enough for all nodes.
+                if node.is_requested() && set(&overlay, node, name, value.clone()).is_none() {
+                    break;
+                }
             }
         }
     }

@@ -7,6 +7,7 @@ use huddle_problem::model::{ContainerBuilder, TYPE_ATTRIBUTE};
 
 use super::attributes;
 use crate::schema::container::{self, GraphFile};
+use crate::schema::overlay;
 use crate::schema::prelude::*;
 use crate::tree::{self, Mark};
 
@@ -40,6 +41,17 @@ pub fn read(at: &Cursor) -> Option<Node> {
     let mut graph = imported.builder;
     let file = at.get("file")?;
     give_types(at, &file, &mut graph)?;
+    if at.document().has("routes")
+        && at.context.tables.borrow().contains_key(at.key())
+        && let Some(depot) = graph
+            .names()
+            .iter()
+            .find(|it| it.eq_ignore_ascii_case("depot"))
+    {
+        at.context.warn(format!(
+            "request: the row `{depot}` is a task; `skip: [{depot}]` leaves it out"
+        ));
+    }
     let resources = &at.links?.resources;
     let attributes = graph.edges().iter().flat_map(|edge| edge.attributes.keys());
     let is_resource = |name: &str| resources.iter().any(|resource| **resource == *name);
@@ -128,7 +140,7 @@ fn give_types(at: &Cursor, file: &Cursor, graph: &mut ContainerBuilder) -> Optio
     if let Some(overlays) = at.get("attributes")
         && let Some(overlay) = overlays.get(TYPE_ATTRIBUTE)
     {
-        container::lay(&overlay, Some(graph), attributes::seed(at))?;
+        overlay::lay(&overlay, Some(graph), attributes::seed(at))?;
     }
     match graph.nodes().find(|node| graph.kind(*node).is_none()) {
         None => Some(()),

@@ -9,7 +9,7 @@ use huddle_problem::wording::counted;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{MAX_VALUES, file};
-use crate::import::matrix::{Known, Layout, Matrix};
+use crate::import::matrix::{Known, Layout, Matrix, Repeats};
 use crate::import::scanner::ParseError;
 use crate::import::table::Cell;
 use crate::import::{MAX_FILE_BYTES, Totals};
@@ -31,6 +31,12 @@ section! {
     }
     Without("bids", &["header", "row_names", "transposed"]);
 }
+
+words!(Repeats {
+    Highest,
+    Lowest,
+    Last
+});
 
 fn read_columns(at: &Cursor) -> Option<[String; 3]> {
     match at.all::<String>()?.try_into() {
@@ -75,6 +81,13 @@ pub fn apply(at: &Cursor, nodes: &mut [RequestNode]) -> Option<()> {
     read(at, &declared, |matrix| {
         let scores = matrix.read()?;
         let bidders = bidders(at, &scores.bidders, matrix.is_list(), container)?;
+        let is_renamed = |(name, node): (&Cell, &ContainerId)| name.text != container.name(*node);
+        let mut line = matrix.describe(&scores);
+        if scores.bidders.iter().zip(&bidders).any(is_renamed) {
+            line += "; the bidders stand for the container nodes in order";
+        }
+        let file = at.context.folder().join(at.node.text().unwrap_or_default());
+        at.context.describe_table(&file, &line);
         let names = lot_names(&scores.lots, &declared)?;
         let positions: FxHashMap<&str, usize> = names.iter().map(|it| &**it).zip(0..).collect();
         let lot_of = |node: &RequestNode| {
@@ -132,9 +145,11 @@ fn read<T>(
     let names: FxHashSet<&str> = names.collect();
     let known = Known {
         is_bidder: &|name| container.find(name).is_some(),
+        bidders: container.len(),
         is_lot: &|name| names.contains(name),
         has_formula: at.document().has("credits"),
         totals: at.sibling("totals").and_then(|at| Totals::read(&at)),
+        repeats: at.sibling("repeats").and_then(|at| Repeats::read(&at)),
         max_scores: MAX_VALUES,
     };
     match Matrix::new(&text, &layout, known).and_then(|matrix| take(&matrix)) {
@@ -194,7 +209,7 @@ fn bidders(
     let is_generated = at
         .document()
         .get("container")
-        .is_some_and(|it| it.has("generate"));
+        .is_some_and(|it| it.has("generate") && !it.has("file"));
     let is_index = !is_list
         && names
             .iter()

@@ -119,7 +119,9 @@ impl<'a> Clock<'a> {
             return Ok(Value::text(Value::UNLIMITED));
         }
         let seconds = if name != DURATION {
-            calendar::time_of_day(text).or_else(|| calendar::seconds(text))
+            // A date before 1970 stays as it is written, for the message about it.
+            let seconds = calendar::time_of_day(text).or_else(|| calendar::seconds(text));
+            seconds.filter(|seconds| *seconds >= 0.0)
         } else if calendar::is_short_time(text) {
             return Err(AttributeError {
                 name: name.to_owned(),
@@ -158,7 +160,9 @@ impl<'a> Clock<'a> {
             }
         }
         if self.unit.is_none() {
-            check_serial_dates(at, &moments)?;
+            if self.notations.borrow().has_plain_moment {
+                check_serial_dates(at, &moments)?;
+            }
             check_unix_unit(at, &moments)?;
         }
 
@@ -218,8 +222,52 @@ impl<'a> Clock<'a> {
     }
 }
 
+/// The hint for a shift or a window that ends before it begins, if it may pass midnight.
+pub fn after_midnight(earliest: Nanos, latest: Option<Nanos>) -> Option<String> {
+    let day = DAY as Nanos * SECOND;
+    let latest = latest.filter(|_| earliest < day)?;
+    Some(format!(
+        "if it ends on the next day, write `{}` for `{}`, and add 24 hours to all other times after \
+         midnight; or give all times a date",
+        hours_and_minutes(latest + day),
+        hours_and_minutes(latest)
+    ))
+}
+
+fn hours_and_minutes(time: Nanos) -> String {
+    let minutes = time / SECOND / 60;
+    format!("{:02}:{:02}", minutes / 60, minutes % 60)
+}
+
+/// Warns of a task that has expired when a night shift begins, but would be open a day later.
+pub fn warn_about_midnight(
+    at: &Cursor,
+    routes: &Routes,
+    request: &Request,
+    tasks: &[Task],
+) -> Option<()> {
+    let day = DAY as Nanos * SECOND;
+    let robots = start::robots(at.container()?, routes);
+    let end = robots.iter().filter_map(|robot| robot.latest).max()?;
+    let is_of_next_day = |task: &&Task| {
+        task.latest.is_some_and(|latest| latest < routes.start) && task.earliest + day <= end
+    };
+    let task = tasks
+        .iter()
+        .find(is_of_next_day)
+        .filter(|_| routes.start < day)?;
+    at.context.warn(format!(
+        "routes: the window of {} closes before the first shift begins; if it is on the next day, \
+         write `{}` for `{}`",
+        quoted(request.name(task.request)),
+        hours_and_minutes(task.latest? + day),
+        hours_and_minutes(task.latest?)
+    ));
+    Some(())
+}
+
 /// A plain number in seconds.
-fn in_seconds(number: f64, unit: f64) -> f64 {
+pub fn in_seconds(number: f64, unit: f64) -> f64 {
     if unit == DAY && calendar::SERIAL_DATES.contains(&number) {
         // A spreadsheet keeps the time of day to about a millisecond.
         return ((number - SERIAL_EPOCH) * DAY * 1e3).round() / 1e3;

@@ -5,15 +5,21 @@
 use huddle_problem::model::route::MaxLength;
 use huddle_problem::model::{Capacity, ContainerBuilder, Request, Resource};
 
+use crate::import::table::units::{self, Quantity::Length};
+use crate::import::table::words;
+use crate::schema::node_table::hints::DEMAND;
 use crate::schema::prelude::*;
 use crate::schema::resources::{self, Quantity};
-use crate::schema::{mentions, request};
+use crate::schema::{mentions, overlay, request};
 
 /// The column with the load of a robot, or with the number of its tasks.
 pub const CAPACITY: &str = "capacity";
 
 /// The column with the length of its longest route.
 pub const MAX_LENGTH: &str = "max_length";
+
+/// The attribute with that length if it was converted, since formulas see the original one.
+const IN_METRES: &str = "max_length_m";
 
 /// Whether the robots come from a table and have this attribute, which the scenario does not read.
 fn has_limit(at: &Cursor, attribute: &str) -> bool {
@@ -42,6 +48,26 @@ pub fn fill_capacities(at: &Cursor, robots: &mut ContainerBuilder) {
     }
 }
 
+/// Gives robots their longest route in metres, if `routes.max_length` names an attribute with a
+/// unit. `at` is the container.
+pub fn convert_max_length(at: &Cursor, robots: &mut ContainerBuilder) -> Option<()> {
+    let routes = at.sibling("routes")?;
+    let limit = routes.get(MAX_LENGTH)?;
+    let source = limit.node.get("attribute")?.text()?;
+    let unit = overlay::unit_of(&limit, source, Some(Length), robots)??;
+    overlay::copy(at, robots, source, IN_METRES, Some(unit));
+    Some(())
+}
+
+/// The attribute that has the longest route if the scenario names `source` for it, at `at`.
+pub fn attribute_of_max_length(at: &Cursor, source: String) -> String {
+    if at.has("unit") || units::split(&source, Length).is_some() {
+        IN_METRES.to_owned()
+    } else {
+        source
+    }
+}
+
 /// The resources of a scenario that declares none: the `capacity` of robots, for which tasks may
 /// turn out to have a demand.
 pub fn implied_resources(at: &Cursor) -> Option<Vec<Resource>> {
@@ -64,15 +90,16 @@ pub fn implied_resources(at: &Cursor) -> Option<Vec<Resource>> {
 }
 
 /// Gives effect to the column `capacity`, and returns all columns that are limits. `at` is the
-/// scenario.
+/// scenario, and `unread` are the numbers that tasks have in vain.
 pub fn apply(
     at: &Cursor,
     request: &Request,
+    unread: &[&str],
     resources: &mut Vec<Resource>,
     capacity: &mut Option<Capacity>,
 ) -> Vec<&'static str> {
     let mut limits = Vec::new();
-    if apply_capacity(at, request, resources, capacity) {
+    if apply_capacity(at, request, unread, resources, capacity) {
         limits.push(CAPACITY);
     }
     if max_length(at).is_some() {
@@ -92,6 +119,7 @@ pub fn max_length(at: &Cursor) -> Option<MaxLength> {
 fn apply_capacity(
     at: &Cursor,
     request: &Request,
+    unread: &[&str],
     resources: &mut Vec<Resource>,
     capacity: &mut Option<Capacity>,
 ) -> bool {
@@ -109,8 +137,33 @@ fn apply_capacity(
         return false;
     }
     if let Some(container) = at.get("container") {
-        resources::check_values(&container, CAPACITY, Quantity::Slots);
+        if at.has("resources") || refuse_possible_loads(&container, unread).is_none() {
+            resources::check_values(&container, CAPACITY, Quantity::Slots);
+        }
     }
     *capacity = Some(Capacity::Attribute(CAPACITY.to_owned()));
     true
+}
+
+/// Refuses the `capacity` of the container at `at` if it may limit one of the `unread` numbers of tasks.
+/// `None` if there is no such number.
+fn refuse_possible_loads(at: &Cursor, unread: &[&str]) -> Option<()> {
+    let mut numbers = unread.iter().filter(|name| !words::names_ids(name));
+    let likely = numbers.clone().find(|name| words::has_any(name, DEMAND.1));
+    let load = likely
+        .or(numbers.next())
+        .filter(|_| !at.context.is_stored)?;
+    at.on_key().refuse(
+        format!(
+            "the `capacity` of a robot may be its number of tasks, or a limit on their {}, which \
+             nothing reads",
+            quoted(load)
+        ),
+        Some(format!(
+            "for a load, write {} under `request.attributes`; for a number of tasks, write \
+             `capacity: {{attribute: capacity}}` at the top level",
+            overlay::copying("demand", load, None)
+        )),
+    );
+    Some(())
 }

@@ -85,7 +85,7 @@ pub fn check(at: &Cursor, section: Option<Cursor>, routes: &Routes, tasks: &[Tas
                  units of `x` and `y` per second, is too low for the distances, or the tasks last too long",
                 quoted(name)
             );
-            return super::refuse_attribute(at, section, name, "speed", &message);
+            return super::refuse_attribute(at, section, name, "speed", &message, None);
         }
     }
 }

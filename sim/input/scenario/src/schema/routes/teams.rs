@@ -10,6 +10,7 @@ use huddle_problem::wording::counted;
 
 use super::{MAX_PAIRS, refuse_attribute, refuse_task};
 use crate::schema::prelude::*;
+use crate::schema::types::skills;
 
 const DURATION: &str = "duration";
 
@@ -37,7 +38,7 @@ pub(super) fn read(at: &Cursor, source: Option<&Cursor>, request: &mut Request) 
             let name = request.name(task);
             let message = format!("the `duration` of {} {problem}", quoted(name));
             // Many tasks often have the same mistake.
-            refuse_attribute(at, section, name, DURATION, &message);
+            refuse_attribute(at, section, name, DURATION, &message, None);
             return None;
         }
     }
@@ -54,7 +55,7 @@ fn check_team(at: &Cursor, source: Option<&Cursor>, task: &RequestNode) -> Optio
         return Some(());
     }
     let team = Team::read(task)
-        .map_err(|error| refuse_task(at, source, &task.name, &error))
+        .map_err(|error| refuse_task(at, source, task, &error))
         .ok()?;
     if is_mission(at) || team == Team::default() {
         return Some(());
@@ -65,7 +66,14 @@ fn check_team(at: &Cursor, source: Option<&Cursor>, task: &RequestNode) -> Optio
         quoted(&task.name)
     );
     let section = source.and_then(|document| document.get("request"));
-    refuse_attribute(at, section, &task.name, &attribute_of(&team, 0), &message);
+    refuse_attribute(
+        at,
+        section,
+        &task.name,
+        &attribute_of(&team, 0),
+        &message,
+        None,
+    );
     None
 }
 
@@ -179,13 +187,43 @@ fn hint<'n>(at: &Cursor, name: &str, known: impl Iterator<Item = &'n str> + Clon
     hint.map_or(String::new(), |hint| format!("; {hint}"))
 }
 
+/// The first role of a team whose type is a skill in one of some `listings`, with that listing.
+fn role_among_skills<'l>(team: &Team, listings: &[&'l str]) -> Option<(usize, &'l str)> {
+    team.roles.iter().enumerate().find_map(|(position, role)| {
+        let kind = role.kind.as_deref()?;
+        let listing = listings
+            .iter()
+            .find(|it| skills(it).any(|skill| skill == kind))?;
+        Some((position, *listing))
+    })
+}
+
 /// Refuses the first team for which too few robots can do its task. `at` is the scenario.
 pub fn check_fleet(at: &Cursor, instance: &Instance) {
     let container = &instance.container;
+    let types = container
+        .nodes()
+        .filter_map(|node| container.kind(node)?.as_text());
+    let listings = types
+        .filter(|it| skills(it).next().is_some())
+        .unique()
+        .collect_vec();
     for (id, task) in instance.request.ids().zip(&instance.request.nodes) {
         let Some(team) = Team::read(task).ok().filter(|it| *it != Team::default()) else {
             continue;
         };
+        if let Some((role, listing)) = role_among_skills(&team, &listings) {
+            let message = format!(
+                "{} needs a team by types, but the type {} lists skills, which teams do not \
+                 count; give each robot one type, or ask for a number of any `robots`",
+                quoted(&task.name),
+                quoted(listing)
+            );
+            let section = at.get("request");
+            let place = section.as_ref().map_or(*at, Cursor::on_key);
+            let attribute = attribute_of(&team, role);
+            return refuse_attribute(&place, section, &task.name, &attribute, &message, None);
+        }
         let mut able = vec![0; team.roles.len()];
         for host in container.nodes().map(|node| container.host(node)) {
             if let Some(role) = team.role_of(host.attributes)
@@ -230,6 +268,6 @@ pub fn check_fleet(at: &Cursor, instance: &Instance) {
         let section = at.get("request");
         let place = section.as_ref().map_or(*at, Cursor::on_key);
         let attribute = attribute_of(&team, short);
-        return refuse_attribute(&place, section, &task.name, &attribute, &message);
+        return refuse_attribute(&place, section, &task.name, &attribute, &message, None);
     }
 }

@@ -6,6 +6,7 @@
 //! that each need 1 of `cpu`. Times count from the first job.
 
 mod ambiguity;
+mod units;
 
 use std::collections::{HashMap, HashSet};
 
@@ -19,9 +20,10 @@ use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE, Worth, no_
 use super::kind::{self, MAX_WEIGHT, TooManyTasks};
 use super::worth::{MAX_WORTH, is_market};
 use crate::import::scanner::{ParseError, locator};
+use crate::import::table::units::Unit;
 use crate::import::table::words::{UNKNOWN, is_missing};
 use crate::import::table::{Cell, CsvTable, check_closed, has_values};
-use crate::schema::calendar::{self, CALENDAR, in_micros, lacks_date, moment, seconds_since};
+use crate::schema::calendar::{self, CALENDAR, in_micros, lacks_date, seconds_since};
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::find_resource;
@@ -29,7 +31,8 @@ use crate::source;
 
 section! {
     /// The meaning of the columns of a table. Formulas refer to columns by name. Cells are numbers,
-    /// or times and sizes as Slurm writes them, which are converted to seconds and bytes.
+    /// or times and sizes as Slurm writes them, which are converted to seconds and bytes. A time that
+    /// is just a column, such as `runtime_min`, has the unit in which its name ends.
     pub struct Columns("workload.columns") {
         /// a job's demand for each resource, as a formula
         demand: Vec<(usize, Expression)> = Map(&by("resources", Text, 1)).required()
@@ -50,13 +53,31 @@ section! {
         /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill`
         /// plans with it
         estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
+        /// a formula: the longest wait of a job for its first start, in seconds
+        patience: Option<Expression> = Text.such_as(&["due - start"]) => read_formula,
+        /// the column with the name of the node at which a job arrives; an empty cell means any node
+        entry: Option<usize> = Text.such_as(&["site"]) => |at| find_column(at, at.text()?),
         /// a formula: the number of identical tasks of a job, each with this demand
         parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
         /// whether each of these tasks needs a node of its own
         apart: bool = Boolean.or("false"),
     }
     With("apart", &["parts"]);
-    Without("weight", &["arrival", "lifetime", "estimate"]);
+    Without("weight", &["arrival", "lifetime", "estimate", "patience", "entry"]);
+}
+
+impl Columns {
+    /// The formulas that give times, each with its key.
+    fn times(&self) -> impl Iterator<Item = (&'static str, &Expression)> {
+        let all = [
+            ("arrival", &self.arrival),
+            ("lifetime", &self.lifetime),
+            ("estimate", &self.estimate),
+            ("patience", &self.patience),
+        ];
+        all.into_iter()
+            .filter_map(|(key, formula)| Some((key, formula.as_ref()?)))
+    }
 }
 
 /// The largest list that is read, in bytes; for compressed ones after decompression.
@@ -164,15 +185,22 @@ pub fn read(workload: &Cursor, name: &str) -> Option<JobList> {
         .iter()
         .map(|(attribute, _)| of_nodes(attribute))
         .collect();
-    Table {
+    let units = columns
+        .times()
+        .filter_map(|(_, it)| Some((it.source().to_owned(), units::of(it)?)));
+    let table = Table {
+        units: units.collect(),
         at,
         cells: &cells,
         names: &names,
         resources: at.resources?,
         columns,
         labels,
-    }
-    .read(&text)
+    };
+    let list = table.read(&text)?;
+    let line = units::describe(&list, &table.columns, &names, table.resources);
+    at.context.describe_table(&path, &line);
+    Some(list)
 }
 
 /// The names that the formulas and restrictions under `columns` may refer to.
@@ -297,7 +325,7 @@ fn read_log(at: &Cursor, text: &str, needs_times: bool) -> Option<JobList> {
                 arrives: 0,
                 runs: Some(runs),
                 estimate,
-                worth: None,
+                ..Listed::default()
             },
             submitted,
             number,
@@ -381,6 +409,8 @@ struct Table<'a> {
     columns: Columns,
     /// For each column of `where`, the values that nodes have. `NA` can be a region.
     labels: Vec<HashSet<String>>,
+    /// The formulas of times that are just a column with a unit.
+    units: Vec<(String, &'static Unit)>,
 }
 
 /// Whether a table is as `sacct -P` prints it.
@@ -528,8 +558,14 @@ impl Table<'_> {
                 .map(|formula| self.value(formula, row))
                 .transpose()
         };
+        let seconds = |formula: &Option<Expression>| {
+            formula
+                .as_ref()
+                .map(|formula| self.seconds(formula, row))
+                .transpose()
+        };
         // A job that never ran may have no nodes, and so no demand for each.
-        let (runs, tasks) = match (optional(&columns.lifetime), optional(&columns.parts)) {
+        let (runs, tasks) = match (seconds(&columns.lifetime), optional(&columns.parts)) {
             (Err(RowError::Unknown), _) => return Err(RowError::Unknown),
             (Ok(Some(0.0)), Ok(Some(0.0))) => return Err(RowError::Idle),
             both => both,
@@ -593,14 +629,16 @@ impl Table<'_> {
             let mut names = columns.estimate.iter().flat_map(Expression::attributes);
             names.any(|name| self.cell(name, row).is_empty())
         };
-        let estimate = match optional(&columns.estimate) {
+        let estimate = match seconds(&columns.estimate) {
             Err(RowError::Unknown) => Some(Nanos::MAX),
             Err(_) if has_empty_limit() => Some(Nanos::MAX),
             estimate => estimate?
                 .map(|estimate| time(estimate, "should run"))
                 .transpose()?,
         };
-        let arrives = optional(&columns.arrival)?.unwrap_or(0.0);
+        let arrives = seconds(&columns.arrival)?.unwrap_or(0.0);
+        let patience = seconds(&columns.patience)?.map(patience).transpose()?;
+        let entry = self.entry(row)?;
         // In a market, each job may have another worth. A kind for each would make runs slow.
         let own_worth =
             worth.filter(|_| is_market(self.at.document().node) && columns.weight.is_none());
@@ -633,9 +671,26 @@ impl Table<'_> {
                 runs,
                 estimate,
                 worth: own_worth.map(Credits::rounded),
+                entry,
+                patience,
             },
             arrives,
         ))
+    }
+
+    /// The node at which the job of a row arrives, if the row names one.
+    fn entry(&self, row: &[Cell]) -> Result<Option<ContainerId>, RowError> {
+        let cell = self.columns.entry.and_then(|column| row.get(column));
+        let (Some(cell), Some(container)) = (cell, self.at.container()) else {
+            return Ok(None);
+        };
+        match container.find(&cell.text) {
+            None if !is_missing(&cell.text) => Err(RowError::Invalid(format!(
+                "the entry is {}, expected the name of a container node",
+                quoted(&cell.text)
+            ))),
+            found => Ok(found),
+        }
     }
 
     fn kind(&self, (needs, cells, worth, tasks): &KindKey) -> Kind {
@@ -700,6 +755,21 @@ impl Table<'_> {
             .map_or("", |cell| &cell.text)
     }
 
+    /// The value of a formula for a time. A cell such as `00:15:00` has its own unit.
+    fn seconds(&self, formula: &Expression, row: &[Cell]) -> Result<f64, RowError> {
+        let value = self.value(formula, row)?;
+        let Some((_, unit)) = self
+            .units
+            .iter()
+            .find(|(source, _)| source == formula.source())
+        else {
+            return Ok(value);
+        };
+        let cell = self.cell(&formula.attributes()[0], row);
+        let is_plain = self.cells.with_decimal_point(cell).parse::<f64>().is_ok();
+        Ok(if is_plain { unit.convert(value) } else { value })
+    }
+
     fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, RowError> {
         let cell = |name: &str| self.cell(name, row);
         let names = formula.attributes();
@@ -726,7 +796,7 @@ impl Table<'_> {
         // Dates are large numbers of seconds, and so are Unix times. Their fractions are not exact.
         let has_moments = names
             .iter()
-            .any(|name| cell(name).contains(':') && moment(cell(name)).is_some())
+            .any(|name| cell(name).contains(':') && calendar::begins_with_year(cell(name)))
             || numbers
                 .iter()
                 .any(|(_, number)| number.is_some_and(|it| it > CALENDAR && it.fract() != 0.0));
@@ -746,6 +816,10 @@ impl Table<'_> {
                     quoted(name),
                     quoted(cell(name))
                 ))
+            }
+            Some(name) if let Some(mistake) = calendar::mistake_in(cell(name)) => {
+                let [name, cell] = [name, cell(name)].map(quoted);
+                RowError::Invalid(format!("{name} is {cell}, which {mistake}"))
             }
             Some(name) => RowError::Invalid(format!(
                 "{} is {}, expected a number, a size, a duration or a valid date such as \
@@ -771,6 +845,13 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, RowError> {
     };
     let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years{advice}");
     in_nanos(seconds * SECOND as f64).ok_or_else(|| RowError::Invalid(why()))
+}
+
+/// The patience of a job in nanoseconds.
+fn patience(seconds: f64) -> Result<Nanos, RowError> {
+    let why = || format!("the patience is {seconds:?} s, expected more than 0, up to 100 years");
+    let nanos = in_nanos(seconds * SECOND as f64).filter(|nanos| *nanos > 0);
+    nanos.ok_or_else(|| RowError::Invalid(why()))
 }
 
 /// The most wrong rows that are reported.

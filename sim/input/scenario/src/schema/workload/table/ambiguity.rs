@@ -5,7 +5,7 @@ use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Expression;
 use itertools::Itertools;
 
-use super::{Columns, cell_size, is_of_slurm};
+use super::{Columns, cell_size, is_of_slurm, units};
 use crate::import::scanner::ParseError;
 use crate::import::table::words::is_missing;
 use crate::import::table::{Cell, CsvTable};
@@ -13,8 +13,7 @@ use crate::schema::calendar::{check_short_time, may_be_serial_date, serial_dates
 
 /// Refuses the first such cell among those that the formulas read.
 pub(super) fn check(table: &CsvTable, columns: &Columns) -> Result<(), ParseError> {
-    let times = [&columns.arrival, &columns.lifetime, &columns.estimate];
-    let times = times.into_iter().flatten().collect_vec();
+    let times = columns.times().map(|(_, formula)| formula).collect_vec();
     let others = [&columns.weight, &columns.worth, &columns.parts];
     let demands = columns.demand.iter().map(|(_, formula)| formula);
     let all = demands
@@ -22,6 +21,9 @@ pub(super) fn check(table: &CsvTable, columns: &Columns) -> Result<(), ParseErro
         .chain(times.iter().copied());
     table.check_decimal_mark(&all.flat_map(|it| positions(table, it)).collect_vec())?;
 
+    for formula in &times {
+        units::check(table, formula)?;
+    }
     if let Some(arrival) = &columns.arrival {
         check_serial_dates(table, arrival)?;
     }
@@ -54,13 +56,13 @@ fn positions(table: &CsvTable, formula: &Expression) -> Vec<usize> {
 }
 
 /// Whether a formula says itself how its cells become seconds.
-fn converts_units(formula: &Expression) -> bool {
+pub(super) fn converts_units(formula: &Expression) -> bool {
     formula.source().contains(['*', '/'])
 }
 
 /// Refuses a formula all of whose cells may be serial dates.
 fn check_serial_dates(table: &CsvTable, formula: &Expression) -> Result<(), ParseError> {
-    if converts_units(formula) {
+    if converts_units(formula) || units::of(formula).is_some() {
         return Ok(());
     }
     let columns = positions(table, formula);

@@ -1,0 +1,237 @@
+//! Lists of bids.
+
+use std::collections::BTreeMap;
+
+use huddle_samples::effort::scaled;
+use huddle_sim::plan::Plan;
+use itertools::{Itertools, iproduct};
+use rand::seq::{IndexedRandom, SliceRandom};
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+
+use super::{assert_refused, load, plan, shuffled};
+
+/// The value of each pair of a bidder and a lot.
+type Bids = BTreeMap<(String, String), String>;
+
+fn scenario(bidders: &[impl AsRef<str>], keys: &str) -> String {
+    let nodes = bidders
+        .iter()
+        .map(|name| format!("'{}': {{type: b}}", name.as_ref()));
+    format!(
+        "container: {{nodes: {{{}}}}}\nmapping: {{lot: b}}\nrequest: {{scores: a.csv, {keys}}}",
+        nodes.format(", ")
+    )
+}
+
+fn bids_of(plan: &Plan) -> Bids {
+    let problem = &plan.instance;
+    let pairs = iproduct!(
+        problem.container.nodes(),
+        problem.request.ids().collect_vec()
+    );
+    let bids = pairs.filter_map(|(node, lot)| {
+        let names = (
+            problem.container.name(node).to_owned(),
+            problem.request.name(lot).to_owned(),
+        );
+        Some((names, problem.base_credits(node, lot).ok()?.to_string()))
+    });
+    bids.collect()
+}
+
+/// Names in words, numbers that the other side may have too, or numbers of their own.
+fn names(prefix: &str, first: usize, random: &mut ChaCha8Rng) -> Vec<String> {
+    let style = random.random_range(0..4);
+    let name = |number: usize| match style {
+        0 => format!("{prefix}{number}"),
+        1 => (first + number).to_string(),
+        _ => number.to_string(),
+    };
+    (1..=random.random_range(2..=5)).map(name).collect()
+}
+
+#[test]
+fn a_list_of_bids_is_read_rightly_or_refused_under_any_headings() {
+    const BIDDERS: [&str; 8] = [
+        "bidder",
+        "company_id",
+        "Supplier",
+        "user_id",
+        "who",
+        "Bieter",
+        "agentId",
+        "i",
+    ];
+    const LOTS: [&str; 8] = [
+        "item",
+        "tender_id",
+        "Lot",
+        "auctionid",
+        "what",
+        "Los",
+        "site_id",
+        "j",
+    ];
+    const VALUES: [&str; 7] = [
+        "value",
+        "amount",
+        "bid_amount",
+        "Price (EUR)",
+        "Betrag",
+        "eur",
+        "c",
+    ];
+    let mut random = ChaCha8Rng::seed_from_u64(165);
+    let (mut read, mut offered) = (0, 0);
+    let cases = scaled(1_000);
+    for _ in 0..cases {
+        let bidders = names("firm", 100, &mut random);
+        let lots = names("lane", 700, &mut random);
+        // With one row for each bidder and no telling heading, the same text is also a matrix.
+        let mut pairs = iproduct!(&bidders, &lots).collect_vec();
+        let others = pairs.split_off(2).into_iter();
+        pairs.extend(others.filter(|_| random.random_bool(0.7)));
+        pairs.shuffle(&mut random);
+        let (most, cents) = *[(5, ""), (90, ""), (90, ".5")].choose(&mut random).unwrap();
+        let values = pairs
+            .iter()
+            .map(|_| format!("{}{cents}", random.random_range(1..most)));
+        let values = values.collect_vec();
+        let names = pairs
+            .iter()
+            .map(|(bidder, lot)| ((*bidder).clone(), (*lot).clone()));
+        let expected: Bids = names.zip(values.clone()).collect();
+
+        let headings = [&BIDDERS[..], &LOTS, &VALUES].map(|all| *all.choose(&mut random).unwrap());
+        let cells = [
+            pairs.iter().map(|pair| pair.0.clone()).collect(),
+            pairs.iter().map(|pair| pair.1.clone()).collect(),
+            values,
+        ];
+        let mut columns = headings
+            .map(str::to_owned)
+            .into_iter()
+            .zip(cells)
+            .collect_vec();
+        let extras: [(&str, fn(usize) -> String); 4] = [
+            ("bid_id", |row| (row + 1).to_string()),
+            ("bid_time", |row| format!("2027-03-01T10:{row:02}:00Z")),
+            ("channel", |row| ["web", "phone"][row % 2].to_owned()),
+            ("weight", |row| (row % 3 + 1).to_string()),
+        ];
+        for (heading, cell) in extras.into_iter().filter(|_| random.random_bool(0.2)) {
+            columns.push((heading.to_owned(), (0..pairs.len()).map(cell).collect()));
+        }
+        let width = columns.len();
+        let table = shuffled(columns, &mut random);
+
+        let found = match load(&[&table], &scenario(&bidders, "")) {
+            Ok(plan) => {
+                assert_eq!(
+                    bids_of(&plan),
+                    expected,
+                    "{bidders:?}\n{table}\n{:?}",
+                    plan.tables
+                );
+                read += 1;
+                continue;
+            }
+            Err(found) => found,
+        };
+        assert!(
+            found.contains("layout: {bids: ["),
+            "{bidders:?}\n{table}\n{found}"
+        );
+        let quoted = |it: &str| {
+            if it.contains(' ') {
+                format!("\"{it}\"")
+            } else {
+                it.to_owned()
+            }
+        };
+        let key = format!("layout: {{bids: [{}]}}", headings.map(quoted).join(", "));
+        assert!(
+            found.contains(&key) || width > 3,
+            "{bidders:?}\n{table}\n{found}"
+        );
+        offered += usize::from(found.contains(&key));
+        assert_eq!(
+            bids_of(&plan(&[&table], &scenario(&bidders, &key))),
+            expected,
+            "{table}"
+        );
+    }
+    println!("{read} read, {offered} offered the right key, of {cases}");
+    assert!(read > 0 && offered > 0);
+}
+
+#[test]
+fn the_line_of_a_table_of_scores_names_its_layout_and_its_columns() {
+    for (table, line) in [
+        (
+            "tender_id,company_id,amount\n1,1,90\n1,2,10\n2,1,70\n",
+            "3 bids; bidder company_id, lot tender_id, value amount",
+        ),
+        (
+            "item_id,bidder_id,bid_amount,bid_time\nlamp,1,10,2026-03-01T10:00:00Z\n",
+            "1 bid; bidder bidder_id, lot item_id, value bid_amount; not read bid_time",
+        ),
+        (
+            "firm,x,y,z\n1,5,6,\n2,7,8,9\n",
+            "a matrix of 5 bids; 2 bidders in rows, 3 lots in columns, name firm",
+        ),
+    ] {
+        assert_eq!(
+            plan(&[table], &scenario(&["1", "2"], "")).tables,
+            [format!("a.csv: {line}")]
+        );
+    }
+}
+
+#[test]
+fn numbers_on_both_sides_are_refused_with_both_keys() {
+    let scenario = scenario(&["1", "2"], "");
+    let keys = [
+        "`layout: {bids: [p, q, cost]}`",
+        "`layout: {bids: [q, p, cost]}`",
+    ];
+    assert_refused(&["p,q,cost\n1,1,9\n1,2,8\n2,1,7\n"], &scenario, &keys);
+    assert_refused(
+        &["task,1,2\n1,9,8\n2,7,6\n"],
+        &scenario,
+        &["{transposed: true}"],
+    );
+}
+
+#[test]
+fn a_price_with_a_currency_leaves_its_role_to_no_other_number() {
+    let scenario = scenario(&["A"], "");
+    assert_refused(
+        &["bidder,item,price,days\nA,x,7 USD,2\n"],
+        &scenario,
+        &["found `7 USD`"],
+    );
+    assert_refused(
+        &["bidder,item,Betrag,Tage\nA,x,7 €,2\n"],
+        &scenario,
+        &["`Betrag` or in `Tage`"],
+    );
+}
+
+#[test]
+fn a_key_chooses_among_repeated_bids() {
+    let table =
+        "bidder,item,amount\nida,lamp,10\njoe,lamp,12\nida,lamp,15\nida,lamp,11\njoe,lamp,\n";
+    let both = ["ida", "joe"];
+    assert_refused(
+        &[table],
+        &scenario(&both, ""),
+        &["first is in line 2", "`repeats: highest`"],
+    );
+    for (word, expected) in [("highest", "15 12"), ("lowest", "10 12"), ("last", "11")] {
+        let plan = plan(&[table], &scenario(&both, &format!("repeats: {word}")));
+        assert_eq!(bids_of(&plan).values().join(" "), expected);
+        assert!(plan.tables[0].ends_with(&format!("3 repeated bids, and the {word} counts")));
+    }
+}
